@@ -17,7 +17,7 @@ pub use node::{NodeArgs, restore_double_hyphens};
 /// Learn distributed systems by breaking them. Run without a command to open the desktop app.
 #[derive(Debug, Parser)]
 #[command(name = "potholes", version = version::VERSION_TEXT.as_str(), long_about = None, args_conflicts_with_subcommands = true,
-    max_term_width = 100, after_help = EXIT_CODES_HELP)]
+    max_term_width = 100, after_help = EXIT_CODES_HELP, arg = python_module_flag())]
 pub struct Cli {
     /// The file or link to open in the desktop app. It can be a saved run, a history recorded from any cluster, a
     /// lesson or a folder of lessons. A lesson is reloaded whenever you save it. You can also give the ID of a lab or a
@@ -31,6 +31,16 @@ pub struct Cli {
     pub program: ProgramOptions,
     #[command(subcommand)]
     pub command: Option<CliCommand>,
+}
+
+/// Like `--version`, this flag stands alone, so it has no field in [`Cli`].
+fn python_module_flag() -> clap::Arg {
+    let help = "Print potholes.py, the module that runs a Python node under CPython";
+    clap::Arg::new("python-module")
+        .long("python-module")
+        .action(clap::ArgAction::SetTrue)
+        .exclusive(true)
+        .help(help)
 }
 
 const EXIT_CODES_HELP: &str = "\
@@ -270,7 +280,7 @@ pub struct GradeArgs {
     /// Grade against this assignment file, ignoring any task or goal in the submitted links.
     #[arg(long, value_name = "FILE")]
     pub assignment: Option<PathBuf>,
-    /// The submissions to grade. Each can be a link, a file that contains a link, or a folder of such files.
+    /// The submissions to grade. Each can be a link, a file that contains a link, a Python program, or a folder of such files.
     #[arg(value_name = "SUBMISSION", required_unless_present = "bin", conflicts_with = "bin")]
     pub handed_in: Vec<String>,
     #[command(flatten)]
@@ -344,7 +354,7 @@ pub struct SimulationOptions {
     /// Change a setting or enable a pothole (a planted bug), as in nodes=3 or ack_before_fsync=on. Can be repeated.
     #[arg(long, value_name = "SETTING=VALUE")]
     pub set: Vec<String>,
-    /// A Rhai script for the nodes to run. This applies only to the `yours` lab, where you write your own protocol.
+    /// A Python or Rhai program for the nodes to run. This applies only to the `yours` lab, where you write your own protocol.
     #[arg(long, value_name = "FILE", conflicts_with = "bin")]
     pub code: Option<PathBuf>,
     #[command(flatten)]

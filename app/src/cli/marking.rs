@@ -33,7 +33,10 @@ pub(super) fn grade_submission_text(text: &str, assignment_file: Option<&Assignm
     let assignment_file = assignment_file.map(|file| Assignment::parse(&file.name, &file.text)).transpose();
     let assignment_file = assignment_file.map_err(|wrong| wrong.to_string())?;
     let ParsedSubmission { submitted_run: ParsedRun { run, shown, warning, .. }, embedded_assignment } =
-        parse_submission(text)?;
+        match parse_submission(text) {
+            Err(_) if is_python_program(text) => submit_program(text, assignment_file.as_ref())?,
+            parsed => parsed?,
+        };
     if run.has_external_program() {
         return Err("this run holds only the recorded output of a program, which can be forged. Grade the program with --bin".to_owned());
     }
@@ -49,6 +52,27 @@ pub(super) fn grade_submission_text(text: &str, assignment_file: Option<&Assignm
         mark.remarks.extend(::lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
     }
     Ok((assignment.title.clone(), mark, SubmissionFingerprint::new(assignment, &run)))
+}
+
+/// Whether a submitted file is a bare Python node.
+pub(super) fn is_python_program(text: &str) -> bool {
+    text.split(['\n', '\r']).any(|line| line.starts_with("class Node"))
+}
+
+/// Puts a bare program into the assignment's starting run.
+fn submit_program(text: &str, assignment: Option<&Assignment>) -> Result<ParsedSubmission, String> {
+    let assignment =
+        assignment.ok_or("this is a program, not a run. Specify its assignment with --assignment FILE")?;
+    let given = assignment.given.as_ref().filter(|given| given.change.iter().any(|it| it == "program"));
+    let mut run = given.ok_or("this is a program, but the assignment asks for a run")?.run.clone();
+    let code = sim::ProgramSource::new(text);
+    if code.text().len() > sim::code::MAX_PROGRAM_BYTES {
+        return Err(::run::text_format::ParseRunErrorKind::ProgramTooLong.to_string());
+    }
+    // Checking it here gives an error the line number that it has in the student's file.
+    run.lab().read_code(code.text()).map_err(|error| error.to_string())?;
+    run.parameters.set_code(Some(code));
+    parse_submission(&run.to_text(Some(sim::RunPosition::end_of(run.end)), None))
 }
 
 fn parse_submission(text: &str) -> Result<ParsedSubmission, String> {

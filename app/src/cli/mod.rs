@@ -155,6 +155,7 @@ pub fn run_with_environment(
     let mut out = Console::new(environment);
     let words = args::restore_double_hyphens(args.into_iter().collect());
     let is_node = words.get(1).is_some_and(|command| command == "node");
+    let wants_python_module = words.get(1).is_some_and(|flag| flag == "--python-module");
     let cli = match Cli::try_parse_from(words) {
         Ok(cli) => cli,
         Err(wrong) if wrong.use_stderr() => {
@@ -170,6 +171,9 @@ pub fn run_with_environment(
         }
     };
     let done = match cli.command {
+        None if wants_python_module => {
+            yours::PYTHON_MODULE.lines().try_for_each(|line| out.print_line(line)).map(|()| EXIT_OK)
+        }
         None => window::run_window_command(cli.file.or(cli.open).as_deref(), &cli.program, &mut out),
         Some(order) => dispatch_command(order, &mut out),
     };

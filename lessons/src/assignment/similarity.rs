@@ -8,6 +8,7 @@ use super::Assignment;
 use run::Run;
 use run::sorting::SharedSort;
 use serde::{Deserialize, Serialize};
+use sim::code::{Language, TokenKind};
 use sim::kit::pluralize;
 use sim::ordered::SortedSet;
 use sim::{ActorId, Span, Time, TimedCommand};
@@ -264,8 +265,28 @@ impl CommandFingerprint {
 
 /// The hashed n-grams of a program, with comments removed and all variable names replaced by one token.
 fn hashed_ngrams(program: &str) -> SortedSet<u64> {
-    let tokens = normalized_tokens(program);
+    let tokens = match Language::of(program) {
+        Language::Rhai => normalized_tokens(program),
+        Language::Python => normalized_python_tokens(program),
+    };
     tokens.windows(TOKENS_PER_NGRAM).map(sim::digest::hash_of).collect()
+}
+
+/// Like [`normalized_tokens`]. It also drops docstrings, and ignores the style of quotation marks.
+fn normalized_python_tokens(program: &str) -> Vec<&str> {
+    let mut tokens: Vec<&str> = Vec::new();
+    for (range, kind) in Language::Python.tokenize(program) {
+        let (token, rest) = (&program[range.clone()], &program[range.end..]);
+        let is_given =
+            || token == "self" || rest.trim_start().starts_with('(') || tokens.last() == Some(&".");
+        match kind {
+            TokenKind::Comment => {}
+            _ if token.trim().is_empty() || token.starts_with("\"\"\"") || token.starts_with("'''") => {}
+            TokenKind::Identifier if !is_given() => tokens.push("name"),
+            _ => tokens.push(token.trim_matches(['"', '\''])),
+        }
+    }
+    tokens
 }
 
 fn normalized_tokens(program: &str) -> Vec<&str> {
@@ -391,6 +412,15 @@ mod tests {
         this.seen.push(r.message);\n            for other in this.all { if other != this.id { send(other, #{ type: \"tell\", \
         message: r.message }); } }\n        }\n        reply(r, #{ type: \"broadcast_ok\" });\n    } else if r.type == \"read\" \
         {\n        reply(r, #{ type: \"read_ok\", messages: this.seen });\n    }\n}\n";
+
+    #[test]
+    fn comments_quotes_and_names_do_not_disguise_python() {
+        let original =
+            "class Node:\n    def request(self, r):\n        reply(r, {\"half\": r[\"n\"] // 2})\n";
+        let copy = "class Node:\n\t'''Mine.'''\n\tdef request(self, q):  # it's mine\n\t\treply(q, {'half': q['n']//2})\n";
+        assert_eq!(hashed_ngrams(original), hashed_ngrams(copy));
+        assert_ne!(hashed_ngrams(original), hashed_ngrams(&original.replace("// 2", "// 3")));
+    }
 
     #[test]
     fn renaming_does_not_hide_a_copied_program() {

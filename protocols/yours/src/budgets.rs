@@ -8,8 +8,8 @@ use super::Context;
 use super::lang::{PerEventLimits, format_bytes};
 use super::limits::{EVENT_LIMITS_AT_RUN_START, KB, MB};
 use super::settings::Settings;
-use sim::Span;
 use sim::budget::ResourceBudget;
+use sim::{Span, Time};
 
 /// Sets how fast the resource limits grow in virtual time: they double after one period, triple after two, and so on. This
 /// applies to the budgets for steps and bytes sent, and to the per-event limits.
@@ -82,12 +82,7 @@ impl RunBudgets {
         // Whole multiples keep the numbers in error messages round.
         let factor =
             1 + (balance.capacity - INITIAL_STEP_BUDGET + INITIAL_STEP_BUDGET / 2) / INITIAL_STEP_BUDGET;
-        let PerEventLimits { max_steps, max_allocated_bytes, max_value_bytes } = EVENT_LIMITS_AT_RUN_START;
-        Ok(PerEventLimits {
-            max_steps: max_steps * factor,
-            max_allocated_bytes: (max_allocated_bytes * factor).min(MAX_ALLOCATED_BYTES_PER_EVENT),
-            max_value_bytes: max_value_bytes * factor,
-        })
+        Ok(scaled_event_limits(factor))
     }
 
     pub fn charge_steps(&self, steps: u64, context: &mut Context<'_>) -> Result<(), String> {
@@ -144,5 +139,51 @@ impl RunBudgets {
     /// How many bytes one node may have written and not yet synced.
     pub fn max_unsynced_bytes(&self, limits: &PerEventLimits) -> u64 {
         limits.max_value_bytes * 24 / self.node_count.max(3)
+    }
+}
+
+/// The token bucket for the steps of a program's own invariants. It is larger than the nodes', because an invariant looks at
+/// every node after every event.
+#[derive(Clone, Debug)]
+pub(crate) struct InvariantBudget {
+    steps_per_millisecond: u64,
+    spent: u64,
+    updated_at_ms: u64,
+}
+
+impl InvariantBudget {
+    const MULTIPLE_OF_NODES_BUDGET: u64 = 2;
+    const MAX_GROWTH_PERIODS: u64 = 10;
+
+    pub fn new(settings: &Settings) -> Self {
+        let steps_per_millisecond = RunBudgets::new(settings).step_budget.refill_per_second / 1_000;
+        Self { steps_per_millisecond, spent: 0, updated_at_ms: 0 }
+    }
+
+    fn growth_factor(at: Time) -> u64 {
+        1 + at.0.div_ceil(BUDGET_GROWTH_PERIOD.0).min(Self::MAX_GROWTH_PERIODS)
+    }
+
+    /// The limits on one check of all invariants.
+    pub fn limits(at: Time) -> PerEventLimits {
+        scaled_event_limits(Self::growth_factor(at))
+    }
+
+    /// Returns false if the budget is exhausted.
+    pub fn spend(&mut self, steps: u64, at: Time) -> bool {
+        let (factor, now_ms) = (Self::growth_factor(at), at.0 / 1_000_000);
+        let rate = self.steps_per_millisecond * Self::MULTIPLE_OF_NODES_BUDGET * factor;
+        self.spent = self.spent.saturating_sub(rate.saturating_mul(now_ms - self.updated_at_ms)) + steps;
+        self.updated_at_ms = now_ms;
+        self.spent <= INITIAL_STEP_BUDGET * factor
+    }
+}
+
+fn scaled_event_limits(factor: u64) -> PerEventLimits {
+    let PerEventLimits { max_steps, max_allocated_bytes, max_value_bytes } = EVENT_LIMITS_AT_RUN_START;
+    PerEventLimits {
+        max_steps: max_steps * factor,
+        max_allocated_bytes: (max_allocated_bytes * factor).min(MAX_ALLOCATED_BYTES_PER_EVENT),
+        max_value_bytes: max_value_bytes * factor,
     }
 }

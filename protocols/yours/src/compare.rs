@@ -13,12 +13,16 @@ const MAX_COMPARED_FIELDS: usize = 24;
 /// end, where replicas usually differ.
 const MAX_VALUES_COMPARED_PER_FIELD: u32 = 400;
 
-/// Compares the state (`this`) of two nodes field by field. For each field that both have, returns a hash that identifies the
+/// Compares the state of two nodes field by field. For each field that both have, returns a hash that identifies the
 /// field, and whether `first` is ahead, behind, equal or in conflict. For example, a larger number is ahead, and so is an array
 /// that extends the other.
 pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, FieldComparison)> {
     let (Actor::Node(first), Actor::Node(second)) = (first, second) else { return Vec::new() };
-    let Some((first, second)) = first.state.0.as_map().zip(second.state.0.as_map()) else {
+    let (first, second) = match first.python().zip(second.python()) {
+        Some((first, second)) => (first.state_to_compare_with(second), second.state_to_compare_with(first)),
+        None => (first.fields(), second.fields()),
+    };
+    let Some((first, second)) = first.as_map().zip(second.as_map()) else {
         return Vec::new();
     };
     let mut relations = Vec::new();
@@ -59,6 +63,9 @@ fn compare_value_progress(first: &Value, second: &Value, comparisons_left: &mut 
         (Value::Unit, _) => FieldComparison::FirstValueBehind,
         (_, Value::Unit) => FieldComparison::FirstValueAhead,
         (Value::Int(first), Value::Int(second)) => first.cmp(second).into(),
+        (Value::Float(first), Value::Float(second)) => {
+            first.partial_cmp(second).map_or(FieldComparison::Conflicting, Into::into)
+        }
         (Value::Bool(first), Value::Bool(second)) => first.cmp(second).into(),
         (Value::Str(first), Value::Str(second)) if first == second => FieldComparison::Equal,
         (Value::Array(first), Value::Array(second)) => {

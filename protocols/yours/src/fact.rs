@@ -47,7 +47,7 @@ pub enum Fact {
     #[role(*role)]
     #[matters]
     Becomes { role: Role },
-    /// The program logged `text`. For a Rhai program, `line` is the source line of the `log()` call. For an external program, the
+    /// The program logged `text`. For a script, `line` is the source line of the `log()` call. For an external program, the
     /// text came from standard error and `line` is 0.
     #[says("{me} logs “{text}”")]
     Says { text: Arc<str>, line: u32 },

@@ -14,9 +14,9 @@ use sim::prelude::*;
 type MessageBody = serde_json::Map<String, Json>;
 
 /// The maximum number of messages, timer changes, disk operations and output lines that handling one event may produce.
-const MAX_EFFECTS_PER_EVENT: usize = 1_000;
+pub(crate) const MAX_EFFECTS_PER_EVENT: usize = 1_000;
 /// The maximum timer delay in milliseconds (one hour).
-const MAX_TIMER_DELAY_MS: i64 = 3_600_000;
+pub(crate) const MAX_TIMER_DELAY_MS: i64 = 3_600_000;
 /// The longest line that `print` writes, in characters.
 const MAX_PRINTED_CHARS: usize = 2_000;
 /// Sending this many bytes of a message costs one step of the program's computation budget, to cover converting, hashing and
@@ -24,7 +24,7 @@ const MAX_PRINTED_CHARS: usize = 2_000;
 const SENT_BYTES_PER_BUDGET_STEP: u64 = 16;
 
 /// The name and argument count of each function through which a program uses its node, such as `send` and `set_timer`.
-pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 17] = [
+pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 18] = [
     ("send", 2),
     ("reply", 1),
     ("reply", 2),
@@ -39,10 +39,59 @@ pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 17] = [
     ("sleep", 1),
     ("me", 0),
     ("now", 0),
+    ("wall_clock", 0),
     ("nodes", 0),
     ("others", 0),
     ("random", 1),
 ];
+
+/// What a correct wall clock reads at the start of a run, in milliseconds of Unix time.
+const WALL_CLOCK_START_MS: i64 = 1_750_000_000_000;
+
+/// The readings of a node's clocks during one event.
+#[derive(Clone, Copy)]
+pub(crate) struct Clocks {
+    pub monotonic_ns: i64,
+    pub wall_ms: i64,
+}
+
+impl Clocks {
+    pub fn read(context: &super::Context<'_>) -> Self {
+        let wall_ns = i64::try_from(context.wall_clock().signed_nanos()).unwrap_or(i64::MAX);
+        Self {
+            monotonic_ns: i64::try_from(context.monotonic_time().0).unwrap_or(i64::MAX),
+            wall_ms: WALL_CLOCK_START_MS + wall_ns.div_euclid(1_000_000),
+        }
+    }
+}
+
+/// The host of an invariant, which runs on no node and can only ask for `nodes()`.
+pub(crate) struct InvariantHost {
+    pub node_count: u16,
+}
+
+impl Host for InvariantHost {
+    fn call(
+        &mut self,
+        name: &str,
+        args: &[Value],
+        _: Position,
+        meter: &mut ResourceMeter,
+    ) -> Option<EvalResult> {
+        let nodes = (1..=self.node_count).map(ActorId::node).map(actor_id_value);
+        match (name, args.len()) {
+            ("nodes", 0) => Some(meter.charge_steps(30).map(|()| nodes.collect::<Vec<_>>().into())),
+            ("log" | "print", 1) => Some(Ok(Value::Unit)),
+            // Throwing would count as a violation.
+            call => HOST_FUNCTION_ARITIES
+                .contains(&call)
+                .then(|| limit_exceeded_error(NO_NODE_IN_INVARIANT.to_owned())),
+        }
+    }
+}
+
+pub(crate) const NO_NODE_IN_INVARIANT: &str =
+    "an invariant does not run on a node, so nodes() is the only Potholes function that it can call";
 
 /// A side effect of a program. Effects are recorded, and applied in order when the handler returns.
 pub(crate) enum HostEffect {
@@ -81,6 +130,7 @@ pub(crate) struct NodeHost<'a> {
     /// The effects requested so far, in order, each with the number of the program line that caused it.
     pub effects: Vec<(u32, HostEffect)>,
     bytes_sent: u64,
+    wall_ms: i64,
 }
 
 impl Host for NodeHost<'_> {
@@ -95,6 +145,10 @@ impl Host for NodeHost<'_> {
         let effect = match (name, args) {
             ("me", []) => return Some(self.require_context(meter, 8).map(|turn| actor_id_value(turn.me))),
             ("now", []) => return Some(self.require_context(meter, 1).map(|turn| Int(turn.now))),
+            ("wall_clock", []) => {
+                let reading = Int(self.wall_ms);
+                return Some(self.require_context(meter, 1).map(|_| reading));
+            }
             ("nodes" | "others", []) => return Some(self.node_names(name == "nodes", meter)),
             ("random", [Int(upper_bound)]) => return Some(self.random_below(*upper_bound, meter)),
             ("send", [Str(to), message @ Value::Map(_)]) => self.build_send_effect(to, message, meter),
@@ -138,7 +192,13 @@ impl Host for NodeHost<'_> {
 
 impl<'a> NodeHost<'a> {
     pub fn new(event_context: Option<&'a mut HandlerContext>) -> Self {
-        Self { event_context, effects: Vec::new(), bytes_sent: 0 }
+        let wall_ms = WALL_CLOCK_START_MS.saturating_add(event_context.as_ref().map_or(0, |turn| turn.now));
+        Self { event_context, effects: Vec::new(), bytes_sent: 0, wall_ms }
+    }
+
+    /// Sets the wall clock, which otherwise agrees with the monotonic clock.
+    pub fn with_clocks(self, clocks: Clocks) -> Self {
+        Self { wall_ms: clocks.wall_ms, ..self }
     }
 
     fn require_context(

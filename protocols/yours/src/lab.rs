@@ -11,7 +11,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     subtitle: "write and test your own algorithm",
     family: "yours",
     source: "Workloads based on Maelstrom, github.com/jepsen-io/maelstrom",
-    summary: "Write a distributed algorithm in Rhai, a small scripting language, and run it on every node of a \
+    summary: "Write a distributed algorithm in Python or Rhai, and run it on every node of a \
          simulated cluster. Clients send requests from a Maelstrom-style workload, such as broadcast, a counter or \
          a key-value store. Potholes injects faults and checks the responses against that workload's guarantees.",
     revision: 4,
@@ -92,6 +92,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims.extend(own.map(|invariant| GuaranteeClaim::always(invariant.name(), &faults)));
     let required = Requirement::BOTH.into_iter().filter(|requirement| requirement.applies(settings));
     claims.extend(required.map(|requirement| GuaranteeClaim::always(requirement.name(), &faults)));
+    if settings.program.get().is_ok_and(super::Program::has_invariants) {
+        claims.push(GuaranteeClaim::always(Requirement::OwnInvariants.name(), &faults));
+    }
     if settings.is_client_timeout_sufficient() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &faults));
     }

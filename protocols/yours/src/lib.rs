@@ -5,7 +5,8 @@
 //! for any other protocol.
 //!
 //! # Programs ([`program`])
-//! Programs are written in Rhai. `this` holds the node's in-memory state.
+//! A program is a Python `class Node` (see `PYTHON.md`), or a Rhai script in which `this` holds the node's in-memory state. The
+//! examples here are in Rhai.
 //!
 //! | function | when |
 //! |-|-|
@@ -50,7 +51,10 @@ pub mod message;
 pub mod monitor;
 mod names;
 pub mod node;
+mod own_invariants;
 pub mod program;
+mod programs;
+mod python_node;
 mod requirements;
 mod scan;
 mod service;
@@ -66,6 +70,8 @@ pub use fact::Fact;
 use message::Message;
 use node::Node;
 use program::Program;
+#[doc(hidden)]
+pub use python_node::PYTHON_MODULE;
 pub use service::ServiceActor;
 use settings::Settings;
 use sim::code::{ProgramError, ProgramTimers};
@@ -133,7 +139,9 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn code(parameters: &Parameters) -> Option<&'static str> {
-        Some(Settings::read(parameters).workload.built_in_source())
+        Some(
+            requirements::MoreSettings::read(parameters).language.source(Settings::read(parameters).workload),
+        )
     }
 
     fn read_code(text: &str) -> Result<(), ProgramError> {
@@ -146,7 +154,7 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn program_timers(parameters: &Parameters) -> Option<ProgramTimers> {
-        let built_in = Settings::read(parameters).workload.built_in_source();
+        let built_in = Self::code(parameters)?;
         Some(ProgramTimers::from_source(parameters.code().map_or(built_in, |code| code.text()), "set_timer"))
     }
 
@@ -165,7 +173,7 @@ impl Protocol for UserProgramProtocol {
 
     fn heap_bytes(actor: Option<&Actor>, disk: &Storage) -> u64 {
         let state = match actor {
-            Some(Actor::Node(node)) => node.state.0.size().bytes,
+            Some(Actor::Node(node)) => node.heap_bytes(),
             Some(Actor::Service(service)) => service.0.stored_bytes(),
             _ => 0,
         };
@@ -207,7 +215,7 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn program_state(actor: &Actor) -> Option<String> {
-        Some(value_conversion::to_json(&actor.node()?.state.0).ok()?.to_string())
+        Some(value_conversion::to_json(&actor.node()?.fields()).ok()?.to_string())
     }
 
     fn reason_client_cannot_request(settings: &Settings, client: ActorId) -> Option<String> {

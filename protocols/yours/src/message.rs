@@ -26,7 +26,7 @@ impl RefUnwindSafe for CachedBodyValue {}
 #[derive(Clone, Debug, Serialize)]
 pub struct Message {
     /// The name of this message's type on the timeline and in commands. For a client request, it is the operation's name. For a
-    /// Rhai program's message, it is the body's `type` if that word occurs in the program's source, or else `message` or
+    /// script's message, it is the body's `type` if that word occurs in the program's source, or else `message` or
     /// `answer`.
     message_kind: &'static str,
     pub body: Arc<Map<String, Json>>,

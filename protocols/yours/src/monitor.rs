@@ -1,8 +1,9 @@
-//! Checks the invariants during a run, using only the clients' requests and the responses that they receive.
+//! Checks the invariants during a run. Apart from the program's own, they use only the clients' requests and responses.
 
 use super::fact::{Fact, SharedRequest};
 use super::invariants::Invariant;
 use super::majority_monitor::{Attempt, MajorityMonitor};
+use super::own_invariants::OwnInvariants;
 use super::requirements::Requirement;
 use super::settings::{Settings, WorkloadKind};
 use super::{Actor, UserProgramProtocol, errors, names, value_conversion};
@@ -78,6 +79,8 @@ pub struct Monitor {
     failure_streak_by_request_type: SortedMap<&'static str, u32>,
     log_checker: KafkaLogChecker,
     majority: MajorityMonitor,
+    /// The program's own invariants, until one fails.
+    own_invariants: Option<Box<OwnInvariants>>,
 }
 
 impl sim::Monitor<UserProgramProtocol> for Monitor {
@@ -96,6 +99,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             failure_streak_by_request_type: SortedMap::new(),
             log_checker: KafkaLogChecker::default(),
             majority: MajorityMonitor::new(settings),
+            own_invariants: OwnInvariants::new(settings).map(Box::new),
         }
     }
 
@@ -117,6 +121,25 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
 
     fn on_fault(&mut self) {
         self.majority.on_fault();
+    }
+
+    fn watches_states(&self) -> bool {
+        self.own_invariants.is_some()
+    }
+
+    fn on_state(&mut self, at: Time, actor: ActorId, state: &Actor, report: &mut MonitorReport) -> u64 {
+        let (Some(invariants), Actor::Node(node)) = (&mut self.own_invariants, state) else { return 0 };
+        invariants.check(at, actor, node).unwrap_or_else(|failure| {
+            failure.report(actor, report);
+            self.own_invariants = None;
+            0
+        })
+    }
+
+    fn on_crash(&mut self, actor: ActorId) {
+        if let Some(invariants) = &mut self.own_invariants {
+            invariants.on_crash(actor);
+        }
     }
 
     fn on_fact(

@@ -53,6 +53,9 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         "One copy is enough",
         "Data outlives any one node",
     ),
+    Name::setting("language", "Language"),
+    Name::choice("language=rhai", "Rhai"),
+    Name::choice("language=python", "Python"),
     Name::choice("workload=pn-counter", "PN-counter"),
     Name::choice("workload=echo", "Echo"),
     Name::choice("workload=unique-ids", "Unique IDs"),
@@ -90,6 +93,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("availability"),
     Name::guarantee("majority-progress", "Progress on a majority", "Majority makes no progress"),
     Name::guarantee("survives-node-loss", "Data survives node loss", "Data lost with one node"),
+    Name::guarantee("own-invariants", "Your invariants", "Invariant violated"),
     // Coverage goals
     Name::coverage("a node starts again", "A node restarts").with_alias("node-restarts"),
     Name::coverage("a client gives up", "A client times out").with_alias("client-times-out"),

@@ -3,12 +3,13 @@
 use super::budgets::RunBudgets;
 use super::external::node::ExternalNode;
 use super::fact::{self, Fact};
-use super::host::HostEffect;
+use super::host::{Clocks, HostEffect, NodeHost};
 use super::host_api::HandlerContext;
 use super::lang::{Map, PerEventLimits, Value, format_bytes};
 use super::limits::OVERHEAD_INTERPRETER_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
+use super::python_node::{ALARM_TIMER, PythonNode};
 use super::storage::{Storage, WriteRecord};
 use super::value_conversion::{SerializableValue, truncate_chars};
 use super::{Context, Event, Timer};
@@ -24,10 +25,11 @@ const MAX_DISK_KEYS: usize = 10_000;
 const MAX_PENDING_SYNCS: usize = 20_000;
 /// The number of interpreter steps that take about the CPU time of one typical simulator event. It converts a handler's steps to
 /// the CPU cost that is reported to the simulator.
-const INTERPRETER_STEPS_PER_COST_UNIT: u64 = 50;
+pub(crate) const INTERPRETER_STEPS_PER_COST_UNIT: u64 = 50;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Node {
+    /// A Rhai program's `this`. It is empty for any other kind of program.
     pub state: SerializableValue,
     /// The timer names that the program has used. A timer is an index into this list.
     timer_names: Vec<Arc<str>>,
@@ -36,9 +38,56 @@ pub struct Node {
     role: Role,
     #[serde(skip)]
     unsynced_writes: UnsyncedWrites,
-    /// The adapter for the external program that this node runs, if any. It handles every event in place of the Rhai interpreter.
+    /// The adapter for the external program that this node runs, if any. It handles every event in place of an interpreter.
     #[serde(skip)]
     external: Option<Box<ExternalNode>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    python: Option<Box<PythonNode>>,
+}
+
+/// What a node's program is called with.
+pub(crate) enum Input {
+    Start {
+        disk: Value,
+        incarnation: u32,
+    },
+    Message {
+        message: Message,
+        sender: Value,
+        is_request: bool,
+    },
+    Timer(Value),
+    /// [`ALARM_TIMER`] has fired.
+    Alarm,
+    /// A disk sync that a handler awaits may have finished.
+    Synced,
+}
+
+impl Input {
+    /// The name of the handler that gets this input.
+    pub fn handler(&self) -> &'static str {
+        match self {
+            Self::Start { .. } => "start",
+            Self::Message { is_request: true, .. } => "request",
+            Self::Message { .. } => "message",
+            Self::Timer(_) | Self::Alarm | Self::Synced => "timer",
+        }
+    }
+
+    fn into_rhai_argument(self) -> Value {
+        match self {
+            Self::Start { disk: value, .. } | Self::Timer(value) => value,
+            Self::Message { message, sender, .. } => {
+                let mut body = message.to_map();
+                match body.find_index("src") {
+                    Ok(index) => body.update_value_at(index, |claimed| *claimed = sender),
+                    Err(index) => body.insert_at(index, "src".into(), sender),
+                }
+                body.into()
+            }
+            Self::Alarm | Self::Synced => Value::Unit,
+        }
+    }
 }
 
 /// Counts the bytes that a node has written but that are not yet durable. They must be limited, because the simulator keeps every
@@ -67,6 +116,7 @@ impl Node {
             role: fact::DEFAULT_NODE_ROLE,
             unsynced_writes: UnsyncedWrites::default(),
             external: None,
+            python: context.settings().program.python().map(|program| Box::new(PythonNode::new(program))),
         };
         context.report_fact(Fact::Starts { time: incarnation });
         if let Some(program) = context.settings().program.external.clone() {
@@ -76,7 +126,7 @@ impl Node {
         context.rule("start", || {
             format!("calls start(disk) with {} on its disk", pluralize(disk.key_count() as u64, "key"))
         });
-        node.run_handler_reporting_errors("start", disk.to_value(), context);
+        node.run_handler_reporting_errors(Input::Start { disk: disk.to_value(), incarnation }, context);
         node
     }
 
@@ -86,21 +136,23 @@ impl Node {
         }
         match event {
             Event::Message { from, message } => {
-                let mut body = message.to_map();
                 let service = context.settings().service_name_of(from);
                 let sender = service.map_or_else(|| super::host::actor_id_value(from), Value::from);
-                match body.find_index("src") {
-                    Ok(index) => body.update_value_at(index, |claimed| *claimed = sender),
-                    Err(index) => body.insert_at(index, "src".into(), sender),
-                }
-                let handler = if from.is_client() && service.is_none() { "request" } else { "message" };
+                let is_request = from.is_client() && service.is_none();
+                let handler = if is_request { "request" } else { "message" };
                 context.rule(handler, || format!("calls {handler}() with “{}” from {from}", message.label()));
-                self.run_handler_reporting_errors(handler, body.into(), context);
+                self.run_handler_reporting_errors(Input::Message { message, sender, is_request }, context);
             }
             Event::Timer(Timer::Own(place)) => {
                 let name = self.timer_names.get(usize::from(place)).map_or("", |name| name);
-                context.rule("timer", || format!("calls timer(“{}”)", truncate_chars(name, 40)));
-                self.run_handler_reporting_errors("timer", name.into(), context);
+                let input = if self.python.is_some() && name == ALARM_TIMER {
+                    context.rule("timer", || "reaches the end of a sleep or an RPC's timeout".to_owned());
+                    Input::Alarm
+                } else {
+                    context.rule("timer", || format!("calls timer(“{}”)", truncate_chars(name, 40)));
+                    Input::Timer(name.into())
+                };
+                self.run_handler_reporting_errors(input, context);
             }
             Event::Synced(sync) => {
                 self.latest_pending_sync.take_if(|last| *last == sync);
@@ -109,6 +161,12 @@ impl Node {
                 while let Some((_, written)) = pending.pop_front_if(|(id, _)| id.0 <= sync.0) {
                     writes.durable_bytes = written;
                 }
+                if self.python.as_mut().is_some_and(|python| python.finish_syncs(pending.len())) {
+                    context.rule("flush", || {
+                        "finishes a flush, and resumes any handler that awaits it".to_owned()
+                    });
+                    self.run_handler_reporting_errors(Input::Synced, context);
+                }
             }
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
             Event::Timer(_) | Event::Verb { .. } => {}
@@ -116,17 +174,10 @@ impl Node {
     }
 
     /// Runs one handler of the program, applies its effects, and then reports any error.
-    fn run_handler_reporting_errors(
-        &mut self,
-        handler: &'static str,
-        argument: Value,
-        context: &mut Context<'_>,
-    ) {
+    fn run_handler_reporting_errors(&mut self, input: Input, context: &mut Context<'_>) {
         context.simulate_processing_time(context.settings().work);
         let ready = context.settings().program.clone();
-        let outcome = ready
-            .get()
-            .and_then(|program| self.run_handler_within_budget(program, handler, argument, context));
+        let outcome = ready.get().and_then(|program| self.run_handler_within_budget(program, input, context));
         self.report_role_if_changed(context);
         if let Err(error) = outcome {
             context.rule("error", || format!("stops, because its program failed at line {}", error.line));
@@ -139,10 +190,10 @@ impl Node {
     fn run_handler_within_budget(
         &mut self,
         program: &Program,
-        handler: &'static str,
-        argument: Value,
+        input: Input,
         context: &mut Context<'_>,
     ) -> Result<(), ProgramError> {
+        let handler = input.handler();
         let in_handler = |text| ProgramError { line: program.line_of_handler(handler), column: 0, text };
         let budgets = RunBudgets::new(context.settings());
         let limits = budgets.per_event_limits(context).map_err(in_handler)?;
@@ -154,10 +205,22 @@ impl Node {
             done: Vec::new(),
             was_used: false,
         };
-        let input_steps = argument.size().bytes / 256;
+        let clocks = Clocks::read(context);
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
-        let handled =
-            program.call_handler(handler, argument, &mut self.state.0, &mut turn, limits, lines.as_mut());
+        let (handled, input_steps) = match self.python.as_mut().zip(program.python()) {
+            Some((node, program)) => {
+                (node.handle(program, &input, &mut turn, clocks, limits, lines.as_mut()), 0)
+            }
+            None => {
+                let (argument, host) =
+                    (input.into_rhai_argument(), NodeHost::new(Some(&mut turn)).with_clocks(clocks));
+                let input_steps = argument.size().bytes / 256;
+                (
+                    program.call_handler(handler, argument, &mut self.state.0, host, limits, lines.as_mut()),
+                    input_steps,
+                )
+            }
+        };
         if let Some(lines) = lines {
             context.record_executed_program_lines(lines.iter().copied().collect());
         }
@@ -286,16 +349,34 @@ impl Node {
     }
 
     /// Reports a [`Fact::Becomes`] if the node's role or term has changed. The program declares them by setting the fields `role`
-    /// and `term` of its state (`this`).
+    /// and `term` of its state.
     fn report_role_if_changed(&mut self, context: &mut Context<'_>) {
-        let Some(state) = self.state.0.as_map() else { return };
-        let Some(role) = state.get("role").and_then(Value::as_str) else { return };
-        let term = state.get("term").and_then(Value::as_int).unwrap_or_default();
-        let now = fact::role_from_name(role, term.unsigned_abs());
-        if now != self.role {
+        if let Some(now) = self.declared_role().filter(|now| *now != self.role) {
             self.role = now;
             context.report_fact(Fact::Becomes { role: now });
         }
+    }
+
+    fn declared_role(&self) -> Option<Role> {
+        if let Some(python) = &self.python {
+            return python.role().map(|(name, term)| fact::role_from_name(&name, term.unsigned_abs()));
+        }
+        let state = self.state.0.as_map()?;
+        let term = state.get("term").and_then(Value::as_int).unwrap_or_default();
+        Some(fact::role_from_name(state.get("role")?.as_str()?, term.unsigned_abs()))
+    }
+
+    pub(crate) fn python(&self) -> Option<&PythonNode> {
+        self.python.as_deref()
+    }
+
+    /// The program's in-memory state as a map, in either language.
+    pub(crate) fn fields(&self) -> Value {
+        self.python().map_or_else(|| self.state.0.clone(), PythonNode::state)
+    }
+
+    pub(crate) fn heap_bytes(&self) -> u64 {
+        self.python().map_or_else(|| self.state.0.size().bytes, PythonNode::heap_bytes)
     }
 
     pub fn role(&self) -> Role {

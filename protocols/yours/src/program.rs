@@ -1,15 +1,18 @@
 //! A learner's program: parsed once, then run for one event at a time.
 //!
-//! It is written in Rhai, can call what [`super::host_api`] offers and nothing else, and runs under the limits that the crate's
+//! It is written in Python or Rhai, can call what [`super::host_api`] offers and nothing else, and runs under the limits that the crate's
 //! documentation lists. The statements outside of functions run once, under the limits of one event.
 
 use super::errors;
-use super::host::{HostEffect, NodeHost};
+use super::host::{HostEffect, InvariantHost, NodeHost};
 use super::host_api::{self, HandlerContext, SideEffectWithLine, unknown_function_message};
 use super::lang::{self, EvalInterrupt, Evaluator, Globals, PerEventLimits, ResourceMeter, Script, Value};
 use super::limits::EVENT_LIMITS_AT_RUN_START;
+use super::own_invariants::Failure;
+use super::python_node::PythonProgram;
+use super::value_conversion::describe_value;
 use rhai::{Dynamic, EvalAltResult, ParseError, Position};
-use sim::code::ProgramError;
+use sim::code::{Language, ProgramError, TokenKind};
 use sim::ordered::SortedSet;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -26,11 +29,25 @@ pub const ITEMS: usize = 2_000;
 const HANDLER_ARITY_RANGES: [(&str, usize, usize); 4] =
     [("start", 0, 1), ("request", 1, 1), ("message", 1, 1), ("timer", 1, 1)];
 
-pub struct Program {
+/// The start of the name of a Rhai function that is an invariant.
+const INVARIANT_PREFIX: &str = "invariant_";
+
+enum Code {
+    Rhai(Box<RhaiProgram>),
+    Python(Box<PythonProgram>),
+}
+
+struct RhaiProgram {
     script: Script,
     globals: Globals,
     /// The first line of each handler, in the order of [`HANDLER_ARITY_RANGES`].
     handler_start_line_numbers: [u32; 4],
+    /// The name and the first line of each invariant's function.
+    invariants: Vec<(String, u32)>,
+}
+
+pub struct Program {
+    code: Code,
     /// The identifiers in the source, and the string literals that look like identifiers, such as `"vote"`. They are interned as
     /// `'static` strings for use as message kinds and field names.
     interned_source_words: SortedSet<&'static str>,
@@ -59,7 +76,12 @@ impl Program {
     /// # Errors
     /// Describes the first error and gives its line.
     pub fn parse(text: &str) -> Result<Self, ProgramError> {
-        Self::from_script(Script::parse(text).map_err(|error| syntax_error(&error))?, text)
+        match Language::of(text) {
+            Language::Python => Ok(Self::new(Code::Python(Box::new(PythonProgram::load(text)?)), text)),
+            Language::Rhai => {
+                Self::from_script(Script::parse(text).map_err(|error| syntax_error(&error))?, text)
+            }
+        }
     }
 
     /// Checks that `text` is a valid program: it parses, its handlers are well formed, and its constants can be evaluated.
@@ -68,6 +90,9 @@ impl Program {
     /// Returns the error in the wording that users see, with a hint if there is one. In contrast, [`Program::parse`] returns
     /// the internal error text, which must never change because it can end up in a run's trace hash.
     pub fn validate(text: &str) -> Result<(), ProgramError> {
+        if Language::of(text) == Language::Python {
+            return PythonProgram::load(text).map(|_| ());
+        }
         let script = Script::parse(text)
             .map_err(|wrong| errors::syntax_error_for_display(text, &syntax_error(&wrong)))?;
         Self::from_script(script, text).map(|_| ()).map_err(|error| errors::error_for_display(&error))
@@ -76,31 +101,91 @@ impl Program {
     fn from_script(script: Script, text: &str) -> Result<Self, ProgramError> {
         validate_handler_signatures(&script, text)?;
         let globals = evaluate_constants(&script, text)?;
-        let interned_source_words = sim::code::identifier_like_words(text).map(intern_static).collect();
         let handler_start_line_numbers =
             HANDLER_ARITY_RANGES.map(|(name, ..)| find_line_number_by_prefix(text, &format!("fn {name}")));
-        Ok(Self {
-            script,
-            globals,
-            handler_start_line_numbers,
-            interned_source_words,
-            last_standalone_call_steps: AtomicU64::new(0),
-        })
+        let invariants = find_invariants(&script, text);
+        let program = RhaiProgram { script, globals, handler_start_line_numbers, invariants };
+        Ok(Self::new(Code::Rhai(Box::new(program)), text))
     }
 
-    /// Calls the program's function `handler` with `argument`, and with the node's `state` as `this`. If `executed_lines` is
+    fn new(code: Code, text: &str) -> Self {
+        let interned_source_words = sim::code::identifier_like_words(text).map(intern_static).collect();
+        Self { code, interned_source_words, last_standalone_call_steps: AtomicU64::new(0) }
+    }
+
+    pub(crate) fn python(&self) -> Option<&PythonProgram> {
+        if let Code::Python(program) = &self.code { Some(program) } else { None }
+    }
+
+    pub(crate) fn has_invariants(&self) -> bool {
+        match &self.code {
+            Code::Rhai(program) => !program.invariants.is_empty(),
+            Code::Python(program) => program.has_invariants(),
+        }
+    }
+
+    /// Calls each invariant with `cluster`, a map of the nodes' states. Returns the steps that this took.
+    pub(crate) fn check_rhai_invariants(
+        &self,
+        cluster: &Value,
+        node_count: u16,
+        limits: PerEventLimits,
+    ) -> Result<u64, Failure> {
+        let Code::Rhai(program) = &self.code else { return Ok(0) };
+        let max_value_bytes = limits.max_value_bytes * u64::from(node_count);
+        let (mut host, mut meter) =
+            (InvariantHost { node_count }, ResourceMeter::new(PerEventLimits { max_value_bytes, ..limits }));
+        for (function, first_line) in &program.invariants {
+            let violated = |line, reason| Failure::Violated {
+                name: function[INVARIANT_PREFIX.len()..].to_owned(),
+                line,
+                reason,
+            };
+            let evaluator = Evaluator::new(&program.script, &program.globals, &mut host, &mut meter);
+            return Err(match evaluator.run_function(function, cluster.clone()) {
+                Ok(Value::Unit | Value::Bool(true)) => continue,
+                Ok(Value::Bool(false)) => violated(*first_line, String::new()),
+                Ok(other) => {
+                    let text = format!(
+                        "{function} must return true, false or nothing, not a value of type {}",
+                        other.type_name()
+                    );
+                    Failure::Error(ProgramError { line: *first_line, column: 0, text })
+                }
+                Err(interrupt) => {
+                    let error = runtime_error(&interrupt);
+                    let line = if error.line == 0 { *first_line } else { error.line };
+                    match *interrupt {
+                        EvalInterrupt::Thrown(reason, _) => violated(line, describe_value(&reason)),
+                        _ => Failure::Error(ProgramError { line, ..error }),
+                    }
+                }
+            });
+        }
+        Ok(meter.steps_used())
+    }
+
+    /// Calls a Rhai program's function `handler` with `argument`, and with the node's `state` as `this`. If `executed_lines` is
     /// given, the source lines that ran are added to it.
     pub(crate) fn call_handler(
         &self,
         handler: &str,
         argument: Value,
         state: &mut Value,
-        handler_context: &mut HandlerContext,
+        mut host: NodeHost<'_>,
         limits: PerEventLimits,
         executed_lines: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
-        let (mut host, mut meter) = (NodeHost::new(Some(handler_context)), ResourceMeter::new(limits));
-        let evaluator = Evaluator::new(&self.script, &self.globals, &mut host, &mut meter);
+        let Code::Rhai(program) = &self.code else {
+            let error = ProgramError {
+                line: 1,
+                column: 0,
+                text: "a Python program runs only in a simulation".to_owned(),
+            };
+            return HandlerResult { effects: Vec::new(), steps_used: 0, outcome: Err(error) };
+        };
+        let mut meter = ResourceMeter::new(limits);
+        let evaluator = Evaluator::new(&program.script, &program.globals, &mut host, &mut meter);
         let evaluator = evaluator.with_line_tracing(executed_lines);
         let outcome = match evaluator.run_handler(handler, argument, state) {
             Err(interrupt) => Err(runtime_error(&interrupt)),
@@ -121,10 +206,13 @@ impl Program {
     /// The line on which a handler begins, for errors that have no line of their own.
     pub(crate) fn line_of_handler(&self, handler: &str) -> u32 {
         let index = HANDLER_ARITY_RANGES.iter().position(|(name, ..)| *name == handler);
-        index.map_or(1, |index| self.handler_start_line_numbers[index])
+        match &self.code {
+            Code::Rhai(program) => index.map_or(1, |index| program.handler_start_line_numbers[index]),
+            Code::Python(program) => program.line_of_handler(handler),
+        }
     }
 
-    /// Calls the program's function `handler` directly, without a simulated cluster. The step and memory limits are those that
+    /// Calls a Rhai program's function `handler` directly, without a simulated cluster. The step and memory limits are those that
     /// apply at the start of a run. Returns the side effects that the handler requested, even if it then failed, and any error
     /// with its line.
     pub fn run_handler_outside_simulation(
@@ -139,7 +227,7 @@ impl Program {
             handler,
             argument,
             &mut value,
-            &mut handler_context,
+            NodeHost::new(Some(&mut handler_context)),
             EVENT_LIMITS_AT_RUN_START,
             None,
         );
@@ -194,6 +282,21 @@ fn validate_handler_signatures(script: &Script, text: &str) -> Result<(), Progra
     }
     let text = "nothing here handles what clients ask: write fn request(r) { … }".to_owned();
     Err(ProgramError { line: 1, column: 0, text })
+}
+
+/// Returns the name and line of each invariant, in source order. A function that the program itself uses is an ordinary helper,
+/// whatever its name.
+fn find_invariants(script: &Script, text: &str) -> Vec<(String, u32)> {
+    let named = script.signatures().filter(|(name, arity)| *arity == 1 && name.starts_with(INVARIANT_PREFIX));
+    let code = sim::code::tokenize(text).filter(|(_, kind)| *kind != TokenKind::Comment);
+    let mentions: Vec<&str> = code
+        .map(|(range, _)| text[range].trim_matches('"'))
+        .filter(|word| word.starts_with(INVARIANT_PREFIX))
+        .collect();
+    let unused = named.filter(|(name, _)| mentions.iter().filter(|word| *word == name).count() == 1);
+    let by_line: BTreeSet<_> =
+        unused.map(|(name, _)| (find_line_number_by_prefix(text, &format!("fn {name}(")), name)).collect();
+    by_line.into_iter().map(|(line, name)| (name.to_owned(), line)).collect()
 }
 
 /// Evaluates the top-level statements once, at load time. They may define only constants, which all functions can read.

@@ -2,6 +2,7 @@
 //! doing without services.
 
 use super::invariants::Invariant;
+use super::programs::BuiltInLanguage;
 use super::settings::{ConsistencyModel, Settings, WorkloadKind};
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::prelude::*;
@@ -24,6 +25,9 @@ pub(crate) struct MoreSettings {
     /// Requires that every write that your program acknowledges can still be read after any one node is lost for good.
     #[switch(off)]
     pub survive_node_loss: bool,
+    /// The language of the built-in program. Your own program can be in either language.
+    #[choice]
+    pub language: BuiltInLanguage,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
@@ -36,19 +40,24 @@ pub(crate) enum Requirement {
     /// While one node is down or cut off, every acknowledged write can be read from the others.
     #[always("survives-node-loss", only_claimed)]
     SurvivesNodeLoss,
+    /// The invariants that your program defines hold after every event.
+    #[always("own-invariants", only_claimed)]
+    OwnInvariants,
 }
 
 /// The smallest cluster that still has a majority without one of its nodes.
 const MIN_NODES: u16 = 3;
 
 impl Requirement {
+    /// The two requirements that a setting can ask for.
     pub const BOTH: [Self; 2] = [Self::MajorityProgress, Self::SurvivesNodeLoss];
 
-    /// The setting that asks for this guarantee, and whether it is on.
+    /// The setting that asks for one of [`Self::BOTH`], and whether it is on.
     fn switch(self, settings: &Settings) -> (&'static str, bool) {
-        match self {
-            Self::MajorityProgress => ("majority_progress", settings.more().majority_progress),
-            Self::SurvivesNodeLoss => ("survive_node_loss", settings.more().survive_node_loss),
+        if self == Self::MajorityProgress {
+            ("majority_progress", settings.more().majority_progress)
+        } else {
+            ("survive_node_loss", settings.more().survive_node_loss)
         }
     }
 

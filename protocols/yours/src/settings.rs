@@ -3,8 +3,10 @@
 use super::external::ExternalProgram;
 use super::invariants::Invariant;
 use super::program::Program;
+use super::programs::{BuiltInLanguage, PYTHON_BUG_EDITS};
+use super::python_node::PythonProgram;
 use super::requirements::MoreSettings;
-use sim::code::ProgramError;
+use sim::code::{Language, ProgramError};
 use sim::{ActorId, ParameterValue, Parameters, Span};
 use std::sync::{Arc, OnceLock};
 use workload::Workload;
@@ -128,7 +130,7 @@ pub struct Potholes {
 }
 
 /// A text replacement that injects one deliberate bug into a built-in program, as `(is_enabled, correct line, buggy line)`.
-type BugInjectionEdit = (fn(&Potholes) -> bool, &'static str, &'static str);
+pub(crate) type BugInjectionEdit = (fn(&Potholes) -> bool, &'static str, &'static str);
 
 const BUG_INJECTION_EDITS: [BugInjectionEdit; 3] = [
     (|potholes| potholes.count_twice, "        if r.msg_id > (this.last[r.src] ?? 0) {\n", "        {\n"),
@@ -162,6 +164,14 @@ impl ParsedProgram {
     pub fn get(&self) -> Result<&Program, ProgramError> {
         let none = || ProgramError { line: 1, column: 0, text: "there is no program".to_owned() };
         self.parse_result.as_ref().ok_or_else(none)?.as_ref().as_ref().map_err(Clone::clone)
+    }
+
+    pub(crate) fn python(&self) -> Option<&PythonProgram> {
+        self.get().ok()?.python()
+    }
+
+    pub(crate) fn language(&self) -> Language {
+        if self.python().is_some() { Language::Python } else { Language::Rhai }
     }
 }
 
@@ -204,7 +214,7 @@ impl WorkloadKind {
         }
     }
 
-    /// The source of the built-in program for this workload, which tolerates all the lab's faults.
+    /// The source of the built-in Rhai program for this workload, which tolerates all the lab's faults.
     pub fn built_in_source(self) -> &'static str {
         match self {
             WorkloadKind::Broadcast => include_str!("programs/broadcast.rhai"),
@@ -277,17 +287,21 @@ impl Settings {
     }
 
     /// Returns the built-in example program for the workload, with the enabled deliberate bugs injected. Each combination of
-    /// workload and bugs is parsed once and cached.
+    /// workload, language and bugs is parsed once and cached.
     fn built_in_program(&self) -> Arc<Result<Program, ProgramError>> {
         const POTHOLE_COMBINATIONS: usize = 1 << BUG_INJECTION_EDITS.len();
+        const SLOTS: usize = WorkloadKind::WORDS.len() * BuiltInLanguage::WORDS.len() * POTHOLE_COMBINATIONS;
         type Slot = OnceLock<Arc<Result<Program, ProgramError>>>;
-        static PARSED_PROGRAMS: [Slot; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS] =
-            [const { OnceLock::new() }; WorkloadKind::WORDS.len() * POTHOLE_COMBINATIONS];
+        static PARSED_PROGRAMS: [Slot; SLOTS] = [const { OnceLock::new() }; SLOTS];
         let enabled = BUG_INJECTION_EDITS.map(|(is_enabled, ..)| usize::from(is_enabled(&self.potholes)));
         let pothole_bits: usize = enabled.iter().enumerate().map(|(index, bit)| bit << index).sum();
-        let source = self.workload.built_in_source();
+        let language = self.more().language;
+        let (source, index) = (
+            language.source(self.workload),
+            self.workload as usize * BuiltInLanguage::WORDS.len() + language as usize,
+        );
         let read = || Arc::new(Program::parse(&inject_enabled_bugs(source, &self.potholes)));
-        match PARSED_PROGRAMS.get(self.workload as usize * POTHOLE_COMBINATIONS + pothole_bits) {
+        match PARSED_PROGRAMS.get(index * POTHOLE_COMBINATIONS + pothole_bits) {
             Some(slot) => Arc::clone(slot.get_or_init(read)),
             None => read(),
         }
@@ -324,7 +338,8 @@ fn services_named_in(source: &str) -> Vec<&'static str> {
 
 /// Returns `source`, the text of a built-in program, with each deliberate bug that `potholes` enables edited in.
 pub fn inject_enabled_bugs(source: &str, potholes: &Potholes) -> String {
-    let in_force = BUG_INJECTION_EDITS.iter().filter(|(is_enabled, ..)| is_enabled(potholes));
+    let in_force =
+        BUG_INJECTION_EDITS.iter().chain(&PYTHON_BUG_EDITS).filter(|(is_enabled, ..)| is_enabled(potholes));
     in_force.fold(source.to_owned(), |text, (_, right, wrong)| text.replace(right, wrong))
 }
 

@@ -17,6 +17,7 @@ impl Serialize for SerializableValue {
         let state = |value: &Value| SerializableValue(value.clone());
         match &self.0 {
             Value::Int(number) => serializer.serialize_i64(*number),
+            Value::Float(number) => serializer.serialize_f64(*number),
             Value::Bool(flag) => serializer.serialize_bool(*flag),
             Value::Str(text) => serializer.serialize_str(text),
             Value::Array(array) => serializer.collect_seq(array.iter().map(state)),
@@ -35,6 +36,7 @@ pub fn to_json(value: &Value) -> Result<Json, String> {
         Value::Unit => Json::Null,
         Value::Bool(flag) => (*flag).into(),
         Value::Int(number) => (*number).into(),
+        Value::Float(number) => (*number).into(),
         Value::Char(letter) => Json::String(letter.to_string()),
         Value::Str(text) => text.as_str().into(),
         Value::Array(array) => Json::Array(array.iter().map(to_json).collect::<Result<_, _>>()?),

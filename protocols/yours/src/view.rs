@@ -4,6 +4,7 @@ use super::client::{PlannedRequest, request_label};
 use super::node::Node;
 use super::value_conversion::{describe_value, summarize_json_for_display, truncate_chars};
 use super::{Actor, ServiceActor, Storage, UserProgramProtocol, names::trace_text_for_display};
+use sim::code::Language;
 use sim::prelude::*;
 use sim::view::{StatePanel, TableEntry, TableRow};
 use std::collections::BTreeSet;
@@ -61,7 +62,7 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
         (label, 0) => format!("Reports its role as {label}"),
         (label, term) => format!("Reports its role as {label} in term {term}"),
     };
-    for (name, value) in node.state.0.as_map().iter().flat_map(|it| it.iter()).take(MAX_INSPECTOR_FIELDS) {
+    for (name, value) in node.fields().as_map().iter().flat_map(|it| it.iter()).take(MAX_INSPECTOR_FIELDS) {
         add_inspector_field(view, name, describe_value(value));
     }
     view.add_field("disk", "stored on disk", pluralize(disk.key_count() as u64, "key"), "");
@@ -70,7 +71,9 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
 /// Returns a table with one row per node and one column per state field.
 pub(super) fn state_panels(cluster: &Cluster<'_, UserProgramProtocol>) -> Vec<StatePanel> {
     let nodes = cluster.actors.iter().filter(|(id, ..)| id.is_node());
-    let states = nodes.map(|(id, actor, _)| (*id, actor.and_then(|it| it.node()?.state.0.as_map())));
+    let fields: Vec<_> =
+        nodes.map(|(id, actor, _)| (*id, actor.and_then(|it| Some(it.node()?.fields())))).collect();
+    let states = fields.iter().map(|(id, fields)| (*id, fields.as_ref().and_then(|it| it.as_map())));
     let mut names: BTreeSet<Arc<str>> = BTreeSet::new();
     for state in states.clone().filter_map(|(_, state)| state) {
         names.extend(state.keys().iter().take(MAX_STATE_TABLE_COLUMNS).map(|name| Arc::from(name.as_str())));
@@ -84,6 +87,9 @@ pub(super) fn state_panels(cluster: &Cluster<'_, UserProgramProtocol>) -> Vec<St
         TableRow::for_actor(id, columns.iter().map(|name| entry(name).unwrap_or_default()))
     });
     let headings = columns.iter().map(|name| truncate_chars(name, MAX_CELL_CHARS));
-    let legend = "Each column shows one field of “this”, the node's in-memory state.";
+    let legend = match cluster.settings.program.language() {
+        Language::Rhai => "Each column shows one field of “this”, the node's in-memory state.",
+        Language::Python => "Each column shows one attribute of “self”, the node's in-memory state.",
+    };
     vec![StatePanel::table("What nodes remember", legend, headings, rows)]
 }

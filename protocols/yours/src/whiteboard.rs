@@ -21,11 +21,11 @@ pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar
     Whiteboard { panels: vec![requests_panel(cluster, past), node_states_panel(cluster)] }
 }
 
-/// Builds the table of node states, with a column for each node and a row for each state field. The learner's program keeps those
-/// fields in `this`.
+/// Builds the table of node states, with a column for each node and a row for each state field.
 fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
     let mut grid = Grid { corner_label: "node".to_owned(), ..Grid::default() };
     let row = |name: &str| GridRow::new(DiagramItem::new(name, ItemStyle::Plain));
+    let variable = cluster.settings.program.language().state_variable();
     grid.rows.push(row("status"));
     for (column, (id, actor, disk)) in cluster.actors.iter().filter(|(id, ..)| id.is_node()).enumerate() {
         grid.column_headings.push(id.to_string());
@@ -34,13 +34,14 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
                 let role = node.role();
                 let style =
                     if role.rank == RoleCategory::Leader { ItemStyle::Leader } else { ItemStyle::Faint };
-                (if role.label == "node" { "running" } else { role.label }, style, Some(&node.state.0))
+                (if role.label == "node" { "running" } else { role.label }, style, Some(node.fields()))
             }
             _ => ("down", ItemStyle::Down, None),
         };
         let detail = format!("Its disk holds {}.", pluralize(disk.key_count() as u64, "key"));
         grid.rows[0].cells.push(Some(DiagramItem::new(status, style).tooltip(&detail).selecting(*id)));
-        for (name, value) in state.map(displayed_fields).unwrap_or_default() {
+        for (name, value) in state.as_ref().map(|state| displayed_fields(state, variable)).unwrap_or_default()
+        {
             let index = grid.rows.iter().position(|row| row.heading.text == name).unwrap_or(grid.rows.len());
             if index > MAX_SHOWN_FIELDS {
                 continue;
@@ -58,12 +59,12 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
 
 /// Returns up to [`MAX_SHOWN_FIELDS`] fields of a node's `state` for display, as `(label, value)` pairs with labels such as
 /// `this.log`. A small map that contains arrays, maps or functions is expanded into one field per entry.
-fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
+fn displayed_fields<'a>(state: &'a Value, variable: &str) -> Vec<(String, &'a Value)> {
     let Some(state) = state.as_map() else { return Vec::new() };
     let mut spare = MAX_SHOWN_FIELDS.saturating_sub(state.keys().len());
     let mut fields = Vec::new();
     for (name, value) in state.iter().take(MAX_SHOWN_FIELDS) {
-        let name = format!("this.{}", one_line_label(name));
+        let name = format!("{variable}.{}", one_line_label(name));
         let is_nested = |values: &[Value]| {
             values.len() <= MAX_EXPANDED_MAP_ENTRIES.min(spare + 1) && values.iter().any(Value::is_container)
         };

@@ -9,14 +9,15 @@ use ::lessons::assignment::similarity::SubmissionFingerprint;
 use serde_json::{Value, json};
 
 use super::{GradedSubmission, grade_submission, list_submissions, read_submission, unique_display_names};
-use crate::cli::marking::AssignmentFile;
+use crate::cli::marking::{AssignmentFile, is_python_program};
 use crate::cli::terminal::escape_control_chars;
 use crate::cli::wording::punctuate_as_sentence;
 use crate::cli::worker::ResourceLimits;
 use crate::cli::{CliError, atomic_write};
 use args::GradeArgs;
 
-const UPLOAD_INSTRUCTIONS_TEXT: &str = "Upload one text file that contains the link from “Submit”";
+const UPLOAD_INSTRUCTIONS_TEXT: &str =
+    "Upload one text file that contains the link from “Submit”, or your Python program";
 
 /// Grades a student's upload and writes the Gradescope results to `results_path`. An unusable upload still gets a results file,
 /// which says what is wrong. Returns the path or link that was submitted, and its grade.
@@ -80,25 +81,29 @@ fn ensure_inputs_not_overwritten(args: &GradeArgs, results_path: &Path) -> Resul
     Ok(())
 }
 
-/// Returns the one uploaded file or link to grade, ignoring any other files that contain no run. Fails if there is nothing to
-/// grade, or if several files contain a run.
+/// Returns the one uploaded file or link to grade, ignoring any other files. A Python program counts if there is no run.
+/// Fails if there is nothing to grade, or if several files contain a run.
 fn select_submission(args: &GradeArgs) -> Result<String, String> {
     let mut files =
         list_submissions(&args.handed_in, args.assignment.as_deref()).map_err(|error| error.to_string())?;
     // An uploaded symbolic link could point at the instructor's solution.
     let assignment = args.assignment.as_deref().and_then(|path| path.canonicalize().ok());
     files.retain(|file| !Path::new(file).is_symlink() && Path::new(file).canonicalize().ok() != assignment);
+    let mut contents = "a run";
     if files.len() > 1 {
         let has_run = |text: String| {
             ::run::text_format::has_run_header(&text) || ::run::pasted_link::extract_link(&text).is_ok()
         };
-        files.retain(|file| read_submission(file).is_ok_and(has_run));
+        let (runs, mut others): (Vec<_>, Vec<_>) =
+            files.into_iter().partition(|file| read_submission(file).is_ok_and(has_run));
+        others.retain(|file| read_submission(file).is_ok_and(|text| is_python_program(&text)));
+        (files, contents) = if runs.is_empty() { (others, "a program") } else { (runs, contents) };
     }
     match &files[..] {
         [] => Err("no link or saved run was found".to_owned()),
         [file] => Ok(file.clone()),
         [_, _, ..] => Err(format!(
-            "more than one file contains a run ({})",
+            "more than one file contains {contents} ({})",
             unique_display_names(&files[..2]).join(", ")
         )),
     }

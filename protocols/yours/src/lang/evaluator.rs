@@ -140,15 +140,29 @@ impl<'a> Evaluator<'a> {
         let script = self.script;
         let with_arity = |arity| script.find_function(script.lookup_name(name)?, arity, Some(state));
         let Some(handler) = with_arity(1).or_else(|| with_arity(0)) else { return Ok(()) };
-        let cells = &self.globals.captured_values;
-        self.meter.charge_steps(cells.len() as u64)?;
-        self.meter.charge_allocation(cells.iter().flatten().map(|value| value.size().bytes).sum())?;
-        self.captured_values = cells.clone();
+        self.load_captured_constants()?;
         let arguments = std::iter::once(argument).take(handler.parameters.len()).collect();
         match self.call_script_fn(handler, Some(state), arguments, PassingMode::Copied) {
             Err(interrupt) if !matches!(*interrupt, EvalInterrupt::Exit) => Err(interrupt),
             _ => self.meter.check_value_limits(state),
         }
+    }
+
+    /// Calls the program's function `name` with one argument and without `this`. Returns `()` if there is no such function.
+    pub fn run_function(mut self, name: &str, argument: Value) -> EvalResult {
+        let script = self.script;
+        let function = script.lookup_name(name).and_then(|name| script.find_function(name, 1, None));
+        let Some(function) = function else { return Ok(Value::Unit) };
+        self.load_captured_constants()?;
+        self.call_script_fn(function, None, vec![argument], PassingMode::Borrowed)
+    }
+
+    fn load_captured_constants(&mut self) -> EvalResult<()> {
+        let cells = &self.globals.captured_values;
+        self.meter.charge_steps(cells.len() as u64)?;
+        self.meter.charge_allocation(cells.iter().flatten().map(|value| value.size().bytes).sum())?;
+        self.captured_values = cells.clone();
+        Ok(())
     }
 
     /// Evaluates an expression to a value that the caller may keep. Unlike `evaluate_without_copy_charge`, it charges for a copy if the

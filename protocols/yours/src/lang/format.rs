@@ -28,6 +28,7 @@ pub(super) fn write_debug(value: &Value, text: &mut String, meter: &mut Resource
     meter.charge_steps(2)?;
     // Writing to a string cannot fail.
     let _ = match value {
+        Value::Float(number) => write!(text, "{number:?}"),
         Value::Unit | Value::CapturedVariable(_) => write!(text, "()"),
         Value::Bool(flag) => write!(text, "{flag}"),
         Value::Int(number) => write!(text, "{number}"),

@@ -26,7 +26,7 @@ const MAX_BUILTIN_ARGUMENTS: usize = 4;
 /// Converts a [`Value`] to Rhai's own value type, `Dynamic`. A function pointer loses its bound arguments.
 pub fn to_dynamic(value: &Value) -> Dynamic {
     match value {
-        Value::Unit | Value::CapturedVariable(_) => Dynamic::UNIT,
+        Value::Unit | Value::Float(_) | Value::CapturedVariable(_) => Dynamic::UNIT,
         Value::Bool(flag) => (*flag).into(),
         Value::Int(number) => (*number).into(),
         Value::Char(letter) => (*letter).into(),

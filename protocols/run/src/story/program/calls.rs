@@ -82,7 +82,7 @@ impl Call {
     pub fn takes_charge(&self) -> bool {
         let me = self.node.to_string();
         self.changes().any(|(field, _, now)| {
-            now == "leader"
+            now.as_str().is_some_and(|role| role.eq_ignore_ascii_case("leader"))
                 || field.to_lowercase().contains("leader") && *now == *me
                 || self.broadcasts && is_scalar(now)
         })

@@ -78,6 +78,7 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
             None => sentences.push(opening),
         }
         sentences.extend(suspect.remarks);
+        let sentences = sentences.into_iter().map(|sentence| source.spell_missing_values(sentence)).collect();
         beats.push(Beat { sentences, code, ..Beat::new(event, Purpose::Link, String::new()) });
     }
     add_lost_copies(meter, narrator, &writes, beats).await;

@@ -4,6 +4,7 @@
 //! nodes that execute different entries at one index, two leaders with one number, a stored field that is forgotten, a client's
 //! value that disappears, and a late message that is acted on. Each remark states something that the recorded states show.
 
+use super::super::harm::HarmKind;
 use super::super::steps::Narrator;
 use super::calls::{Call, State, holders, holds, is_scalar, list_change, show, states_at};
 use super::source::{Cursor, Source};
@@ -64,6 +65,8 @@ pub(super) fn rank(
         error.filter(|it| it.matters && narrator.rules_in(it.event).iter().any(|it| it.rule_id == "error"));
     if let Some(fact) = error.next() {
         inquiry.accuse(fact.event, 20, None);
+    } else if narrator.failure.harm.kind == HarmKind::Violation("own-invariants") {
+        inquiry.accuse(narrator.failure.harm.event, 20, None);
     } else if !is_explained && narrator.witnesses.iter().all(|it| it.outcome == OperationOutcome::Unknown) {
         inquiry.describe_standstill();
     }

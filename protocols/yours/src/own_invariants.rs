@@ -1,0 +1,108 @@
+//! Checks the invariants that the learner's program defines, after every event at a node.
+//!
+//! They run inside the monitor and have a budget of their own, so adding an invariant never changes what the nodes do.
+
+use super::budgets::InvariantBudget;
+use super::errors::reword_error_with_hint;
+use super::invariants::Invariant;
+use super::lang::{Map, Value};
+use super::node::{INTERPRETER_STEPS_PER_COST_UNIT, Node};
+use super::python_node::PythonChecker;
+use super::requirements::Requirement;
+use super::settings::{ParsedProgram, Settings};
+use sim::code::ProgramError;
+use sim::prelude::*;
+use std::panic::{RefUnwindSafe, UnwindSafe};
+
+/// Why a check did not pass.
+pub(crate) enum Failure {
+    /// An invariant does not hold. `reason` is the message of its assertion, and may be empty.
+    Violated {
+        name: String,
+        line: u32,
+        reason: String,
+    },
+    /// An invariant has an error of its own.
+    Error(ProgramError),
+    OverBudget,
+}
+
+impl Failure {
+    /// Reports a failure that was found after an event at `node`.
+    pub fn report(self, node: ActorId, report: &mut MonitorReport) {
+        match self {
+            Self::Violated { name, line, reason } => {
+                let separator = if reason.is_empty() { "" } else { ": " };
+                let sentence = format!(
+                    "the invariant {name} (line {line}) fails after an event at {node}{separator}{reason}"
+                );
+                report.violation(Requirement::OwnInvariants, sentence);
+            }
+            Self::Error(ProgramError { line, text, .. }) => {
+                let sentence =
+                    format!("an invariant has an error at line {line}: {}", reword_error_with_hint(&text));
+                report.violation(Invariant::NoProgramError, sentence);
+            }
+            Self::OverBudget => {
+                let sentence = "the invariants have used all the steps that this run allows. They run after every event, so \
+                                check less each time, such as only the end of a log";
+                report.violation(Invariant::NoProgramError, sentence.to_owned());
+            }
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct OwnInvariants {
+    program: ParsedProgram,
+    node_count: u16,
+    budget: InvariantBudget,
+    rhai_states: SortedMap<ActorId, Value>,
+    python: Option<PythonChecker>,
+}
+
+// Rhai's types allow interior mutability, but the program and the states are never changed in place.
+impl UnwindSafe for OwnInvariants {}
+impl RefUnwindSafe for OwnInvariants {}
+
+impl OwnInvariants {
+    /// Returns `None` if the program has no invariants.
+    pub fn new(settings: &Settings) -> Option<Self> {
+        let program = settings.program.get().ok().filter(|program| program.has_invariants())?;
+        Some(Self {
+            program: settings.program.clone(),
+            node_count: settings.nodes,
+            budget: InvariantBudget::new(settings),
+            rhai_states: SortedMap::new(),
+            python: program.python().map(|program| PythonChecker::new(program, settings.nodes)),
+        })
+    }
+
+    pub fn on_crash(&mut self, id: ActorId) {
+        self.rhai_states.remove(&id);
+        if let Some(checker) = &mut self.python {
+            checker.forget(id);
+        }
+    }
+
+    /// Checks the invariants after an event at the node `id`. Returns the CPU cost, as a number of typical events.
+    pub fn check(&mut self, at: Time, id: ActorId, node: &Node) -> Result<u64, Failure> {
+        let (program, limits) = (self.program.get().map_err(Failure::Error)?, InvariantBudget::limits(at));
+        let steps = match (&mut self.python, program.python(), node.python()) {
+            (Some(checker), Some(program), Some(node)) => checker.check(program, id, node, limits)?,
+            _ => {
+                self.rhai_states.insert(id, node.state.0.clone());
+                let cluster: Map = self
+                    .rhai_states
+                    .iter()
+                    .map(|(id, state)| (id.to_string().into(), state.clone()))
+                    .collect();
+                program.check_rhai_invariants(&cluster.into(), self.node_count, limits)?
+            }
+        };
+        self.budget
+            .spend(steps, at)
+            .then_some(steps / INTERPRETER_STEPS_PER_COST_UNIT)
+            .ok_or(Failure::OverBudget)
+    }
+}

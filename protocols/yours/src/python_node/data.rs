@@ -1,0 +1,154 @@
+//! Converts between Python values and the JSON data of messages and disks.
+
+use crate::lang::{self, format_bytes};
+use python::{Error, Machine, Value, View};
+use serde_json::{Map, Value as Json};
+
+/// The deepest nesting of lists and dicts, as for Rhai. It also stops the conversion of a value that contains itself.
+const MAX_DEPTH: u32 = 100;
+/// The size that the limits count for a number, a key or a list, and for a dict without its entries.
+const VALUE_BYTES: u64 = 32;
+const DICT_BYTES: u64 = 128;
+const ENCODED_BYTES_PER_STEP: u64 = 8;
+
+pub(super) fn decode(machine: &mut Machine, json: &Json) -> Result<Value, Error> {
+    match json {
+        Json::Null => Ok(Value::None),
+        Json::Bool(flag) => Ok(Value::Bool(*flag)),
+        Json::Number(number) => match number.as_i64() {
+            Some(number) => Ok(Value::Int(number)),
+            None if number.is_u64() => machine.new_int(&number.to_string()),
+            None => Ok(Value::Float(number.as_f64().unwrap_or_default())),
+        },
+        Json::String(text) => machine.new_str(text),
+        Json::Array(items) => {
+            let items = items.iter().map(|item| decode(machine, item)).collect::<Result<_, _>>()?;
+            machine.new_list(items)
+        }
+        Json::Object(fields) => decode_object(machine, fields, None),
+    }
+}
+
+/// Converts a JSON object to a dict. A `sender` becomes its `"src"`.
+pub(super) fn decode_object(
+    machine: &mut Machine,
+    fields: &Map<String, Json>,
+    sender: Option<&str>,
+) -> Result<Value, Error> {
+    let mut entries = Vec::with_capacity(fields.len() + 1);
+    for (key, value) in fields {
+        entries.push((machine.new_str(key)?, decode(machine, value)?));
+    }
+    if let Some(sender) = sender {
+        entries.push((machine.new_str("src")?, machine.new_str(sender)?));
+    }
+    machine.new_dict(&entries)
+}
+
+/// Converts a value of at most `max_bytes` to JSON, and returns it with its size. The work is charged even if it fails.
+pub(super) fn encode(machine: &mut Machine, value: Value, max_bytes: u64) -> Result<(Json, u64), Error> {
+    let mut encoder = Encoder { machine, bytes: 0, max_bytes };
+    let json = encoder.encode(value, 0);
+    let bytes = encoder.bytes;
+    machine.charge_steps(bytes.min(max_bytes) / ENCODED_BYTES_PER_STEP)?;
+    Ok((json?, bytes))
+}
+
+/// Converts JSON to the form in which a disk holds it. Unlike [`lang::Value::from_json`], this keeps floats.
+pub(super) fn to_stored(json: &Json) -> lang::Value {
+    match json {
+        Json::Number(number) if number.is_f64() => lang::Value::Float(number.as_f64().unwrap_or_default()),
+        Json::Array(items) => items.iter().map(to_stored).collect::<Vec<_>>().into(),
+        Json::Object(fields) => {
+            lang::Map::from_fields(fields.iter().map(|(key, it)| (key.as_str(), to_stored(it)))).into()
+        }
+        scalar => lang::Value::from_json(scalar),
+    }
+}
+
+/// The text of a string, or of an enum member that is also a string.
+pub(super) fn as_text(machine: &Machine, value: Value) -> Option<&str> {
+    if let View::Str(text) = view_as_data(machine, value) { Some(text) } else { None }
+}
+
+/// Views a member of a `StrEnum` or an `IntEnum` as its value, as `json.dumps` does.
+fn view_as_data(machine: &Machine, member: Value) -> View<'_> {
+    match machine.view(member) {
+        View::Enum { value, .. } if machine.attribute(member, "__add__").is_some() => machine.view(value),
+        view => view,
+    }
+}
+
+struct Encoder<'a> {
+    machine: &'a Machine,
+    bytes: u64,
+    max_bytes: u64,
+}
+
+impl Encoder<'_> {
+    fn count(&mut self, bytes: u64) -> Result<(), Error> {
+        self.bytes += bytes;
+        if self.bytes > self.max_bytes {
+            let limit = format_bytes(self.max_bytes);
+            return Err(Error::limit(format!(
+                "a message or a value on disk is too large. At this point in the run, the limit is {limit}"
+            )));
+        }
+        Ok(())
+    }
+
+    fn encode(&mut self, value: Value, depth: u32) -> Result<Json, Error> {
+        let machine = self.machine;
+        self.count(VALUE_BYTES)?;
+        if depth >= MAX_DEPTH {
+            let text = format!(
+                "a message or a value on disk is nested more than {MAX_DEPTH} levels deep. Does it contain itself?"
+            );
+            return Err(Error::limit(text));
+        }
+        Ok(match view_as_data(machine, value) {
+            View::None => Json::Null,
+            View::Bool(flag) => flag.into(),
+            View::Int(number) => number.into(),
+            View::Float(number) if number.is_finite() => number.into(),
+            View::Str(text) => self.count(text.len() as u64).map(|()| text.into())?,
+            View::List(items) | View::Tuple(items) => {
+                Json::Array(items.iter().map(|item| self.encode(*item, depth + 1)).collect::<Result<_, _>>()?)
+            }
+            View::Dict(entries) => {
+                self.count(DICT_BYTES + VALUE_BYTES * entries.len() as u64)?;
+                let mut fields = Map::new();
+                for (key, item) in entries {
+                    let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
+                    self.count(key.len() as u64)?;
+                    fields.insert(key.to_owned(), self.encode(item, depth + 1)?);
+                }
+                Json::Object(fields)
+            }
+            other => return Err(invalid_value(&other, machine.type_name(value))),
+        })
+    }
+}
+
+fn invalid_key(type_name: &str) -> Error {
+    let text = format!(
+        "the keys of a dict in a message or on disk must be strings, not {type_name}. Use str(key) or list(d.items())"
+    );
+    Error::exception("TypeError", text)
+}
+
+fn invalid_value(view: &View<'_>, type_name: &str) -> Error {
+    let advice = match view {
+        View::Float(_) | View::BigInt(_) => {
+            return Error::exception(
+                "ValueError",
+                "a number in a message or on disk must be finite and fit in 64 bits",
+            );
+        }
+        View::Set(_) => "Convert it with sorted(…)",
+        View::Enum { .. } => "Use its .name or its .value",
+        View::Instance { .. } => "Convert it to a dict, for example with dataclasses.asdict(…)",
+        _ => "Use None, booleans, numbers, strings, lists and dicts",
+    };
+    Error::exception("TypeError", format!("Object of type {type_name} is not JSON serializable. {advice}"))
+}

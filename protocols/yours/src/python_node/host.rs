@@ -1,0 +1,301 @@
+//! Implements the `_host` calls of `potholes.py`, by recording the same effects as a Rhai program does.
+
+use super::ALARM_TIMER;
+use super::data::{as_text, encode, to_stored};
+use crate::host::{
+    Clocks, HostEffect, MAX_EFFECTS_PER_EVENT, MAX_TIMER_DELAY_MS, NO_NODE_IN_INVARIANT, actor_id_value,
+};
+use crate::host_api::HandlerContext;
+use crate::lang::{self, PerEventLimits, format_bytes};
+use crate::storage::{WriteKind, WriteRecord};
+use crate::value_conversion::{SerializableValue, truncate_chars};
+use python::{Error, Host, Location, Machine, Value, View};
+use serde_json::{Map, Value as Json};
+use sim::prelude::*;
+
+const MAX_LOGGED_CHARS: usize = 300;
+const MAX_NAME_BYTES: usize = 1_000;
+const STEPS_PER_EFFECT: u64 = 80;
+/// The cost of a call that raises an exception. It may have looked at a huge argument first, and a loop can catch the exception.
+const STEPS_PER_FAILED_CALL: u64 = 50_000;
+
+/// Counts a node's calls of `flush`, which finish in order.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Syncs {
+    pub started: i64,
+    pub finished: i64,
+    pub last_awaited: i64,
+}
+
+/// The host of a node during one event.
+pub(super) struct PythonHost<'a> {
+    context: &'a mut HandlerContext,
+    clocks: Clocks,
+    max_value_bytes: u64,
+    bytes_sent: u64,
+    pub syncs: &'a mut Syncs,
+    /// The effects requested so far, each with the line that caused it.
+    pub effects: Vec<(u32, HostEffect)>,
+}
+
+impl Host for PythonHost<'_> {
+    fn print(&mut self, text: &str, at: Location<'_>) -> Result<(), Error> {
+        let line = truncate_chars(text.trim_end(), MAX_LOGGED_CHARS).replace('\n', " ");
+        self.record(HostEffect::Log(line), at.line)
+    }
+
+    fn random(&mut self) -> u64 {
+        self.context.draw.random()
+    }
+
+    fn call(
+        &mut self,
+        machine: &mut Machine,
+        name: &str,
+        args: &[Value],
+        at: Location<'_>,
+    ) -> Result<Value, Error> {
+        let HandlerContext { me, nodes, .. } = *self.context;
+        match (name, args) {
+            ("me", _) => new_id(machine, me),
+            ("nodes", _) => new_node_list(machine, nodes, None),
+            ("others", _) => new_node_list(machine, nodes, Some(me)),
+            ("monotonic_ns", _) => Ok(Value::Int(self.clocks.monotonic_ns)),
+            ("wall_clock", _) => Ok(Value::Int(self.clocks.wall_ms)),
+            ("watch_sync", [Value::Int(number)]) => {
+                self.syncs.last_awaited = self.syncs.last_awaited.max(*number);
+                Ok(Value::Bool(*number > self.syncs.finished))
+            }
+            ("flush", _) => {
+                machine.charge_steps(STEPS_PER_EFFECT)?;
+                self.record(HostEffect::Sync, at.line)?;
+                self.syncs.started += 1;
+                Ok(Value::Int(self.syncs.started))
+            }
+            _ => {
+                let effect = self.effect(machine, name, args);
+                machine.charge_steps(if effect.is_ok() {
+                    STEPS_PER_EFFECT
+                } else {
+                    STEPS_PER_FAILED_CALL
+                })?;
+                self.record(effect?, at.line).map(|()| Value::None)
+            }
+        }
+    }
+}
+
+impl<'a> PythonHost<'a> {
+    pub fn new(
+        context: &'a mut HandlerContext,
+        clocks: Clocks,
+        limits: PerEventLimits,
+        syncs: &'a mut Syncs,
+    ) -> Self {
+        Self {
+            context,
+            clocks,
+            max_value_bytes: limits.max_value_bytes,
+            bytes_sent: 0,
+            syncs,
+            effects: Vec::new(),
+        }
+    }
+
+    fn record(&mut self, effect: HostEffect, line: u32) -> Result<(), Error> {
+        if self.effects.len() >= MAX_EFFECTS_PER_EVENT {
+            return Err(Error::limit(format!(
+                "handling one event produced more than {MAX_EFFECTS_PER_EVENT} messages, timers, writes and lines of output"
+            )));
+        }
+        self.effects.push((line, effect));
+        Ok(())
+    }
+
+    fn effect(&mut self, machine: &mut Machine, name: &str, args: &[Value]) -> Result<HostEffect, Error> {
+        let timer_name = |value| name_argument(machine, value, "a timer's name");
+        Ok(match (name, args) {
+            ("send", &[to, body]) => {
+                let to = name_argument(machine, to, "the destination of a message")?;
+                let (body, bytes) = self.encode_body(machine, body)?;
+                self.send(&to, body, bytes)?
+            }
+            ("reply", &[request, body]) => self.reply(machine, request, body)?,
+            ("set_timer", &[name, ms]) => HostEffect::SetTimer { name: timer_name(name)?, delay: delay(ms)? },
+            ("cancel_timer", &[name]) => HostEffect::CancelTimer { name: timer_name(name)? },
+            ("wake_at", &[Value::Int(deadline)]) => {
+                let nanos = deadline
+                    .saturating_sub(self.clocks.monotonic_ns)
+                    .clamp(0, MAX_TIMER_DELAY_MS * 1_000_000);
+                HostEffect::SetTimer { name: ALARM_TIMER.into(), delay: Span(nanos.unsigned_abs()) }
+            }
+            ("wake_at", _) => HostEffect::CancelTimer { name: ALARM_TIMER.into() },
+            ("write" | "disk_append", &[key, value]) => {
+                let value = to_stored(&encode(machine, value, self.max_value_bytes)?.0);
+                write(
+                    machine,
+                    key,
+                    value,
+                    if name == "write" { WriteKind::Replace } else { WriteKind::Append },
+                )?
+            }
+            ("disk_truncate", &[key, Value::Int(length @ 0..)]) => {
+                write(machine, key, lang::Value::Unit, WriteKind::Truncate(length.unsigned_abs()))?
+            }
+            ("disk_truncate", _) => {
+                return Err(value_error("disk_truncate() needs a length that is an int of at least 0"));
+            }
+            _ => return Err(type_error(format!("{name}() was called with the wrong arguments"))),
+        })
+    }
+
+    fn encode_body(&self, machine: &mut Machine, body: Value) -> Result<(Map<String, Json>, u64), Error> {
+        match encode(machine, body, self.max_value_bytes)? {
+            (Json::Object(fields), bytes) => Ok((fields, bytes)),
+            _ => Err(type_error(format!(
+                "a message or a response must be a dict, not {}",
+                machine.type_name(body)
+            ))),
+        }
+    }
+
+    fn send(&mut self, to: &str, body: Map<String, Json>, size_bytes: u64) -> Result<HostEffect, Error> {
+        if !body.get("type").is_some_and(Json::is_string) {
+            return Err(type_error(
+                "a message needs a \"type\" that is a string, as in {\"type\": \"hello\"}",
+            ));
+        }
+        self.bytes_sent += size_bytes;
+        if self.bytes_sent > self.max_value_bytes {
+            let limit = format_bytes(self.max_value_bytes);
+            return Err(Error::limit(format!(
+                "too many bytes sent. A handler may send at most {limit} per event"
+            )));
+        }
+        if let Some(name) = workload::MaelstromService::NAMES.into_iter().find(|name| *name == to) {
+            return Ok(HostEffect::CallService { name, body, size_bytes });
+        }
+        let count = self.context.nodes;
+        match to.parse::<ActorId>() {
+            Ok(to) if to.is_client() || to.number() <= count => {
+                Ok(HostEffect::Send { to, body, size_bytes, cached_body_value: None })
+            }
+            _ => Err(value_error(format!(
+                "cannot send to “{}”, because the nodes are n1 to n{count}",
+                truncate_chars(to, 40)
+            ))),
+        }
+    }
+
+    fn reply(&mut self, machine: &mut Machine, request: Value, body: Value) -> Result<HostEffect, Error> {
+        let entries = if let View::Dict(entries) = machine.view(request) { entries } else { Vec::new() };
+        machine.charge_steps(4 * entries.len() as u64)?;
+        let is_key = |key, name| machine.type_name(key) == "str" && as_text(machine, key) == Some(name);
+        let field = |name| entries.iter().find(|(key, _)| is_key(*key, name)).map(|(_, value)| *value);
+        let (Some(to), Some(id)) = (field("src"), field("msg_id")) else {
+            return Err(type_error(
+                "the first argument of reply() or fail() must be a request, which is a dict with \"src\" and \"msg_id\". \
+                 To respond to a plain message, call send(m[\"src\"], …)",
+            ));
+        };
+        let kind = field("type").map(|kind| name_argument(machine, kind, "a request's type")).transpose()?;
+        let to = name_argument(machine, to, "a request's \"src\"")?;
+        let (mut body, bytes) = self.encode_body(machine, body)?;
+        let (id, id_bytes) = encode(machine, id, self.max_value_bytes)?;
+        body.entry("type").or_insert_with(|| format!("{}_ok", kind.unwrap_or_default()).into());
+        body.insert("in_reply_to".to_owned(), id);
+        // A response that is passed on still names its first sender.
+        body.remove("src");
+        self.send(&to, body, bytes + id_bytes)
+    }
+}
+
+/// The host of code that runs on no node: the top level of the file, and invariants.
+#[derive(Clone, Debug)]
+pub(super) struct DetachedHost {
+    /// The size of the cluster, which is not known at the top level.
+    node_count: Option<u16>,
+    draws: u64,
+}
+
+impl DetachedHost {
+    pub fn at_top_level() -> Self {
+        Self { node_count: None, draws: 0 }
+    }
+
+    pub fn for_invariants(node_count: u16) -> Self {
+        Self { node_count: Some(node_count), draws: 0 }
+    }
+
+    pub fn has_drawn_random_number(&self) -> bool {
+        self.draws > 0
+    }
+}
+
+impl Host for DetachedHost {
+    fn print(&mut self, _: &str, _: Location<'_>) -> Result<(), Error> {
+        Ok(())
+    }
+
+    fn random(&mut self) -> u64 {
+        self.draws += 1;
+        sim::digest::hash_of(&self.draws)
+    }
+
+    fn call(
+        &mut self,
+        machine: &mut Machine,
+        name: &str,
+        _: &[Value],
+        _: Location<'_>,
+    ) -> Result<Value, Error> {
+        let text = match self.node_count {
+            Some(count) if name == "nodes" => return new_node_list(machine, count, None),
+            Some(_) => NO_NODE_IN_INVARIANT,
+            None => {
+                "no node is running at the top level of the file. Move this call into start() or another handler"
+            }
+        };
+        Err(Error::exception("RuntimeError", text))
+    }
+}
+
+fn new_id(machine: &mut Machine, id: ActorId) -> Result<Value, Error> {
+    machine.new_str(actor_id_value(id).as_str().unwrap_or_default())
+}
+
+fn new_node_list(machine: &mut Machine, count: u16, except: Option<ActorId>) -> Result<Value, Error> {
+    let ids = (1..=count).map(ActorId::node).filter(|id| Some(*id) != except);
+    let ids = ids.map(|id| new_id(machine, id)).collect::<Result<_, _>>()?;
+    machine.new_list(ids)
+}
+
+/// Reads an argument that names something. `what` describes it in errors.
+fn name_argument(machine: &Machine, value: Value, what: &str) -> Result<Arc<str>, Error> {
+    match as_text(machine, value) {
+        Some(text) if text.len() <= MAX_NAME_BYTES => Ok(text.into()),
+        Some(_) => Err(value_error(format!("{what} can be at most {MAX_NAME_BYTES} bytes long"))),
+        None => Err(type_error(format!("{what} must be a string, not {}", machine.type_name(value)))),
+    }
+}
+
+fn delay(ms: Value) -> Result<Span, Error> {
+    match ms {
+        Value::Int(ms @ 0..=MAX_TIMER_DELAY_MS) => Ok(Span::millis(ms.unsigned_abs())),
+        Value::Float(ms) if (0.0..=MAX_TIMER_DELAY_MS as f64).contains(&ms) => Ok(Span((ms * 1e6) as u64)),
+        _ => Err(value_error(format!("a delay must be 0 to {MAX_TIMER_DELAY_MS} milliseconds"))),
+    }
+}
+
+fn write(machine: &Machine, key: Value, value: lang::Value, kind: WriteKind) -> Result<HostEffect, Error> {
+    let key = name_argument(machine, key, "a key on disk")?;
+    Ok(HostEffect::Write(WriteRecord { key, value: SerializableValue(value), kind }))
+}
+
+fn type_error(text: impl Into<String>) -> Error {
+    Error::exception("TypeError", text)
+}
+
+fn value_error(text: impl Into<String>) -> Error {
+    Error::exception("ValueError", text)
+}

@@ -1,0 +1,180 @@
+//! Runs a learner's `class Node` on the `python` crate's interpreter.
+//!
+//! The top level of the file runs once, and each node starts as a clone of the resulting machine. `potholes.py` has the functions
+//! that the learner calls and the scheduler for `async` handlers, and CPython runs that same code.
+
+mod data;
+mod host;
+mod invariants;
+mod program;
+mod scan;
+mod snapshot;
+
+use crate::host::Clocks;
+use crate::host_api::HandlerContext;
+use crate::lang::{self, PerEventLimits};
+use crate::node::Input;
+use crate::program::HandlerResult;
+use crate::value_conversion::{SerializableValue, to_json, truncate_chars};
+use host::{PythonHost, Syncs};
+pub(crate) use invariants::PythonChecker;
+pub(crate) use program::PythonProgram;
+use python::{Error, Limits, Machine, Value, View};
+use sim::code::ProgramError;
+use sim::ordered::SortedSet;
+
+/// The source of the `potholes` module, which runs a Python node under CPython.
+pub const PYTHON_MODULE: &str = include_str!("potholes.py");
+/// The timer that ends the earliest `sleep` or RPC timeout.
+pub(crate) const ALARM_TIMER: &str = "(await)";
+/// The lab's budgets count Rhai's steps, each of which does the work of about this many of Python's.
+const PYTHON_STEPS_PER_STEP: u64 = 4;
+const MAX_ERROR_CHARS: usize = 400;
+const MAX_CALLERS_SHOWN: usize = 4;
+
+/// The memory of one node that runs a Python program.
+#[derive(Clone, Debug)]
+pub(crate) struct PythonNode {
+    machine: Machine,
+    /// The learner's `Node`, or `None` until it has been created.
+    instance: Value,
+    syncs: Syncs,
+}
+
+impl PythonNode {
+    pub fn new(program: &PythonProgram) -> Self {
+        Self { machine: program.machine.clone(), instance: Value::None, syncs: Syncs::default() }
+    }
+
+    /// Handles one event. If `executed_lines` is given, the source lines that ran are added to it.
+    pub fn handle(
+        &mut self,
+        program: &PythonProgram,
+        input: &Input,
+        context: &mut HandlerContext,
+        clocks: Clocks,
+        limits: PerEventLimits,
+        executed_lines: Option<&mut SortedSet<u32>>,
+    ) -> HandlerResult {
+        let machine = &mut self.machine;
+        machine.begin_event(python_limits(limits));
+        if executed_lines.is_some() {
+            machine.record_lines();
+        }
+        let mut host = PythonHost::new(context, clocks, limits, &mut self.syncs);
+        let outcome = dispatch(machine, &mut host, program, input);
+        if let Some(lines) = executed_lines {
+            lines.extend(machine.recorded_lines());
+        }
+        if matches!(input, Input::Start { .. }) {
+            self.instance = machine.global("potholes", "_node").unwrap_or(Value::None);
+        }
+        let outcome = outcome.and_then(|_| machine.end_event(&[self.instance]));
+        HandlerResult {
+            effects: host.effects,
+            steps_used: machine.usage().steps / PYTHON_STEPS_PER_STEP,
+            outcome: outcome.map_err(|error| program_error(&error, program.line_of_handler(input.handler()))),
+        }
+    }
+
+    /// Records that all but `pending` of the node's syncs have finished. Returns whether a handler may be waiting for that.
+    pub fn finish_syncs(&mut self, pending: usize) -> bool {
+        let is_awaited = self.syncs.last_awaited > self.syncs.finished;
+        self.syncs.finished = self.syncs.started - pending as i64;
+        is_awaited
+    }
+
+    /// The node's attributes, as the map that a Rhai node would have. Very large or deep values are cut short.
+    pub fn state(&self) -> lang::Value {
+        snapshot::attributes(self, None)
+    }
+
+    /// Like [`Self::state`], but with only as much of each value as it takes to compare this node with `other`.
+    pub fn state_to_compare_with(&self, other: &Self) -> lang::Value {
+        snapshot::attributes(self, Some(other))
+    }
+
+    /// The role and the term that the program declares, under the lab's names or those of the Raft paper.
+    pub fn role(&self) -> Option<(String, i64)> {
+        let attribute = |name| self.machine.attribute(self.instance, name);
+        let is_text = |value: &Value| !matches!(self.machine.type_name(*value), "dict" | "set");
+        let role = match self.machine.view(["role", "state"].into_iter().find_map(attribute).filter(is_text)?)
+        {
+            View::Str(name) | View::Enum { name, .. } => truncate_chars(name, 16).to_ascii_lowercase(),
+            _ => return None,
+        };
+        match ["term", "current_term", "currentTerm"].into_iter().find_map(attribute) {
+            Some(Value::Int(term)) => Some((role, term)),
+            _ => Some((role, 0)),
+        }
+    }
+
+    pub fn heap_bytes(&self) -> u64 {
+        self.machine.live_bytes()
+    }
+
+    fn attributes(&self) -> Vec<(&str, Value)> {
+        match self.machine.view(self.instance) {
+            View::Instance { fields, .. } => fields,
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl serde::Serialize for PythonNode {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        SerializableValue(self.state()).serialize(serializer)
+    }
+}
+
+/// Calls the scheduler's function for `input`.
+fn dispatch(
+    machine: &mut Machine,
+    host: &mut PythonHost<'_>,
+    program: &PythonProgram,
+    input: &Input,
+) -> Result<Value, Error> {
+    let entries = &program.entry_points;
+    match input {
+        Input::Start { disk, incarnation } => {
+            let disk = data::decode(machine, &to_json(disk).unwrap_or_default())?;
+            machine.call(host, entries.start, &[program.class, disk, Value::Int((*incarnation).into())])
+        }
+        Input::Message { message, sender, is_request } => {
+            let body = data::decode_object(machine, &message.body, sender.as_str())?;
+            machine.call(host, if *is_request { entries.request } else { entries.message }, &[body])
+        }
+        Input::Timer(name) => {
+            let name = machine.new_str(name.as_str().unwrap_or_default())?;
+            machine.call(host, entries.timer, &[name])
+        }
+        Input::Alarm => machine.call(host, entries.alarm, &[]),
+        Input::Synced => {
+            let finished = Value::Int(host.syncs.finished);
+            machine.call(host, entries.sync, &[finished])
+        }
+    }
+}
+
+fn python_limits(limits: PerEventLimits) -> Limits {
+    Limits {
+        max_steps: limits.max_steps * PYTHON_STEPS_PER_STEP,
+        max_allocated_bytes: limits.max_allocated_bytes,
+        max_live_bytes: 2 * limits.max_value_bytes,
+    }
+}
+
+/// Converts an error, with its traceback, to one line of text. `default_line` is used if none of the learner's code was running.
+fn program_error(error: &Error, default_line: u32) -> ProgramError {
+    let mut text = truncate_chars(&error.summary(), MAX_ERROR_CHARS);
+    let mut frames: Vec<_> = error.traceback.iter().rev().collect();
+    frames.dedup();
+    if let [innermost, callers @ ..] = &frames[..]
+        && !callers.is_empty()
+    {
+        let callers = callers.iter().take(MAX_CALLERS_SHOWN);
+        let callers: Vec<_> = callers.map(|it| format!("from {} at line {}", it.function, it.line)).collect();
+        text = format!("{text} (in {}, called {})", innermost.function, callers.join(", "));
+    }
+    ProgramError { line: if error.line == 0 { default_line } else { error.line }, column: error.column, text }
+}

@@ -1,0 +1,534 @@
+"""The functions that a Potholes node can call, and a runner for CPython.
+
+    python3 potholes.py node.py [DISK_FOLDER]
+
+runs the `class Node` in node.py as a process that speaks Maelstrom's protocol. All times are in milliseconds.
+"""
+
+from __future__ import annotations
+
+import builtins
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Coroutine, Generator
+    from typing import Any
+
+__all__ = [
+    "me", "nodes", "others", "send", "reply", "fail", "set_timer", "cancel_timer",
+    "write", "disk_append", "disk_truncate", "flush", "now", "wall_clock", "log",
+    "rpc", "RpcError", "sleep", "spawn", "gather", "invariant",
+]  # fmt: skip
+
+
+def me() -> str:
+    """Returns this node's ID, such as "n1"."""
+    return _host("me")
+
+
+def nodes() -> list[str]:
+    """Returns the IDs of all nodes."""
+    return _host("nodes")
+
+
+def others() -> list[str]:
+    """Returns the IDs of all nodes except this one."""
+    return _host("others")
+
+
+def send(dest: str, body: dict[str, Any]) -> None:
+    """Sends a message, which must have a "type", to a node or a service."""
+    _host("send", dest, body)
+
+
+def reply(request: dict[str, Any], body: dict[str, Any] | None = None) -> None:
+    """Responds to a request. The type defaults to the request's type followed by "_ok"."""
+    _host("reply", request, {} if body is None else body)
+
+
+def fail(request: dict[str, Any], code: int, text: str = "") -> None:
+    """Responds with one of Maelstrom's error codes."""
+    _host("reply", request, {"type": "error", "code": code, "text": text})
+
+
+def set_timer(name: str, ms: float) -> None:
+    """Calls the node's `timer(name)` once, after `ms`. Setting a pending timer restarts it."""
+    _host("set_timer", name, ms)
+
+
+def cancel_timer(name: str) -> None:
+    """Cancels a timer if it is pending."""
+    _host("cancel_timer", name)
+
+
+def write(key: str, value: Any) -> None:
+    """Stores a copy of `value` on disk. A crash may lose it until `flush` has synced it."""
+    _host("write", key, value)
+
+
+def disk_append(key: str, item: Any) -> None:
+    """Appends a copy of `item` to a list on disk."""
+    _host("disk_append", key, item)
+
+
+def disk_truncate(key: str, length: int) -> None:
+    """Keeps the first `length` items of a list on disk."""
+    _host("disk_truncate", key, length)
+
+
+def flush() -> Awaitable[None]:
+    """Syncs all earlier writes. Later messages are held until then, so awaiting the result is optional."""
+    return _Sync(_host("flush"))
+
+
+def now() -> int:
+    """Reads the node's monotonic clock."""
+    return _host("monotonic_ns") // 1_000_000
+
+
+def wall_clock() -> int:
+    """Reads the node's time of day, which can jump in either direction."""
+    return _host("wall_clock")
+
+
+def log(*values: object) -> None:
+    """Shows a line on the timeline."""
+    print(*values)
+
+
+def invariant(check: Callable[[dict[str, Any]], bool | None]) -> Callable[[dict[str, Any]], bool | None]:
+    """Marks a condition on all nodes' states. The simulator checks it after every event; CPython ignores it."""
+    _invariants.append(check)
+    return check
+
+
+class RpcError(Exception):
+    """An error response to `rpc`."""
+
+    def __init__(self, code: int, text: str) -> None:
+        super().__init__(f"error {code}: {text}")
+        self.code = code
+        self.text = text
+
+
+def rpc(dest: str, body: dict[str, Any], timeout_ms: float = 1000) -> Awaitable[dict[str, Any]]:
+    """Sends a request at once. Awaiting the result gives the response, or raises TimeoutError or RpcError."""
+    global _last_rpc_id
+    deadline = _deadline(timeout_ms)
+    _last_rpc_id += 1
+    msg_id = _last_rpc_id
+    send(dest, {**body, "msg_id": msg_id})
+    problem = f"{dest} did not respond to {body['type']!r} within {timeout_ms} ms"
+    response = _calls[msg_id] = _Future()
+    _set_alarm(response, deadline, lambda: _calls.pop(msg_id).finish(error=TimeoutError(problem)))
+    return response
+
+
+def sleep(ms: float) -> Awaitable[None]:
+    """Waits for `ms`, while the node handles other events."""
+    alarm = _Future()
+    _set_alarm(alarm, _deadline(ms), alarm.finish)
+    return alarm
+
+
+def spawn(coroutine: Awaitable[Any]) -> Awaitable[Any]:
+    """Runs a coroutine in the background. If it raises an exception while nothing awaits it, the node stops."""
+    return _as_future(coroutine)
+
+
+def gather(*awaitables: Awaitable[Any], return_exceptions: bool = False) -> Awaitable[list[Any]]:
+    """Runs the awaitables concurrently. Awaiting the result gives their results in order, or raises the first exception."""
+    parts = [_as_future(awaitable) for awaitable in awaitables]
+    whole = _Future()
+    remaining = len(parts)
+
+    def collect(part: _Future) -> None:
+        nonlocal remaining
+        remaining -= 1
+        if whole.done:
+            return
+        if part.error is not None and not return_exceptions:
+            whole.finish(error=part.error)
+        elif remaining == 0:
+            whole.finish([it.result if it.error is None else it.error for it in parts])
+
+    for part in parts:
+        part.when_done(collect)
+    if not parts:
+        whole.finish([])
+    return whole
+
+
+# The scheduler. The host calls the `_on_` functions, one event at a time.
+
+_RPC_IDS_PER_START = 1_000_000_000
+_MAX_NODES = 100
+_MAX_DELAY_MS = 3_600_000
+
+_node: Any = None
+_invariants: list[Callable[..., Any]] = []
+_ready: list[tuple[Callable[[_Future], None], _Future]] = []
+_calls: dict[int, _Future] = {}
+_syncs: dict[int, _Future] = {}
+_alarms: dict[_Future, tuple[int, Callable[[], None]]] = {}
+_next_alarm: int | None = None
+_last_rpc_id = 0
+
+
+class _Future:
+    """A result that may not be known yet."""
+
+    def __init__(self) -> None:
+        self.done = False
+        self.result: Any = None
+        self.error: Exception | None = None
+        self.callbacks: list[Callable[[_Future], None]] = []
+
+    def finish(self, result: Any = None, error: Exception | None = None) -> None:
+        self.done, self.result, self.error = True, result, error
+        _ready.extend([(callback, self) for callback in self.callbacks])
+        self.callbacks = []
+
+    def when_done(self, callback: Callable[[_Future], None]) -> None:
+        if self.done:
+            _ready.append((callback, self))
+        else:
+            self.callbacks.append(callback)
+
+    def __await__(self) -> Generator[_Future, None, Any]:
+        if not self.done:
+            yield self
+        if self.error is not None:
+            raise self.error
+        return self.result
+
+
+class _Task(_Future):
+    """A running coroutine."""
+
+    def __init__(self, coroutine: Coroutine[_Future, None, Any]) -> None:
+        super().__init__()
+        self.coroutine = coroutine
+        _ready.append((self.resume, self))
+
+    def resume(self, _: _Future) -> None:
+        try:
+            self.coroutine.send(None).when_done(self.resume)
+        except StopIteration as end:
+            self.finish(end.value)
+        except Exception as error:
+            if not self.callbacks:
+                raise
+            self.finish(error=error)
+
+
+class _Sync:
+    """A call of `flush`. Most are never awaited, so the host reports only those that are."""
+
+    def __init__(self, number: int) -> None:
+        self.number = number
+
+    def __await__(self) -> Generator[_Future, None, None]:
+        if _host("watch_sync", self.number):
+            yield _syncs.setdefault(self.number, _Future())
+
+
+def _is_coroutine(value: object) -> bool:
+    return type(value).__name__ == "coroutine"
+
+
+async def _wait_for(awaitable: Awaitable[Any]) -> Any:
+    return await awaitable
+
+
+def _as_future(awaitable: Awaitable[Any]) -> _Future:
+    if isinstance(awaitable, _Future):
+        return awaitable
+    if not _is_coroutine(awaitable) and not hasattr(awaitable, "__await__"):
+        raise TypeError(f"a {type(awaitable).__name__} cannot be awaited. Write spawn(self.work()) or gather(*calls)")
+    return _Task(_wait_for(awaitable))
+
+
+def _deadline(ms: float) -> int:
+    if not 0 <= ms <= _MAX_DELAY_MS:
+        raise ValueError(f"a delay must be 0 to {_MAX_DELAY_MS} milliseconds")
+    return _host("monotonic_ns") + int(ms * 1_000_000)
+
+
+def _set_alarm(future: _Future, deadline: int, action: Callable[[], None]) -> None:
+    _alarms[future] = (deadline, action)
+    if _next_alarm is None or deadline < _next_alarm:
+        _wake_at(deadline)
+
+
+def _wake_at(deadline: int | None) -> None:
+    global _next_alarm
+    _next_alarm = deadline
+    _host("wake_at", deadline)
+
+
+def _remove_alarm(future: _Future) -> Callable[[], None]:
+    deadline, action = _alarms.pop(future)
+    if deadline == _next_alarm:
+        _wake_at(min([due for due, _ in _alarms.values()], default=None))
+    return action
+
+
+def _run_ready() -> None:
+    global _ready
+    while _ready:
+        batch, _ready = _ready, []
+        for callback, future in batch:
+            callback(future)
+
+
+def _call_handler(name: str, argument: object) -> None:
+    handler = getattr(_node, name, None)
+    if handler is not None:
+        if not callable(handler):
+            if callable(getattr(type(_node), name, None)):
+                raise TypeError(f"the attribute self.{name} hides the handler {name}(). Rename the attribute")
+        elif (result := handler(argument)) is not None and _is_coroutine(result):
+            _Task(result)
+    if _ready:
+        _run_ready()
+
+
+def _on_start(node_class: type, disk: dict[str, Any], incarnation: int) -> None:
+    global _node, _last_rpc_id
+    # A response may outlive a crash, so each start of each node has its own range of IDs.
+    _last_rpc_id = (incarnation * _MAX_NODES + nodes().index(me())) * _RPC_IDS_PER_START
+    _node = node_class()
+    _call_handler("start", disk)
+
+
+def _on_request(request: dict[str, Any]) -> None:
+    _call_handler("request", request)
+
+
+def _on_timer(name: str) -> None:
+    _call_handler("timer", name)
+
+
+def _is_rpc_id(msg_id: object) -> bool:
+    if not isinstance(msg_id, int) or not _RPC_IDS_PER_START < msg_id <= _last_rpc_id:
+        return False
+    return msg_id // _RPC_IDS_PER_START % _MAX_NODES == _last_rpc_id // _RPC_IDS_PER_START % _MAX_NODES
+
+
+def _on_message(message: dict[str, Any]) -> None:
+    if "in_reply_to" not in message or not _is_rpc_id(message["in_reply_to"]):
+        _call_handler("message", message)
+    elif (response := _calls.pop(message["in_reply_to"], None)) is not None:
+        _remove_alarm(response)
+        if message["type"] == "error":
+            response.finish(error=RpcError(message.get("code", 13), message.get("text", "")))
+        else:
+            response.finish(message)
+        _run_ready()
+
+
+def _on_alarm() -> None:
+    for future, (deadline, _) in _alarms.items():
+        if deadline == _next_alarm:
+            _remove_alarm(future)()
+            break
+    _run_ready()
+
+
+def _on_sync(completed: int) -> None:
+    for number in [number for number in _syncs if number <= completed]:
+        _syncs.pop(number).finish()
+    _run_ready()
+
+
+def _copy_node(node_class: type, attributes: dict[str, Any]) -> object:
+    node: object = object.__new__(node_class)
+    for name, value in attributes.items():
+        setattr(node, name, value)
+    return node
+
+
+def _add_builtins(module: object) -> None:
+    for name in __all__:
+        setattr(builtins, name, getattr(module, name))
+
+
+# The rest of this file is for CPython only. The simulator has its own `_host`.
+
+import json
+import math
+import os
+import queue
+import runpy
+import sys
+import threading
+import time
+from pathlib import Path
+
+
+def _to_json(value: Any) -> Any:
+    """Copies a value under the simulator's rules for messages and the disk."""
+    if isinstance(value, dict):
+        if not all(isinstance(key, str) for key in value):
+            raise TypeError("the keys of a dict in a message or on disk must be strings")
+        return {key: _to_json(value[key]) for key in sorted(value)}
+    if isinstance(value, (list, tuple)):
+        return [_to_json(item) for item in value]
+    if isinstance(value, int) and not -(2**63) <= value < 2**63 or isinstance(value, float) and not math.isfinite(value):
+        raise ValueError("a number in a message or on disk must be finite and fit in 64 bits")
+    if value is None or isinstance(value, (str, int, float)):
+        return value
+    raise TypeError(f"Object of type {type(value).__name__} is not JSON serializable")
+
+
+class _Process:
+    """Implements `_host` with standard output, real clocks and a file."""
+
+    def __init__(self, init: dict[str, Any], disk_folder: Path | None) -> None:
+        self.node_id: str = init["node_id"]
+        self.node_ids: list[str] = init["node_ids"]
+        self.timers: dict[str | None, int] = {}  # None is the scheduler's alarm
+        self.file = disk_folder / f"{self.node_id}.json" if disk_folder else None
+        self.disk: dict[str, Any] = json.loads(self.file.read_text()) if self.file and self.file.exists() else {}
+        self.started_ns = time.monotonic_ns()
+
+    def me(self) -> str:
+        return self.node_id
+
+    def nodes(self) -> list[str]:
+        return list(self.node_ids)
+
+    def others(self) -> list[str]:
+        return [node for node in self.node_ids if node != self.node_id]
+
+    def send(self, dest: str, body: dict[str, Any]) -> None:
+        if not isinstance(body, dict) or not isinstance(body.get("type"), str):
+            raise TypeError('a message must be a dict whose "type" is a string')
+        print(json.dumps({"src": self.node_id, "dest": dest, "body": _to_json(body)}), file=sys.__stdout__, flush=True)
+
+    def reply(self, request: dict[str, Any], body: dict[str, Any]) -> None:
+        response = {"type": f"{request.get('type', '')}_ok", **body, "in_reply_to": request["msg_id"]}
+        response.pop("src", None)  # A response that is passed on still names its first sender.
+        self.send(request["src"], response)
+
+    def set_timer(self, name: str, ms: float) -> None:
+        self.timers[name] = _deadline(ms)
+
+    def cancel_timer(self, name: str) -> None:
+        self.timers.pop(name, None)
+
+    def wake_at(self, deadline: int | None) -> None:
+        self.timers.pop(None, None)
+        if deadline is not None:
+            self.timers[None] = deadline
+
+    def write(self, key: str, value: Any) -> None:
+        self.disk[key] = _to_json(value)
+
+    def disk_append(self, key: str, item: Any) -> None:
+        self.disk.setdefault(key, []).append(_to_json(item))
+
+    def disk_truncate(self, key: str, length: int) -> None:
+        del self.disk.setdefault(key, [])[length:]
+
+    def flush(self) -> int:
+        if self.file:
+            self.file.parent.mkdir(parents=True, exist_ok=True)
+            with self.file.with_suffix(".tmp").open("w") as draft:
+                json.dump(self.disk, draft)
+                draft.flush()
+                os.fsync(draft.fileno())
+            os.replace(draft.name, self.file)
+        return 0
+
+    def watch_sync(self, number: int) -> bool:
+        return False  # `flush` blocks, so no sync is ever pending.
+
+    def monotonic_ns(self) -> int:
+        return time.monotonic_ns() - self.started_ns
+
+    def wall_clock(self) -> int:
+        return time.time_ns() // 1_000_000
+
+    def fire_due_timer(self) -> float | None:
+        """Fires at most one timer, and returns how many seconds the process may then wait for a message."""
+        if not self.timers:
+            return None
+        name, deadline = min(self.timers.items(), key=lambda timer: timer[1])
+        if (remaining := deadline - self.monotonic_ns()) > 0:
+            return remaining / 1e9
+        del self.timers[name]
+        if name is None:
+            _on_alarm()
+        else:
+            _on_timer(name)
+        return 0
+
+    def deliver(self, message: dict[str, Any]) -> None:
+        if not message["src"].startswith("c"):
+            _on_message(message)
+        elif message["type"] == "topology":
+            self.reply(message, {})
+        else:
+            _on_request(message)
+
+
+_process: _Process | None = None
+
+
+def _host(name: str, *arguments: object) -> Any:
+    if _process is None:
+        raise RuntimeError("no node is running. Call this from a handler, and start with: python3 potholes.py node.py")
+    return getattr(_process, name)(*arguments)
+
+
+def _read_lines(lines: queue.SimpleQueue[bytes]) -> None:
+    # A daemon thread that blocks on sys.stdin would make the interpreter abort at exit.
+    with open(sys.stdin.fileno(), "rb", closefd=False) as stdin:
+        for line in stdin:
+            if line.strip():
+                lines.put(line)
+    lines.put(b"")
+
+
+def _serve(node_class: type, disk_folder: Path | None) -> None:
+    global _process
+    lines: queue.SimpleQueue[bytes] = queue.SimpleQueue()
+    threading.Thread(target=_read_lines, args=(lines,), daemon=True).start()
+    inbox: list[dict[str, Any]] = []  # A peer's message can arrive before `init`.
+    while True:
+        timeout = _process.fire_due_timer() if _process else None
+        try:
+            line = lines.get(timeout=timeout)
+        except queue.Empty:
+            continue
+        if not line:
+            return
+        envelope = json.loads(line)
+        message = {**envelope["body"], "src": envelope["src"]}
+        if _process is None and message["type"] == "init":
+            _process = _Process(message, disk_folder)
+            reply(message)
+            # Tenths of a second number the starts. They wrap so that IDs stay below 2**53.
+            _on_start(node_class, _to_json(_process.disk), 1 + wall_clock() // 100 % 80_000)
+        else:
+            inbox.append(message)
+        while _process and inbox:
+            _process.deliver(inbox.pop(0))
+
+
+def _main(arguments: list[str]) -> None:
+    if len(arguments) not in (1, 2) or not Path(arguments[0]).is_file():
+        sys.exit("usage: python3 potholes.py node.py [DISK_FOLDER]")
+    sys.stdout = sys.stderr  # Standard output carries the messages.
+    sys.modules["potholes"] = sys.modules[__name__]
+    _add_builtins(sys.modules[__name__])
+    program = runpy.run_path(arguments[0], run_name="node")
+    if "Node" not in program:
+        sys.exit(f"{arguments[0]} has no class Node")
+    _serve(program["Node"], Path(arguments[1]) if len(arguments) == 2 else None)
+
+
+if __name__ == "__main__":
+    _main(sys.argv[1:])

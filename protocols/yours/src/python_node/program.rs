@@ -1,0 +1,141 @@
+//! Loads a Python program: compiles it, runs its top level, and checks its `class Node`.
+
+use super::host::DetachedHost;
+use super::invariants::Invariants;
+use super::{PYTHON_MODULE, program_error, python_limits, scan};
+use crate::limits::EVENT_LIMITS_AT_RUN_START;
+use python::{Machine, Module, Value, View};
+use sim::code::ProgramError;
+
+/// The `__name__` of the learner's file. It is not `__main__`, so a block of local tests does not run.
+pub(super) const MODULE_NAME: &str = "node";
+const CPYTHON_ONLY_MARKER: &str = "# The rest of this file is for CPython only.";
+/// Each handler, with the usual name of its parameter.
+const HANDLERS: [(&str, &str); 4] =
+    [("start", "disk"), ("request", "r"), ("message", "m"), ("timer", "name")];
+
+/// A valid Python program.
+pub(crate) struct PythonProgram {
+    /// The state after the top level has run.
+    pub(super) machine: Machine,
+    pub(super) class: Value,
+    pub(super) entry_points: EntryPoints,
+    pub(super) invariants: Invariants,
+}
+
+/// The functions of `potholes.py` that the lab calls.
+pub(super) struct EntryPoints {
+    pub start: Value,
+    pub request: Value,
+    pub message: Value,
+    pub timer: Value,
+    pub alarm: Value,
+    pub sync: Value,
+    pub copy_node: Value,
+}
+
+impl PythonProgram {
+    pub fn load(source: &str) -> Result<Self, ProgramError> {
+        let machine = run_top_level(source)?;
+        let is_class = |value: &Value| matches!(machine.view(*value), View::Class { .. });
+        let class = machine.global(MODULE_NAME, "Node").filter(is_class).ok_or_else(|| {
+            error_at(1, "a Python program needs a “class Node” with handlers such as “def request(self, r):”")
+        })?;
+        let global = |name| machine.global("potholes", name).unwrap_or(Value::None);
+        let entry_points = EntryPoints {
+            start: global("_on_start"),
+            request: global("_on_request"),
+            message: global("_on_message"),
+            timer: global("_on_timer"),
+            alarm: global("_on_alarm"),
+            sync: global("_on_sync"),
+            copy_node: global("_copy_node"),
+        };
+        let invariants = Invariants::new(&machine, global("_invariants"), source)?;
+        let program = Self { machine, class, entry_points, invariants };
+        program.check_handlers(source)?;
+        match scan::find_missing_await(source) {
+            Some((line, name)) => Err(error_at(
+                line,
+                &format!(
+                    "this call of {name}() does nothing unless it is awaited. Use “await” in an “async def”, or spawn(…)"
+                ),
+            )),
+            None => Ok(program),
+        }
+    }
+
+    /// The line on which a handler begins, for errors that have no line of their own.
+    pub fn line_of_handler(&self, handler: &str) -> u32 {
+        match self.machine.attribute(self.class, handler).map(|it| self.machine.view(it)) {
+            Some(View::Function { line, .. }) => line.max(1),
+            _ => 1,
+        }
+    }
+
+    pub fn has_invariants(&self) -> bool {
+        !self.invariants.is_empty()
+    }
+
+    /// Rejects handlers that would never be called, or that would fail on their first call.
+    fn check_handlers(&self, source: &str) -> Result<(), ProgramError> {
+        let method = |name: &str| self.machine.attribute(self.class, name);
+        let view = |value| self.machine.view(value);
+        for (name, parameter) in HANDLERS {
+            let usage = format!("“def {name}(self, {parameter}):”");
+            let misplaced = || {
+                let renamed = ["on_", "handle_"].iter().find_map(|prefix| method(&format!("{prefix}{name}")));
+                renamed.or_else(|| self.machine.global(MODULE_NAME, name))
+            };
+            match (method(name).map(view), misplaced().map(view)) {
+                // A decorator's wrapper has another name, and may take `*args`.
+                (Some(View::Function { line, parameters: ..2, .. }), _)
+                    if scan::has_plain_def(source, line, name) =>
+                {
+                    return Err(error_at(
+                        line,
+                        &format!("the handler “{name}” takes two parameters. Write {usage}"),
+                    ));
+                }
+                (None, Some(View::Function { name: found, line, .. }))
+                    if scan::count_word(source, found) == 1 =>
+                {
+                    return Err(error_at(
+                        line,
+                        &format!("“{found}” is never called. Write {usage} inside class Node"),
+                    ));
+                }
+                _ => {}
+            }
+        }
+        match method("request").or(method("message")) {
+            Some(_) => Ok(()),
+            None => Err(error_at(
+                scan::first_line_with(source, "class Node"),
+                "class Node has no handler for client requests. Add “def request(self, r):”",
+            )),
+        }
+    }
+}
+
+fn run_top_level(source: &str) -> Result<Machine, ProgramError> {
+    let shared = PYTHON_MODULE.split(CPYTHON_ONLY_MARKER).next().unwrap_or_default();
+    let modules = [
+        Module { name: "potholes", source: shared },
+        Module { name: "_prelude", source: "import potholes\npotholes._add_builtins(potholes)\n" },
+        Module { name: "time", source: include_str!("simulated_time.py") },
+    ];
+    let compiled = python::Program::compile(source, &modules).map_err(|error| program_error(&error, 1))?;
+    let mut machine = Machine::new(&compiled, python_limits(EVENT_LIMITS_AT_RUN_START));
+    let mut host = DetachedHost::at_top_level();
+    machine.run_top_level(&mut host, MODULE_NAME).map_err(|error| program_error(&error, 1))?;
+    if host.has_drawn_random_number() {
+        let text = "the top level runs only once, so every node would get the same random number. Choose it in start()";
+        return Err(error_at(scan::first_line_with(source, "random."), text));
+    }
+    Ok(machine)
+}
+
+pub(super) fn error_at(line: u32, text: &str) -> ProgramError {
+    ProgramError { line: line.max(1), column: 0, text: text.to_owned() }
+}
