@@ -116,6 +116,13 @@ impl SignedLogNode {
         if let Some(other) = &mut self.forked_log_shown_to_victims {
             other.push(payment.clone());
         }
+        if lies && context.is_replaying_for_explanation() {
+            let victims = join_as_prose_list(readers.clone().filter(|it| shows_forked_log_to(*it, context)));
+            let (entry, item) = (self.history.size() + 1, &payment.text);
+            context.rule("sign", || {
+                format!("shows only {victims} the version in which entry {entry} pays the shop for {item}")
+            });
+        }
         let entry = if lies { payment.with_payee(LOG_OPERATOR) } else { payment };
         let first = self.history.size();
         self.history.push(entry.clone());
@@ -139,8 +146,12 @@ impl SignedLogNode {
         let message = Message::Entries { head, first: first_index, entries };
         let skip_fsync = context.settings().potholes.sign_too_soon;
         context.rule("sign", || {
-            let when = if skip_fsync { "without waiting for fsync" } else { "once its log is durable" };
-            format!("sends {reader} a signed tree head of size {} {when}", head.size)
+            let is_early = skip_fsync && self.unsynced_writes.pending_sync().is_some();
+            let sends = format!("sends {reader} a signed tree head of size {}", head.size);
+            match is_early {
+                true => format!("{sends} without waiting for fsync of entry {}", head.size),
+                false => format!("{sends} once its log is durable"),
+            }
         });
         let sync = self.unsynced_writes.pending_sync().filter(|_| !skip_fsync);
         context.send_when_synced(sync, reader, message);

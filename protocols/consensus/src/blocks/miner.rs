@@ -192,11 +192,10 @@ impl Miner {
         if slots_requested > 1 || (slots_requested == 1 && !known) {
             if slots_requested > 1 {
                 context.rule("peers", || {
-                    format!(
-                        "gives {slots_requested} of its {PEER_TABLE_SLOTS} peer slots to {from} and evicts the oldest peers, without \
-                         noticing that all these identities belong to one node"
-                    )
-                });
+let evicted: SortedSet<_> = self.peer_table.iter().filter(|peer| **peer != from).collect();
+let gives = format!("gives {slots_requested} of its {PEER_TABLE_SLOTS} peer slots to {from}");
+if evicted.is_empty() { return gives; }
+format!("{gives} and evicts {}, without noticing that all these identities belong to one node", join_as_prose_list(evicted)) });
             }
             self.peer_table.splice(0..0, std::iter::repeat_n(from, slots_requested.into()));
             self.peer_table.truncate(PEER_TABLE_SLOTS.into());
@@ -313,8 +312,16 @@ impl Miner {
         context.rule("fork-choice", || {
             let verb = if theirs > own { "follows" } else { "ignores" };
             let (exceeds, tip) = (if theirs > own { "exceeds" } else { "does not exceed" }, id.height);
+            let work = self.chain.total_work();
+            let lapse = match (theirs > own) == (total > work) {
+                true => String::new(),
+                false => {
+                    format!(", although that branch's total work is {total} and its own chain's is {work}")
+                }
+            };
             format!(
-                "{verb} the branch that ends in block {tip}, because its {measure}, {theirs}, {exceeds} {own}"
+                "{verb} the branch that ends in block {tip}, because its {measure}, {theirs}, \
+                 {exceeds} {own}{lapse}"
             )
         });
         if theirs > own {
@@ -347,8 +354,17 @@ impl Miner {
             let forgets = context.settings().potholes.forget_undone;
             context.rule("reorganise", || {
                 let (blocks, lost) = (pluralize(count, "block"), pluralize(missing.len() as u64, "payment"));
-                let (verb, fork) = (if forgets { "discards" } else { "requeues" }, change.from);
-                format!("orphans {blocks} above height {fork} and {verb} {lost} that the new branch lacks")
+                let orphans = format!("orphans {blocks} above height {}", change.from);
+                let Some(first) = missing.first().filter(|_| forgets) else {
+                    return format!("{orphans} and requeues {lost} that the new branch lacks");
+                };
+                let block = change.dropped.iter().find(|block| block.payments.contains(first));
+                format!(
+                    "{orphans} and discards {lost} that the new branch lacks, instead of refilling its \
+                     mempool; the payment for {} was in block {}",
+                    first.text,
+                    block.map_or(0, |block| block.id.height)
+                )
             });
             for payment in missing.into_iter().filter(|_| !forgets) {
                 context.report_fact(Fact::Returns { text: Arc::clone(&payment.text) });

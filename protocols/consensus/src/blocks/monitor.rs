@@ -236,7 +236,7 @@ impl Monitor {
             Fact::Splits { .. } => self.log_forked_on_purpose = true,
             Fact::Catches { size } if !self.log_forked_on_purpose => {
                 let sentence =
-                    format!("an honest operator signed two logs that differ before entry {}", size + 1);
+                    format!("an honest operator signed two logs that differ at or before entry {size}");
                 report.violation(OperatorNeverEquivocates, sentence);
             }
             _ => {}

@@ -46,7 +46,15 @@ impl PaxosNode {
         let skips_promise = context.settings().potholes.last_overwrites && ballot > promised;
         context.rule("accept", || {
             let bug = if skips_promise { ", but does not raise that promise" } else { "" };
-            let value = payload.quoted_label();
+            let value = payload.distinct_label();
+            if let Some(newer) = self.durable_state.vote_in_slot(slot).filter(|it| it.ballot > ballot) {
+                return format!(
+                    "accepts {value} for slot {slot} in ballot {ballot} and overwrites {} from the higher \
+                     ballot {}, instead of rejecting the request, because its promise is only {promised}",
+                    newer.payload.distinct_label(),
+                    newer.ballot
+                );
+            }
             format!("accepts {value} for slot {slot}, because ballot {ballot} is not below its promise, {promised}{bug}")
         });
         self.raise_promise_implicitly(from, ballot, context);

@@ -53,7 +53,18 @@ impl PaxosNode {
     /// value, and this node could pass the wrong value on.
     pub(super) fn on_chosen(&mut self, from: ActorId, votes: &SlotVotes, context: &mut Context<'_>) {
         let Some(ballot) = votes.iter().map(|(_, vote)| vote.ballot).max() else { return };
+        if context.settings().potholes.forget_promise && self.durable_state.promised < ballot {
+            context.rule("apply", || format!("hears from {from} of a value chosen in ballot {ballot}, which counts as promising that ballot"));
+        }
         self.raise_promise_implicitly(from, ballot, context);
+        let promised = self.durable_state.promised;
+        if promised < ballot {
+            context.rule("accept", || {
+                format!(
+                    "learns a value chosen in ballot {ballot}, but does not raise its promise, {promised}"
+                )
+            });
+        }
         for (slot, vote) in votes.iter() {
             self.learn(*slot, vote, false, context);
         }

@@ -70,6 +70,16 @@ impl SlotValue {
             _ => format!("“{}”", self.short_label()),
         }
     }
+
+    /// The quoted label, with the client's name if it is a read, because all reads have the same label.
+    pub(super) fn distinct_label(&self) -> String {
+        match self {
+            SlotValue::Command(command) if command.operation.is_read() => {
+                format!("{}'s {}", command.client, self.quoted_label())
+            }
+            _ => self.quoted_label(),
+        }
+    }
 }
 
 impl ToValue for SlotValue {

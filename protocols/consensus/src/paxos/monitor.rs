@@ -105,9 +105,15 @@ impl Monitor {
         let accepted = || self.vote_tally.chosen_values(slot, self.node_count);
         let Some(first) = learned.or_else(|| Some(accepted().next()?.1)) else { return };
         if let Some((ballot, other)) = accepted().find(|(_, other)| *other != first) {
+            // If no replica has learned the first value, no event shows that it was chosen.
+            let how = accepted().next().filter(|_| learned.is_none()).map_or_else(String::new, |proposal| {
+                let acceptors =
+                    join_as_prose_list(self.vote_tally.acceptors(slot, proposal, self.node_count));
+                format!(" when {acceptors} accepted it in ballot {}", proposal.0)
+            });
             let (first, other) = distinct_labels(first, other);
             let sentence = format!(
-                "{first} was chosen for slot {slot}, but a majority accepted {other} in ballot {ballot}"
+                "{first} was chosen for slot {slot}{how}, but a majority accepted {other} in ballot {ballot}"
             );
             report.violation(OneValueChosenPerSlot, sentence);
         }

@@ -137,8 +137,13 @@ impl PaxosNode {
         let heard = self.highest_peer_ballot_seen.map_or(Ballot(0), |(ballot, _)| ballot);
         let highest = self.durable_state.promised.max(heard);
         let ballot = highest.next_owned_by(self.id, context.settings().nodes);
+        let forgets = context.settings().potholes.forget_promise;
         context.rule("prepare", || {
-            format!("starts ballot {ballot}, because it has no leader to rely on and the highest ballot that it has seen is {highest}")
+            let lapse = if forgets { ", but keeps its own promise in memory only" } else { "" };
+            format!(
+                "starts ballot {ballot}, because it has no leader to rely on and the highest ballot that it \
+                 has seen is {highest}{lapse}"
+            )
         });
         self.persist_promise(ballot, context);
         let (from, own) = (self.last_applied_slot.next(), self.unsynced_writes.pending_sync());
@@ -193,10 +198,15 @@ impl PaxosNode {
         preparing.promised.insert(from);
         context.rule("count-promises", || {
             let (own, count) = (preparing.ballot, preparing.promised.len());
-            let stale = if ballot == own { String::new() } else { format!(" for the old ballot {ballot}") };
-            format!("counts {from}'s promise{stale} towards ballot {own}, which has {count} of the {majority} that it needs")
+            let towards = format!("towards ballot {own}, which has {count} of the {majority} that it needs");
+if ballot == own { return format!("counts {from}'s promise {towards}"); }
+format!("counts {from}'s promise for the old ballot {ballot} {towards}, although that promise reports \
+                 only what {from} had accepted back then ({})", pluralize(votes.len() as u64, "value"))
         });
         for (slot, vote) in votes.iter() {
+            if potholes.first_report {
+                explain_report(from, *slot, vote, preparing.found.get(slot), context);
+            }
             let known = preparing.found.entry(*slot).or_insert_with(|| vote.clone());
             // A value known to be chosen wins, and otherwise the higher ballot does.
             if !potholes.first_report && (vote.chosen, vote.ballot) > (known.chosen, known.ballot) {
@@ -204,6 +214,10 @@ impl PaxosNode {
             }
         }
         if preparing.promised.len() >= majority {
+            context.rule("count-promises", || {
+                let (ballot, acceptors) = (preparing.ballot, join_as_prose_list(&preparing.promised));
+                format!("becomes the leader of ballot {ballot}, because it has promises from {acceptors}")
+            });
             self.become_leader(context);
         }
     }
@@ -229,7 +243,7 @@ impl PaxosNode {
                     let unsorted = context.settings().potholes.first_report;
                     context.rule("adopt", || {
                         let which = if unsorted { "first" } else { "highest" };
-                        format!("adopts {} for slot {slot}, because its ballot, {before}, is the {which} one reported", payload.quoted_label())
+                        format!("adopts {} for slot {slot}, because its ballot, {before}, is the {which} one reported", payload.distinct_label())
                     });
                     context.report_fact(Fact::Keeps { payload: payload.clone(), slot, before: *before });
                     self.propose(slot, payload.clone(), context);
@@ -323,6 +337,31 @@ impl PaxosNode {
             }
         }
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
+    }
+}
+
+/// Reports what a proposer with the pothole `first_report` does with `vote`, given the `first` report for that slot.
+fn explain_report(
+    from: ActorId,
+    slot: Slot,
+    vote: &AcceptedValue,
+    first: Option<&AcceptedValue>,
+    context: &mut Context<'_>,
+) {
+    let describe = |it: &AcceptedValue| format!("{} from ballot {}", it.payload.distinct_label(), it.ballot);
+    match first {
+        None => context.rule("count-promises", || {
+            format!("finds the first report for slot {slot} in {from}'s promise: {}", describe(vote))
+        }),
+        Some(first)
+            if first.payload != vote.payload && (vote.chosen, vote.ballot) > (first.chosen, first.ballot) =>
+        {
+            context.rule("adopt", || {
+                let (kept, newer) = (describe(first), describe(vote));
+                format!("keeps {kept} for slot {slot}, although {from}'s promise reports {newer}")
+            });
+        }
+        Some(_) => {}
     }
 }
 

@@ -61,6 +61,19 @@ impl AcceptorVoteTally {
         let chosen = proposals.filter(move |it| it.acceptor_bitmask.count_ones() * 2 > u32::from(nodes));
         chosen.map(|proposal| (proposal.ballot, &proposal.payload))
     }
+
+    /// The acceptors, out of `nodes`, that have accepted `value` for `slot` in `ballot`.
+    pub(super) fn acceptors(
+        &self,
+        slot: Slot,
+        (ballot, value): (Ballot, &SlotValue),
+        nodes: u16,
+    ) -> Vec<ActorId> {
+        let mut proposals = self.proposals_by_slot.get(slot.0 - 1).into_iter().flatten();
+        let proposal = proposals.find(|it| it.ballot == ballot && it.payload == *value);
+        let bitmask = proposal.map_or(0, |it| it.acceptor_bitmask);
+        (1..=nodes).map(ActorId::node).filter(|node| bitmask & node_bitmask(*node) != 0).collect()
+    }
 }
 
 #[cfg(test)]

@@ -59,6 +59,10 @@ impl Replica {
         let status @ ReplicaStatus { changing, stable, executed, .. } = self.current_progress();
         self.broadcast(&Message::Status(status), context);
         if let Some(change) = self.view_change_by_sender.get(&self.id).filter(|_| changing).cloned() {
+            context.rule("join", || {
+                let (view, votes) = (change.view, pluralize(change.vote_count() as u64, "signed vote"));
+                format!("resends its VIEW-CHANGE for view {view}, which carries {votes}, to every replica")
+            });
             self.broadcast(&Message::ViewChange(change), context);
         }
         if executed < stable {
@@ -124,10 +128,12 @@ impl Replica {
             let valid =
                 |vote: &Vote| (unsigned && settings.is_member(vote.by)) || settings.is_signed_by_member(vote);
             let (valid, forged): (Vec<Vote>, Vec<Vote>) = votes.cloned().partition(valid);
+            let mixes_schemes =
+                settings.potholes.scheme_from_message || settings.potholes.old_scheme_accepted;
             let is_forged = |vote: &&Vote| {
                 let is_relabelled = vote.signature.scheme() != settings.signers.scheme();
                 (unsigned && !settings.is_signed_by_member(vote))
-                    || (settings.potholes.scheme_from_message && is_relabelled && vote.by != from)
+                    || (mixes_schemes && is_relabelled && vote.by != from)
             };
             let accepted_forgeries = valid.iter().filter(is_forged).count();
             if let Some(vote) = forged.first() {
@@ -138,13 +144,15 @@ impl Replica {
             }
             if !valid.is_empty() {
                 context.rule("relay", || {
-                    let how = if unsigned { "without checking" } else { "after checking" };
                     let votes = pluralize(valid.len() as u64, "vote");
-                    let forgeries = match accepted_forgeries {
-                        0 => String::new(),
-                        count => format!(", including {count} forged in other replicas' names"),
-                    };
-                    format!("accepts {votes} for sequence number {number} from {from} {how} each signature{forgeries}")
+                    let accepts = format!("accepts {votes} for sequence number {number} from {from}");
+                    let forged = format!("{accepted_forgeries} of them are forged in other replicas' names");
+                    match (unsigned, accepted_forgeries) {
+                        (true, 0) => format!("{accepts} on trust, and none is forged"),
+                        (true, _) => format!("{accepts} without checking each signature; {forged}"),
+                        (false, 0) => format!("{accepts} after checking each signature"),
+                        (false, _) => format!("{accepts}; {forged}"),
+                    }
                 });
             }
             self.record_resent_votes(*number, &valid, context);

@@ -163,14 +163,18 @@ impl Replica {
             });
             return Self::report_invalid_message(StateDigestMismatch, from, from, context);
         }
+        let is_unproven = unchecked
+            && context.is_replaying_for_explanation()
+            && !is_checkpoint_proof_for_digest(proof, number, digest, context.settings());
         context.rule("state-transfer", || {
-            let how = if unchecked { "without checking" } else { "after checking" };
-            let contents = match snapshot.store.values().next() {
-                Some((key, value)) if unchecked => format!(", in which {key} is “{value}”,"),
-                _ => String::new(),
-            };
-            format!("installs {from}'s state at sequence number {number}{contents} {how} the proof for its digest, {digest}")
-        });
+let installs = format!("installs {from}'s state at sequence number {number}");
+let contents = snapshot.store.values().next().map_or_else(String::new, |(key, value)| format!(", in which {key} is “{value}”"));
+if is_unproven {
+format!("{installs}{contents}, without checking the proof, which does not show that 2f+1 replicas \
+                     signed its digest, {digest}; it had executed only up to {}", self.last_executed)
+} else if unchecked { format!("{installs} by trusting its proof, which happens to be valid")
+} else if proof.len() > 1 && proof.iter().all(|vote| vote.by == proof[0].by) { format!("{installs}{contents}, on the word of {} alone", proof[0].by)
+} else { format!("{installs} after checking the proof for its digest, {digest}") } });
         self.last_executed = number;
         self.store = snapshot.store.clone();
         self.pending_requests.retain(|client, waiting| {

@@ -141,6 +141,11 @@ impl Requests for PbftClient {
             && settings.is_member(reply.by)
             && settings.signers.accepts_signature(reply.by, &reply.signed_statement(), &reply.signature);
         let needed = settings.required_replies();
+        let safe = if settings.uses_unordered_reads() {
+            settings.quorum_size()
+        } else {
+            settings.weak_quorum_size()
+        };
         let Some(open) = client.outstanding_request() else { return };
         if !signed || (reply.timestamp, reply.direct) != (open.number, client.memory.is_unordered_read) {
             return context.rule("client", || {
@@ -156,11 +161,23 @@ impl Requests for PbftClient {
         let matching = memory.matching_replies(&reply.response, written).count();
         if matching < memory.replies.len() && !memory.has_reported_reply_conflict {
             memory.has_reported_reply_conflict = true;
-            context.report_fact(Fact::Differ { text, node: by });
+            context.report_fact(Fact::Differ { text: Arc::clone(&text), node: by });
         }
         // A session returns `Superseded` only for a request that the client has already given up on.
         if matching >= usize::from(needed) && reply.response != Response::Superseded {
             context.rule("client", || {
+                if matching < usize::from(safe) {
+                    let agrees = |it: &ReceivedReply| {
+                        (&it.response, it.last_write_sequence_number) == (&reply.response, written)
+                    };
+                    let senders = memory.replies.iter().filter(|(_, it)| agrees(it)).map(|(id, _)| id);
+                    return format!(
+                        "accepts {} in response to “{text}” from {} alone, instead of waiting for {safe} \
+                         matching replies",
+                        quote_client_result(&reply.response.detail()),
+                        join_as_prose_list(senders)
+                    );
+                }
                 let replies = pluralize(matching as u64, "matching reply");
                 format!("accepts the result, because it has {replies} and requires {needed}")
             });

@@ -245,4 +245,9 @@ fn describe_rejection(
     }
 }
 
+/// A clause that admits to a quorum of only `count` replicas, or an empty string if it has the `safe` size.
+pub(super) fn describe_small_quorum(count: usize, safe: usize) -> String {
+    if count < safe { format!(", a quorum of {count} instead of {safe}") } else { String::new() }
+}
+
 crate::deprecated::aliases!(pbft::fact);

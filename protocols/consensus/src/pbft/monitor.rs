@@ -178,13 +178,18 @@ impl Monitor {
             _ => return,
         };
         let mut heard = SortedSet::new();
-        for vote @ Vote { by: signer, .. } in votes {
+        for vote @ Vote { by: signer, .. } in votes.iter().copied() {
             if !heard.insert(vote.by) {
                 let sentence = format!("{id} relied on a {vote}, but it had already counted {signer}'s vote");
                 return report.violation(OneVotePerReplica, sentence);
             }
             if !self.keyring.was_really_signed_by(vote.by, &vote.signed_statement(), &vote.signature) {
-                let sentence = format!("{id} relied on a {vote}, but {signer} never signed that message");
+                let sentence = match votes.iter().filter(|it| it.by == *signer).count() {
+                    1 => format!("{id} relied on a {vote}, but {signer} never signed that message"),
+                    count => format!(
+                        "{id} relied on a forged certificate, which counts one {vote} as {count} votes"
+                    ),
+                };
                 return report.violation(VotesAreAuthentic, sentence);
             }
         }

@@ -6,12 +6,13 @@
 //! it.
 
 use super::RejectionReason::{InvalidSignature, MalformedCertificate};
+use super::fact::{describe_request, describe_small_quorum};
 use super::replica::PendingRequest;
 use super::{
     Context, Digest, DiskRecord, ExecutionResult, Fact, Message, PreparedCertificate, Replica, Reply,
     Request, Role, SequenceNumber, Signature, Timer, View, Vote, VotePhase, keys,
 };
-use crate::store::{ClientCommand, Response};
+use crate::store::{ClientCommand, Response, format_optional_value};
 use sim::prelude::*;
 
 impl Replica {
@@ -111,8 +112,10 @@ impl Replica {
         }
         let key = request.operation.key();
         let (value, written) = (self.store.get(key).cloned(), self.store.write_sequence_number(key));
-        context
-            .rule("direct-read", || format!("answers a read from its state at sequence number {executed}"));
+        context.rule("direct-read", || {
+            let (client, result) = (request.client, quote_client_result(&format_optional_value(&value)));
+            format!("answers {client}'s read from its state at sequence number {executed} with {result}")
+        });
         self.reply(request, Response::Value(value), Some(written), context);
     }
 
@@ -166,10 +169,12 @@ impl Replica {
             order.next = number.next();
             order.proposed.insert(client, request.timestamp);
         }
+        let lapse = describe_unpersisted_vote(context);
         let censors = context.byzantine_behaviour() == Some("ignore");
         context.rule("pre-prepare", || {
             let censorship = if censors { ", while it ignores another client's requests" } else { "" };
-            format!("assigns sequence number {number} to {client}'s request{censorship}")
+            let label = request.operation.label();
+            format!("assigns sequence number {number} to {client}'s request “{label}”{censorship}{lapse}")
         });
         let vote = self.sign_vote(VotePhase::PrePrepare, number, request.digest(), context);
         self.accept_pre_prepare(&vote, &request, context);
@@ -227,9 +232,11 @@ impl Replica {
                 )
             });
         }
+        let lapse = describe_unpersisted_vote(context);
         context.rule("prepare", || {
             format!(
-                "sends PREPARE, because it has no other request at sequence number {number} in view {view}"
+                "sends PREPARE, because it has no other request at sequence number {number} \
+                 in view {view}{lapse}"
             )
         });
         self.accept_pre_prepare(&vote, request, context);
@@ -294,17 +301,19 @@ impl Replica {
             && let Some((view, digest)) = self.find_commit_quorum(number, context)
             && let Some(slot) = self.votes_by_slot.get_mut(&number)
         {
-            let weak_quorums = context.settings().potholes.weak_quorums;
+            let (safe, potholes) = (context.settings().safe_quorum_size(), context.settings().potholes);
             let disk = &self.durable_state;
             context.rule("execute", || {
                 let matching = slot.commits.values().filter(|it| (it.view, it.digest) == (view, digest));
-                let commits = pluralize(matching.count() as u64, "matching commit");
-                let request = if weak_quorums {
-                    format!(" for {}", super::fact::describe_request(&disk.request_label(digest), digest))
-                } else {
-                    String::new()
-                };
-                format!("treats sequence number {number} as committed after {commits}{request}")
+                let voters: Vec<ActorId> = matching.map(|vote| vote.by).collect();
+                let request = describe_request(&disk.request_label(digest), digest);
+                let treats = format!("treats {request} at sequence number {number} as committed");
+                if potholes.execute_on_prepare && voters.len() < safe {
+                    return format!("{treats} as soon as it is prepared, without waiting for {safe} commits");
+                }
+                let commits = pluralize(voters.len() as u64, "matching commit");
+                let lapse = describe_small_quorum(voters.len(), safe);
+                format!("{treats} after {commits} ({}){lapse}", join_as_prose_list(voters))
             });
             slot.committed = Some((view, digest));
             let text = self.durable_state.request_label(digest);
@@ -332,14 +341,18 @@ impl Replica {
             return;
         }
         let Vote { view, digest, .. } = order;
-        let three_f = context.settings().potholes.three_f;
+        let (safe, lapse) = (context.settings().safe_quorum_size(), describe_unpersisted_vote(context));
         context.rule("commit", || {
+            let request = describe_request(&disk.request_label(digest), digest);
+            let client =
+                disk.request_with_digest(digest).map_or_else(String::new, |it| format!("{}'s ", it.client));
+            let (primary, backups) = (order.by, join_as_prose_list(prepares.iter().map(|vote| vote.by)));
             let prepares = pluralize(needed as u64, "matching prepare");
-            let source = match disk.request_with_digest(digest) {
-                Some(request) if three_f => format!(" from {} for {}'s request", order.by, request.client),
-                _ => String::new(),
-            };
-            format!("is prepared at sequence number {number}, because it has the pre-prepare{source} and {prepares}")
+            let quorum = describe_small_quorum(needed + 1, safe);
+            format!(
+                "is prepared at sequence number {number}, because it has {primary}'s pre-prepare for \
+                 {client}{request} and {prepares} ({backups}){quorum}{lapse}"
+            )
         });
         let certificate = PreparedCertificate { pre_prepare: order, prepares };
         self.persist(DiskRecord::Prepared(Arc::new(certificate)), context);
@@ -398,9 +411,17 @@ impl Replica {
                 self.reply(&request, response, None, context);
             }
             let potholes = context.settings().potholes;
-            if potholes.any_progress_calms && self.timed_request_arrival_number.take().is_some() {
+            if potholes.any_progress_calms
+                && let Some(timed) = self.timed_request_arrival_number.take()
+                && !self.durable_state.changing
+                && let Some(waiting) = self.pending_requests.values().find(|it| it.place == timed)
+            {
                 context.rule("timer", || {
-                    "restarts its view-change timer, whichever request it was waiting for".to_owned()
+                    let (client, request) = (waiting.request.client, waiting.request.operation.label());
+                    format!(
+                        "restarts its view-change timer after executing another request, although \
+                         {client}'s request “{request}” is still waiting"
+                    )
                 });
             }
             self.arm_view_change_timer(context);
@@ -453,4 +474,9 @@ impl Replica {
             context.set_timer(Timer::ViewChange, self.view_change_timeout);
         }
     }
+}
+
+/// A clause that admits that a vote is not persisted, or an empty string if it is.
+fn describe_unpersisted_vote(context: &Context<'_>) -> &'static str {
+    if context.settings().potholes.votes_not_persisted { ", but does not record that on disk" } else { "" }
 }

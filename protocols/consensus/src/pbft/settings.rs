@@ -350,6 +350,11 @@ impl Settings {
         if self.potholes.weak_quorums { self.f + 1 } else { self.replica_count() - self.f }
     }
 
+    /// The quorum size that PBFT requires, 2f+1, whichever potholes are enabled.
+    pub(super) fn safe_quorum_size(&self) -> usize {
+        usize::from(2 * self.f + 1)
+    }
+
     /// The number of prepares that a prepared certificate needs besides the pre-prepare, 2f.
     pub fn required_prepares(&self) -> u16 {
         self.quorum_size() - 1

@@ -13,6 +13,7 @@
 use super::RejectionReason::{self, InvalidNewView, InvalidSignature, MalformedCertificate};
 use super::checkpoint::is_checkpoint_proof;
 use super::fact::ViewChangeReason::{self, *};
+use super::fact::describe_small_quorum;
 use super::signed_messages::ViewChange;
 use super::{
     Context, Digest, DiskRecord, Fact, Message, NewView, PreparedCertificate, Replica, Role, SequenceNumber,
@@ -148,9 +149,18 @@ impl Replica {
         }
         let here: Arc<[_]> = self.view_changes().filter(|change| change.view == view).cloned().collect();
         if primary == self.id && here.len() >= quorum {
+            let safe = context.settings().safe_quorum_size();
             context.rule("new-view", || {
                 let senders = join_as_prose_list(here.iter().map(|change| change.by));
-                format!("starts view {view} with VIEW-CHANGE messages from {senders}")
+                let lapse = describe_small_quorum(here.len(), safe);
+                let prepared = here.iter().flat_map(|change| change.prepared.iter());
+                let reports = match prepared.map(|it| it.pre_prepare.number).max() {
+                    Some(last) => {
+                        format!("the highest sequence number that they report as prepared is {last}")
+                    }
+                    None => "none of them reports a prepared request".to_owned(),
+                };
+                format!("starts view {view} with VIEW-CHANGE messages from {senders}{lapse}; {reports}")
             });
             self.start_view_as_primary(here, context);
         }
@@ -173,6 +183,16 @@ impl Replica {
     pub(super) fn on_new_view(&mut self, from: ActorId, new_view: &Arc<NewView>, context: &mut Context<'_>) {
         let (view, by, settings) = (new_view.view, new_view.by, context.settings());
         if self.has_entered_view(view) {
+            if view < self.view() {
+                context.rule("join", || {
+                    let (votes, current) =
+                        (pluralize(new_view.vote_count() as u64, "signed vote"), self.view());
+                    format!(
+                        "ignores {by}'s NEW-VIEW for view {view}, which carries {votes}, \
+                         because it has already moved on to view {current}"
+                    )
+                });
+            }
             return;
         }
         let is_signed =
@@ -189,13 +209,19 @@ impl Replica {
             });
             return Self::report_invalid_message(what, from, by, context);
         }
+        let explains = unchecked && context.is_replaying_for_explanation();
+        let flaw = if explains { check_new_view(new_view, settings).err() } else { None };
         context.rule("enter-view", || {
-            if unchecked {
+            if let Some((_, reason)) = flaw {
                 let carried = new_view.proposals.iter().filter(|vote| vote.digest != Digest::NULL);
                 let requests = pluralize(carried.count() as u64, "request");
                 return format!(
-                    "enters view {view} without checking {by}'s NEW-VIEW, which carries over {requests}"
+                    "enters view {view} without checking {by}'s NEW-VIEW, which carries over {requests} \
+                     and is invalid, because {reason}"
                 );
+            }
+            if unchecked {
+                return format!("enters view {view} by trusting {by}'s NEW-VIEW, which happens to be valid");
             }
             format!("enters view {view} after checking that {by}'s pre-prepares follow from the VIEW-CHANGE messages")
         });

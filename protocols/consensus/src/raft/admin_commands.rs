@@ -117,7 +117,8 @@ impl RaftNode {
             let is_proven = self.durable_state.log.term_at(self.commit_index) == Some(self.term());
             let state = if is_proven { "having" } else { "without having" };
             let (voters, term) = (join_as_prose_list(members.voters()), self.term());
-            format!("changes the membership to {voters}, {state} committed an entry in term {term}")
+            let index = self.last_entry_id().index.next();
+format!("changes the membership to {voters} at index {index}, {state} committed an entry in term {term}")
         });
         self.propose(EntryPayload::Members(members), context);
         self.advance_commit(context);

@@ -66,9 +66,11 @@ impl RaftNode {
         let log_is_durable = !self.is_syncing();
         self.become_candidate(is_leadership_transfer, context);
         let last_entry = self.last_entry_id();
+        let forgets = context.settings().potholes.vote_not_persisted;
         context.rule("campaign", || {
+            let lapse = if forgets { ", but does not persist its term or vote" } else { "" };
             let (term, log_end) = (self.term(), describe_log_end(last_entry));
-            format!("votes for itself in term {term} and requests votes with a log that {log_end}")
+            format!("votes for itself in term {term} and requests votes with a log that {log_end}{lapse}")
         });
         // Only the vote may still be unsynced. Voters decide on the candidate's log, so the log must be durable.
         let in_parallel = context.settings().parallel_votes && log_is_durable;
@@ -162,17 +164,13 @@ impl RaftNode {
             });
             return self.deny_vote(from, term, context);
         }
-        let lapse = if context.settings().potholes.vote_not_persisted {
-            ", but does not persist the vote"
-        } else {
-            ""
+        let (reason, lapse) = match context.settings().potholes.vote_not_persisted {
+            true => ("remembers no other vote", ", but does not persist the vote"),
+            false => ("has voted for no other candidate", ""),
         };
         context.rule("vote", || {
             let log = explain_up_to_date(from, last, own_last);
-            format!(
-                "grants its vote to {from}, because it has voted for no other candidate \
-                 in term {term} and {log}{lapse}"
-            )
+            format!("grants its vote to {from}, because it {reason} in term {term} and {log}{lapse}")
         });
         if self.durable_state.vote.is_none() {
             self.persist(DiskRecord::Vote(from), context);
@@ -239,7 +237,10 @@ impl RaftNode {
         } else if won {
             context.rule("win", || {
                 let (term, voters) = (self.term(), join_as_prose_list(votes.granted.iter()));
-                format!("wins the election for term {term} with {count} of {of} votes, from {voters}")
+                let members = self.describe_changed_membership();
+                format!(
+                    "wins the election for term {term} with {count} of {of} votes, from {voters}{members}"
+                )
             });
             self.become_leader(context);
         } else if members.has_majority(&votes.denied) {

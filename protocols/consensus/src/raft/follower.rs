@@ -65,7 +65,10 @@ impl RaftNode {
         // Only that pothole deletes an entry that matches the leader's.
         let matches_leader = entries.first().is_some_and(|entry| prefix_truncates && !differs(&(1, entry)));
         let (from, new) = (after.plus(offset), &entries[usize::try_from(offset - 1).unwrap_or_default()..]);
-        if from <= self.last_entry_id().index && !self.try_truncate_log(from, matches_leader, context) {
+        let last_sent = after.plus(entries.len() as u64);
+        if from <= self.last_entry_id().index
+            && !self.try_truncate_log(from, last_sent, matches_leader, context)
+        {
             return false;
         }
         self.append_to_log(new.into(), context);
@@ -75,7 +78,13 @@ impl RaftNode {
     /// Deletes the entry at `index` and all later ones. If that entry is committed, which takes a deliberate bug or a Byzantine
     /// node, it returns false and deletes nothing, unless the bug `prefix_truncates` skips this check. `matches_leader` is true
     /// if the entry did not conflict with the leader's log, and affects only how the deletion is reported.
-    fn try_truncate_log(&mut self, index: LogIndex, matches_leader: bool, context: &mut Context<'_>) -> bool {
+    fn try_truncate_log(
+        &mut self,
+        index: LogIndex,
+        last_sent: LogIndex,
+        matches_leader: bool,
+        context: &mut Context<'_>,
+    ) -> bool {
         let committed = self.commit_index;
         // An implementation that truncates without checking for a conflict would not check the commit index either.
         let blind = context.settings().potholes.prefix_truncates;
@@ -87,16 +96,19 @@ impl RaftNode {
         }
         let (first, last) = (self.durable_state.log.id_at(index).unwrap_or_default(), self.last_entry_id());
         context.rule("append", || {
-            let reason = match matches_leader {
-                true => "although that entry matches",
-                false => "because that entry's term differs from",
+            let truncates = format!("truncates its log from index {index}");
+            if !matches_leader {
+                return format!("{truncates}, because that entry's term differs from the leader's");
+            }
+            let dropped = match last.index.0.saturating_sub(last_sent.0) {
+                0 => return format!("{truncates} and appends the leader's entries again"),
+                1 => last.index.to_string(),
+                _ => format!("{} to entry {}", last_sent.next(), last.index),
             };
-            let end = if matches_leader && last.index > index {
-                format!(", and so drops entry {} too", last.index)
-            } else {
-                String::new()
-            };
-            format!("truncates its log from index {index}, {reason} the leader's{end}")
+            format!(
+                "{truncates}, although that entry matches the leader's, and so drops entry {dropped}, \
+                 which this AppendEntries does not carry"
+            )
         });
         self.persist(DiskRecord::Truncate(index), context);
         context.report_fact(Fact::Truncated { from: first, last, same: matches_leader });

@@ -7,7 +7,7 @@ use super::{
     BecameFollowerReason, ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex,
     Message, MessageBody, RaftNode, ReadMode, Snapshot, Term, Timer,
 };
-use crate::store::{ClientCommand, Operation, Response};
+use crate::store::{ClientCommand, Operation, Response, format_optional_value};
 use sim::prelude::*;
 use smallvec::SmallVec;
 
@@ -340,18 +340,57 @@ impl RaftNode {
             context.rule("commit", || {
                 let of_term = if id.term == term { "and it is from" } else { "although it is older than" };
                 let entry = describe_entry(id);
-                let own = if index > self.durable_index && mine == last {
-                    " (counting its own unsynced copy)"
-                } else {
-                    ""
-                };
-                format!("commits {entry}, because a majority has it{own}, {of_term} the current term, {term}")
+                let holders = join_as_prose_list(self.voters_holding(index, mine));
+let needs_unsynced = self.majority_value(self.durable_index, |it| it.matched) < Some(index);
+let own = if needs_unsynced { ", counting its own copy without waiting for fsync" } else { "" };
+let members = self.describe_changed_membership();
+format!("commits {entry}, because a majority has it ({holders}{own}), {of_term} the current term, \
+                     {term}{members}")
             });
             return self.commit_to(index, true, context);
         }
         context.rule("commit", || {
             let entry = describe_entry(id);
             format!("cannot commit {entry} by counting replicas, because the current term is {term}")
+        });
+    }
+
+    /// The voters that this leader counts as holding entry `index`, if its own log counts up to `own_index`.
+    fn voters_holding(&self, index: LogIndex, own_index: LogIndex) -> Vec<ActorId> {
+        let Role::Leader(leader) = &self.role else { return Vec::new() };
+        let holds = |node: &ActorId| match leader.progress.get(node) {
+            Some(progress) => progress.matched >= index,
+            None => *node == self.id && own_index >= index,
+        };
+        self.configuration().voters().iter().copied().filter(holds).collect()
+    }
+
+    /// If a session table would have skipped `command`, which is about to be applied at `index`, reports what it does instead.
+    fn explain_missed_duplicate(&self, index: LogIndex, command: &ClientCommand, context: &mut Context<'_>) {
+        let ClientCommand { client, sequence, operation } = command;
+        let is_copy = |entry: &Entry| matches!(&entry.payload, EntryPayload::Command(it) if **it == *command);
+        let first = self.durable_state.log.iter().find(|(id, entry)| id.index < index && is_copy(entry));
+        let earlier = match (first, self.store.cached_response(*client, *sequence)) {
+            (Some((id, _)), _) => format!("the same request at index {}", id.index),
+            (None, Some(Response::Superseded)) => format!("a later request from {client}"),
+            (None, Some(_)) => "the same request".to_owned(),
+            (None, None) => return,
+        };
+        context.rule("apply", || {
+            let mut store = self.store.clone();
+            let response = store.apply(command);
+            let [old, new] = [&self.store, &store].map(|it| it.get(operation.key()).cloned());
+            let (old, new) = (format_optional_value(&old), format_optional_value(&new));
+            let effect = match response {
+                Response::Mismatch(_) => format!("this copy fails, because the value is now “{old}”"),
+                _ if old == new => format!("the value remains “{old}”"),
+                _ => format!("the value changes from “{old}” to “{new}”"),
+            };
+            format!(
+                "applies {client}'s request “{}” at index {index}, although it has already applied \
+                 {earlier}; {effect}",
+                operation.label()
+            )
         });
     }
 
@@ -389,6 +428,9 @@ impl RaftNode {
                 format!("skips {client}'s request {sequence}, which its session table already covers")
             });
             context.report_fact(Fact::Deduplicated { client, late: *response == Response::Superseded });
+        }
+        if context.settings().potholes.no_sessions && context.is_replaying_for_explanation() {
+            self.explain_missed_duplicate(entry.index, command, context);
         }
         let is_duplicate = cached.is_some();
         let response = cached.unwrap_or_else(|| self.store.apply(command));

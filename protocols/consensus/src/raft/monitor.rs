@@ -404,9 +404,15 @@ impl Monitor {
         let mut acknowledged = versions.iter().filter(|version| version.is_acknowledged_to_client);
         if let Some(version) = acknowledged.find(|version| !version.is_held_by(node)) {
             let (id, text) = (version.describe(index), version.entry.payload.short_label());
-            let sentence = format!(
-                "{id} ({text}) was acknowledged, but the leader of term {term}, {node}, does not have it"
-            );
+            let lacks = format!("was acknowledged, but the leader of term {term}, {node}, does not have it");
+            let is_retry =
+                |it: &ObservedLogEntry| it.is_held_by(node) && it.entry.payload == version.entry.payload;
+            let mut entries = (1u64..).zip(self.entries_by_index.range(0, u64::MAX));
+            // If a retry survives, the entry is lost but the value is not, so the sentence does not name the value.
+            let sentence = match entries.find(|(_, versions)| versions.iter().any(is_retry)) {
+                Some((at, _)) => format!("{id} {lacks} and holds another copy of that request at index {at}"),
+                None => format!("{id} ({text}) {lacks}"),
+            };
             report.violation(AcknowledgedWriteSurvives, sentence);
         }
     }

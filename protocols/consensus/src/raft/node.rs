@@ -245,8 +245,12 @@ impl RaftNode {
         match theirs.cmp(&mine) {
             Less => return self.reject_stale_term(from, &message, context),
             Greater => {
+                // A vote reports for itself that it is not persisted.
+                let forgets =
+                    context.settings().potholes.vote_not_persisted && !matches!(message.body, Vote { .. });
                 context.rule("term", || {
-                    format!("adopts {from}'s term, {theirs}, which is higher than its own, {mine}")
+                    let lapse = if forgets { ", but does not persist it" } else { "" };
+                    format!("adopts {from}'s term, {theirs}, which is higher than its own, {mine}{lapse}")
                 });
                 self.become_follower(theirs, BecameFollowerReason::NewerTerm(from), context);
             }
@@ -490,6 +494,14 @@ impl RaftNode {
 
     pub(super) fn configuration_at(&self, index: LogIndex) -> &Configuration {
         self.durable_state.configuration_at(index).unwrap_or(&self.initial_configuration)
+    }
+
+    /// A clause that names the voters, or an empty string if they are the initial ones.
+    pub(super) fn describe_changed_membership(&self) -> String {
+        if *self.configuration() == self.initial_configuration {
+            return String::new();
+        }
+        format!("; its configuration consists of {}", join_as_prose_list(self.configuration().voters()))
     }
     /// The index of the latest configuration, if it is not yet committed.
     pub(super) fn uncommitted_configuration_index(&self) -> Option<LogIndex> {

@@ -90,16 +90,41 @@ impl RaftNode {
         let PendingRead { client, sequence, key, .. } = read;
         let confirmation = read.confirmation.unwrap_or(ReadConfirmation::Unconfirmed);
         let value = self.store.get(&key).cloned();
+        let is_leased =
+            confirmation == ReadConfirmation::LeaderLease && context.is_replaying_for_explanation();
+        let lapse = if is_leased { self.explain_unsafe_lease(context) } else { None };
         context.rule("read", || {
-            let is_early = matches!(&self.role, Role::Leader(leader) if self.commit_index < leader.start);
-            let early = if is_early { ", and before it has committed an entry of its own term" } else { "" };
-            format!(
-                "answers {client}'s read from its state at index {} {confirmation}{early}",
-                self.last_applied
-            )
+            let answers = format!("answers {client}'s read from its state at index {}", self.last_applied);
+            match (lapse, &self.role) {
+                (Some(lapse), _) => format!("{answers}, {lapse}"),
+                (None, Role::Leader(leader)) if self.commit_index < leader.start => format!(
+                    "{answers} {confirmation}, and before it has committed an entry of its own term and \
+                     applied the rest of its log, which reaches index {}",
+                    self.last_entry_id().index
+                ),
+                (None, _) => format!("{answers} {confirmation}"),
+            }
         });
         let text = format!("{}: {}", Operation::Get { key }.label(), format_optional_value(&value)).into();
         context.report_fact(Fact::Read { client, text, sure: confirmation });
         WaitingClient { client, sequence }.reply(ClientResponse::Response(Response::Value(value)), context);
+    }
+
+    /// Says why this leader trusts its lease, if a correctly timed lease would have expired by now.
+    fn explain_unsafe_lease(&self, context: &Context<'_>) -> Option<String> {
+        let (Role::Leader(leader), settings) = (&self.role, context.settings()) else { return None };
+        let until = leader.lease.filter(|_| settings.potholes.lease_under_drift)?;
+        let age = (context.monotonic_time() + settings.lease_duration()).since(until.monotonic);
+        let (safe, left) = (settings.safe_lease_duration(), until.wall.since(context.wall_clock()));
+        (age >= safe).then(|| {
+            format!(
+                "because its wall clock says that its leader lease is valid for another {}, although it \
+                 renewed the lease {} ago by its monotonic clock, and a lease with a margin for drift lasts \
+                 only {}",
+                left.rounded(),
+                age.rounded(),
+                safe.rounded()
+            )
+        })
     }
 }

@@ -215,9 +215,11 @@ impl Settings {
     /// election timeout, shortened for the worst case in which a follower's clock is as fast and the leader's as slow as
     /// `drift_limit` allows.
     pub fn lease_duration(&self) -> Span {
-        if self.potholes.lease_under_drift {
-            return self.election_min;
-        }
+        if self.potholes.lease_under_drift { self.election_min } else { self.safe_lease_duration() }
+    }
+
+    /// The minimum election timeout, less a margin for the largest clock drift.
+    pub(super) fn safe_lease_duration(&self) -> Span {
         let (billion, drift) = (1_000_000_000u128, u128::from(self.max_drift_ppb().unsigned_abs()));
         let nanos = u128::from(self.election_min.0) * (billion - drift) / (billion + drift);
         Span(u64::try_from(nanos).unwrap_or_default())

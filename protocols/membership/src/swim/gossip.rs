@@ -37,22 +37,32 @@ impl Member {
         self.membership.keys().copied().chain([me]).map(|member| self.membership_update_for(member)).collect()
     }
 
-    pub(super) fn apply_updates(&mut self, updates: &[MembershipUpdate], context: &mut Context<'_>) {
-        updates.iter().for_each(|updates| self.apply_update(*updates, context));
+    pub(super) fn apply_updates(
+        &mut self,
+        from: ActorId,
+        updates: &[MembershipUpdate],
+        context: &mut Context<'_>,
+    ) {
+        updates.iter().for_each(|updates| self.apply_update(from, *updates, context));
     }
 
     /// Merges another member's full membership list into this member's. If that list marks a member as dead and this one does
     /// not, the member is only suspected, which gives it time to refute the report. The reason is that after a partition, each
     /// side wrongly lists the other as dead.
-    pub(super) fn merge_membership_list(&mut self, news: &[MembershipUpdate], context: &mut Context<'_>) {
+    pub(super) fn merge_membership_list(
+        &mut self,
+        from: ActorId,
+        news: &[MembershipUpdate],
+        context: &mut Context<'_>,
+    ) {
         for update in news {
             let is_alive = self.membership.get(&update.about).is_some_and(|belief| belief.word != Dead);
             let word = if is_alive { update.word.min(Suspect) } else { update.word };
-            self.apply_update(MembershipUpdate { word, ..*update }, context);
+            self.apply_update(from, MembershipUpdate { word, ..*update }, context);
         }
     }
 
-    fn apply_update(&mut self, update: MembershipUpdate, context: &mut Context<'_>) {
+    fn apply_update(&mut self, from: ActorId, update: MembershipUpdate, context: &mut Context<'_>) {
         let MembershipUpdate { about: member, word, number, by } = update;
         if member == context.me() {
             return self.on_update_about_self(update, context);
@@ -70,14 +80,16 @@ impl Member {
         }
         if ignores && (before, word) == (Dead, Alive) && number <= belief.number {
             context.rule("gossip", || {
-                format!("accepts the stale update “{update}”, although it knows that {known}")
+                format!("accepts the stale update “{update}” from {from}, although it knows that {known}")
             });
             belief.mark_alive_ignoring_incarnation(update);
             return context.report_fact(Fact::Returns { about: member, number });
         }
         let change = belief.apply_update(update, period);
         if change == EntryChanged {
-            context.rule("gossip", || format!("accepts the update “{update}”, which overrides “{known}”"));
+            context.rule("gossip", || {
+                format!("accepts the update “{update}” from {from}, which overrides “{known}”")
+            });
         }
         match change {
             Ignored if (word, number) == (belief.word, belief.number) => return,

@@ -80,7 +80,7 @@ impl Member {
         context.report_fact(Fact::Begins { number: incarnation + 1 });
         context.rule("start", || {
             let (own, stored) = (incarnation + 1, durable.number);
-            let relation = if forgets { "ignoring" } else { "one more than" };
+            let relation = if forgets && stored > 0 { "ignoring" } else { "one more than" };
             format!("starts with incarnation {own}, {relation} the one on its disk ({stored})")
         });
         member.raise_incarnation(incarnation + 1, context);
@@ -151,11 +151,11 @@ impl Member {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Ping { probe, news } => {
-                self.apply_updates(&news, context);
+                self.apply_updates(from, &news, context);
                 self.defer_until_synced(DeferredAction::SendAck { to: from, probe }, context);
             }
             Message::Ack { probe, news } => {
-                self.apply_updates(&news, context);
+                self.apply_updates(from, &news, context);
                 if probe.by == context.me() {
                     self.on_ack(probe, false, context);
                 } else {
@@ -164,7 +164,7 @@ impl Member {
                 }
             }
             Message::Ask { probe, about, news } => {
-                self.apply_updates(&news, context);
+                self.apply_updates(from, &news, context);
                 context.rule("ping-req", || format!("pings {about} on behalf of {from}"));
                 let news = self.take_piggyback_updates(about, context);
                 context.send(about, Message::Ping { probe, news });
@@ -174,10 +174,10 @@ impl Member {
                 context.rule("reconnect", || {
                     format!("merges {from}'s membership list and responds with its own")
                 });
-                self.merge_membership_list(&news, context);
+                self.merge_membership_list(from, &news, context);
                 self.defer_until_synced(DeferredAction::ReplyToReconnect { to: from }, context);
             }
-            Message::Alive { news } => self.merge_membership_list(&news, context),
+            Message::Alive { news } => self.merge_membership_list(from, &news, context),
             Message::Beat { number } => self.on_heartbeat(from, number, context),
             Message::Work { number } => {
                 context.report_fact(Fact::Takes { client: from, number });

@@ -212,7 +212,7 @@ impl Monitor {
         let is_stuck = |since: Time| since < asked && at.since(since) > limit;
         let stuck = record.unfinished_client_jobs.iter().find(|(_, since)| is_stuck(**since));
         let Some(((client, _), since)) = stuck else { return };
-        let waits = at.since(*since);
+        let waits = at.since(*since).rounded();
         let sentence = format!(
             "{target} acknowledged {id}'s ping, although {client}'s job has been stuck there for {waits}"
         );

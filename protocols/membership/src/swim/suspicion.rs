@@ -23,6 +23,9 @@ impl Member {
             context.rule("pause", || {
                 format!("treats the {} for which it was paused as silence from other members", late.rounded())
             });
+            if let Some(target) = self.unacknowledged_probe_target() {
+                context.rule("pause", || format!("counts its last ping to {target} as failed, although it could not read an ack while paused"));
+            }
         }
         self.end_period(context);
         let missed = if late > slack { (late.0 / period.0).min(MAX_PERIODS_REPLAYED_AFTER_PAUSE) } else { 0 };
