@@ -28,6 +28,27 @@ impl Server {
         self.is_caught_up() && self.config().has_member(me)
     }
 
+    /// Says why a correct server would refuse to serve reads, as a clause to append. It is empty if there is no such reason.
+    fn describe_missing_lease(&self, context: &Context<'_>) -> String {
+        let now = context.monotonic_time();
+        let reason = if !self.config().has_member(context.me()) {
+            "it has been removed"
+        } else if !self.is_caught_up() {
+            "it has not caught up since it was removed"
+        } else if self.lease_expires_at == Time::ZERO {
+            "it has had no lease since it restarted"
+        } else if now >= self.lease_expires_at {
+            &format!("its lease expired {} ago", now.since(self.lease_expires_at).rounded())
+        } else {
+            return String::new();
+        };
+        format!(", although {reason}")
+    }
+
+    fn quote_value(&self, key: &str, position: u64) -> String {
+        self.log().value_as_of(key, position).map_or("no value".to_owned(), |value| format!("“{value}”"))
+    }
+
     pub(super) fn on_get(&mut self, caller: ReplyTo, key: Arc<str>, context: &mut Context<'_>) {
         let (settings, ReplyTo { client, request_id }) = (context.settings(), caller);
         let committer = self.config().tail_or_primary(settings.copies);
@@ -54,16 +75,25 @@ impl Server {
             });
             return self.reply_to_client(caller, ClientResponse::Elsewhere(committer), context);
         }
-        let skips_lease = settings.potholes.removed_still_answers;
+        let explains = context.is_replaying_for_explanation();
+        let lapse = if explains { self.describe_missing_lease(context) } else { String::new() };
         context.simulate_processing_time(settings.query);
         let (newest, committed) = (self.log().last_write_position(&key), self.commit_position);
         let positions = || {
-            let state = if newest > committed { "a dirty write" } else { "no write" };
-            format!("the key has {state} after its commit position, {committed}")
+            if newest > committed {
+                format!("write {newest} to the key is dirty, as its commit position is {committed}")
+            } else {
+                format!("it has received no later write to the key, and its commit position is {committed}")
+            }
         };
         if context.settings().potholes.read_newest {
             context.rule("read", || {
-                format!("returns its newest version without checking that it is committed: {}", positions())
+                let check = if newest > committed { ", without checking that it is committed" } else { "" };
+                format!(
+                    "returns its newest version ({}){check}: {}",
+                    self.quote_value(&key, newest),
+                    positions()
+                )
             });
             return self.reply_with_value(caller, &key, newest, context);
         }
@@ -71,8 +101,8 @@ impl Server {
         let is_clean = committed >= if decides_commits { self.log_end_at_role_change } else { newest };
         if is_clean || !self.config().has_member(context.me()) {
             context.rule("read", || {
-                let lease = if skips_lease { " without checking its lease" } else { "" };
-                format!("returns its committed version{lease}: {}", positions())
+                let value = self.quote_value(&key, committed);
+                format!("returns its committed version ({value}){lapse}: {}", positions())
             });
             return self.reply_with_value(caller, &key, self.commit_position, context);
         }
@@ -96,6 +126,10 @@ impl Server {
     pub(super) fn on_version_query(&self, from: ActorId, query_id: u64, context: &mut Context<'_>) {
         let (config, place) = (self.config().number, self.commit_position);
         if self.has_authoritative_commit_position(context) && self.can_serve_reads(context) {
+            if context.is_replaying_for_explanation() {
+                let lapse = self.describe_missing_lease(context);
+                context.rule("read", || format!("tells {from} that the commit position is {place}{lapse}"));
+            }
             self.send_after_sync(from, Message::Committed { config, ticket: query_id, place }, context);
         }
     }
@@ -122,6 +156,10 @@ impl Server {
         let max_position = committed.max(self.commit_position);
         let due: Vec<_> = self.pending_reads.extract_if(.., |it| it.version_query_id <= query_id).collect();
         for PendingRead { client, request_id, key, .. } in due {
+            context.rule("read", || {
+                let value = self.quote_value(&key, max_position);
+                format!("returns {value} to {client}, because the commit position is {max_position}")
+            });
             self.reply_with_value(ReplyTo { client, request_id }, &key, max_position, context);
         }
     }

@@ -15,6 +15,7 @@ use super::{ChainConfig, ClientResponse, Context, DiskRecord, Durable, Event, Fa
 use super::{ReplicaRole, StandbyAckPolicy, Timer, Topology, WriteId, WriteLog};
 use crate::caller::ReplyTo;
 use sim::prelude::*;
+use std::cmp::Ordering;
 
 /// A follower's replication progress, as seen by its upstream server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -64,8 +65,11 @@ impl Server {
         if leads && context.settings().potholes.empty_primary_returns && recovery.starts > 0 {
             server.apply_and_persist(DiskRecord::Copy(Arc::default()), context);
             server.commit_position = 0;
-            context.rule("resync", || {
-                "restarts with an empty log, but is still the first replica in its configuration".to_owned()
+            context.rule("resync", || match durable.history.last_write_id().place {
+                0 => "resumes its role with an empty log".to_owned(),
+                last => {
+                    format!("resumes its role with an empty log, instead of recovering up to write {last}")
+                }
             });
         }
         server.assume_role(context);
@@ -349,8 +353,12 @@ impl Server {
         let nothing_new = new.is_empty();
         if let Some(first) = new.first() {
             context.rule("replicate", || {
-                let why = if unchecked { "without comparing it with" } else { "because it directly follows" };
-                format!("accepts write {}, {why} its last write, {at}", first.id.place)
+                let why = match first.id.place.cmp(&(at + 1)) {
+                    Ordering::Less => "although its log already ends with write",
+                    Ordering::Equal => "because it directly follows its last write,",
+                    Ordering::Greater => "although that leaves a gap after position",
+                };
+                format!("accepts write {}, {why} {at}", first.id.place)
             });
             self.apply_and_persist(DiskRecord::Take(new), context);
         }

@@ -135,17 +135,41 @@ impl RetrievalAugmentedAssistant {
         };
         if let Some(CachedAnswer { source, said, .. }) = self.given.iter().find(is_reusable).cloned() {
             context.report_fact(Fact::Reuses { client, document: source });
-            context.rule("answer", || format!("answers {client} of the tenant “{}” with a cached answer based on version {} of {source}", requested_document.tenant_name(), said.version));
+            context.rule("answer", || {
+                let (tenant, version) = (requested_document.tenant_name(), said.version);
+                let lapse = if source.customer == customer {
+                    ""
+                } else {
+                    ", although that is another tenant's document"
+                };
+                let answer = format!("a cached answer based on version {version} of {source}");
+                format!("answers {client} of the tenant “{tenant}” with {answer}{lapse}")
+            });
             return QuotedDocument { id: source, row: said };
         }
         context.simulate_processing_time(context.settings().compose);
+        let mismatch = || {
+            let old = self.vectors.model;
+            (old != model).then(|| {
+                format!("it embeds the question with model {model} but searches vectors from model {old}")
+            })
+        };
         let mut tenant_vectors = self.vectors.of.iter().filter(|(document, _)| document.customer == customer);
         let Some((&source, _)) = tenant_vectors.find(|(_, direction)| **direction == query_embedding) else {
-            context.rule("answer", || format!("finds no document that matches {client}'s question"));
+            context.rule("answer", || {
+                let reason =
+                    mismatch().unwrap_or_else(|| format!("it has never received {requested_document}"));
+                format!("finds no document that matches {client}'s question, because {reason}")
+            });
             return QuotedDocument { id: requested_document, row: VersionedRow::default() };
         };
         let row = self.index.row_or_default(source);
-        context.rule("answer", || format!("quotes {source}, whose vector (model {}) matches that of the question about {requested_document} (model {model})", self.vectors.model));
+        context.rule("answer", || match mismatch() {
+            Some(reason) => {
+                format!("quotes {source} for a question about {requested_document}, because {reason}")
+            }
+            None => format!("quotes version {} of {source} to {client}, and caches that answer", row.version),
+        });
         self.given.retain(|cached| (cached.customer, cached.query_embedding) != (customer, query_embedding));
         self.given.push(CachedAnswer { customer, model, query_embedding, source, said: row.clone() });
         QuotedDocument { id: source, row }

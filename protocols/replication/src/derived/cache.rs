@@ -92,17 +92,18 @@ impl Cache {
         }
         let potholes = context.settings().potholes;
         let newest_version = self.newest_version_by_document.get(&document).copied().unwrap_or_default();
+        let has_lease = self.fill_leases.get(&document).is_some_and(|(held, _)| *held == lease);
         let is_accepted = if potholes.drop_if_older {
             row.version >= newest_version
         } else {
-            potholes.no_lease || self.fill_leases.get(&document).is_some_and(|(held, _)| *held == lease)
+            potholes.no_lease || has_lease
         };
         context.rule("fill", || {
             let decision = if is_accepted { "caches" } else { "refuses to cache" };
             let reason = if potholes.drop_if_older {
                 format!("because the newest version that it has heard of is {newest_version}")
-            } else if potholes.no_lease {
-                "without checking the client's lease".to_owned()
+            } else if potholes.no_lease && !has_lease {
+                "although the client's lease is no longer valid".to_owned()
             } else {
                 let validity = if is_accepted { "still" } else { "no longer" };
                 format!("because lease {} is {validity} valid", strip_incarnation_bits(lease))

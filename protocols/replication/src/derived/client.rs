@@ -297,18 +297,25 @@ fn on_read_response(
         return;
     }
     if is_store && let ReadTarget::PrimaryStoreForCacheFill { lease_id: lease } = read_target {
+        let mut text_version = row.version;
         if reads_separately {
             let Some(first) = client.memory.row_awaiting_version_read.take() else {
+                context.rule("read", || {
+                    format!(
+                        "gets the text of {document} ({row}), and asks for its version in a second request"
+                    )
+                });
                 client.memory.row_awaiting_version_read = Some(row);
                 return client.send_outstanding_request(false, context);
             };
+            text_version = first.version;
             row = VersionedRow { version: row.version, ..first };
         }
         context.rule("read", || {
-            let how = if reads_separately {
-                ", having read the text first and the version in a later request"
-            } else {
-                ""
+            let how = match text_version {
+                version if version == row.version => "",
+                0 => ", although it read that empty text before the document existed",
+                version => &format!(", although it read that text from version {version}"),
             };
             format!("sends “{row}” to the cache as version {} of {document}{how}", row.version)
         });

@@ -70,6 +70,9 @@ impl ChangeLogFollower {
                 format!("advances from position {applied} to position {end_position} of the change log")
             });
         }
+        if end_position < applied {
+            context.rule("follow", || { format!("receives an overtaken poll response that ends at position {end_position}, and stays at position {applied}") });
+        }
         self.applied_change_log_position = applied.max(end_position);
         // Responses can be reordered.
         self.last_answered_poll_sent_at = self.last_answered_poll_sent_at.max(Some(poll_sent_at));
@@ -83,20 +86,19 @@ impl ChangeLogFollower {
         let age = self.estimated_staleness(context.monotonic_time(), settings);
         let bound = (settings.fresh != FreshnessPolicy::UnboundedStaleness).then_some(settings.max_age);
         let is_fresh = age.is_some_and(|age| bound.is_none_or(|bound| age <= bound));
-        let assumes_fresh = settings.potholes.silence_is_fresh;
+        let true_age = self.last_answered_poll_sent_at.map(|at| context.monotonic_time().since(at));
         context.rule("freshness", || {
             let decision = if is_fresh { "accepts" } else { "rejects" };
-            let reason = match (age.map(Span::rounded), bound) {
+            let reason = match (true_age.map(Span::rounded), bound) {
                 (None, _) => "it has not synced with the store yet",
                 (_, None) => "staleness is not bounded",
-                _ if assumes_fresh => {
-                    "it assumes that it is up to date, without checking when it last heard from the store"
-                }
                 (Some(age), Some(bound)) => {
                     &format!("it was last known to be up to date {age} ago (the limit is {bound})")
                 }
             };
-            format!("{decision} {client}'s read, because {reason}")
+            let is_too_old = true_age.zip(bound).is_some_and(|(age, bound)| age > bound);
+            let link = if is_fresh && is_too_old { "although" } else { "because" };
+            format!("{decision} {client}'s read, {link} {reason}")
         });
         if !is_fresh {
             let silent = age.unwrap_or_else(|| context.monotonic_time().since(self.started_at)).0 / 1_000_000;

@@ -34,6 +34,12 @@ impl SearchIndex {
             Event::Message { from, message } => match message {
                 Message::Look { number, document } if self.follower.admit_read(from, number, context) => {
                     let row = self.row_or_default(document);
+                    context.rule("freshness", || match row.version {
+                        0 => format!("finds nothing for {from}, because it has never received {document}"),
+                        version => {
+                            format!("serves {from} its copy of {document}, which is at version {version}")
+                        }
+                    });
                     context.send(from, Message::Found { number, source: document, row });
                 }
                 Message::Publish { document, row } => self.apply_change(document, &row, context),

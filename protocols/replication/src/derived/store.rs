@@ -133,6 +133,12 @@ impl PrimaryStore {
                 let skips_log = context.settings().potholes.dual_write && place > 0;
                 let rows: Arc<[_]> = if skips_log { [].into() } else { state.changes_after(place) };
                 context.rule("poll", || {
+if skips_log && place < upto {
+let skipped = state.changes_after(place);
+let skipped = skipped.iter().map(|(document, row)| format!("{document} (“{row}”)"));
+let skipped = join_as_prose_list(skipped);
+return format!("tells {from} to advance from position {place} to {upto}, without sending the change to {skipped}");
+}
                     let changes = pluralize(rows.len() as u64, "change");
                     format!("sends {from} {changes} after position {place}; its log ends at position {upto}")
                 });

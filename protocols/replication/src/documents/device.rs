@@ -40,6 +40,12 @@ impl Device {
         let peers = peers.map(|other| (other, PeerState::default())).collect();
         context.set_timer(Timer::AntiEntropy, context.settings().beat);
         let samples_for_tombstone_expiry = (Default::default(), context.monotonic_time(), Default::default());
+        if context.settings().potholes.send_before_durable {
+            let next = ChangeId::new(context.me(), durable.have.sequence_of(context.me()) + 1);
+            context.rule("sync", || {
+                format!("finds no change {next} on its disk, so its next edit will get that ID")
+            });
+        }
         Self { replica: durable.clone(), peers, samples_for_tombstone_expiry, ..Self::default() }
     }
 
@@ -78,7 +84,7 @@ impl Device {
             Event::Timer(Timer::AntiEntropy) => {
                 self.garbage_collect_tombstones(context);
                 let wants_reply = !context.settings().potholes.send_once;
-                context.rule("sync", || format!("sends the other devices its version vector, which covers {}, {} the changes that it lacks", pluralize(self.replica.have.change_count(), "change"), if wants_reply { "and requests" } else { "but does not request" }));
+                context.rule("sync", || self.describe_sync(wants_reply));
                 self.peers.keys().for_each(|other| self.send_version_vector(*other, wants_reply, context));
                 context.set_timer(Timer::AntiEntropy, context.settings().beat);
             }
@@ -195,6 +201,18 @@ impl Device {
 
     // --- syncing with other devices ---
 
+    fn describe_sync(&self, requests_changes: bool) -> String {
+        let have = &self.replica.have;
+        let known = self.peers.values().map(|peer| &peer.applied_changes).fold(*have, VersionVector::union);
+        let request = match explain::list_missing_changes(&known, have) {
+            _ if requests_changes => ", and requests the changes that it lacks",
+            Some(missing) => &format!(", but does not request {missing}, which it lacks"),
+            None => "",
+        };
+        let changes = pluralize(have.change_count(), "change");
+        format!("sends the other devices its version vector, which covers {changes}{request}")
+    }
+
     fn send_version_vector(&self, to: ActorId, wants_reply: bool, context: &mut Context<'_>) {
         let Replica { have, closed, .. } = self.replica;
         self.send_after_sync(to, Message::Have { have, closed, wants: wants_reply }, context);
@@ -214,7 +232,10 @@ impl Device {
             Message::Changes { changes } => {
                 format!("sends {to} {} that it may lack", pluralize(changes.len() as u64, "change"))
             }
-            _ => format!("sends {to} the full document instead of individual changes"),
+            _ if by_file => format!("sends {to} the full document"),
+            _ => format!(
+                "sends {to} the full document, because its log no longer has the changes that {to} lacks"
+            ),
         });
         self.send_after_sync(to, message, context);
     }
@@ -234,6 +255,12 @@ impl Device {
             for change in std::mem::take(&mut self.buffered_changes) {
                 let (have, buffer) = (&self.replica.have, &mut self.buffered_changes);
                 if have.contains(change.id) {
+                    if context.is_replaying_for_explanation()
+                        && let Some(known) = self.replica.conflicting_change(&change)
+                    {
+                        context.rule("deliver", || { let (id, new, old) = (change.id, change.edit.label(), known.edit.label());
+format!("ignores “{new}” as a duplicate, because it already has “{old}” as change {id}") });
+                    }
                     continue;
                 }
                 if have.contains(change.id.previous()) && (at_once || have.dominates(&change.seen)) {
@@ -273,11 +300,14 @@ impl Device {
         let replaced = how == LastModifiedWins && theirs.document.edited > replica.document.edited;
         context.rule("full-document", || match how {
             LastModifiedWins => {
+                let (kept, discarded) = if replaced { (&theirs.have, &replica.have) } else { (&replica.have, &theirs.have) };
+                let lost = explain::list_missing_changes(discarded, kept);
+                let lapse = lost.map_or(String::new(), |lost| format!(", although only the discarded copy has {lost}"));
                 let (theirs, own) = (theirs.document.edited.0, replica.document.edited.0);
                 let decision = if replaced { "overwrites its own copy with" } else { "keeps its own copy and discards" };
-                format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs})")
+                format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs}){lapse}")
             }
-            UnionIgnoringDeletes => format!("merges {from}'s copy, and restores any item for which it has no tombstone"),
+            UnionIgnoringDeletes => explain::describe_union(replica, from, &theirs),
             UnionRespectingDeletes => format!("merges {from}'s copy, because the changes that it lacks are no longer in {from}'s log"),
         });
         self.apply_and_persist(DiskRecord::Merge(theirs, how), context);
@@ -312,15 +342,32 @@ impl Device {
             self.apply_and_persist(DiskRecord::Close(closed), context);
         }
         if !self.replica.document.list.removable_tombstones(&stable_everywhere).is_empty() {
+            context.rule("collect", || {
+                let list = &self.replica.document.list;
+                let mut after = list.clone();
+                after.remove_tombstones(&stable_everywhere);
+                let gone = list.in_list_order().filter(|(id, _)| after.get(*id).is_none());
+                let items = join_as_prose_list(gone.map(|(_, item)| format!("“{}”", item.text)));
+                let noun = if list.len() - after.len() == 1 { "tombstone" } else { "tombstones" };
+                let stable = "because every device has confirmed that the deletion is stable";
+                if !early {
+                    return format!("discards the {noun} of {items}, {stable}");
+                }
+                let young = after
+                    .in_list_order()
+                    .filter(|(_, it)| it.first_deleting_change().is_some_and(|by| !closed.contains(by)));
+                let young = join_as_prose_list(young.map(|(_, item)| format!("“{}”", item.text)));
+                let rest = if young.is_empty() {
+                    ""
+                } else {
+                    &format!("; it can still attach items to the deleted {young}")
+                };
+                format!("discards the {noun} of {items}, based on age alone{rest}")
+            });
             let before = self.replica.document.list.len();
             self.apply_and_persist(DiskRecord::Drop(stable_everywhere), context);
             let count = before - self.replica.document.list.len();
             context.report_fact(Fact::Forgets { count, early });
-            context.rule("collect", || {
-                let tombstones = pluralize(count, "tombstone");
-                let stable = "because every device has confirmed that the deletion is stable";
-                format!("discards {tombstones}, {}", if early { "based on age alone" } else { stable })
-            });
         }
     }
 

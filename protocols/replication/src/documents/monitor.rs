@@ -303,15 +303,35 @@ impl Monitor {
         let mut twins =
             self.device_states.iter().filter(|(id, it)| **id != actor && it.applied_changes == have);
         if let Some((other, last)) = twins.find(|(_, it)| it.formatted_document != contents) {
+            let [ours, theirs] = abridge_to_difference([&contents, &last.formatted_document]);
             let sentence = format!(
-                "{actor} and {other} have received the same changes, but {actor} shows “{contents}” and {other} \
-                     shows “{}”",
-                last.formatted_document
+                "{actor} and {other} have received the same changes, but {actor} shows “{ours}” and {other} shows “{theirs}”"
             );
             report.violation(Invariant::StrongConvergence, sentence);
         }
         self.device_states.entry(actor).or_default().formatted_document = contents;
     }
+}
+
+/// If two documents are long, replaces the words that both begin or end with by an ellipsis.
+fn abridge_to_difference(documents: [&str; 2]) -> [String; 2] {
+    const MAX_WORDS: usize = 8;
+    let [one, other] = documents.map(|it| it.split(' ').collect::<Vec<_>>());
+    let shortest = one.len().min(other.len());
+    if shortest <= MAX_WORDS {
+        return documents.map(str::to_owned);
+    }
+    // One common word stays in front, since it may be the name of a key.
+    let start = one.iter().zip(&other).take_while(|(a, b)| a == b).count().saturating_sub(1);
+    let end = one
+        .iter()
+        .rev()
+        .zip(other.iter().rev())
+        .take_while(|(a, b)| a == b)
+        .count()
+        .min(shortest - start - 1);
+    let (before, after) = (if start > 0 { "… " } else { "" }, if end > 0 { " …" } else { "" });
+    [one, other].map(|words| format!("{before}{}{after}", words[start..words.len() - end].join(" ")))
 }
 
 /// Checks that a local write to a register replaced the value that its author had seen.
@@ -351,6 +371,16 @@ mod tests {
             broken.extend(report.all_violations().map(|(place, _)| Invariant::ALL[place].name));
         }
         broken
+    }
+
+    #[test]
+    fn long_documents_are_abridged_to_their_difference() {
+        assert_eq!(abridge_to_difference(["a, b", "a, c"]), ["a, b", "a, c"]);
+        assert_eq!(
+            abridge_to_difference(["a b c d e f g h i", "a b c e d f g h i"]),
+            ["… c d e …", "… c e d …"]
+        );
+        assert_eq!(abridge_to_difference(["a a a a a a a a a", "a a a a a a a a a a"]), ["… a", "… a a"]);
     }
 
     #[test]

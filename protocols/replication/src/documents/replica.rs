@@ -131,6 +131,11 @@ impl Replica {
         Some(missing.into_iter().rev().take(limit).cloned().collect())
     }
 
+    /// Returns a different change in the log that has the same ID as `change`, which means that their author reused the ID.
+    pub(super) fn conflicting_change(&self, change: &Change) -> Option<&Arc<Change>> {
+        self.change_log.iter().find(|it| it.id == change.id && it.edit != change.edit)
+    }
+
     /// Returns the latest change in the log.
     pub fn latest_change(&self) -> Option<&Arc<Change>> {
         self.change_log.last()

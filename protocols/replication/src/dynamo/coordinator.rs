@@ -50,11 +50,32 @@ impl CoordinatedRequest {
             (join_as_prose_list(counted), join_as_prose_list(counted.iter().filter(is_fallback)));
         match (fallbacks.is_empty(), is_strict) {
             (true, _) => all,
-            (false, false) => format!("{all}, counting {fallbacks} as a fallback"),
+            (false, false) => {
+                format!("{all}, counting {fallbacks} as a fallback because the quorum is sloppy")
+            }
             (false, true) => {
-                format!("{all}, counting {fallbacks} as a fallback although the quorum is strict")
+                let owners = join_as_prose_list(self.replica_requests.iter().map(|leg| leg.owner));
+                format!(
+                    "{all}, counting {fallbacks} as a fallback although a strict quorum counts only {owners}"
+                )
             }
         }
+    }
+
+    /// Lists the replicas that have not responded, or returns `None` if all have.
+    fn list_silent_replicas(&self) -> Option<String> {
+        let silent = self.replica_requests.iter().filter(|leg| !leg.owner_responded);
+        Some(join_as_prose_list(silent.map(|leg| leg.owner))).filter(|list| !list.is_empty())
+    }
+
+    /// Says what each of the `counted` nodes returned for a read.
+    fn describe_responses(&self, counted: &[ActorId]) -> String {
+        let legs = self.replica_requests.iter().filter(|leg| counted.contains(&leg.node));
+        join_as_prose_list(legs.filter_map(|leg| {
+            let versions = leg.returned_versions.as_ref()?;
+            let found = if versions.is_empty() { "no version" } else { &format!("“{versions}”") };
+            Some(format!("{} has {found}", leg.node))
+        }))
     }
 
     fn new(
@@ -188,7 +209,8 @@ impl Node {
     // --- put ---
 
     fn coordinate_put(&mut self, client: ActorId, request: &KeyRequest, context: &mut Context<'_>) {
-        let KeyOperation::Put { value, name, past: read } = request.ask.clone() else { return };
+        let KeyOperation::Put { value, name, past: read } = &request.ask else { return };
+        let (value, name) = (value.clone(), *name);
         let key = Arc::clone(&request.key);
         let potholes = context.settings().potholes;
         // With these potholes the coordinator assigns the ID, so a write retried elsewhere becomes a different write.
@@ -201,12 +223,21 @@ impl Node {
             past.fill_gaps_before(dot);
         }
         let text: Arc<str> = value.clone().unwrap_or_else(|| TOMBSTONE_TEXT.into());
-        context.report_fact(Fact::Made { key: Arc::clone(&key), text, dot, read, past: past.clone() });
+        context.report_fact(Fact::Made {
+            key: Arc::clone(&key),
+            text,
+            dot,
+            read: read.clone(),
+            past: past.clone(),
+        });
         let (stamp, by) = (context.wall_clock(), (client, request.number));
         context.rule("put", || {
             let source = if new_write_counter.is_some() { "its own counter" } else { "the client" };
             let replaces = if past.is_empty() { "nothing".to_owned() } else { past.to_string() };
-            format!("takes the ID {dot} from {source}, and records that the version supersedes {replaces}")
+            let unread = join_as_prose_list(past.dots_missing_from(read));
+let lapse = if unread.is_empty() { "" } else { &format!(", although {client} had not read {unread}") };
+let label = request.label();
+format!("takes the ID {dot} for “{label}” from {source}, and records that it supersedes {replaces}{lapse}")
         });
         let entry = Arc::new(VersionSet::from(Version { dot, past, value, stamp, by }));
         let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
@@ -274,10 +305,10 @@ impl Node {
             let (client, key, text) = (pending.client, Arc::clone(&pending.key), Arc::clone(&pending.label));
             let is_strict = context.settings().quorum == QuorumMode::Strict;
             context.rule("quorum", || {
-                format!(
-                    "has a write quorum, because W = {needed} and the write is on {}",
-                    pending.describe_responders(&counted, is_strict)
-                )
+                let holders = pending.describe_responders(&counted, is_strict);
+let rest = pending.list_silent_replicas().map(|rest| format!("; it does not wait for {rest}"));
+let rest = rest.unwrap_or_default();
+format!("has a write quorum for “{text}”, because W = {needed} and it is confirmed by {holders}{rest}")
             });
             context.report_fact(Fact::Acknowledged { client, key, text, by: counted });
             self.reply(id, ClientResponse::Stored { dot }, context);
@@ -355,7 +386,10 @@ impl Node {
             let is_strict = context.settings().quorum == QuorumMode::Strict;
             context.rule("quorum", || {
                 let responders = pending.describe_responders(&counted, is_strict);
-                format!("has a read quorum, because R = {needed} and it has the response of {responders}")
+                let found = pending.describe_responses(&counted);
+                format!(
+                    "has a read quorum, because R = {needed} and it has the response of {responders}: {found}"
+                )
             });
             self.reply_to_get(id, counted, context);
         }
@@ -503,6 +537,14 @@ impl Node {
             self.reply(id, ClientResponse::Unavailable { had, needed }, context);
             // Execute a retry afresh. A write keeps its identity, because the client assigned its ID.
             self.latest_requests.remove(&client);
+        } else if matches!(pending.operation, QuorumOperation::Put { .. }) {
+            context.rule("fallback", || {
+                let silent = pending.list_silent_replicas().unwrap_or_default();
+                format!(
+                    "gives up on sending “{}” to {silent}, because its deadline has passed",
+                    pending.label
+                )
+            });
         }
         self.forget_request(id, context);
     }

@@ -255,7 +255,10 @@ impl Monitor {
         let first_missed = |due: &VectorClock| due.dots_missing_from(clock).find(|it| !purged.contains(*it));
         let describe_miss = |dot: Dot, reason: &str| {
             let covered = format!("the read's vector clock covers {clock}");
-            format!("{client} read key “{key}” and missed write {dot}, which {reason} ({covered})")
+            let mut acks = self.key_histories.get(key).into_iter().flat_map(|it| it.latest_acks.values());
+            let request = acks.find(|(acked, _)| *acked == dot).map(|(_, text)| format!(" (“{text}”)"));
+            let request = request.unwrap_or_default();
+            format!("{client} read key “{key}” and missed write {dot}{request}, which {reason} ({covered})")
         };
         if let Some(dot) = first_missed(&asked.writes_acked_before_read) {
             report.goal_reached(SometimesStaleRead);

@@ -112,6 +112,8 @@ impl Node {
                 self.purge_tombstones(context);
                 if interval.is_some() {
                     self.start_handoffs(context);
+                } else if context.settings().potholes.no_repair {
+                    self.explain_skipped_handoffs(context);
                 }
             }
             Event::Timer(Timer::AntiEntropy) => {
@@ -119,6 +121,10 @@ impl Node {
                 context.set_timer(Timer::AntiEntropy, interval.unwrap_or(TASK_ENABLED_CHECK_INTERVAL));
                 if interval.is_some() {
                     self.start_anti_entropy(context);
+                } else if context.settings().potholes.no_repair {
+                    context.rule("anti-entropy", || {
+                        "skips anti-entropy, instead of comparing its keys with another replica's".to_owned()
+                    });
                 }
             }
             Event::Timer(_) => {}

@@ -29,6 +29,29 @@ impl Node {
         }
     }
 
+    /// Records the handoffs that the `no_repair` pothole leaves out.
+    pub(super) fn explain_skipped_handoffs(&self, context: &mut Context<'_>) {
+        if !context.is_replaying_for_explanation() {
+            return;
+        }
+        for (owner, key) in self.durable.hints.keys() {
+            context.rule("handoff", || {
+                format!("keeps its hint for key “{key}” instead of handing it off to {owner}")
+            });
+        }
+        for key in self.durable.entries.keys() {
+            let owners = self.replicas_of(key, context);
+            if !owners.contains(&self.id) {
+                context.rule("handoff", || {
+                    let owners = join_as_prose_list(&owners);
+                    format!(
+                        "keeps key “{key}” instead of handing it off to its replicas, which are now {owners}"
+                    )
+                });
+            }
+        }
+    }
+
     /// Sends this node's versions of `key` to the nodes in `to`, skipping those that have acknowledged them or are suspected of
     /// having failed. If `owner` is set, it sends the hint held for that replica instead of the node's own data.
     fn hand_off(&mut self, owner: Option<ActorId>, key: Key, to: Vec<ActorId>, context: &mut Context<'_>) {
@@ -182,6 +205,7 @@ impl Node {
         let Message::Exchange { parts: ranges, entries, answers: is_response } = message else { return };
         let mut changed = false;
         for (key, entry) in entries.iter() {
+            self.explain_missing_tombstone(from, key, entry, context);
             changed |= self.store_if_merge_changes(key, entry, StoreOptions::default(), context);
         }
         if changed {

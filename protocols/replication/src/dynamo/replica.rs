@@ -15,6 +15,17 @@ pub(super) struct StoreOptions {
     pub new_write_counter: Option<u64>,
 }
 
+/// If `kept` lacks a version that vector clocks would have kept, says how the two are related, as a clause to append.
+fn describe_discarded_version(own: &VersionSet, incoming: &VersionSet, kept: &VersionSet) -> Option<String> {
+    let mut siblings = own.clone();
+    siblings.merge(incoming, ConflictResolution::KeepSiblings);
+    let lost = siblings.versions().iter().find(|it| kept.dots().all(|dot| dot != it.dot))?;
+    Some(match kept.dots().any(|dot| lost.past.contains(dot)) {
+        true => format!(", although “{lost}” was written to replace it"),
+        false => format!(", and discards “{lost}” although the writes are concurrent"),
+    })
+}
+
 impl Node {
     /// Merges `entry` into the stored entry or hint for `key`. Returns true if that changed it.
     pub(super) fn store_if_merge_changes(
@@ -37,12 +48,15 @@ impl Node {
                 };
                 let basis = if by_time { "timestamps" } else { "vector clocks" };
                 let (own, incoming) = (describe(current), describe(entry));
-format!("keeps “{merged}” after comparing the {basis} of its own {own} and the incoming {incoming}")
+                let lapse = describe_discarded_version(current, entry, &merged).unwrap_or_default();
+                let compared = format!("the {basis} of its own {own} and the incoming {incoming}");
+                format!("keeps “{merged}” after comparing {compared}{lapse}")
             });
         }
         if changed && potholes.ack_before_fsync {
-            context
-                .rule("store", || format!("does not wait for the fsync of key “{key}” before it responds"));
+            context.rule("store", || {
+                format!("treats “{entry}” as stored for key “{key}”, without waiting for fsync")
+            });
         }
         if !changed && options.new_write_counter.is_none() {
             return false;
@@ -68,6 +82,24 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         changed
     }
 
+    /// With `no_tombstones`, records that nothing stops the node from taking `entry`, which may have been deleted, for a new write.
+    pub(super) fn explain_missing_tombstone(
+        &self,
+        from: ActorId,
+        key: &Key,
+        entry: &VersionSet,
+        context: &mut Context<'_>,
+    ) {
+        if context.settings().potholes.no_tombstones
+            && !entry.is_deleted()
+            && !self.durable.entries.contains_key(key)
+        {
+            context.rule("store", || {
+                format!("accepts “{entry}” from {from} as new, because it has no record of key “{key}”")
+            });
+        }
+    }
+
     /// Removes the node's own entry for `key` or, if `hint_owner` is set, its hint for that owner.
     pub(super) fn remove_entry(&mut self, hint_owner: Option<ActorId>, key: &Key, context: &mut Context<'_>) {
         let key = Arc::clone(key);
@@ -89,6 +121,7 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
         let hint_owner = hint_owner.filter(|owner| *owner != self.id);
         self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
         let options = StoreOptions { hint_owner, new_write_counter: None };
+        self.explain_missing_tombstone(from, key, entry, context);
         if self.store_if_merge_changes(key, entry, options, context) {
             self.start_fsync(context);
         }

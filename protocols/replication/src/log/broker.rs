@@ -76,6 +76,11 @@ impl Broker {
         };
         if recovery.starts == 0 {
             broker.on_metadata(ClusterMetadata::initial(context.settings()).into(), context);
+        } else {
+            for (partition, PartitionReplica { watermark, durable, .. }) in &broker.replica_by_partition {
+                context.rule("watermark", || { let records = pluralize(*durable, "record");
+format!("finds {records} of p{partition} on its disk, and the saved high watermark {watermark}") });
+            }
         }
         broker.send_heartbeat(context);
         context.set_timer(Timer::CheckLagAndTimeouts, context.settings().lag_check_interval());
@@ -288,7 +293,14 @@ impl Broker {
                 let watermark = replica.watermark;
                 context.report_fact(Fact::Follows { partition, epoch, leader, role });
                 if context.settings().potholes.cut_to_watermark {
-                    context.rule("truncate", || format!("keeps p{partition} only up to its own high watermark, {watermark}, without asking the leader (its log ends at {end})"));
+                    if watermark < end {
+                        context.rule("truncate", || {
+                            let lost = self.partition_log(partition).quote_from(watermark);
+                            let action =
+                                format!("truncates p{partition} to its own high watermark, {watermark}");
+                            format!("{action}, discarding {lost} without asking the leader, {leader}")
+                        });
+                    }
                     self.truncate_log(partition, watermark, context);
                 }
                 self.send_fetch(partition, false, context);

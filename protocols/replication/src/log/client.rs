@@ -191,12 +191,17 @@ impl Requests for ClientState {
             let sends = is_send.then_some(SentRecord { request_id, transaction });
             context.report_fact(Fact::Asked { text, node: pending.node, sends });
         }
-        if let BrokerRequest::Send { value, sequence, .. } = &ask {
+        if let BrokerRequest::Send { value, sequence, acks } = &ask {
             context.rule("send", || {
                 let verb = if is_retry { "resends" } else { "sends" };
-                let request_id = sequence
-                    .map_or("no sequence number".to_owned(), |it| format!("sequence number {}", it.number));
-                format!("{verb} {value} to {} with {request_id}", pending.node)
+                let options = match (acks, sequence) {
+                    (Acks::None, _) => "acks=0",
+                    (Acks::Leader, _) => "acks=1",
+                    (_, Some(it)) => &format!("acks=all and sequence number {}", it.number),
+                    (_, None) => "no sequence number",
+                };
+                let reason = if is_retry { ", because it has no acknowledgement" } else { "" };
+                format!("{verb} {value} to {} with {options}{reason}", pending.node)
             });
         }
         context.send(pending.node, Message::Request { number: request_id, partition, ask });

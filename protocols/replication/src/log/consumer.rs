@@ -232,7 +232,13 @@ impl Consumer {
     fn release_partition(&mut self, partition: u16, context: &mut Context<'_>) {
         self.clear_pending_request(partition, context);
         context.cancel_timer(Timer::Work(partition));
-        self.tasks.remove(&partition);
+        if let Some((offset, value)) = self.tasks.remove(&partition).and_then(|task| task.record) {
+            context.rule("rejoin", || {
+                format!(
+                    "abandons “{value}” at offset {offset} of p{partition}, because its generation has ended"
+                )
+            });
+        }
     }
 
     fn join_group_when_idle(&mut self, context: &mut Context<'_>) {

@@ -129,7 +129,8 @@ impl Controller {
                     context.rule("elect", || {
                         let reason = if clean { "because it is in" } else { "although it is not in" };
                         let isr = join_as_prose_list(old.in_sync.iter());
-                        format!("elects {leader} to lead p{partition}, {reason} the ISR ({isr})")
+                        let cause = if clean { "" } else { ", which has no live member left" };
+format!("elects {leader} to lead p{partition} in epoch {}, {reason} the ISR ({isr}){cause}", new.epoch)
                     });
                 }
                 None if old.leader.is_some() => {

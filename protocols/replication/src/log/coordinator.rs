@@ -54,6 +54,12 @@ impl Broker {
             return false;
         }
         let by = (self.id, self.log_end_offset(COORDINATOR_PARTITION));
+        let syncs = context.settings().syncs_each_record();
+        context.rule("produce", || {
+            let cache = if syncs { "" } else { " to the page cache, without an fsync," };
+            let (state, epoch) = (state.summary(), self.leader_epoch(COORDINATOR_PARTITION));
+            format!("appends the state “{state}”{cache} at offset {} of partition p0 in epoch {epoch}", by.1)
+        });
         self.append_record(COORDINATOR_PARTITION, by, None, RecordContent::State(state.into()), context);
         true
     }

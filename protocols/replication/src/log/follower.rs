@@ -40,7 +40,12 @@ impl Broker {
             return;
         }
         if !records.is_empty() {
+            let start = self.log_end_offset(partition);
             self.write_to_log(partition, DiskRecord::Append { partition, records }, context);
+            if !context.settings().syncs_each_record() {
+                context.rule("produce", || { let records = self.partition_log(partition).quote_from(start);
+format!("confirms {records} to the leader of p{partition} from its page cache, without an fsync") });
+            }
             context.report_fact(Fact::Copied { partition, end: self.log_end_offset(partition) });
         }
         let known = watermark.min(self.log_end_offset(partition));
@@ -64,9 +69,23 @@ impl Broker {
         let own = self.partition_log(partition).end_offset_for_epoch(epoch).1;
         let alone = context.settings().potholes.cut_to_leaders_end;
         context.rule("truncate", || {
-let rule = if alone { "ignores" } else { "takes the lower of that and" };
-format!("learns that epoch {epoch} ends at offset {end} in the leader's log, and {rule} its own end of that epoch, offset {own}")
-});
+            let news =
+                format!("learns that epoch {epoch} ends at offset {end} in the leader's log of p{partition}");
+            let log = self.partition_log(partition);
+            let kept = if alone { end.min(log.end_offset()) } else { end.min(own) };
+            // The first record from a later epoch or, failing that, the last record that stays.
+            let offset = own.min(kept.saturating_sub(1));
+            match log.get(offset).filter(|it| alone && offset < kept && it.epoch != epoch) {
+                Some(record) => {
+                    let record =
+                        format!("“{}” from epoch {} at offset {offset}", record.display_text(), record.epoch);
+                    format!("{news}, but keeps its own {record}, and never compares the logs again")
+                }
+                None => {
+                    format!("{news} and at {own} in its own, so it keeps the records below offset {kept}")
+                }
+            }
+        });
         self.truncate_log(partition, if alone { end } else { end.min(own) }, context);
         let role = self.replica_by_partition.get_mut(&partition).map(|replica| &mut replica.role);
         if let Some(PartitionRole::Follower { cut, .. }) = role {

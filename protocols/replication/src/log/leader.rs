@@ -51,6 +51,19 @@ fn reply_to_caller(caller: ReplyTo, answer: BrokerResponse, context: &mut Contex
     context.send(caller.client, Message::Reply { number: caller.request_id, answer });
 }
 
+/// If the record at `offset` is a duplicate, or follows a later record from its producer, says so in a clause to append.
+fn describe_unchecked_append(
+    log: &PartitionLog,
+    offset: u64,
+    (producer, request_id): (ActorId, u64),
+) -> Option<String> {
+    let previous = log.range(0, offset).rfind(|it| it.by.0 == producer && it.by.1 >= request_id)?;
+    Some(match previous.by.1 == request_id {
+        true => ", although it already has that record".to_owned(),
+        false => format!(", although it already has {producer}'s later record “{}”", previous.display_text()),
+    })
+}
+
 impl Broker {
     pub(super) fn on_request(
         &mut self,
@@ -127,17 +140,21 @@ impl Broker {
                 let offset = self.append_record(partition, by, sequence, content, context);
                 let syncs = context.settings().syncs_each_record();
                 context.rule("produce", || {
-                    let check = sequence.map_or("without checking for a duplicate".to_owned(), |it| {
-                        format!("because its sequence number, {}, is the next one", it.number)
-                    });
-                    let cache = if syncs { "" } else { " to the page cache" };
+                    let log = self.partition_log(partition);
+let check = match sequence {
+Some(it) if it.in_transaction => format!(", because producer epoch {} is still valid and its sequence number, {}, is the next one", it.epoch, it.number),
+Some(it) => format!(", because its sequence number, {}, is the next one", it.number),
+None => describe_unchecked_append(&log, offset, by).unwrap_or_default(),
+};
+                    let cache = if syncs { "" } else { " to the page cache, without an fsync," };
                     let waits = acks != Acks::Leader;
                     let reply = if waits {
                         ""
                     } else {
                         ", and acknowledges it without waiting for a follower (acks=1)"
                     };
-                    format!("appends {value}{cache} {check}{reply}")
+                    let place = format!("at offset {offset} of partition p{partition} in epoch {}", log.last_epoch());
+                    format!("appends {value}{cache} {place}{check}{reply}")
                 });
                 context.report_fact(Fact::Appended { value, offset, partition });
                 offset
@@ -236,15 +253,17 @@ impl Broker {
             metadata.in_sync.len() >= usize::from(context.settings().min_isr_to_advance_watermark());
         let grows = may_grow && reached > replica.watermark;
         if grows {
-            replica.watermark = reached;
+            let before = std::mem::replace(&mut replica.watermark, reached);
             context.report_fact(Fact::Watermark { partition, offset: reached });
-            if partition != COORDINATOR_PARTITION {
+            for offset in before..reached {
                 context.rule("watermark", || {
-                    let ends = members.iter().map(|member| format!("{} on {member}", end(member)));
-                    let ends = join_as_prose_list(ends);
-                    format!(
-                        "sets the high watermark to {reached}, the lowest log end offset in the ISR ({ends})"
-                    )
+                    let record = records
+                        .get(offset)
+                        .map(|it| format!("“{}” from epoch {}", it.display_text(), it.epoch));
+                    let record = record.unwrap_or_else(|| "the record".to_owned());
+                    let ends = join_as_prose_list(members.iter().map(|it| format!("{} on {it}", end(it))));
+                    let reason = format!("the ISR's logs end at {ends}");
+                    format!("commits {record} at offset {offset} of partition p{partition}, because {reason}")
                 });
             }
         }
@@ -305,9 +324,10 @@ impl Broker {
         let needed = if lags { replica.watermark } else { replica.watermark.max(leader.epoch_start_offset) };
         if leader.proposed.is_none() && *end >= Some(needed) {
             context.rule("isr", || {
-let is_behind = *end < Some(leader.epoch_start_offset);
-let bar = if is_behind { "the high watermark but not the start of this epoch" } else if lags { "the high watermark" } else { "both the high watermark and the start of this epoch" };
-format!("finds that {follower} can rejoin the ISR of p{partition}, because it has reached offset {needed}, which covers {bar}")
+let (end, start) = (end.unwrap_or_default(), leader.epoch_start_offset);
+let epoch = if end < start { "although it lacks records from before" } else { "and" };
+let reason = format!("its log end, {end}, has reached the high watermark, {}, {epoch}", replica.watermark);
+format!("finds that {follower} can rejoin the ISR of p{partition}, because {reason} this epoch's start, {start}")
 });
             leader.proposed = Some(in_sync.into());
             self.send_isr_proposal(partition, context);

@@ -101,6 +101,15 @@ impl PartitionLog {
         self.0.last().map_or(0, |record| record.epoch)
     }
 
+    /// Quotes the first few records from `offset` onwards, and counts the rest.
+    pub(super) fn quote_from(&self, offset: u64) -> String {
+        const MAX_QUOTED: u64 = 3;
+        let end = self.end_offset().min(offset + MAX_QUOTED);
+        let quoted = self.range(offset, end).map(|it| format!("“{}”", it.display_text()));
+        let rest = (end < self.end_offset()).then(|| format!("{} more", self.end_offset() - end));
+        sim::kit::join_as_prose_list(quoted.chain(rest))
+    }
+
     pub fn push(&mut self, record: Record) {
         self.0.push(record);
     }

@@ -56,16 +56,16 @@ impl Broker {
                 if !self.try_append_transaction_state(from, begun, context) {
                     return;
                 }
-                context.rule("transaction", || {
-                    let offset = self.log_end_offset(COORDINATOR_PARTITION).saturating_sub(1);
-                    format!("appends “{from} open” to partition p0 at offset {offset}, the next one")
-                });
                 BrokerResponse::Begun { epoch }
             }
             (&End { epoch, commit }, Some(last)) if last.epoch == epoch => {
                 if last.end.is_none() {
                     let next_producer_epoch =
                         if context.settings().potholes.one_epoch { epoch } else { epoch + 1 };
+                    if caller.request_id < last.begin_request_id {
+                        context.rule("transaction", || { let kind = if commit { "commit" } else { "abort" };
+format!("applies {from}'s {kind} request to the open transaction, although it was for an earlier one in epoch {epoch}") });
+                    }
                     let ended = Transaction { next_producer_epoch, end: Some(commit), ..last };
                     if !self.try_append_transaction_outcome(from, ended, context) {
                         return;
@@ -138,7 +138,7 @@ impl Broker {
                 let Some(leader) = it.leader else { continue };
                 if resend_unconfirmed {
                     context.rule("transaction", || {
-                        format!("resends to p{partition} the marker of the last transaction that it saw {producer} end")
+                        format!("resends to p{partition} the marker of the last transaction that it saw {producer} end, having no confirmation of it")
                     });
                 }
                 let ask = BrokerRequest::Mark(marker);
@@ -211,10 +211,13 @@ impl Broker {
             let end = RecordContent::End { producer, epoch: next, committed };
             let (offset, kind) = (records.end_offset(), if committed { "commit" } else { "abort" });
             context.rule("transaction", || {
-                format!(
-                    "appends {from}'s {kind} marker for producer epoch {epoch} at offset {offset} of partition p{partition}, \
-                     which ends {producer}'s open transaction there"
-                )
+                let next_offset = offset + 1;
+let open = newest.filter(|it| it.transactional_producer().is_some());
+                let effect = open.map_or(String::new(), |it| {
+                    format!(", which ends {producer}'s open transaction after “{}” and before offset {next_offset}", it.display_text())
+                });
+                let place = format!("at offset {offset} of partition p{partition}");
+                format!("appends {from}'s {kind} marker for producer epoch {epoch} {place}{effect}")
             });
             self.append_record(partition, (self.id, offset), None, end, context);
         }

@@ -170,7 +170,9 @@ impl Replica {
         let position = id.place;
         context.rule("write", || format!("sends write {position} to the other replicas of the {range} rows"));
         if is_new && self.range == RangeId::EuOnly && context.settings().potholes.keys_in_global_map {
-            context.rule("write", || format!("sends the new key “{key}” to the metadata on every node"));
+            context.rule("write", || {
+                format!("sends the new key “{key}” to the metadata on every node, although it is EU-only")
+            });
             for node in (1..=context.node_count()).map(ActorId::node) {
                 self.send_after_sync(node, Message::Lists { key: Arc::clone(&key) }, context);
             }
@@ -210,16 +212,29 @@ impl Replica {
         let due: Vec<_> = leading.pending_replies.extract_if(.., |(_, wants)| is_due(&*wants)).collect();
         for (origin, wants) in due {
             let answer = match wants {
-                ReadResult { key } => ClientResponse::Found(self.log().value_as_of(&key, committed).cloned()),
+                ReadResult { key } => {
+                    if context.settings().potholes.promote_unfenced
+                        && self
+                            .lease_expires_at(context)
+                            .is_none_or(|until| until <= context.monotonic_time())
+                    {
+                        context.rule("commit", || { let client = origin.client;
+format!("serves {client}'s read as the leader of epoch {epoch}, although it has no valid lease") });
+                    }
+                    ClientResponse::Found(self.log().value_as_of(&key, committed).cloned())
+                }
                 WriteAck { write_position: place } => {
                     context.report_fact(Fact::Confirms { rows, epoch, client: origin.client });
                     let is_alone = context.settings().acks_without_replication(rows);
                     let unfenced = context.settings().potholes.promote_unfenced;
                     context.rule("commit", || {
                         let holder = if is_alone { "its own disk" } else { "a majority of the voters" };
-                        let lease =
-                            if unfenced { "it does not check its lease" } else { "its lease is valid" };
-                        format!("replies, because {holder} has write {place} and {lease}")
+                        let rest = if unfenced {
+                            ", without waiting for a majority or checking its lease"
+                        } else {
+                            " and its lease is valid"
+                        };
+                        format!("replies, because {holder} has write {place}{rest}")
                     });
                     let id = self.log().write_id_at(place).unwrap_or(WriteId { place, config: epoch });
                     ClientResponse::Done { id }

@@ -475,15 +475,15 @@ impl Replica {
         context.rule("follower-read", || {
             let staleness = age.map_or("unknown".to_owned(), |age| age.rounded().to_string());
             let decision = if is_refused { "cannot serve" } else { "serves" };
-            let limit = match any {
-                true => format!(
-                    "it checks no bound; its commit position is {}, and its log ends at {}",
-                    self.commit_position,
-                    self.log_end()
-                ),
-                false => format!("the bound, allowing for clock drift, is {bound}"),
-            };
-            format!("{decision} {client}'s read locally: its staleness is {staleness}, and {limit}")
+            if any && age.is_none_or(|age| age > bound) {
+let (committed, end) = (self.commit_position, self.log_end());
+let staleness = match age { Some(_) => &format!("its staleness, {staleness}, exceeds the bound of {bound}"),
+None => "it has no closed timestamp to bound its staleness", };
+let unsure = if committed < end { &format!(", and it knows of no commit after position {committed}") } else { "" };
+return format!("serves {client}'s read locally, although {staleness}; its log ends at position {end}{unsure}");
+}
+let limit = format!("the bound, allowing for clock drift, is {bound}");
+format!("{decision} {client}'s read locally: its staleness is {staleness}, and {limit}")
         });
         if is_refused {
             return None;
