@@ -191,6 +191,8 @@ pub struct Code {
     pub first_line: u32,
     /// Whether the code is from the learner's file.
     pub is_user: bool,
+    /// Whether the code is from a module of the standard library, which may lack options that CPython's has.
+    pub is_library: bool,
     pub is_generator: bool,
     pub is_async: bool,
     pub signature: Signature,

@@ -20,7 +20,7 @@ pub(crate) const MAX_INT_DIGITS: usize = 4300;
 pub(crate) const DEFAULT_RECURSION_LIMIT: usize = 1000;
 /// The most local variables and operands that all active calls may hold.
 pub(crate) const MAX_STACK_VALUES: usize = 1 << 20;
-/// The deepest recursion on the native stack, which is 1 MB in a browser.
+/// The deepest recursion on the native stack, which is 1 MB in a browser. A level takes up to about 1.3 kB.
 pub(crate) const MAX_NATIVE_DEPTH: u32 = 500;
 /// The most classes that a class may inherit from, directly or not.
 pub(crate) const MAX_ANCESTORS: usize = 64;
@@ -78,6 +78,7 @@ impl Meter {
         self.steps = self.steps.saturating_add(steps);
     }
 
+    #[inline]
     pub fn record_bytes(&mut self, bytes: u64) {
         self.bytes = self.bytes.saturating_add(bytes);
         self.record_steps(bytes / ALLOCATED_BYTES_PER_STEP);

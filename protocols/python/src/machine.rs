@@ -12,8 +12,8 @@ use crate::program::Program;
 use crate::types;
 use crate::vm::Vm;
 
-/// Garbage is collected once this much has been allocated, or as much as is live if that is more.
-const MIN_BYTES_BETWEEN_COLLECTIONS: u64 = 64 << 10;
+/// Garbage is collected once this much has been allocated, or twice what is live if that is more.
+const MIN_BYTES_BETWEEN_COLLECTIONS: u64 = 128 << 10;
 /// The allowance for the standard library when the top level is checked against the limit on live memory.
 const LIBRARY_BYTES: u64 = 2 << 20;
 
@@ -130,8 +130,9 @@ impl Machine {
     pub fn end_event(&mut self, roots: &[Value]) -> Result<(), Error> {
         self.count_allocations();
         let room = self.heap.meter.limits.max_live_bytes.saturating_sub(self.live_bytes);
-        let interval = room.clamp(self.live_bytes / 8, self.live_bytes).max(MIN_BYTES_BETWEEN_COLLECTIONS);
-        if self.uncollected_bytes > interval {
+        let interval =
+            room.clamp(self.live_bytes / 8, 2 * self.live_bytes).max(MIN_BYTES_BETWEEN_COLLECTIONS);
+        if self.uncollected_bytes > interval.max(self.heap.arena.overhead_bytes / 2) {
             self.live_bytes = self.heap.arena.collect(&[roots, &[self.builtins, self.modules]].concat());
             self.uncollected_bytes = 0;
         }

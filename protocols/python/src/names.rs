@@ -8,6 +8,7 @@ use std::sync::Arc;
 use crate::heap::{Handle, Value};
 use crate::types;
 
+const CACHE_SLOTS: usize = 1 << 13;
 const FIRST_CHARACTER: usize = types::ALL.len();
 const FIRST_WELL_KNOWN: usize = FIRST_CHARACTER + 128;
 
@@ -57,6 +58,7 @@ impl Name {
         Self { handle: Handle((FIRST_WELL_KNOWN + index) as u32), hash: hash_bytes(text.as_bytes()) }
     }
 
+    #[inline]
     pub fn value(self) -> Value {
         Value::Object(self.handle)
     }
@@ -85,11 +87,13 @@ pub const fn hash_bytes(mut bytes: &[u8]) -> u32 {
 pub struct Interner {
     pub texts: Vec<Arc<str>>,
     names: BTreeMap<Arc<str>, Name>,
+    /// The first name with each value of the low bits of the hash.
+    cache: Vec<Option<Name>>,
 }
 
 impl Interner {
     pub fn new() -> Self {
-        let mut interner = Self { texts: Vec::new(), names: BTreeMap::new() };
+        let mut interner = Self { texts: Vec::new(), names: BTreeMap::new(), cache: vec![None; CACHE_SLOTS] };
         for character in '\0'..='\x7f' {
             interner.intern(character.encode_utf8(&mut [0]));
         }
@@ -100,7 +104,8 @@ impl Interner {
     }
 
     pub fn get(&self, text: &str) -> Option<Name> {
-        self.names.get(text).copied()
+        let cached = self.cache[hash_bytes(text.as_bytes()) as usize % CACHE_SLOTS]?;
+        if self.text(cached) == text { Some(cached) } else { self.names.get(text).copied() }
     }
 
     pub fn intern(&mut self, text: &str) -> Name {
@@ -110,6 +115,7 @@ impl Interner {
             let text = Arc::<str>::from(text);
             self.texts.push(text.clone());
             self.names.insert(text, name);
+            self.cache[name.hash as usize % CACHE_SLOTS].get_or_insert(name);
             name
         })
     }

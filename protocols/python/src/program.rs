@@ -61,7 +61,9 @@ impl Program {
             if compiled.module(&name).is_none()
                 && let Some(source) = library::source(&name)
             {
-                let module = compiled.add(Module { name: &name, source }, &mut imports)?;
+                let module @ (_, CodeId(first)) =
+                    compiled.add(Module { name: &name, source }, &mut imports)?;
+                compiled.codes[first as usize..].iter_mut().for_each(|code| code.is_library = true);
                 compiled.modules.push(module);
             }
         }

@@ -1,1 +1,10 @@
-//! The tests of the interpreter, built as one executable.
+//! The interpreter's tests, built as one executable.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
+
+mod conformance;
+mod embedding;
+mod errors;
+mod fuzz;
+mod runaway;
+mod support;

@@ -114,6 +114,9 @@ fn print(vm: &mut Vm, args: &Args) -> Outcome {
 }
 
 fn extreme(vm: &mut Vm, args: &Args, function: &str, beats: Relation) -> Outcome {
+    if let (&[first, second], []) = (args.all, args.keywords) {
+        return Ok(if vm.holds(beats, second, first)? { second } else { first });
+    }
     let [key, default] = args.options(vm, function, ["key", "default"])?;
     let (mut best, mut best_rank) = (default, Value::Unset);
     let mut consider = |vm: &mut Vm, item| {

@@ -72,19 +72,6 @@ pub const FUNCTIONS: &[Native] = &[
         }
         Ok(Value::None)
     }),
-    native("_to_latin1(text)", |vm, args| match vm.scan_str(args[0])? {
-        text if text.chars().all(|character| character <= '\u{ff}') => vm.heap.new_bytes(&text),
-        _ => value_error("bytes must be in range(0, 256)"),
-    }),
-    native("_from_latin1(bytes)", |vm, args| match vm.heap.get(vm.heap.payload(args[0])) {
-        Object::Bytes(text) => vm.heap.new_str(&text.utf8.clone()),
-        _ => vm.wrong_type("a bytes-like object is required, not '{}'", args.all),
-    }),
-    native("_to_utf8(text)", |vm, args| {
-        let text = vm.scan_str(args[0])?;
-        vm.heap.new_bytes(&text.bytes().map(char::from).collect::<String>())
-    }),
-    native("_utf8_chunks(text)", utf8_chunks),
     native("_index(value)", |vm, args| vm.integer(args[0])),
     native("_real(value)", |vm, args| vm.float(args[0]).map(Value::Float)),
     native("_power_modulo(base, exponent, modulus)", |vm, args| {
@@ -102,18 +89,6 @@ pub const FUNCTIONS: &[Native] = &[
     }),
     native("_math(name, x, y?)", math),
 ];
-
-/// Decodes UTF-8 that is given as Latin-1 text. Returns pairs of valid text and the number of invalid bytes after it.
-fn utf8_chunks(vm: &mut Vm, args: &Args) -> Outcome {
-    let bytes: Vec<_> = vm.scan_str(args[0])?.chars().map(|character| character as u8).collect();
-    let mut chunks = Vec::new();
-    for chunk in bytes.utf8_chunks() {
-        vm.charge(2)?;
-        let pair = vec![vm.heap.new_str(chunk.valid())?, chunk.invalid().len().into()];
-        chunks.push(vm.heap.new_tuple(pair));
-    }
-    Ok(vm.heap.new_list(chunks))
-}
 
 fn math(vm: &mut Vm, args: &Args) -> Outcome {
     let (name, x, y) = (vm.expect_str(args[0])?, vm.float(args[1])?, vm.float(args[2].or(Value::Int(0)))?);

@@ -1,5 +1,6 @@
 //! The built-in functions and methods that are written in Rust, and the heap that a machine starts with.
 
+mod binary;
 mod constructors;
 mod containers;
 pub mod elementary;
@@ -29,6 +30,7 @@ enum Home {
 static TABLES: &[(Home, &[Native])] = &[
     (Home::Builtins, functions::FUNCTIONS),
     (Home::Builtins, internals::FUNCTIONS),
+    (Home::Builtins, binary::FUNCTIONS),
     (Home::Constructors, constructors::CONSTRUCTORS),
     (Home::Methods(&[OBJECT]), objects::OBJECT),
     (Home::Methods(&[TYPE]), objects::TYPE),

@@ -59,6 +59,7 @@ pub struct Args<'a> {
 impl Index<usize> for Args<'_> {
     type Output = Value;
 
+    #[inline]
     fn index(&self, index: usize) -> &Value {
         self.positional().get(index).unwrap_or(&Value::Unset)
     }
@@ -69,10 +70,12 @@ fn invalid_keyword<T>(keyword: &str, function: &str) -> Outcome<T> {
 }
 
 impl<'a> Args<'a> {
+    #[inline]
     pub fn new(all: &'a [Value], keywords: &'a [Name]) -> Self {
         Self { receiver: Value::Unset, this: Value::Unset, all, keywords }
     }
 
+    #[inline]
     pub fn positional(&self) -> &'a [Value] {
         &self.all[..self.all.len() - self.keywords.len()]
     }
@@ -108,10 +111,12 @@ impl NativeId {
         })
     }
 
+    #[inline]
     pub(super) fn home(self) -> Home {
         TABLES[usize::from(self.table)].0
     }
 
+    #[inline]
     fn get(self) -> &'static Native {
         &TABLES[usize::from(self.table)].1[usize::from(self.index)]
     }
@@ -120,10 +125,12 @@ impl NativeId {
         self.get().name
     }
 
+    #[inline]
     pub(crate) fn is_getter(self) -> bool {
         self.get().parameters.is_empty()
     }
 
+    #[inline]
     pub(crate) fn is_method(self) -> bool {
         matches!(self.home(), Home::Methods(_))
     }

@@ -37,7 +37,12 @@ impl<'a> Compiler<'a> {
     fn expression_here(&mut self, expr: &'a Expr) -> Emitted {
         match expr {
             Expr::Literal(literal) => self.literal(literal),
-            Expr::Name(name) => self.variable(Access::Load, name),
+            Expr::Name(name) => {
+                if name == "complex" {
+                    self.require("cmath");
+                }
+                self.variable(Access::Load, name);
+            }
             Expr::Joined(parts) => self.operation(parts, OtherOp::BuildString(parts.len() as u32))?,
             &Expr::Formatted { value, conversion, spec } => {
                 self.expression(value)?;
@@ -161,6 +166,12 @@ impl<'a> Compiler<'a> {
             Literal::Ellipsis => Some(Value::Ellipsis),
             Literal::Bool(truth) => Some(Value::Bool(*truth)),
             Literal::Float(number) => Some(Value::Float(*number)),
+            Literal::Imaginary(number) => {
+                self.require("cmath");
+                self.load_builtin("complex");
+                [0.0, *number].into_iter().for_each(|part| self.emit(Op::Constant(Value::Float(part))));
+                return self.call(2);
+            }
             Literal::Str(text) => Some(self.intern(text).value()),
             Literal::Int(number) => {
                 self.generated_bytes += number.bits() as usize / 8;

@@ -171,12 +171,17 @@ impl<'a> Compiler<'a> {
         Ok(())
     }
 
-    fn load_module(&mut self, module: &str) {
+    /// Has a module compiled, and run before the learner's file.
+    pub(super) fn require(&mut self, module: &str) {
         self.imports.push(Import {
             module: module.to_owned(),
             at: self.at,
             is_unconditional: self.depth == 1,
         });
+    }
+
+    fn load_module(&mut self, module: &str) {
+        self.require(module);
         let name = self.intern(module);
         self.emit(OtherOp::Import(name));
     }

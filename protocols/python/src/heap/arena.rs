@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::{Handle, Object, Value};
+use crate::limits::ITEM_BYTES;
 
 const CHUNK_OBJECTS: usize = 32;
 
@@ -20,6 +21,7 @@ struct Chunk {
 }
 
 impl Chunk {
+    #[inline]
     fn objects(&self) -> &[Object] {
         if self.open.is_empty() { &self.sealed } else { &self.open }
     }
@@ -36,6 +38,8 @@ pub struct Arena {
     free: Option<Handle>,
     /// The objects in this many chunks are never collected, and have the same address in every clone.
     permanent_chunks: usize,
+    /// What a collection has to scan besides live objects, in bytes: changed permanent chunks and vacant addresses.
+    pub overhead_bytes: u64,
 }
 
 impl Arena {
@@ -95,7 +99,7 @@ impl Arena {
         for chunk in &mut self.chunks {
             (chunk.is_changed, chunk.permanent_bytes) = (false, chunk.bytes());
         }
-        (self.free, self.permanent_chunks) = (None, self.chunks.len());
+        (self.free, self.permanent_chunks, self.overhead_bytes) = (None, self.chunks.len(), 0);
     }
 
     /// Frees what neither `roots` nor a permanent object reaches. Returns by how many bytes the heap has outgrown its
@@ -106,8 +110,10 @@ impl Arena {
         let roots = Object::Tuple(roots.to_vec());
         let mut pending = vec![&roots];
         let mut live_bytes = 0;
+        self.overhead_bytes = 0;
         for chunk in self.chunks[..self.permanent_chunks].iter().filter(|chunk| chunk.is_changed) {
             live_bytes += chunk.bytes().saturating_sub(chunk.permanent_bytes);
+            self.overhead_bytes += chunk.permanent_bytes;
             pending.extend(chunk.objects());
         }
         while let Some(object) = pending.pop() {
@@ -128,6 +134,7 @@ impl Arena {
             reached.iter().rposition(|&is_reached| is_reached).map_or(0, |last| last / CHUNK_OBJECTS + 1);
         self.seal();
         self.chunks.truncate(self.permanent_chunks + kept_chunks);
+        self.overhead_bytes += (kept_chunks * CHUNK_OBJECTS + self.permanent_chunks) as u64 * ITEM_BYTES;
         self.free = None;
         for (offset, &is_reached) in reached[..kept_chunks * CHUNK_OBJECTS].iter().enumerate().rev() {
             let handle = Handle((first + offset) as u32);

@@ -20,7 +20,7 @@ pub use tables::{Dict, Entry, Probe, Set};
 pub struct Heap {
     pub arena: arena::Arena,
     pub meter: Meter,
-    instances_made: u32,
+    pub instances_made: u32,
 }
 
 /// Defines the accessors for one kind of object. The caller must know that the value is of that kind.
@@ -92,6 +92,7 @@ impl Heap {
         self.arena.insert(object)
     }
 
+    #[inline]
     pub fn add(&mut self, object: Object) -> Value {
         Value::Object(self.allocate(object))
     }
@@ -161,6 +162,7 @@ impl Heap {
     }
 
     /// The built-in value that an instance of a subclass stands for, or else the value itself.
+    #[inline]
     pub fn payload(&self, value: Value) -> Value {
         if let Object::Instance(instance) = self.get(value) { instance.payload.or(value) } else { value }
     }
@@ -215,6 +217,7 @@ impl Heap {
     }
 
     /// The dictionary that holds an object's own attributes, or unset.
+    #[inline]
     pub fn attributes(&self, value: Value) -> Value {
         match self.get(value) {
             Object::Instance(instance) => instance.attributes,
@@ -286,7 +289,7 @@ impl Heap {
     }
 
     /// The position and value of a string key in `dict`, which may be unset. Adds the slots visited to `cost`.
-    #[inline]
+    #[inline(always)]
     fn find_name(&self, dict: Value, name: Name, cost: &mut u64) -> Option<(usize, Value)> {
         let Object::Dict(dict) = self.get(dict) else { return None };
         let mut probe = Probe::new(name.hash.into());
@@ -314,6 +317,7 @@ impl Heap {
         found
     }
 
+    #[inline]
     pub fn lookup(&mut self, dict: Value, name: Name) -> Option<Value> {
         self.locate(dict, name).map(|(_, value)| value)
     }
@@ -354,6 +358,7 @@ impl Heap {
     }
 
     /// Looks up a name in the class of `value`, as Python does for special methods.
+    #[inline]
     pub fn special(&mut self, value: Value, name: Name) -> Option<Value> {
         self.inherited(self.class_of(value), 0, name)
     }

@@ -16,6 +16,7 @@ use crate::names::hash_bytes;
 pub struct Handle(pub(crate) u32);
 
 impl Handle {
+    #[inline]
     pub(crate) fn index(self) -> usize {
         self.0 as usize
     }
@@ -53,31 +54,37 @@ impl PartialEq for Value {
 }
 
 impl Value {
+    #[inline]
     pub(crate) fn is_set(self) -> bool {
         !matches!(self, Self::Unset)
     }
 
+    #[inline]
     pub(crate) fn if_set(self) -> Option<Self> {
         self.is_set().then_some(self)
     }
 
     /// An optional argument, for which `None` means the same as leaving it out.
+    #[inline]
     pub(crate) fn if_given(self) -> Option<Self> {
         (!matches!(self, Self::Unset | Self::None)).then_some(self)
     }
 
+    #[inline]
     pub(crate) fn or(self, default: Self) -> Self {
         self.if_set().unwrap_or(default)
     }
 }
 
 impl From<Handle> for Value {
+    #[inline]
     fn from(handle: Handle) -> Self {
         Self::Object(handle)
     }
 }
 
 impl From<usize> for Value {
+    #[inline]
     fn from(count: usize) -> Self {
         Self::Int(count as i64)
     }

@@ -22,11 +22,12 @@ pub struct Probe {
 }
 
 impl Probe {
+    #[inline]
     pub fn new(hash: i64) -> Self {
         Self { hash, start: hash as u64, offset: 0, perturbation: hash as u64, cost: 0 }
     }
 
-    #[inline]
+    #[inline(always)]
     fn next_slot(&mut self, size: usize) -> usize {
         let mask = size - 1;
         let start = self.start as usize & mask;
@@ -69,6 +70,7 @@ impl Dict {
         Self { entries: Vec::with_capacity(capacity), ..Self::default() }
     }
 
+    #[inline]
     pub fn length(&self) -> usize {
         self.length as usize
     }
@@ -81,7 +83,7 @@ impl Dict {
         self.entries.iter().filter(|entry| entry.key.is_set())
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn next_candidate(&self, probe: &mut Probe) -> Option<(usize, &Entry)> {
         loop {
             let position = if self.index.is_empty() {
@@ -176,6 +178,7 @@ impl Set {
         self.table.iter().copied().filter(|(_, key)| key.is_set())
     }
 
+    #[inline(always)]
     pub fn next_candidate(&self, probe: &mut Probe) -> Option<(usize, Value)> {
         loop {
             let slot = probe.next_slot(self.table.len());

@@ -15,9 +15,7 @@ def update_wrapper(wrapper, wrapped):
     return wrapper
 
 
-def wraps(wrapped, **options):
-    if options:
-        _unsupported("functools.wraps with options")
+def wraps(wrapped):
     return lambda wrapper: update_wrapper(wrapper, wrapped)
 
 

@@ -186,9 +186,7 @@ def dump(obj, fp, **options) -> None:
     fp.write(dumps(obj, **options))
 
 
-def loads(s, *, object_hook=None, object_pairs_hook=None, parse_float=None, parse_int=None, parse_constant=None, **options):
-    for option in options:
-        _unsupported(f"the option {option!r} of json.loads")
+def loads(s, *, object_hook=None, object_pairs_hook=None, parse_float=None, parse_int=None, parse_constant=None):
     if not isinstance(s, (str, bytes, bytearray)):
         raise TypeError(f"the JSON object must be str, bytes or bytearray, not {type(s).__name__}")
     text = s if isinstance(s, str) else s.decode()

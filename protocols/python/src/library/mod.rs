@@ -22,8 +22,11 @@ pub fn source(module: &str) -> Option<&'static str> {
         };
     }
     modules! {
-        "abc" "bisect" "collections" "collections.abc" "contextlib" "copy" "dataclasses" "enum" "functools" "heapq"
-        "inspect" "io" "itertools" "json" "math" "operator" "random" "string" "sys" "types" "typing"
+        "abc" "array" "base64" "binascii" "bisect" "cmath" "collections.abc" "collections" "contextlib" "copy"
+        "csv" "dataclasses" "datetime" "decimal" "difflib" "enum" "fnmatch" "fractions" "functools" "graphlib"
+        "hashlib" "heapq" "hmac" "inspect" "io" "ipaddress" "itertools" "json" "logging" "math" "operator"
+        "pprint" "queue" "random" "re" "shlex" "statistics" "string" "struct" "sys" "textwrap" "types"
+        "typing" "uuid" "zlib"
     }
 }
 

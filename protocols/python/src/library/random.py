@@ -30,7 +30,8 @@ class Random:
 
     def seed(self, a=None) -> None:
         if isinstance(a, (str, bytes)):
-            _unsupported("seeding random with a string")
+            data = a.encode() if isinstance(a, str) else a
+            a = int.from_bytes(data + _digest("sha512", data))
         if not isinstance(a, (int, float, _NoneType)):
             raise TypeError("The only supported seed types are: None,\nint, float, str, bytes, and bytearray.")
         self._state = None if a is None else _initial_state(abs(a) if isinstance(a, int) else hash(a) % 2**64)

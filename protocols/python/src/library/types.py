@@ -1,5 +1,7 @@
 """Names for the built-in classes that have none."""
 
+from collections.abc import Mapping as _Mapping
+
 FunctionType = LambdaType = _function
 BuiltinFunctionType, MethodType = _builtin_function_or_method, _method
 GeneratorType, CoroutineType, AsyncGeneratorType = _generator, _coroutine, _AsyncGenerator
@@ -25,3 +27,23 @@ class SimpleNamespace:
 
     def __eq__(self, other) -> bool:
         return self.__dict__ == other.__dict__ if isinstance(other, SimpleNamespace) else NotImplemented
+
+
+class MappingProxyType:
+    __name__ = __qualname__ = "mappingproxy"
+    __match_mapping__, __hash__ = True, None
+
+    def __init__(self, mapping: dict) -> None:
+        self._mapping = mapping
+
+    def __repr__(self) -> str:
+        return f"mappingproxy({self._mapping!r})"
+
+
+def _forward(name: str) -> None:
+    setattr(MappingProxyType, name, lambda self, *args: getattr(self._mapping, name)(*args))
+
+
+for _name in "__contains__ __eq__ __getitem__ __iter__ __len__ __or__ __ror__ __reversed__ __str__ copy get items keys values".split():
+    _forward(_name)
+_Mapping.register(MappingProxyType)

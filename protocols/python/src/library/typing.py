@@ -19,11 +19,14 @@ class _Form(_GenericAlias):
     def __getitem__(self, args):
         if self is Optional:
             return Union[args, None]
+        args = args if type(args) is tuple else (args,)
+        if self is not Literal and self is not Annotated:
+            args = tuple([ForwardRef(arg) if type(arg) is str else _NoneType if arg is None else arg for arg in args])
         if self is not Union:
             return _Form(self.__name__, self.__origin__ or self, args)
         members = []
-        for arg in args if type(args) is tuple else (args,):
-            members += arg.__args__ if isinstance(arg, _UnionType) else [_NoneType if arg is None else arg]
+        for arg in args:
+            members += arg.__args__ if isinstance(arg, _UnionType) else [arg]
         members = tuple(dict.fromkeys(members))
         return members[0] if len(members) == 1 else _Union(Union, members)
 
@@ -67,6 +70,11 @@ class TypeVar(_Form):
 
     def __repr__(self) -> str:
         return self._variance + self.__name__
+
+
+class ForwardRef(_Form):
+    def __repr__(self) -> str:
+        return f"ForwardRef({self.__name__!r})"
 
 
 class ParamSpec(TypeVar):
@@ -198,6 +206,6 @@ def get_args(hint) -> tuple:
 def get_type_hints(obj) -> dict:
     owners = reversed(obj.__mro__) if isinstance(obj, type) else [obj]
     hints = {name: _NoneType if hint is None else hint for owner in owners for name, hint in owner.__annotations__.items()}
-    if str in map(type, hints.values()):
+    if str in map(type, hints.values()) or "ForwardRef(" in repr(hints):
         _unsupported("get_type_hints with an annotation that is a string")
     return hints

@@ -21,6 +21,7 @@ pub enum Literal {
     Bool(bool),
     Int(BigInt),
     Float(f64),
+    Imaginary(f64),
     Str(String),
     Bytes(Vec<u8>),
 }

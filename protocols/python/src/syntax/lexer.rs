@@ -249,7 +249,7 @@ fn radix(number: &str) -> u32 {
 pub fn number_value(Token { text, at, .. }: Token) -> Parsed<Literal> {
     let digits = text.replace('_', "");
     let value = match radix(text) {
-        _ if text.ends_with(['j', 'J']) => return at.unsupported("a complex number"),
+        _ if text.ends_with(['j', 'J']) => digits[..digits.len() - 1].parse().ok().map(Literal::Imaginary),
         _ if digits.len() > MAX_INT_DIGITS => {
             return at.error(&format!("a number has at most {MAX_INT_DIGITS} digits"));
         }

@@ -52,7 +52,26 @@ impl Vm<'_> {
 
     #[inline(never)]
     pub(super) fn method(&mut self, object: Value, name: Name) -> Outcome<Found> {
+        if let Some(method) = self.plain_method(object, name) {
+            return Ok((method, object));
+        }
         self.find_with_hooks(object, name)?.map_or_else(|| self.no_attribute(object, name), Ok)
+    }
+
+    /// A shortcut for the usual case, in which a method is found in the class and no hook or descriptor is involved.
+    fn plain_method(&mut self, object: Value, name: Name) -> Option<Value> {
+        let class = match *self.heap.get(object) {
+            Object::Dict(_) => types::DICT,
+            Object::List(_) => types::LIST,
+            Object::Instance(Instance { class, attributes, .. }) if !self.heap.class(class).intercepts => {
+                self.heap.lookup(attributes, name).is_none().then_some(class)?
+            }
+            _ => return None,
+        };
+        self.heap.inherited(class, 0, name).filter(|&found| match found {
+            Value::Native(native) => native.is_method() && !native.is_getter(),
+            _ => matches!(self.heap.get(found), Object::Function(_)),
+        })
     }
 
     fn bound_value(&mut self, (function, receiver): Found) -> Value {

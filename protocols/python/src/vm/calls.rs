@@ -7,7 +7,7 @@ use super::interpreter::Exit;
 use super::{Frame, Vm};
 use crate::builtins::{Args, NativeId};
 use crate::bytecode::{Code, CodeId};
-use crate::fault::{Outcome, limit, raise, type_error};
+use crate::fault::{Outcome, limit, raise, type_error, unsupported};
 use crate::heap::{Generator, GeneratorState, Object, Value};
 use crate::limits::MAX_STACK_VALUES;
 use crate::names::{Name, name};
@@ -44,7 +44,9 @@ impl Vm<'_> {
     pub(super) fn finish_call(&mut self, callee: usize, begun: Begun) -> Outcome {
         match begun.inspect_err(|_| self.stack.truncate(callee))? {
             Some(result) => Ok(result),
-            None => self.run_frame(Ok(())).map(|(Exit::Returned(result) | Exit::Yielded(result))| result),
+            None => self
+                .nested(|vm| vm.run_frame(Ok(())))
+                .map(|(Exit::Returned(result) | Exit::Yielded(result))| result),
         }
     }
 
@@ -66,6 +68,7 @@ impl Vm<'_> {
         if self.can_override(object) { self.call_special(object, name, args) } else { Ok(None) }
     }
 
+    #[inline]
     pub(super) fn can_override(&self, value: Value) -> bool {
         matches!(self.heap.get(value), Object::Instance(_) | Object::Class(_))
     }
@@ -130,8 +133,8 @@ impl Vm<'_> {
             &few[..given.len()]
         });
         self.stack.truncate(callee);
-        self.heap.meter.record_steps(1 + values.len() as u64 / 4);
-        native.call(self, Args::new(values, keywords))
+        self.heap.meter.record_steps(values.len() as u64 / 4);
+        self.nested(|vm| native.call(vm, Args::new(values, keywords)))
     }
 
     #[inline(never)]
@@ -187,6 +190,7 @@ impl Vm<'_> {
         Ok(())
     }
 
+    #[inline]
     pub(super) fn push_frame(&mut self, id: CodeId, globals: Value, base: usize) {
         self.callers.push(self.frame);
         self.frame = Frame {
@@ -227,6 +231,9 @@ impl Vm<'_> {
                     continue;
                 }
                 Some(_) => return self.misplaced_keywords(code, keywords),
+                None if code.is_library => {
+                    return unsupported(&format!("the argument '{text}' of {}", code.qualified_name));
+                }
                 None => "an unexpected keyword argument",
             };
             return type_error(format!("{}() got {problem} '{text}'", code.qualified_name));

@@ -144,10 +144,7 @@ impl Spec {
         let (mut text, exponent) = match (self.kind, self.precision) {
             (Some('f' | 'F' | '%'), _) => (format!("{number:.precision$}"), None),
             (Some('e' | 'E'), _) => split_exponent(&format!("{number:.precision$e}")),
-            (None, None) => match split_exponent(&format!("{number:e}")) {
-                (_, Some(-4..16)) => (number.to_string(), None),
-                scientific => scientific,
-            },
+            (None, None) => shortest(number),
             _ => self.general_float(number, precision.max(1) - 1),
         };
         if !text.contains('.') {
@@ -177,8 +174,19 @@ impl Spec {
     }
 }
 
+/// The fewest digits that identify a float.
+fn shortest(number: f64) -> (String, Option<i32>) {
+    let is_fixed = number == 0.0 || (1e-4..1e16).contains(&number);
+    let text = if is_fixed { number.to_string() } else { format!("{number:e}") };
+    // Between two equally close candidates, Rust picks the larger and Python the even one, as rounding to that length does.
+    let decimals =
+        text.bytes().skip_while(|&byte| byte != b'.').skip(1).take_while(u8::is_ascii_digit).count();
+    let rounded = if is_fixed { format!("{number:.decimals$}") } else { format!("{number:.decimals$e}") };
+    split_exponent(if rounded.parse() == Ok(number) { &rounded } else { &text })
+}
+
 fn split_exponent(scientific: &str) -> (String, Option<i32>) {
-    let (mantissa, exponent) = scientific.split_once('e').unwrap_or_default();
+    let (mantissa, exponent) = scientific.split_once('e').unwrap_or((scientific, ""));
     (mantissa.to_owned(), exponent.parse().ok())
 }
 

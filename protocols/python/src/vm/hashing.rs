@@ -31,6 +31,9 @@ fn hash_frozen_set(set: &Set) -> i64 {
 impl Vm<'_> {
     /// Never -1, which marks removed entries.
     pub fn hash(&mut self, value: Value) -> Outcome<i64> {
+        if let Object::Str(text) = self.heap.get(value) {
+            return Ok(text.hash.into());
+        }
         let hash = if self.can_override(value) {
             match self.call_special(value, name!("__hash__"), &[])?.map(|hash| self.heap.payload(hash)) {
                 Some(Value::Int(hash)) => hash,
@@ -109,7 +112,7 @@ impl Vm<'_> {
             if candidate == key {
                 return Ok(Some(position));
             }
-            let is_equal = self.equals(candidate, key)?;
+            let is_equal = self.nested(|vm| vm.equals(candidate, key))?;
             let stored = match self.heap.get(table) {
                 Object::Dict(dict) => dict.entries.get(position).map(|entry| entry.key),
                 _ => self.heap.set(table).table.get(position).map(|&(_, key)| key),

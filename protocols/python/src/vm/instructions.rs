@@ -40,11 +40,13 @@ impl Vm<'_> {
                 (item, list) => self.append(list, item),
             },
             OtherOp::Extend => match (self.pop(), self.peek(0)) {
-                (items, set) if self.heap.class_of(set) == types::SET => self.set_update(set, items)?,
+                (items, set) if self.heap.class_of(set) == types::SET => {
+                    self.nested(|vm| vm.set_update(set, items))?
+                }
                 (scalar @ (Value::None | Value::Bool(_) | Value::Int(_) | Value::Float(_)), _) => {
                     return self.not_spreadable(scalar);
                 }
-                (items, list) => self.extend(list, items)?,
+                (items, list) => self.nested(|vm| vm.extend(list, items))?,
             },
             OtherOp::Insert(depth) => {
                 let (key, value) = self.pop_pair();
@@ -239,7 +241,8 @@ impl Vm<'_> {
         let Some(iterator) = self.try_iterate(source)? else {
             return self.wrong_type("cannot unpack non-iterable {} object", &[source]);
         };
-        let mut items = self.take(iterator, if star.is_some() { usize::MAX } else { count + 1 })?;
+        let mut items =
+            self.nested(|vm| vm.take(iterator, if star.is_some() { usize::MAX } else { count + 1 }))?;
         let (got, needed) = (items.len(), count - usize::from(star.is_some()));
         if got < needed {
             let at_least = if star.is_some() { "at least " } else { "" };

@@ -88,7 +88,7 @@ impl Vm<'_> {
                 let Some(iterator) = self.try_iterate(container)? else {
                     return self.wrong_type("argument of type '{}' is not iterable", &[container]);
                 };
-                while let Some(candidate) = self.next(iterator)? {
+                while let Some(candidate) = self.nested(|vm| vm.next(iterator))? {
                     if self.equals(candidate, item)? {
                         return Ok(true);
                     }
@@ -132,7 +132,8 @@ impl Vm<'_> {
                     return self.wrong_type("sequence index must be integer, not '{}'", &[key]);
                 }
                 _ => {
-                    return self.wrong_type("{} indices must be integers or slices, not {}", &[sequence, key]);
+                    return self
+                        .wrong_type("{} indices must be integers or slices, not {}", &[sequence, key]);
                 }
             },
         };

@@ -230,7 +230,7 @@ impl Vm<'_> {
                 self.heap.meter.record_bytes(items.len() as u64 * ITEM_BYTES);
                 self.charge(1).map(|()| items)
             }
-            _ => self.iterate(iterable).and_then(|iterator| self.take(iterator, usize::MAX)),
+            _ => self.iterate(iterable).and_then(|iterator| self.nested(|vm| vm.take(iterator, usize::MAX))),
         }
     }
 

@@ -142,7 +142,8 @@ impl<'a> Vm<'a> {
     fn descend(&mut self) -> Outcome<()> {
         if self.native_depth >= MAX_NATIVE_DEPTH {
             return limit(format!(
-                "too deeply nested: values, generators and special methods nest at most {MAX_NATIVE_DEPTH} deep. Is there an infinite recursion?"
+                "too deeply nested: values, generators, built-in functions and special methods \
+                 nest at most {MAX_NATIVE_DEPTH} levels together. Is there an infinite recursion?"
             ));
         }
         self.charge(1)?;

@@ -16,6 +16,8 @@ impl Vm<'_> {
         for &(name, _) in &self.program.modules {
             self.import(name)?;
         }
+        // Serial numbers decide the order of a set of instances, which must not change when the library does.
+        self.heap.instances_made = 0;
         let name = self.heap.new_str(main_name)?;
         self.run_module(self.attribute_name(name)?, self.program.main)
     }
@@ -63,6 +65,7 @@ impl Vm<'_> {
         )
     }
 
+    #[inline]
     pub(super) fn global(&mut self, name: Name) -> Outcome {
         self.heap.lookup(self.frame.globals, name).map_or_else(|| self.builtin(name), Ok)
     }

@@ -60,7 +60,7 @@ fn float_arithmetic(op: BinaryOp, a: f64, b: f64) -> Outcome {
         Pow if a == 0.0 && b < 0.0 => return zero_division("0.0 cannot be raised to a negative power"),
         Pow => match elementary::pow(a, b) {
             power if power.is_finite() || !a.is_finite() || !b.is_finite() => power,
-            power if power.is_nan() => return unsupported("a complex number"),
+            power if power.is_nan() => return unsupported("a fractional power of a negative number"),
             _ => return raise(types::OVERFLOW_ERROR, "(34, 'Numerical result out of range')"),
         },
         _ => return Ok(Value::NotImplemented),

@@ -187,7 +187,7 @@ impl Vm<'_> {
             (Value::Ellipsis, _) => "Ellipsis".to_owned(),
             (Value::Bool(truth), _) => if truth { "True" } else { "False" }.to_owned(),
             (Value::Int(number), _) => number.to_string(),
-            (Value::Float(number), _) => self.charge(20).map(|()| float_repr(number))?,
+            (Value::Float(number), _) => self.charge(40).map(|()| float_repr(number))?,
             (_, Object::BigInt(_)) => self.format_builtin(value, "d")?,
             (_, object @ (Object::Str(text) | Object::Bytes(text))) => {
                 let quoted = quote(&text.utf8, matches!(object, Object::Bytes(_)));

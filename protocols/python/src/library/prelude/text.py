@@ -153,13 +153,15 @@ class _Bytes:
             return text
         if codec == "ascii":
             text = "".join([letter if letter.isascii() else "\xff" for letter in text])
-        for valid, invalid in _utf8_chunks(text):
+        for valid, invalid in _utf8_chunks(_to_latin1(text)):
             if invalid and errors == "strict":
                 raise _decode_error(codec, self, len(_to_utf8(valid)), invalid)
             parts.append(valid + "\ufffd" if invalid and errors == "replace" else valid)
         return "".join(parts)
 
     def hex(self, sep: str = "", bytes_per_sep: int = 1) -> str:
+        if not sep:
+            return _to_hex(self)
         digits, size = [f"{byte:02x}" for byte in self], abs(bytes_per_sep)
         starts = range(-(-len(self) % size) if bytes_per_sep > 0 else 0, len(self), size)
         return sep.join(["".join(digits[max(start, 0) : start + size]) for start in starts])

@@ -66,7 +66,7 @@ def _zip_strictly(*iterables):
         yield row
 
 
-def _in_byte_order(data: list, byteorder: str) -> list:
+def _in_byte_order(data: list | bytes, byteorder: str) -> list | bytes:
     if byteorder not in ("big", "little"):
         raise ValueError("byteorder must be either 'little' or 'big'")
     return data if byteorder == "little" else data[::-1]
@@ -89,8 +89,8 @@ class _Int:
 
     @classmethod
     def from_bytes(cls, bytes, byteorder: str = "big", *, signed: bool = False) -> int:
-        data = _in_byte_order(list(bytes), byteorder)
-        number = sum(byte << 8 * index for index, byte in enumerate(data))
+        data = _in_byte_order(_new_bytes(bytes, None), byteorder)
+        number = int("0" + _to_hex(data[::-1]), 16)
         return cls(number - (1 << 8 * len(data)) if signed and data and data[-1] > 127 else number)
 
 
