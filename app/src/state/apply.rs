@@ -19,6 +19,9 @@ const WORK_UNITS_PER_CLUSTER_INSPECTION: u64 = 10_000;
 impl State {
     /// Updates the state in response to a user action, then refreshes the highlighting.
     pub fn apply_action(&mut self, action: UiAction) {
+        if let Some(follow_ups) = self.follow_ups_of_deferred_lab() {
+            return follow_ups.push(action);
+        }
         self.recovery_link_refresh_timer.force_refresh_next_frame();
         self.leave_home_for_run_action(&action);
         self.dispatch_action(action);

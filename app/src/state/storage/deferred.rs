@@ -16,6 +16,10 @@ pub(super) struct ActionAwaitingDownload {
     action: UiAction,
     /// What the action opens, for messages: "lesson" or "lab".
     subject: &'static str,
+    /// The actions that came with a request to open a lab, such as switching on one of its potholes.
+    follow_ups: Vec<UiAction>,
+    /// Whether the action was requested in the current frame.
+    is_new: bool,
     /// The [`State::run_navigation_index`] when the action was deferred. If it changes, the user has opened another run and the
     /// action is dropped.
     navigation_index_when_requested: u32,
@@ -78,8 +82,18 @@ impl State {
         self.deferred_action = Some(ActionAwaitingDownload {
             action,
             subject,
+            follow_ups: Vec::new(),
+            is_new: true,
             navigation_index_when_requested: self.run_navigation_index(),
         });
+    }
+
+    /// If opening a lab was postponed in this frame, returns the queue for the frame's remaining actions. They are meant for that
+    /// lab, and must not change the open run.
+    pub(super) fn follow_ups_of_deferred_lab(&mut self) -> Option<&mut Vec<UiAction>> {
+        let deferred = self.deferred_action.as_mut()?;
+        (deferred.is_new && matches!(deferred.action, UiAction::OpenLab(_)))
+            .then_some(&mut deferred.follow_ups)
     }
 
     /// Applies the postponed action if the lessons and labs have arrived, and otherwise tells the user that they are loading or have
@@ -94,14 +108,17 @@ impl State {
             return;
         }
         match downloads::text_bundle_download_status() {
-            LoadState::Ready(()) => self.apply_action(deferred.action),
+            LoadState::Ready(()) => {
+                self.apply_action(deferred.action);
+                deferred.follow_ups.into_iter().for_each(|action| self.apply_action(action));
+            }
             LoadState::Failed => {
                 let failed = format!("Could not download the {}. Check your connection.", deferred.subject);
                 self.toasts.show_with_buttons(failed.as_str(), vec![("Try again", deferred.action)])
             }
             LoadState::Loading => {
                 self.toasts.show_message(loading);
-                self.deferred_action = Some(deferred);
+                self.deferred_action = Some(ActionAwaitingDownload { is_new: false, ..deferred });
             }
         }
     }
@@ -110,7 +127,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::action::{AppStateBackupAction, LessonAction};
+    use crate::action::{AppStateBackupAction, LessonAction, RunEdit};
     use crate::downloads::tests::FILE;
 
     const LESSON_LOADING_MESSAGE: &str = "Loading the lesson…";
@@ -177,6 +194,22 @@ mod tests {
             state.tick(0.0);
             assert_eq!(state.lab().about().id, "2pc");
         }
+    }
+
+    #[test]
+    fn a_setting_that_comes_with_a_lab_waits_for_that_lab() {
+        let mut state = loading();
+        let before = state.playback.run().to_text(None, None);
+        state.apply_action(UiAction::OpenLab("paxos"));
+        state.apply_action(UiAction::Edit(RunEdit::Parameter("nodes=4".to_owned())));
+        state.tick(0.0);
+        assert_eq!(state.playback.run().to_text(None, None), before);
+        state.apply_action(UiAction::Say("Later actions do not wait".to_owned()));
+        assert!(messages(&state).contains(&"Later actions do not wait"));
+        downloads::receive_text_bundle(FILE.to_owned());
+        state.tick(0.0);
+        let run = state.playback.run().to_text(None, None);
+        assert!(run.contains("lab paxos") && run.contains("nodes=4"), "{run}");
     }
 
     #[test]
