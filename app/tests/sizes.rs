@@ -244,8 +244,16 @@ fn nothing_overlaps_on_the_canvas() {
                     }
                     let named = |id| things.iter().any(|thing| thing.what == PaintedElementKind::Name(id));
                     let actors = &window.app.state().playback.view().actors;
-                    let without: Vec<ActorId> =
-                        actors.iter().map(|actor| actor.id).filter(|id| !named(*id)).collect();
+                    let is_folded = |actor: &sim::view::ActorView| {
+                        actor.badge == "not started"
+                            && things.iter().all(|thing| thing.what != PaintedElementKind::Actor(actor.id))
+                    };
+                    let without: Vec<ActorId> = actors
+                        .iter()
+                        .filter(|actor| !is_folded(actor))
+                        .map(|actor| actor.id)
+                        .filter(|id| !named(*id))
+                        .collect();
                     if !without.is_empty() {
                         wrong.push(format!("{told_here}: without a name: {without:?}"));
                     }

@@ -37,7 +37,9 @@ fn fault_badge_geometry(position: &ActorPosition) -> (f32, f32) {
     let half = (position.radius * 0.32).within(5.0, 11.0);
     // Badges keep clear of the text in a large disc or a square. On a small disc they stay close, because neighbours are near.
     let out = if position.actor.is_node() && position.radius < 21.0 { 0.5 } else { 0.8 };
-    (half, position.radius + half * out)
+    // A name barely fits in the smallest discs, and cannot shrink with them.
+    let clear_of_name = (position.radius + half).min(14.6);
+    (half, (position.radius + half * out).max(clear_of_name))
 }
 
 /// Returns the distance from an actor's centre to the outer edge of its fault badges, in points.

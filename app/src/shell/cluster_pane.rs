@@ -35,7 +35,10 @@ impl App {
             area
         };
         let low = rect.height() < NARRATION_HEIGHT_BREAKPOINT;
-        let has_chips = state.lesson_allows_ui_element("chips") && !panel_states.hides_spoilers;
+        // With very large text, the chips would squeeze the actors together. Faults can still be healed from the menu and the
+        // inspector, but a lesson may refer to a chip.
+        let has_room = !low || state.lesson.is_some();
+        let has_chips = has_room && state.lesson_allows_ui_element("chips") && !panel_states.hides_spoilers;
         let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
         let is_tight = rect.height() < STATUS_MARGINS_HEIGHT_BREAKPOINT;
         let chips = if is_tight {

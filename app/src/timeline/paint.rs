@@ -449,9 +449,12 @@ impl<'a> TimelinePainter<'a> {
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
             let word = self.lab_display_names.command_display_name(&mark.word);
             // A flag names its target too, unless there are so many that it would crowd out others.
-            let is_target =
-                |it: &&str| it.parse::<sim::ActorId>().is_ok() || it.starts_with('@') || it.contains("->");
-            let targets = mark.text.split(' ').skip(1).take_while(is_target).take(3);
+            let is_target = |it: &&str| {
+                *it == "all"
+                    || it.starts_with('@')
+                    || it.split(['-', '→', '↔']).any(|end| end.parse::<sim::ActorId>().is_ok())
+            };
+            let targets = mark.text.split(' ').skip_while(|it| !is_target(it)).take_while(is_target).take(3);
             let has_room = (shown.len() as f32) < self.room.width() / MIN_WIDTH_PER_FLAG_WITH_TARGET;
             let word = &[word].into_iter().chain(targets.filter(|_| has_room)).collect::<Vec<_>>().join(" ");
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);

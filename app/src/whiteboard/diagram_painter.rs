@@ -266,8 +266,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
                 let shift = (bounds.left() - rect.left()).max(0.0) + (bounds.right() - rect.right()).min(0.0);
                 let rect = rect.translate(vec2(shift, 0.0));
                 let padded = rect.expand2(vec2(2.0, -0.5));
-                let collides =
-                    self.text_rects.iter().chain(&self.label_obstacles).any(|other| other.intersects(padded));
+                let collides = self.label_obstacles.iter().any(|other| other.intersects(padded))
+                    || self.text_rects.iter().any(|other| other.expand2(vec2(4.0, 0.0)).intersects(padded));
                 (!collides && rect.top() >= bounds.top() - 1.0 && rect.bottom() <= bounds.bottom() + 1.0)
                     .then_some(rect)
             });

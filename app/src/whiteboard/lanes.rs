@@ -61,7 +61,7 @@ pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, lanes: &Swimlanes, wid
     let items = lanes.arrows.len()
         + lanes.lanes.iter().map(|lane| lane.bars.len() + lane.points.len()).sum::<usize>();
     DiagramSizeHint {
-        min_size: vec2(300.0, height + time_marker_labels_height(lanes) + AXIS_HEIGHT),
+        min_size: vec2(270.0, height + time_marker_labels_height(lanes) + AXIS_HEIGHT),
         preferred_width: (380.0 + 12.0 * items as f32).min(640.0),
     }
 }

@@ -137,3 +137,9 @@ fn the_editor_keeps_its_height_beside_the_result_of_a_test() {
         window.get_by_label_contains("View: ");
     }
 }
+
+#[test]
+fn a_fault_s_flag_names_its_link() {
+    let window = visit(DESK, include_str!("../../gallery/paid-twice.txt"), "");
+    assert!(labels::painted(&window.output().shapes).iter().any(|label| label.text == "drop n2→n1"));
+}

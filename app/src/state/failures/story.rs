@@ -39,6 +39,10 @@ impl State {
         if !layout.inspector && !matches!(layout.sheet, SidePanelTab::Verdict | SidePanelTab::Inspector) {
             return false;
         }
+        // The story is hidden during a prediction, and would be started again in every frame.
+        if self.is_prediction_pending() {
+            return false;
+        }
         if self.story().is_none() {
             let harm = self.playback.harm();
             self.narration.story_of_open_run = harm.and_then(|harm| start_story(self.playback.run(), harm));
@@ -101,6 +105,14 @@ mod tests {
     use super::*;
     use crate::action::{ComparisonAction, ComparisonVariation, UiAction};
     use crate::state::saved_state::SavedState;
+
+    #[test]
+    fn no_story_is_built_while_a_prediction_hides_it() {
+        let mut state = State::from_link("#lesson=one-liar.4", u64::MAX).unwrap();
+        state.saved.layout.inspector = true;
+        assert!(state.is_prediction_pending() && state.playback.harm().is_some());
+        assert!(!state.continue_story());
+    }
 
     #[test]
     fn a_learners_own_failure_gets_a_story_that_stays_while_they_step_through_it() {
