@@ -24,12 +24,15 @@ class Field:
         self.hash, self.compare, self.metadata, self.kw_only = hash, compare, metadata or {}, kw_only
         self._is_optional = default is not MISSING or default_factory is not MISSING
 
+    def __repr__(self) -> str:
+        _unsupported("printing a dataclasses.Field")
+
 
 field = Field
 
 
 def _is_marked(annotation, marker: str) -> bool:
-    return str(annotation).split("[")[0].split(".")[-1].rstrip("'>") == marker
+    return str(annotation).split("[")[0].split(".")[-1].strip("'> ") == marker
 
 
 def _collect_fields(cls: type, kw_only: bool) -> dict:
@@ -37,10 +40,12 @@ def _collect_fields(cls: type, kw_only: bool) -> dict:
     for base in reversed(cls.__mro__):
         found.update(getattr(base, "__dataclass_fields__", {}))
     for name, annotation in cls.__annotations__.items():
-        if annotation is KW_ONLY or annotation == "KW_ONLY":
+        if annotation is KW_ONLY or _is_marked(annotation, "KW_ONLY"):
             kw_only = True
         elif not _is_marked(annotation, "ClassVar"):
             found[name] = _own_field(cls, name, annotation, kw_only)
+        elif isinstance(spec := getattr(cls, name, None), Field):
+            setattr(cls, name, spec.default)
     for name, value in cls.__dict__.items():
         if isinstance(value, Field):
             raise TypeError(f"{name!r} is a field but has no type annotation")

@@ -74,7 +74,11 @@ impl Parser<'_> {
 
     /// A literal or a dotted name.
     fn pattern_value(&mut self) -> Parsed<ExprId> {
-        let mut value = if self.sees("-") { self.tighter_than(Precedence::Unary)? } else { self.atom()? };
+        let mut value = if self.sees("-") || self.peek().kind == Kind::Number {
+            self.tighter_than(Precedence::Shift)?
+        } else {
+            self.atom()?
+        };
         while let Some(name) = self.after(".", Self::name)? {
             value = self.add(self.at(), Expr::Attribute(value, name));
         }

@@ -43,7 +43,13 @@ impl Vm<'_> {
 
     pub(super) fn finish_call(&mut self, callee: usize, begun: Begun) -> Outcome {
         match begun.inspect_err(|_| self.stack.truncate(callee))? {
-            Some(result) => Ok(result),
+            Some(result) => {
+                // The native caller may keep a generator that it made.
+                if let Object::Generator(_) = self.heap.get(result) {
+                    self.heap.generator_mut(result).is_temporary = false;
+                }
+                Ok(result)
+            }
             None => self
                 .nested(|vm| vm.run_frame(Ok(())))
                 .map(|(Exit::Returned(result) | Exit::Yielded(result))| result),

@@ -144,12 +144,11 @@ impl Vm<'_> {
         }
     }
 
-    /// Whether the current instruction gets the iterator for a loop, or is the call just before that.
+    /// Whether the current instruction is a call whose result a loop iterates over.
     pub(super) fn is_starting_loop(&self) -> bool {
         matches!(
             self.frame.code.ops[self.frame.next_op.saturating_sub(1)..],
             [Op::Call { .. }, Op::Other(OtherOp::Iterate), Op::Next(_), ..]
-                | [Op::Other(OtherOp::Iterate), Op::Next(_), ..]
         )
     }
 

@@ -15,8 +15,10 @@ enum Selection {
 
 impl Vm<'_> {
     pub fn length(&mut self, value: Value) -> Outcome<i64> {
-        if let Some(length) = self.heap.length(value) {
-            return Ok(length);
+        match self.heap.length(value) {
+            Some(i64::MAX) => return unsupported("the length of a range beyond 64 bits"),
+            Some(length) => return Ok(length),
+            None => {}
         }
         let Some(length) = self.call_special(value, name!("__len__"), &[])? else {
             return self.wrong_type("object of type '{}' has no len()", &[value]);
@@ -79,7 +81,7 @@ impl Vm<'_> {
             (Bytes(_), Str(_)) => self.wrong_type("a bytes-like object is required, not '{}'", &[item]),
             (Range(range), _) if let Value::Int(number) = item => {
                 let (offset, step) = (i128::from(number) - i128::from(range.start), i128::from(range.step));
-                Ok(offset % step == 0 && (0..range.length().into()).contains(&(offset / step)))
+                Ok(offset % step == 0 && offset / step >= 0 && range.stop.cmp(&number) == step.cmp(&0))
             }
             _ => {
                 if let Some(answer) = self.call_override(container, name!("__contains__"), &[item])? {
@@ -161,9 +163,8 @@ impl Vm<'_> {
             (Dict(_), _) => {
                 self.dict_get(container, key)?.map_or_else(|| self.raise_with(types::KEY_ERROR, &[key]), Ok)
             }
-            (List(_) | Tuple(_) | Deque(_) | Str(_) | Bytes(_) | Range(_), _) => {
-                self.sequence_item(container, key)
-            }
+            (Range(_), _) => self.length(container).and_then(|_| self.sequence_item(container, key)),
+            (List(_) | Tuple(_) | Deque(_) | Str(_) | Bytes(_), _) => self.sequence_item(container, key),
             _ => match self.call_special(container, name!("__getitem__"), &[key])? {
                 Some(item) => Ok(item),
                 None if self.heap.as_class(container).is_some() => {

@@ -64,6 +64,10 @@ for item in kept:
     break
 for item in inner():
     break
+for mapped in list(map(type(inner).__call__, [inner])):
+    for item in mapped:
+        break
+    print("still open", list(mapped))
 print("after the loops", list(kept))
 
 
@@ -118,6 +122,8 @@ for subject in [0, True, -1.5, "ab", [1], (1, 2, 3), {"type": "vote", "term": 3,
             print("singleton")
         case (int(n) | float(n)) as same if n < 0:
             print("negative", same)
+        case 0 + 0j:
+            print("zero")
         case [only]:
             print("one", only)
         case first, *middle, 3:

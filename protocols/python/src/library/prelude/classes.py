@@ -11,6 +11,8 @@ _MISSING = _allocate(object)
 def _build_class(body, name: str, written_bases: tuple, keywords: dict) -> type:
     bases = ()
     for base in written_bases:
+        if type(base) is _function:
+            _unsupported(f"inheriting from the function {base.__name__}")
         bases += (base,) if isinstance(base, type) else base.__mro_entries__(written_bases)
     metaclass = _most_derived(keywords.pop("metaclass", type), bases)
     if metaclass is not type and hasattr(metaclass, "__prepare__"):
