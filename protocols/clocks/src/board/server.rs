@@ -515,7 +515,13 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
         if behind.unsigned_abs() >= MIN_REPORTED_CLOCK_CORRECTION_NANOS {
             context.rule("synchronise", || {
                 let [offset, delay] = [behind, exchange.round_trip_nanos()].map(fact::format_nanos);
-                format!("measures a clock offset of {offset} and a round-trip delay of {delay}")
+                let is_big_step_back = !small && matches!(how, ClockCorrection::SteppedBackwards);
+                let lapse = if is_big_step_back {
+                    ", and sets its wall clock back instead of holding it"
+                } else {
+                    ""
+                };
+                format!("measures a clock offset of {offset} and a round-trip delay of {delay}{lapse}")
             });
             context.report_fact(Fact::Adjusted { behind, how });
         }

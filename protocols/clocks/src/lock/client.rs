@@ -371,7 +371,13 @@ pub(super) fn on_edit_finished(client: &mut ShoppingListClient, context: &mut Co
     let Some(open) = client.outstanding_request() else { return };
     let ListOperation { day, put: Some(value) } = &open.request else { return };
     if client.memory.step == EditingList {
-        context.rule("write", || "sends its write without checking its lease again".to_owned());
+        let is_valid = client.memory.lease_outlasts(Span::ZERO, context);
+        context.rule("write", || match is_valid {
+            true => "sends its write without checking its lease again".to_owned(),
+            false => {
+                "writes back the list that it read earlier, unaware that its lease has expired".to_owned()
+            }
+        });
         context.report_fact(Fact::Sends { text: format!("{} {value}", day_name(*day)).into() });
         client.memory.step = WritingList;
         client.memory.store_request_number += 1;

@@ -176,7 +176,7 @@ impl LockService {
             self.set_holder(None, context);
             context.rule("expire", || match left > Span::ZERO {
 true => format!("takes the lock from {client}, because its wall clock reads {now} and the lease ran until \
-                     {until}, although {left} remain by its monotonic clock"),
+                     {until}, although the lease has {left} left by its monotonic clock"),
 false => format!("takes the lock from {client}, because its clock reads {now} and the lease ended at {until}"), });
             context.report_fact(Fact::Expired { client });
             self.block_grants_for(context.settings().lock_delay, context);
@@ -186,8 +186,8 @@ false => format!("takes the lock from {client}, because its clock reads {now} an
         }
         let left = std::mem::take(&mut self.monotonic_deadline).since(context.monotonic_time()).rounded();
         if left > Span::ZERO {
-            context.rule("expire", || format!("stops waiting for old leases to expire, because its wall clock reads {now}, although {left} \
-                     remain by its monotonic clock"));
+            context.rule("expire", || format!("stops waiting for old leases to expire, because its wall clock reads {now}, although the \
+                     wait has {left} left by its monotonic clock"));
         }
         let ttl = context.settings().ttl;
         let ignores_request_age = context.settings().potholes.grant_after_expiry;

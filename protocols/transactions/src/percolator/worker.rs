@@ -177,6 +177,12 @@ impl Worker {
                 for ticket in keys_where(&self.open_transactions, is_due) {
                     match self.phase_of(ticket) {
                         Some(BackingOff) => self.begin_attempt(ticket, context),
+                        Some(Prewriting) if let Some(open) = self.open_transactions.get(&ticket) => {
+                            context.rule("write", || {
+                                format!("resends an unanswered prewrite of transaction “{}”", open.what)
+                            });
+                            self.send_phase_requests(ticket, context);
+                        }
                         _ => self.send_phase_requests(ticket, context),
                     }
                 }

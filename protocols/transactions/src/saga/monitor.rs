@@ -247,6 +247,7 @@ impl Monitor {
 
     fn check_conservation(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
         let occasion = || match fact {
+            Fact::Did { key, times: 2.., .. } => format!(" once {} has been repeated", key.describe()),
             Fact::Did { key, .. } => format!(" once {} has been applied", key.describe()),
             Fact::Ended { order, .. } => format!(" once order {order} has ended"),
             _ => String::new(),
@@ -293,15 +294,17 @@ pub(super) fn format_repeat_count(times: u32) -> String {
 }
 
 fn describe_order_atomicity_violation(order: OrderId, tracked: &TrackedOrder) -> String {
-    let clauses = SAGA_STEPS.map(|step| {
+    let is_completed = tracked.outcome == Some(OrderOutcome::Completed);
+    let wrong_steps = SAGA_STEPS.into_iter().filter(|step| tracked.is_step_in_effect(*step) != is_completed);
+    let clauses = wrong_steps.map(|step| {
         let key = IdempotencyKey { order, step, undo: false };
         match (tracked.was_step_applied(step, false), tracked.was_step_applied(step, true)) {
-            (true, false) => format!("its {} was applied", key.descriptive_action_name()),
+            (true, false) => format!("its {} is still in effect", key.descriptive_action_name()),
             (true, true) => format!("its {} was compensated", key.descriptive_action_name()),
-            (false, _) => format!("its {} never ran", key.descriptive_action_name()),
+            (false, _) => format!("its {} is not in effect", key.descriptive_action_name()),
         }
     });
-    let how = if tracked.outcome == Some(OrderOutcome::Completed) { "completed" } else { "rolled back" };
+    let how = if is_completed { "completed" } else { "rolled back" };
     format!("order {order} was reported as {how}, but {}", join_as_prose_list(clauses))
 }
 

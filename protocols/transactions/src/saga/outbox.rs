@@ -56,7 +56,10 @@ impl Outbox {
             // The injected bug: the message is not logged. It is sent immediately, and only once.
             if let Some((key, outgoing)) = outgoing {
                 context.rule("outbox", || {
-                    format!("sends {} at once, and does not log the message", describe_message(key, outgoing))
+                    format!(
+                        "sends {} at once, and does not log the message for resending",
+                        describe_message(key, outgoing)
+                    )
                 });
                 context.send(outgoing.to, self.build_message(key, outgoing));
             }

@@ -149,6 +149,11 @@ impl Replica {
                 leader.on_missing_records(from, first_index);
             }
             Message::Look { number, at, accounts } => {
+                if let Some(leader) = self.as_leader() {
+                    context.rule("lead", || {
+let (ballot, until) = (self.core.disk.accepted, leader.lease_expiry());
+format!("handles {from}'s read as the leader of ballot {ballot}, with a lease until {until}") });
+                }
                 self.core.serve_or_queue_read(PendingRead { client: from, number, at, accounts }, context);
             }
             Message::Reply { .. } => {}

@@ -468,7 +468,7 @@ impl Coordinator {
             }),
             known => {
                 context.rule("answer", || match known {
-                    None => format!("has no record of transaction {id}, so it answers ABORT"),
+                    None => format!("has no record of transaction {id}, so it answers ABORT to {from}"),
                     Some(Logging(_)) => {
                         format!("is still logging its commit of transaction {id}, but answers ABORT")
                     }

@@ -356,15 +356,7 @@ impl Monitor {
             balances.iter().all(|(account, coins)| then.get(usize::from(account.0)) == Some(coins))
         };
         let mut at = self.committed_balance_deltas.len();
-        while !same(&then) {
-            if at <= tracked.commit_count_at_begin {
-                let (found, listed) = (total_balance(balances), format_balances(balances));
-                let sentence = format!(
-                    "audit {id} read a total of {found} ({listed}), but the accounts never had those \
-                     balances while the audit ran"
-                );
-                return report.violation(StrictSerializability, sentence);
-            }
+        while !same(&then) && at > 0 {
             at -= 1;
             for (account, by) in self.committed_balance_deltas.get(at).into_iter().flatten() {
                 if let Some(balance) = then.get_mut(usize::from(account.0)) {
@@ -372,6 +364,16 @@ impl Monitor {
                 }
             }
         }
+        let flaw = match same(&then) {
+            true if at >= tracked.commit_count_at_begin => return,
+            true => "missed a transfer that had committed before the coordinator began the audit",
+            false => "the accounts never had those balances while the audit ran",
+        };
+        let (found, listed) = (total_balance(balances), format_balances(balances));
+        report.violation(
+            StrictSerializability,
+            format!("audit {id} read a total of {found} ({listed}), but {flaw}"),
+        );
     }
 
     // --- crashes ---

@@ -320,25 +320,31 @@ impl Shard {
         (task.stage, task.changes) = (Executed, changes.into());
         context.report_fact(Fact::Worked { id, locked });
         let (part, changes) = (task.part, Arc::clone(&task.changes));
+        if locked && let Some((other, _)) = self.pending_write(part) {
+            context.rule("vote", || format!("lets transaction {id} take a lock that transaction {other} released when it voted yes, although \
+                     {other} is still in doubt"));
+        }
         context.rule("execute", || {
             let how = if locked { "while holding its locks" } else { "without taking locks" };
             let work = match part.is_write() {
                 true => format_changes(&changes),
                 false => format!("reading {}", format_balances(&self.balances().collect::<Vec<_>>())),
             };
-            let conflict = self.describe_pending_write(part).unwrap_or_default();
+            let conflict = self.pending_write(part).map_or(String::new(), |(other, it)| {
+                let changes = format_changes(&it.changes);
+                format!(", although it has yet to apply the prepared transaction {other} ({changes})")
+            });
             format!("executes its part of transaction {id} ({work}) {how}{conflict}")
         });
         self.send_execution_result(id, context);
     }
 
-    /// A clause that names a prepared transaction whose changes `part` misses. Locking normally rules that out.
-    fn describe_pending_write(&self, part: ParticipantOperation) -> Option<String> {
-        let accounts = part.accounts(self.id, &self.placement);
-        let overlaps = |it: &PreparedTransaction| it.changes.iter().any(|it| accounts.contains(&it.account));
-        let (id, prepared) = self.log().prepared.iter().find(|(_, it)| overlaps(it))?;
-        let changes = format_changes(&prepared.changes);
-        Some(format!(", although it has yet to apply the prepared transaction {id} ({changes})"))
+    /// Finds a prepared transaction whose changes `part` misses. Locking normally rules that out.
+    fn pending_write(&self, part: ParticipantOperation) -> Option<(&TransactionId, &PreparedTransaction)> {
+        self.log().prepared.iter().find(|(_, prepared)| {
+            let accounts = part.accounts(self.id, &self.placement);
+            prepared.changes.iter().any(|it| accounts.contains(&it.account))
+        })
     }
 
     fn send_execution_result(&self, id: TransactionId, context: &mut Context<'_>) {
@@ -444,7 +450,8 @@ impl Shard {
         task.abort_or_inquire_at = context.monotonic_time() + context.settings().ask;
         context.report_fact(Fact::Prepared { id, changes: Arc::clone(&task.changes) });
         if context.settings().potholes.unlock_at_vote {
-            context.rule("vote", || {
+            // The rule is reported only if another transaction takes these locks, because until then no harm is done.
+            context.note_decision(|| {
                 format!("releases the locks of transaction {id}, although it does not know the outcome")
             });
             self.release_locks(id, context);
