@@ -180,8 +180,8 @@ commands! {
     ShowPreferences: "settings", "Shortcuts and preferences", "See keyboard shortcuts, and change the theme, motion and text size", Window,
         [ctrl_or_cmd_shortcut(Key::Comma), shift_shortcut(Key::Questionmark), unmodified_shortcut(Key::Questionmark)], Some(Icon::Gear);
     ShowWelcomeScreen: "first", "Welcome screen", "Return to the welcome screen", Window, [], None;
-    ShowRhaiReference: "reference", "Rhai for Python and JavaScript programmers",
-        "Open the reference for Rhai, the programming language in which you write your own protocol", Window, [], None;
+    ShowRhaiReference: "reference", "Language reference: Python and Rhai",
+        "Open the reference for the programming languages in which you write your own protocol", Window, [], None;
 }
 
 impl Command {

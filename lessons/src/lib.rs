@@ -14,6 +14,8 @@ mod bundled;
 pub mod check;
 pub mod condition;
 pub mod draft;
+#[doc(hidden)]
+pub mod editions;
 pub mod file;
 pub mod folder;
 pub mod guessability;
@@ -226,12 +228,14 @@ pub fn find(id: &str) -> Option<&'static Lesson> {
     let Some(index) = BUILT_IN_LESSON_TEXTS.iter().position(|(name, _)| *name == id) else {
         return bundled::find_bundled_lesson(id);
     };
-    let text = match BUILT_IN_LESSON_TEXTS[index].1 {
-        "" => LESSON_TEXT_LOOKUP.get()?(id)?,
-        text => text,
-    };
+    let text = embedded_or_downloaded(id, BUILT_IN_LESSON_TEXTS[index].1)?;
     // A test catches built-in lessons that do not parse. At runtime such a lesson is left out rather than crashing the app.
     PARSED_LESSON_CACHE[index].get_or_init(|| Lesson::parse(id, text).ok()).as_ref()
+}
+
+/// Returns `embedded` or, if this build left it empty, the downloaded text called `name`.
+fn embedded_or_downloaded(name: &str, embedded: &'static str) -> Option<&'static str> {
+    if embedded.is_empty() { LESSON_TEXT_LOOKUP.get()?(name) } else { Some(embedded) }
 }
 
 crate::deprecated::aliases!(crate);

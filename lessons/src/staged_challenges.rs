@@ -37,13 +37,13 @@ impl LessonStep {
 
 impl Lesson {
     /// Returns the source code of the node program that this lesson defines under `name`. A name of the form `LESSON~NAME` refers
-    /// to the program `NAME` of the built-in lesson `LESSON`.
+    /// to the program `NAME` of the built-in lesson `LESSON`, in Rhai unless this lesson's header has `language=python`.
     pub fn node_program_source(&self, name: &str) -> Option<&str> {
         if let Some((_, text)) = self.programs.iter().find(|(known, _)| known == name) {
             return Some(text);
         }
         let (lesson, name) = name.split_once('~')?;
-        crate::find(lesson)?.node_program_source(name)
+        crate::editions::find(lesson, crate::editions::language_of(self))?.node_program_source(name)
     }
 }
 

@@ -114,7 +114,13 @@ pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, 
 
 /// The link to the default run of the lab with this ID, or to the first step of the lesson with this ID.
 fn link_to_lab_or_lesson(id: &str) -> Option<String> {
-    let lab = catalog::lab(id).map(|lab| ::run::Run::new(lab).to_link(sim::RunPosition::START, None));
+    let lab = catalog::lab(id).map(|lab| {
+        let mut run = ::run::Run::new(lab);
+        if lab.code(&run.parameters).is_some() {
+            _ = run.parameters.assign(::lessons::editions::PYTHON_SETTING);
+        }
+        run.to_link(sim::RunPosition::START, None)
+    });
     lab.or_else(|| ::lessons::lesson_exists(id).then(|| format!("lesson={id}.1")))
 }
 

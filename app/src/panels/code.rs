@@ -3,16 +3,18 @@
 mod lines;
 pub(crate) mod log;
 pub(crate) mod reference;
+mod traceback;
 mod typeahead;
 
 use eframe::egui::text_edit::TextEditState;
 use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
-use sim::code::ProgramError;
+use sim::code::{Language, ProgramError};
 
 use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::command::Command;
 use crate::icons::Icon;
 use crate::state::State;
+use crate::state::language::language_setting;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, CodeEditor};
 use lines::ExecutedLineHighlights;
@@ -77,6 +79,13 @@ impl ProgramPanel {
         self.executed_lines.line_numbers()
     }
 
+    /// The language of the editor's text, which may not have been run yet.
+    pub(crate) fn language(&self, state: &State) -> Language {
+        let buffer =
+            self.buffer.as_ref().filter(|it| state.program_text() == Some(&it.running_program_at_load));
+        buffer.and_then(|buffer| Language::detect(&buffer.text)).unwrap_or_else(|| state.program_language())
+    }
+
     /// Defers key presses that follow a click in the editor to the next frame, so that they apply at the new cursor position.
     /// Call it before anything else reads the frame's input.
     pub(crate) fn defer_keys_after_editor_click(&mut self, context: &Context) {
@@ -132,9 +141,10 @@ impl ProgramPanel {
             return;
         }
         let mut buffer = self.take_current_editor_buffer(ui.ctx(), state, running);
+        let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
         let has_title = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         if has_title {
-            self.show_title_row(ui, is_phone_layout, actions);
+            self.show_title_row(ui, language, is_phone_layout, actions);
         }
         let mut request = None;
         ui.horizontal(|ui| {
@@ -144,7 +154,7 @@ impl ProgramPanel {
                 Popup::menu(&more).show(|ui| {
                     request = show_program_menu(ui, state, &buffer, actions).or(request);
                     if !has_title {
-                        self.show_header_links(ui, is_phone_layout, actions);
+                        self.show_header_links(ui, language, is_phone_layout, actions);
                     }
                 });
                 if buffer.is_modified() && widgets::text_link(ui, "Discard my changes").clicked() {
@@ -167,7 +177,10 @@ impl ProgramPanel {
                 (buffer.text, buffer.syntax_error) = (running.to_owned(), None)
             }
             Some(EditorButtonAction::SaveToFile) => {
-                actions.push(UiAction::Save("program.rhai".to_owned(), buffer.text.clone().into_bytes()));
+                actions.push(UiAction::Save(
+                    format!("program.{}", language.extension()),
+                    buffer.text.clone().into_bytes(),
+                ));
             }
             Some(EditorButtonAction::RunProgram) | None => {}
         }
@@ -207,26 +220,38 @@ impl ProgramPanel {
         }
     }
 
-    fn show_title_row(&mut self, ui: &mut Ui, is_phone_layout: bool, actions: &mut Vec<UiAction>) {
+    fn show_title_row(
+        &mut self,
+        ui: &mut Ui,
+        language: Language,
+        is_phone_layout: bool,
+        actions: &mut Vec<UiAction>,
+    ) {
         ui.horizontal(|ui| {
             widgets::heading(ui, 3, theme::heading_text("Your program"));
-            ui.label(theme::secondary_text(ui, "in Rhai"));
+            ui.label(theme::secondary_text(ui, format!("in {}", language.name())));
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 if !is_phone_layout
                     && widgets::icon_button(ui, Icon::ChevronRight, "Hide the program", "").clicked()
                 {
                     actions.push(UiAction::Window(Command::ToggleInspector));
                 }
-                self.show_header_links(ui, is_phone_layout, actions);
+                self.show_header_links(ui, language, is_phone_layout, actions);
             });
         });
     }
 
-    fn show_header_links(&mut self, ui: &mut Ui, is_phone_layout: bool, actions: &mut Vec<UiAction>) {
+    fn show_header_links(
+        &mut self,
+        ui: &mut Ui,
+        language: Language,
+        is_phone_layout: bool,
+        actions: &mut Vec<UiAction>,
+    ) {
         if is_phone_layout && Button::secondary("Log").selected(self.is_log_open).show(ui).clicked() {
             self.is_log_open = !self.is_log_open;
         }
-        let reference = widgets::text_link(ui, "Rhai reference");
+        let reference = widgets::text_link(ui, &format!("{} reference", language.name()));
         if reference.on_hover_text(Command::ShowRhaiReference.entry().label).clicked() {
             actions.push(UiAction::Window(Command::ShowRhaiReference));
         }
@@ -248,8 +273,9 @@ impl ProgramPanel {
         let has_stopped = std::mem::replace(&mut self.runtime_error_line, stopped_at) != stopped_at;
         let reveal = self.line_to_scroll_to.take().or(stopped_at.filter(|_| has_stopped)).or(first_line);
         let error = buffer.syntax_error.clone().or(stopped);
+        let (message, callers) = traceback::split(error.as_ref().map_or("", |error| &error.text));
         let status = match (&error, self.executed_lines.caption()) {
-            (Some(error), _) => error.text.clone(),
+            (Some(_), _) => message.to_owned(),
             (None, Some(caption)) => caption.to_owned(),
             (None, None) if show_hint => editor_hint_text(state, is_running),
             (None, None) => String::new(),
@@ -264,10 +290,13 @@ impl ProgramPanel {
         // Room for two lines keeps the editor's height steady while the learner steps through events.
         let lines = status.size().y.max(if show_hint { 32.0 } else { 0.0 });
         let heading = if error.is_some() { theme::control_height(ui) + spacing::TIGHT_GAP } else { 0.0 };
-        let height = (heading + lines + spacing::STANDARD_GAP).min(whole.height() * 0.45).max(0.0);
+        let height = (heading * (1 + callers.len()) as f32 + lines + spacing::STANDARD_GAP)
+            .min(whole.height() * 0.45)
+            .max(0.0);
         let (text, foot) = whole.split_top_bottom_at_y(whole.bottom() - height);
 
         let editor = CodeEditor::new(editor_id(), "Your program")
+            .default_language(state.program_language())
             .error_line(error.as_ref().map(|error| error.line))
             .highlighted_lines(self.executed_lines.line_numbers())
             .scroll_to_line(reveal);
@@ -297,6 +326,11 @@ impl ProgramPanel {
                     ui.ctx().accesskit_node_builder(label.id, |node| {
                         node.set_live(eframe::egui::accesskit::Live::Polite)
                     });
+                }
+            }
+            for (function, line) in &callers {
+                if widgets::text_link(ui, &format!("Called from {function} at line {line}")).clicked() {
+                    self.line_to_scroll_to = Some(*line);
                 }
             }
         });
@@ -346,7 +380,17 @@ fn show_program_menu(
             actions.push(UiAction::Edit(RunEdit::Code(default.to_owned())));
         }
     }
-    let save = ui.button("Save to a file").on_hover_text("To open a .rhai file, drop it on the window");
+    if let Some(other) = state.other_language() {
+        // Outside a lesson, only a program that has been run is saved.
+        let is_saved = !buffer.is_modified() || buffer.draft_storage_key.is_some();
+        let switch = ui.add_enabled_ui(is_saved, |ui| ui.button(format!("Switch to {}", other.name()))).inner;
+        let switch = switch.on_disabled_hover_text("Run or discard your changes first");
+        if switch.on_hover_text("Your work in each language is kept").clicked() {
+            actions.push(UiAction::Edit(RunEdit::Parameter(language_setting(other))));
+        }
+    }
+    let save =
+        ui.button("Save to a file").on_hover_text("To open a .py or .rhai file, drop it on the window");
     save.clicked().then_some(EditorButtonAction::SaveToFile)
 }
 
@@ -355,7 +399,8 @@ fn editor_hint_text(state: &State, shows_running_program: bool) -> String {
         return "The nodes are still running the previous version. Press “Run it” to apply your changes."
             .to_owned();
     }
-    let mut text = "Every node runs this program and keeps its own state in “this”.".to_owned();
+    let variable = state.program_language().state_variable();
+    let mut text = format!("Every node runs this program and keeps its own state in “{variable}”.");
     let parameters = &state.playback.run().parameters;
     if parameters.get("timeout").is_some() {
         text += &format!(" Clients wait {} for a response and never retry.", parameters.get_span("timeout"));

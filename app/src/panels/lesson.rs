@@ -548,6 +548,9 @@ fn link_for_suggested_next_activity(entry: &str) -> Option<(String, UiAction)> {
     let mut set = Vec::new();
     for assignment in words {
         run.parameters.assign(assignment).ok()?;
+        if assignment == lessons::editions::PYTHON_SETTING {
+            continue;
+        }
         let (id, value) = assignment.split_once('=')?;
         let id = lab.names().id_for_alias(sim::names::NameKind::Setting, id);
         let pothole = lab.potholes().iter().find(|pothole| pothole.id == id);

@@ -233,11 +233,14 @@ impl App {
         });
     }
 
-    /// Opens the Rhai language reference if `action` asks for it, and closes it if `action` shows something that the reference
+    /// Opens the language reference if `action` asks for it, and closes it if `action` shows something that the reference
     /// would cover.
     pub(super) fn update_language_reference_visibility(&mut self, action: &UiAction) {
         match action {
             UiAction::Window(Command::ShowRhaiReference) => {
+                self.panel_states
+                    .language_reference
+                    .select(self.panel_states.code_editor.language(&self.state));
                 self.panel_states.language_reference_opened_in_run = Some(self.state.run_navigation_index());
                 self.state.page = None;
             }

@@ -255,6 +255,9 @@ impl State {
         match edit {
             RunEdit::Commands(commands) => self.playback.set_commands(commands),
             RunEdit::Parameter(assignment) => {
+                if self.try_switch_language(&assignment) {
+                    return;
+                }
                 if let Err(error) = self.playback.set_parameter(&assignment) {
                     return self.toasts.show_message(error.to_string());
                 }

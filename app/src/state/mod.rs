@@ -68,6 +68,8 @@ pub mod home;
 mod isolated_leader;
 #[path = "links/json.rs"]
 mod json;
+#[path = "programs/language.rs"]
+pub(crate) mod language;
 #[path = "learning/lecture.rs"]
 pub mod lecture;
 #[path = "learning/lesson.rs"]

@@ -104,7 +104,8 @@ impl State {
         };
         let text = text.unwrap_or_default();
         let is_run = run::text_format::has_run_header(&text);
-        let opened = if name.to_lowercase().ends_with(".rhai") && !is_run {
+        let opened = if [".py", ".rhai"].iter().any(|ending| name.to_lowercase().ends_with(ending)) && !is_run
+        {
             self.open_program_file(bytes).map_err(|error| format!("{name}: {error}"))
         } else if is_run {
             self.open_link_or_run_text(&text).map_err(|error| format!("{name}: {error}"))

@@ -1,7 +1,9 @@
-//! The code editor widget: syntax colours, line numbers, marked lines and automatic indentation. Long lines scroll sideways.
+//! The code editor widget: syntax colours, line numbers, marked lines, indentation and completion. Long lines scroll sideways.
 
+mod completion;
 mod indent;
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use eframe::egui::text::{LayoutJob, TextFormat};
@@ -10,20 +12,22 @@ use eframe::egui::{
     Response, ScrollArea, Shape, Stroke, StrokeKind, TextBuffer, TextEdit, Ui, UiBuilder, accesskit, pos2,
     text_edit::TextEditOutput, vec2,
 };
-use sim::code::{TokenKind, tokenize};
+use sim::code::{Language, TokenKind};
 
 use crate::theme::{self, Palette, TextSize, spacing};
+use completion::CompletionList;
 use indent::AutoIndentBuffer;
 
 const TEXT_MARGIN: Margin = Margin { left: 4, right: 24, top: 6, bottom: 24 };
 
-/// An editor for Rhai code, with syntax highlighting and automatic indentation. It fills the available space.
+/// An editor for Python or Rhai, with syntax highlighting and automatic indentation. It fills the available space.
 pub struct CodeEditor<'a> {
     id: Id,
     accessible_name: &'a str,
     error_line: Option<u32>,
     highlighted_lines: &'a [u32],
     scroll_to_line: Option<u32>,
+    default_language: Language,
 }
 
 /// Shows a code editor that is twelve lines high. `error_line` is the line that has an error, counting from 1.
@@ -42,7 +46,19 @@ pub fn fixed_height_code_editor(
 impl<'a> CodeEditor<'a> {
     /// Creates an editor with no marked lines. `accessible_name` is its label for screen readers.
     pub fn new(id: Id, accessible_name: &'a str) -> Self {
-        Self { id, accessible_name, error_line: None, highlighted_lines: &[], scroll_to_line: None }
+        Self {
+            id,
+            accessible_name,
+            error_line: None,
+            highlighted_lines: &[],
+            scroll_to_line: None,
+            default_language: Language::Rhai,
+        }
+    }
+
+    /// Sets the language to assume while the text gives no clue.
+    pub(crate) fn default_language(self, default_language: Language) -> Self {
+        Self { default_language, ..self }
     }
 
     /// Marks the line that has an error. Lines count from 1.
@@ -141,13 +157,19 @@ impl<'a> CodeEditor<'a> {
         char_width: f32,
     ) -> TextEditOutput {
         let palette = theme::palette(ui);
+        let language_of = |text: &str| Language::detect(text).unwrap_or(self.default_language);
         let mut layouter = |ui: &Ui, text: &dyn TextBuffer, _: f32| -> Arc<Galley> {
-            ui.fonts_mut(|fonts| fonts.layout_job(highlight_rhai(text.as_str(), palette)))
+            ui.fonts_mut(|fonts| {
+                fonts.layout_job(highlight(text.as_str(), language_of(text.as_str()), palette))
+            })
         };
         let columns = text.lines().map(|line| line.chars().count() + 3 * line.matches('\t').count()).max();
         let width = columns.unwrap_or(0) as f32 * char_width + TEXT_MARGIN.sum().x;
         let is_preedit = |event: &Event| matches!(event, Event::Ime(ImeEvent::Preedit { .. }));
-        let mut buffer = AutoIndentBuffer::new(text, ui.input(|input| input.events.iter().any(is_preedit)));
+        let completions = CompletionList::begin(ui, self.id);
+        let is_composing = ui.input(|input| input.events.iter().any(is_preedit));
+        let mut buffer =
+            AutoIndentBuffer::new(text, self.default_language, is_composing, completions.selected);
         // Escape is handled below. egui would drop the focus first, and with it the text typed earlier in the frame.
         let keys = EventFilter { tab: true, horizontal_arrows: true, vertical_arrows: true, escape: true };
         let mut output = TextEdit::multiline(&mut buffer)
@@ -164,6 +186,11 @@ impl<'a> CodeEditor<'a> {
         {
             output.state.cursor.set_char_range(Some(selection));
             output.state.clone().store(ui.ctx(), self.id);
+        }
+        if language_of(text) == Language::Python {
+            completions.end(ui, self.id, text, &mut output);
+        } else {
+            ui.data_mut(|data| data.remove::<CompletionList>(self.id));
         }
         let response = &output.response.response;
         if response.has_focus() && ui.input_mut(|input| input.consume_key(Modifiers::NONE, Key::Escape)) {
@@ -193,10 +220,12 @@ impl<'a> CodeEditor<'a> {
     }
 }
 
-/// Lays out Rhai source code in colour, without wrapping.
-pub(crate) fn highlight_rhai(text: &str, palette: &Palette) -> LayoutJob {
+/// Lays out source code in colour, without wrapping.
+pub(crate) fn highlight(text: &str, language: Language, palette: &Palette) -> LayoutJob {
     let mut job = LayoutJob { keep_trailing_whitespace: true, ..LayoutJob::default() };
-    for (range, token) in tokenize(text) {
+    for (range, token) in language.tokenize(text) {
+        let is_keyword = language == Language::Python && is_soft_keyword(text, range.clone());
+        let token = if is_keyword { TokenKind::Keyword } else { token };
         job.append(&text[range], 0.0, token_format(token, palette));
     }
     if text.is_empty() {
@@ -204,6 +233,21 @@ pub(crate) fn highlight_rhai(text: &str, palette: &Palette) -> LayoutJob {
         job.append("", 0.0, monospace_format(palette.text));
     }
     job
+}
+
+/// Whether the Python token at `range` is `self`, or a `match` or `case` that starts a block.
+fn is_soft_keyword(text: &str, range: Range<usize>) -> bool {
+    let (before, after) = (&text[..range.start], &text[range.end..]);
+    match &text[range] {
+        "match" | "case" => {
+            before.trim_end_matches([' ', '\t']).ends_with('\n')
+                && after
+                    .lines()
+                    .next()
+                    .is_some_and(|rest| rest.contains(':') && !rest.trim_start().starts_with(['=', ':', '.']))
+        }
+        word => word == "self",
+    }
 }
 
 /// Returns the font and colour used to highlight this kind of token. All languages share them.

@@ -26,7 +26,7 @@ pub use chip::{
 pub(crate) use choice::responsive_option_picker;
 pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots, tab_bar};
 pub use code::{CodeEditor, fixed_height_code_editor};
-pub(crate) use code::{highlight_rhai, token_format};
+pub(crate) use code::{highlight, token_format};
 pub use field::{slider, text_field};
 pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label};
 pub use row::{

@@ -233,9 +233,15 @@ impl SubmissionRuleReport {
         if normalized_run.parameters.code() != starting.run.parameters.code() && !may("program") {
             broken_rules.push("the program was changed".to_owned());
         }
-        let built_in = normalized_run.lab().code(&normalized_run.parameters).map(str::trim);
-        let is_built_in =
-            |run: &Run| run.parameters.code().is_none_or(|code| Some(code.text().trim()) == built_in);
+        let is_built_in = |run: &Run| {
+            let Some(code) = run.parameters.code() else { return true };
+            ["rhai", "python"].iter().any(|language| {
+                let mut parameters = normalized_run.parameters.clone();
+                // A lab without this setting has only one built-in program.
+                _ = parameters.set("language", language);
+                run.lab().code(&parameters).map(str::trim) == Some(code.text().trim())
+            })
+        };
         if may("program") && is_built_in(normalized_run) && !is_built_in(&starting.run) {
             broken_rules.push(
                 "the run has no program of your own. The lab's built-in program does not count".to_owned(),

@@ -1,5 +1,6 @@
 //! Programs that dodge a workload's real difficulty. A teacher is warned if one of them passes an assignment.
 
+use super::programs::BuiltInLanguage;
 use super::settings::{Settings, WorkloadKind::*};
 use sim::code::TrivialProgram;
 
@@ -9,12 +10,14 @@ const SINGLE_COPY_SET: &str = include_str!("programs/single-copy.rhai");
 pub(super) fn programs(settings: &Settings) -> Vec<TrivialProgram> {
     let (workload, is_cluster) = (settings.workload, settings.nodes > 1);
     let more_load = "Turn on “load” and make the run longer with “for:”";
+    let blank = match settings.more().language {
+        BuiltInLanguage::Rhai => "fn request(r) {\n    // Respond with reply(r, #{ … }).\n}\n",
+        BuiltInLanguage::Python => {
+            "class Node:\n    def request(self, r: dict) -> None:\n        pass  # Respond with reply(r, {…}).\n"
+        }
+    };
     let mut programs = vec![
-        TrivialProgram::new(
-            "never responds",
-            "fn request(r) {\n    // Respond with reply(r, #{ … }).\n}\n",
-            more_load,
-        ),
+        TrivialProgram::new("never responds", blank, more_load),
         TrivialProgram::new("refuses every request", "fn request(r) { fail(r, 11, \"busy\"); }", more_load),
     ];
     let single_copy = match workload {

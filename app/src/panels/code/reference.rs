@@ -1,9 +1,10 @@
-//! The language reference, `app/RHAI.md`.
+//! The language references: `protocols/yours/PYTHON.md` and `app/RHAI.md`.
 //!
-//! The file uses a subset of Markdown: headings, paragraphs, code blocks and tables, with inline code and bold text.
+//! The files use a subset of Markdown: headings, paragraphs, lists, code blocks and tables, with inline code, bold text and links.
 
 use eframe::egui::text::{LayoutJob, TextFormat};
 use eframe::egui::{Align, Frame, Key, Label, Layout, Modifiers, ScrollArea, Ui, vec2};
+use sim::code::Language;
 
 use crate::command::Command;
 use crate::downloads::{DownloadableText, text_file};
@@ -12,7 +13,8 @@ use crate::panels::loading;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
 
-const REFERENCE_MARKDOWN: DownloadableText = text_file!("RHAI.md");
+const PYTHON_REFERENCE: DownloadableText = text_file!("../protocols/yours/PYTHON.md");
+const RHAI_REFERENCE: DownloadableText = text_file!("RHAI.md");
 /// The languages that a table can compare with Rhai, in the order of its columns.
 const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
 /// The minimum page width, in points, at which the reference compares Rhai with both other languages side by side. A narrower
@@ -29,9 +31,10 @@ enum MarkdownBlock {
     Table(Vec<Vec<String>>),
 }
 
-/// The state of the reference page for Rhai, the scripting language in which learners write node programs.
+/// The state of the reference page for the languages in which learners write node programs.
 #[derive(Default)]
 pub(crate) struct LanguageReferencePage {
+    shows_rhai: bool,
     blocks: Vec<MarkdownBlock>,
     /// The language to compare with Rhai when the page is too narrow to show both, as an index into
     /// [`COMPARISON_TABLE_LANGUAGES`].
@@ -39,6 +42,12 @@ pub(crate) struct LanguageReferencePage {
 }
 
 impl LanguageReferencePage {
+    /// Chooses the language that the page describes.
+    pub fn select(&mut self, language: Language) {
+        self.shows_rhai = language == Language::Rhai;
+        self.blocks.clear();
+    }
+
     /// Shows the page. Returns whether the reader closed it.
     pub fn show(&mut self, ui: &mut Ui) -> bool {
         ui.set_max_width(ui.available_width().min(MAX_PAGE_WIDTH));
@@ -56,10 +65,20 @@ impl LanguageReferencePage {
         if !loading::check_downloaded_or_show_status(ui, "the reference") {
             return is_closed;
         }
-        if self.blocks.is_empty() {
-            self.blocks = parse_markdown(REFERENCE_MARKDOWN.text());
+        if let Some(index) =
+            widgets::tab_bar(ui, &["Python nodes", "Rhai nodes"], usize::from(self.shows_rhai))
+        {
+            self.select([Language::Python, Language::Rhai][index]);
         }
-        let is_narrow = ui.available_width() < MIN_WIDTH_FOR_FULL_COMPARISON;
+        let (language, reference) = if self.shows_rhai {
+            (Language::Rhai, RHAI_REFERENCE)
+        } else {
+            (Language::Python, PYTHON_REFERENCE)
+        };
+        if self.blocks.is_empty() {
+            self.blocks = parse_markdown(reference.text());
+        }
+        let is_narrow = self.shows_rhai && ui.available_width() < MIN_WIDTH_FOR_FULL_COMPARISON;
         if is_narrow {
             self.compared_language_index =
                 widgets::segmented_control(ui, &COMPARISON_TABLE_LANGUAGES, self.compared_language_index)
@@ -68,7 +87,7 @@ impl LanguageReferencePage {
         let hidden_column = is_narrow.then(|| COMPARISON_TABLE_LANGUAGES[1 - self.compared_language_index]);
         let target = self.pick_heading_from_contents(ui);
         let height = ui.available_height();
-        ScrollArea::vertical().id_salt("reference").auto_shrink(false).animated(false).show(ui, |ui| {
+        ScrollArea::vertical().id_salt(language.name()).auto_shrink(false).animated(false).show(ui, |ui| {
             if !ui.text_edit_focused() {
                 crate::panels::pages::scroll_by_keys(ui, height);
             }
@@ -78,7 +97,7 @@ impl LanguageReferencePage {
                 if target == Some(index) {
                     ui.scroll_to_cursor(Some(Align::Min));
                 }
-                show_block(ui, block, hidden_column);
+                show_block(ui, block, language, hidden_column);
             }
         });
         is_closed
@@ -102,9 +121,9 @@ impl LanguageReferencePage {
     }
 }
 
-/// Shows one Markdown block of the Rhai language reference, such as a paragraph or a table. `hidden_column` is the header of a
+/// Shows one Markdown block of a reference, such as a paragraph or a table. `hidden_column` is the header of a
 /// table column to leave out.
-fn show_block(ui: &mut Ui, block: &MarkdownBlock, hidden_column: Option<&str>) {
+fn show_block(ui: &mut Ui, block: &MarkdownBlock, language: Language, hidden_column: Option<&str>) {
     let palette = theme::palette(ui);
     match block {
         MarkdownBlock::Heading(title) => {
@@ -120,7 +139,7 @@ fn show_block(ui: &mut Ui, block: &MarkdownBlock, hidden_column: Option<&str>) {
                 ui,
                 |ui| {
                     ui.set_min_width(ui.available_width());
-                    ui.add(Label::new(widgets::highlight_rhai(code, palette)).selectable(true));
+                    ui.add(Label::new(widgets::highlight(code, language, palette)).selectable(true));
                 },
             );
         }
@@ -182,17 +201,39 @@ fn parse_markdown(source: &str) -> Vec<MarkdownBlock> {
             blocks.push(MarkdownBlock::Code(code.join("\n")));
         } else if !line.is_empty() && !line.starts_with("# ") {
             let mut group = vec![line];
-            group.extend(std::iter::from_fn(|| lines.next_if(|line| !line.is_empty())));
+            group.extend(std::iter::from_fn(|| {
+                lines.next_if(|line| !line.is_empty() && !is_list_item(line)).map(str::trim)
+            }));
             blocks.push(if line.starts_with('|') {
                 MarkdownBlock::Table(
                     group.into_iter().filter(|row| !row.starts_with("|-")).map(parse_table_row).collect(),
                 )
             } else {
-                MarkdownBlock::Paragraph(group.join(" "))
+                let text = without_link_targets(&group.join(" "));
+                MarkdownBlock::Paragraph(
+                    text.strip_prefix("- ").map(|item| format!("• {item}")).unwrap_or(text),
+                )
             });
         }
     }
     blocks
+}
+
+fn is_list_item(line: &str) -> bool {
+    line.starts_with("- ") || line.split_once(". ").is_some_and(|(number, _)| number.parse::<u8>().is_ok())
+}
+
+/// Replaces each `[words](target)` with its words, because the targets are files in the repository.
+fn without_link_targets(mut text: &str) -> String {
+    let mut plain = String::new();
+    while let Some((before, after)) = text.split_once("](")
+        && let Some((before, words)) = before.rsplit_once('[')
+        && let Some((_, rest)) = after.split_once(')')
+    {
+        plain.extend([before, words]);
+        text = rest;
+    }
+    plain + text
 }
 
 /// The cells of a table row. A bar inside a cell is escaped with a backslash.

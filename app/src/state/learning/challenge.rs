@@ -164,7 +164,10 @@ mod tests {
             search_with(&mut state, &starter);
             assert_ne!(state.playback.run().parameters, settings.parameters, "the failure was shrunk");
             let failure = state.playback.run().commands.clone();
-            search_with(&mut state, &starter.replace("fn request(r) {", "fn request(r) { log(r);"));
+            search_with(
+                &mut state,
+                &starter.replace("r: dict) -> None:", "r: dict) -> None:\n        log(r)"),
+            );
             assert!(!passed(&state), "{lesson}");
             let (found, ..) = state.search.latest_search().unwrap().smallest_failing_run().unwrap();
             assert_eq!(found.commands, failure, "the earlier failure is found first");

@@ -72,8 +72,11 @@ impl State {
         }
         let user_folder = self.saved.folder.as_ref();
         let begun = match lessons::step_references::split_lesson_and_step(name) {
-            (_, Some(_)) => ActiveLesson::resume_from_permalink_id(name, 0, user_folder),
-            (_, None) => lesson::find_lesson(name, user_folder).and_then(ActiveLesson::begin),
+            (_, Some(_)) => self.saved.resume_lesson(name, 0),
+            (_, None) => match self.saved.lesson_edition(name) {
+                Some(edition) => ActiveLesson::begin(edition.into()),
+                None => lesson::find_lesson(name, user_folder).and_then(ActiveLesson::begin),
+            },
         };
         match begun {
             Ok((active_lesson, playback)) => {
@@ -101,9 +104,7 @@ impl State {
 
     /// Resumes a lesson at a step. If that fails, the run stays open without the lesson.
     pub(super) fn resume_lesson(&mut self, name: &str, step: usize) {
-        if let Ok((active_lesson, playback)) =
-            ActiveLesson::resume_from_permalink_id(name, step, self.saved.folder.as_ref())
-        {
+        if let Ok((active_lesson, playback)) = self.saved.resume_lesson(name, step) {
             self.switch_to_resumed_lesson(active_lesson, playback);
         }
     }

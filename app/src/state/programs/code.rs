@@ -2,15 +2,39 @@
 //! is opened again.
 
 use run::Run;
-use sim::code::{ProgramError, ProgramSource};
-use sim::{Lab, Time};
+use sim::code::{Language, ProgramError, ProgramSource};
+use sim::{Lab, RunPosition, Time};
 
 use super::State;
+use super::language::language_setting;
 use super::playback_speed::PlaybackDirection;
-use super::saved_state::SavedUserProgram;
+use super::saved_state::SavedState;
 
 /// Loading a new program starts playback if the current simulated time is earlier than this. Otherwise playback is left as it is.
 const PROGRAM_LOAD_AUTOPLAY_CUTOFF: Time = Time::millis(1_000);
+
+/// The language of the program that `run` runs.
+fn language_of(run: &Run) -> Language {
+    let text = run.parameters.code().map(ProgramSource::text).or(run.lab().code(&run.parameters));
+    Language::of(text.unwrap_or_default())
+}
+
+/// The key under which a lab's program in `language` is kept while the learner works in the other language.
+fn inactive_program_key(lab: &str, language: Language) -> String {
+    format!("{lab} in {}", language.name())
+}
+
+impl SavedState {
+    /// Stores `text` in [`SavedState::programs`] as the newest edition under `key`.
+    pub(super) fn store_program(&mut self, key: &str, text: String) {
+        let saved = self.programs.entry(key.to_owned()).or_default();
+        (saved.run, saved.edition) = (text, saved.edition.saturating_add(1));
+    }
+
+    fn program_run(&self, key: &str) -> Option<Run> {
+        Some(Run::parse(&self.programs.get(key)?.run, catalog::labs()).ok()?.run)
+    }
+}
 
 impl State {
     /// The program that the nodes run, or `None` if the lab is not programmable.
@@ -26,25 +50,49 @@ impl State {
     }
 
     /// Returns the run to show when the user opens `lab`. If the user has saved a program for this lab, the run has that program
-    /// and the settings saved with it. Otherwise it is the lab's default run.
+    /// and the settings saved with it. Otherwise it is the lab's default run, in the learner's language.
     pub(super) fn saved_or_default_run(&self, lab: &'static dyn Lab) -> Run {
-        let written = self.saved.programs.get(lab.about().id);
-        let opened = written.and_then(|written| Run::parse(&written.run, catalog::labs()).ok());
-        let run = opened.map(|opened| opened.run).filter(|run| run.parameters.code().is_some());
-        run.unwrap_or_else(|| Run::new(lab))
+        let saved = self.saved.program_run(lab.about().id).filter(|run| run.parameters.code().is_some());
+        saved.unwrap_or_else(|| {
+            let mut run = Run::new(lab);
+            if lab.code(&run.parameters).is_some() {
+                _ = run.parameters.assign(&language_setting(self.saved.preferred_language()));
+            }
+            run
+        })
+    }
+
+    /// Runs the learner's saved program in `language` with its settings, or else the built-in program in that language.
+    pub(super) fn load_lab_program_in(&mut self, language: Language) {
+        let id = self.lab().about().id;
+        let latest = self.saved.program_run(id).filter(|run| language_of(run) == language);
+        let saved = latest.or_else(|| self.saved.program_run(&inactive_program_key(id, language)));
+        let mut run = saved.filter(|run| run.parameters.code().is_some()).unwrap_or_else(|| {
+            let mut run = Run::new(self.lab());
+            run.parameters = self.playback.run().parameters.clone();
+            run.parameters.set_code(None);
+            run
+        });
+        _ = run.parameters.assign(&language_setting(language));
+        let name = format!("switch to {}", language.name());
+        self.playback.open_on_new_branch(run, RunPosition::end_of(Time::ZERO), &name);
+        self.pace.motion = PlaybackDirection::Forwards;
+        self.rearm_alerts_after_run_edit();
+        self.save_program();
     }
 
     /// Saves the open run's program and settings, so that the lab opens with them next time. Does nothing during a lesson.
     fn save_program(&mut self) {
         let id = self.lab().about().id;
-        let known = self.saved.programs.get(id).map_or(0, |written| written.edition);
         if self.lesson.is_some() {
             return;
         }
         let mut run = Run::new(self.lab());
         run.parameters = self.playback.run().parameters.clone();
-        let written = SavedUserProgram { run: run.to_text(None, None), edition: known + 1 };
-        self.saved.programs.insert(id.to_owned(), written);
+        if let Some(old) = self.saved.program_run(id).filter(|old| language_of(old) != language_of(&run)) {
+            self.saved.store_program(&inactive_program_key(id, language_of(&old)), old.to_text(None, None));
+        }
+        self.saved.store_program(id, run.to_text(None, None));
     }
 
     /// Runs a new program on all nodes, and marks on the timeline where the run first diverges from the previous one.
@@ -73,7 +121,6 @@ crate::deprecated::aliases!(state::code);
 mod tests {
     use super::*;
     use crate::action::{RunEdit, UiAction};
-    use crate::state::saved_state::SavedState;
 
     #[test]
     fn a_program_is_restored_when_its_lab_is_reopened() {
@@ -93,7 +140,9 @@ mod tests {
         );
         state.apply_action(UiAction::Edit(RunEdit::Code(own.to_owned())));
         state.apply_action(UiAction::OpenLab("yours"));
-        assert_eq!(state.playback.run(), &Run::new(state.lab()), "afresh, once the lab's own is back");
+        let mut fresh = Run::new(state.lab());
+        fresh.parameters.assign("language=python").unwrap();
+        assert_eq!(state.playback.run(), &fresh, "afresh, once the lab's own is back");
     }
 
     #[test]
@@ -103,7 +152,7 @@ mod tests {
         state.apply_action(UiAction::Edit(RunEdit::Code(
             "fn request(r) {\n    reply(r, nothing());\n}\n".to_owned(),
         )));
-        state.playback.seek(sim::RunPosition::end_of(Time::millis(3_000)));
+        state.playback.seek(RunPosition::end_of(Time::millis(3_000)));
         state.run_frames_until_idle();
         let wrong = state.program_error().expect("a node has stopped");
         assert_eq!(wrong.line, 2);

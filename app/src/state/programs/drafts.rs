@@ -4,9 +4,9 @@
 //! storage in the same way as a lab's program. A stage of a challenge starts from the draft of the stage before it
 //! ([`lessons::staged_challenges`]), and never writes to that draft.
 
-use lessons::StepPhase;
+use lessons::{StepPhase, editions};
 use run::sorting::SharedSort;
-use sim::ProgramSource;
+use sim::code::{Language, ProgramSource};
 
 use super::State;
 use super::challenge::step_exercise_id;
@@ -31,6 +31,13 @@ fn is_mostly_rewritten(old: &str, new: &str) -> bool {
     removed >= DRAFT_BACKUP_THRESHOLD_BYTES.max(old.len() / 2)
 }
 
+/// The key of a lesson step's draft. Each edition of a built-in lesson has its own drafts, and Rhai's have the released keys.
+pub(super) fn step_draft_key(lesson: &str, step: &str, edition: Language) -> String {
+    let suffix =
+        if edition == Language::Python && editions::has_editions(lesson) { " in Python" } else { "" };
+    format!("draft of {}{suffix}", step_exercise_id(lesson, step))
+}
+
 fn backup_key(draft_key: &str, slot: u32) -> String {
     format!("backup {slot} of {draft_key}")
 }
@@ -38,7 +45,14 @@ fn backup_key(draft_key: &str, slot: u32) -> String {
 impl State {
     /// The key under which the editor's text is saved, if a lesson or an assignment is open.
     pub fn editor_draft_storage_key(&self) -> Option<String> {
-        self.exercise_id().map(|exercise| format!("draft of {exercise}"))
+        match (&self.assignment, &self.lesson) {
+            (None, Some(open)) => Some(step_draft_key(
+                open.lesson_id(),
+                &open.current_step().id,
+                editions::language_of(open.lesson()),
+            )),
+            _ => self.exercise_id().map(|exercise| format!("draft of {exercise}")),
+        }
     }
 
     /// Saves the editor's text for the open lesson step or assignment.
@@ -75,7 +89,12 @@ impl State {
     pub fn program_from_previous_step(&self) -> Option<&str> {
         let course = self.lesson.as_ref()?;
         let (lesson, step) = course.current_step().step_supplying_starting_program(course.lesson())?;
-        Some(&self.saved.programs.get(&format!("draft of {}", step_exercise_id(lesson, step)))?.run)
+        let edition = if editions::has_editions(course.lesson_id()) {
+            editions::language_of(course.lesson())
+        } else {
+            self.saved.lesson_language(lesson)
+        };
+        Some(&self.saved.programs.get(&step_draft_key(lesson, step, edition))?.run)
     }
 
     /// Replaces the starter program with the learner's own on entering a lesson step that builds on an earlier one. A program
@@ -217,7 +236,7 @@ mod tests {
     #[test]
     fn a_program_that_passes_without_an_edit_reaches_the_next_stage() {
         let mut state = at(LOG);
-        let program = format!("// mine\n{}", model("build-raft-store").unwrap());
+        let program = format!("# mine\n{}", model("build-raft-store").unwrap());
         state.apply_action(UiAction::Edit(RunEdit::Code(program.clone())));
         state.run_frames_until_idle();
         state.playback.record_violation_free_runs(&state.playback.parameters().clone(), 100);
@@ -243,6 +262,9 @@ mod tests {
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_file("Mine.RHAI", format!("\u{feff}{}", program.replace('\n', "\r\n")).as_bytes());
         assert_eq!((state.program_text(), state.saved.layout.tab), (Some(program), SidePanelTab::CodeEditor));
+        let program = "class Node:\n\tdef request(self, r):\n\t\treply(r)\n";
+        state.open_file("Node.PY", format!("\u{feff}{}", program.replace('\n', "\r\n")).as_bytes());
+        assert_eq!((state.program_text(), state.lab().read_code(program)), (Some(program), Ok(())));
         for refused in [b"\x89PNG".to_vec(), vec![b' '; MAX_PROGRAM_FILE_BYTES + 1]] {
             assert!(state.open_program_file(&refused).is_err());
             assert_eq!(state.program_text(), Some(program));

@@ -1,7 +1,6 @@
 //! The backup of saved state that crashed the app or could not be read. The user can reopen it, save it as a file or delete it.
 
 use super::deferred::is_saved_state_awaiting_download;
-use super::lesson::ActiveLesson;
 use super::{AppShellRequest, SavedState, State};
 use crate::action::{AppStateBackupAction, UiAction};
 
@@ -42,10 +41,7 @@ impl State {
         if is_saved_state_awaiting_download(saved) {
             return self.defer_until_downloaded(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
         }
-        let open = saved
-            .lesson
-            .as_ref()
-            .map(|(name, step)| ActiveLesson::resume_from_permalink_id(name, *step, saved.folder.as_ref()));
+        let open = saved.lesson.as_ref().map(|(name, step)| saved.resume_lesson(name, *step));
         if let Some(Ok((course, playback))) = open {
             self.open_run(playback);
             self.reset_for_new_run();

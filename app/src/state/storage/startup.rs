@@ -30,10 +30,7 @@ impl State {
     }
 
     pub(super) fn restore_lesson_or_run(saved: SavedState) -> State {
-        let open = saved
-            .lesson
-            .as_ref()
-            .map(|(name, step)| ActiveLesson::resume_from_permalink_id(name, *step, saved.folder.as_ref()));
+        let open = saved.lesson.as_ref().map(|(name, step)| saved.resume_lesson(name, *step));
         if let Some(Ok((course, playback))) = open {
             let mut state = State::new(playback, saved);
             state.lesson = Some(course);

@@ -8,17 +8,33 @@ use std::ops::Range;
 
 use eframe::egui::TextBuffer;
 use eframe::egui::text::{CCursor, CCursorRange, CharIndex};
-use sim::code::{TokenKind, tokenize};
+use sim::code::{Language, TokenKind};
+
+use super::completion::completions;
 
 /// One level of indentation.
 const INDENT_UNIT: &str = "    ";
 const OPENING_BRACKETS: [char; 3] = ['{', '[', '('];
 const CLOSING_BRACKETS: [char; 3] = ['}', ']', ')'];
 
+/// A logical line of Python, without its comments.
+struct Statement<'a> {
+    indentation: &'a str,
+    /// The first token.
+    first: &'a str,
+    /// The last token.
+    last: &'a str,
+    range: Range<usize>,
+}
+
 /// An egui `TextBuffer` that wraps the editor's text for one frame and indents it as the user types. Its `usize` positions are
 /// byte offsets, whereas egui's cursor types count characters.
 pub(super) struct AutoIndentBuffer<'a> {
     text: &'a mut String,
+    /// The language to assume while the text gives no clue.
+    default_language: Language,
+    /// The index of the completion that Tab inserts.
+    selected_completion: usize,
     /// Whether an input method (IME) is composing text. If so, closing brackets are not realigned, because the IME relies on the
     /// preceding text not moving.
     is_ime_composing: bool,
@@ -31,8 +47,20 @@ pub(super) struct AutoIndentBuffer<'a> {
 }
 
 impl<'a> AutoIndentBuffer<'a> {
-    pub fn new(text: &'a mut String, is_ime_composing: bool) -> Self {
-        Self { text, is_ime_composing, deleted_selection: String::new(), reindented_selection: None }
+    pub fn new(
+        text: &'a mut String,
+        default_language: Language,
+        is_ime_composing: bool,
+        selected_completion: usize,
+    ) -> Self {
+        Self {
+            text,
+            default_language,
+            selected_completion,
+            is_ime_composing,
+            deleted_selection: String::new(),
+            reindented_selection: None,
+        }
     }
 
     /// Returns the selection to restore after Tab or Shift-Tab has reindented the selected lines. egui replaces the selection
@@ -41,6 +69,10 @@ impl<'a> AutoIndentBuffer<'a> {
     pub fn selection_after_reindent(&self, cursor: &CCursorRange) -> Option<CCursorRange> {
         self.reindented_selection
             .filter(|shifted| cursor.is_empty() && cursor.primary.index == shifted.primary.index)
+    }
+
+    fn language(&self) -> Language {
+        Language::detect(self.text).unwrap_or(self.default_language)
     }
 
     fn byte_offset_of(&self, cursor: CCursor) -> usize {
@@ -69,7 +101,10 @@ impl<'a> AutoIndentBuffer<'a> {
     /// count.
     fn innermost_open_bracket(&self, offset: usize) -> Option<usize> {
         let mut open = Vec::new();
-        for (range, _) in tokenize(&self.text[..offset]).filter(|(_, piece)| *piece == TokenKind::Punctuation)
+        for (range, _) in self
+            .language()
+            .tokenize(&self.text[..offset])
+            .filter(|(_, piece)| *piece == TokenKind::Punctuation)
         {
             for (index, mark) in self.text[range.clone()].char_indices() {
                 if OPENING_BRACKETS.contains(&mark) {
@@ -90,7 +125,7 @@ impl<'a> AutoIndentBuffer<'a> {
     }
 
     /// Inserts a newline at `offset` and indents the new line like the current one, or one level deeper if the current line opens
-    /// a bracket. Returns the cursor's new byte offset.
+    /// a bracket. In Python, blocks count too. Returns the cursor's new byte offset.
     fn insert_indented_newline(&mut self, offset: usize) -> usize {
         let (start, indentation) =
             (self.line_start_offset(offset), self.indentation_before(offset).to_owned());
@@ -100,12 +135,88 @@ impl<'a> AutoIndentBuffer<'a> {
             return self.replace_range(start..offset, &format!("\n{indentation}"));
         }
         let rest = offset + leading_whitespace_length(&self.text[offset..]);
+        if let Some(indentation) = self.indentation_after_python_statement(offset) {
+            return self.replace_range(offset..rest, &format!("\n{indentation}"));
+        }
         let end = self
             .replace_range(offset..rest, &format!("\n{indentation}{}", if opens { INDENT_UNIT } else { "" }));
         if opens && self.text[end..].starts_with(CLOSING_BRACKETS) {
             self.text.insert_str(end, &format!("\n{indentation}"));
         }
         end
+    }
+
+    /// The Python statements before `offset`. The list is empty in Rhai, and if a bracket is still open.
+    fn python_statements(&self, offset: usize) -> Vec<Statement<'_>> {
+        let mut statements: Vec<Statement<'_>> = Vec::new();
+        if self.language() != Language::Python {
+            return statements;
+        }
+        let (mut depth, mut starts_statement) = (0_usize, true);
+        for (range, kind) in Language::Python.tokenize(&self.text[..offset]) {
+            let token = &self.text[range.clone()];
+            if kind == TokenKind::Comment || token.trim().is_empty() {
+                starts_statement |= depth == 0 && token.contains('\n');
+                continue;
+            }
+            depth += usize::from(token.starts_with(OPENING_BRACKETS));
+            depth = depth.saturating_sub(usize::from(token.starts_with(CLOSING_BRACKETS)));
+            if std::mem::take(&mut starts_statement) {
+                let indentation = self.indentation_before(range.start);
+                statements.push(Statement { indentation, first: token, last: token, range });
+            } else if let Some(statement) = statements.last_mut() {
+                (statement.last, statement.range.end) = (token, range.end);
+            }
+        }
+        if depth == 0 { statements } else { Vec::new() }
+    }
+
+    /// The indentation for the next line, if a Python statement ends on the line of `offset`.
+    fn indentation_after_python_statement(&self, offset: usize) -> Option<String> {
+        let Statement { indentation, first, last, range } = self.python_statements(offset).pop()?;
+        (range.end > self.line_start_offset(offset)).then(|| match (first, last) {
+            (_, ":") => format!("{indentation}{}", self.indent_unit()),
+            ("return" | "raise" | "pass" | "break" | "continue", _) => {
+                indentation[bytes_to_unindent(indentation)..].to_owned()
+            }
+            _ => indentation.to_owned(),
+        })
+    }
+
+    /// Inserts a colon. If it ends a clause such as `else`, unindents the clause to the statement that it continues.
+    fn insert_colon(&mut self, offset: usize) -> usize {
+        let end = self.replace_range(offset..offset, ":");
+        let Some((old, new)) = self.clause_alignment(end) else { return end };
+        let rest = end - old.end;
+        self.replace_range(old, &new) + rest
+    }
+
+    /// The range of the indentation of the clause that ends at `end`, and the indentation that it should have.
+    fn clause_alignment(&self, end: usize) -> Option<(Range<usize>, String)> {
+        let mut statements = self.python_statements(end);
+        let clause = statements.pop().filter(|clause| clause.last == ":" && clause.range.end == end)?;
+        let continued: &[&str] = match clause.first {
+            "elif" => &["if", "elif"],
+            "else" => &["if", "elif", "for", "while", "except"],
+            "except" => &["try", "except"],
+            "finally" => &["try", "except", "else"],
+            "case" => &["case"],
+            _ => return None,
+        };
+        // The first `case` of a nested `match` continues nothing.
+        statements.last().filter(|previous| previous.last != ":")?;
+        let mut limit = clause.indentation.len() + 1;
+        let opener = statements.iter().rev().find(|statement| {
+            let encloses = statement.indentation.len() < limit;
+            limit = limit.min(statement.indentation.len());
+            encloses && continued.contains(&statement.first)
+        })?;
+        Some((self.line_start_offset(clause.range.start)..clause.range.start, opener.indentation.to_owned()))
+    }
+
+    /// One level of indentation. A Python file that uses tabs gets a tab, because Python rejects a mixture.
+    fn indent_unit(&self) -> &'static str {
+        if self.text.contains("\n\t") && self.language() == Language::Python { "\t" } else { INDENT_UNIT }
     }
 
     /// Inserts the closing bracket `closer` at the start of a line, indented like the line with the matching opening bracket.
@@ -116,10 +227,16 @@ impl<'a> AutoIndentBuffer<'a> {
         self.replace_range(self.line_start_offset(offset)..offset, &line)
     }
 
-    /// Inserts spaces at `offset` up to the next tab stop, and returns the byte offset after them.
-    fn insert_tab_spaces(&mut self, offset: usize) -> usize {
+    /// Completes the word before `offset`, or else moves on to the next tab stop. Returns the cursor's new byte offset.
+    fn insert_tab(&mut self, offset: usize) -> usize {
+        let entries =
+            if self.language() == Language::Python { completions(self.text, offset) } else { Vec::new() };
+        if let Some((_, rest)) = entries.get(self.selected_completion).or(entries.first()) {
+            return self.replace_range(offset..offset, rest);
+        }
         let column = self.text[self.line_start_offset(offset)..offset].chars().count();
-        self.replace_range(offset..offset, &INDENT_UNIT[column % INDENT_UNIT.len()..])
+        let unit = self.indent_unit();
+        self.replace_range(offset..offset, &unit[column % unit.len()..])
     }
 
     /// Restores the selection that egui deleted at `offset`, and indents or unindents its lines by one level. Returns the byte
@@ -130,10 +247,10 @@ impl<'a> AutoIndentBuffer<'a> {
         // A selection that ends at the start of a line does not include that line.
         let rest = self.text[end..].find('\n').unwrap_or(self.text.len() - end);
         let end = if selected.ends_with('\n') { end } else { end + rest };
-        let mut lines = String::new();
+        let (mut lines, unit) = (String::new(), self.indent_unit());
         for line in self.text[start..end].split_inclusive('\n') {
             if increases_indent && line != "\n" {
-                lines.push_str(INDENT_UNIT);
+                lines.push_str(unit);
             }
             lines.push_str(if increases_indent { line } else { &line[bytes_to_unindent(line)..] });
         }
@@ -182,7 +299,8 @@ impl TextBuffer for AutoIndentBuffer<'_> {
         let offset = self.byte_offset_of(*cursor);
         let end = match text {
             "\n" => self.insert_indented_newline(offset),
-            "\t" if self.deleted_selection.is_empty() => self.insert_tab_spaces(offset),
+            "\t" if self.deleted_selection.is_empty() => self.insert_tab(offset),
+            ":" if !self.is_ime_composing => self.insert_colon(offset),
             "\t" => self.reindent_selection(offset, true),
             "}" | "]" | ")" if !self.is_ime_composing && self.is_in_indentation(offset) => {
                 self.insert_closing_bracket(offset, text)
@@ -226,13 +344,13 @@ mod tests {
     use super::*;
 
     /// Types `keys` as egui would. `«` and `»` delimit the selection, `‹` is Shift-Tab and `←` is Backspace.
-    fn typed(before: &str, keys: &str) -> String {
+    fn typed(language: Language, before: &str, keys: &str) -> String {
         let mut text = before.replace(['«', '»'], "");
         let position =
             |mark| CCursor::new(before.replace('«', "").split(mark).next().unwrap().chars().count());
         let start = CCursor::new(before.split('«').next().unwrap().chars().count());
         let mut selection = CCursorRange::two(start, position('»'));
-        let mut buffer = AutoIndentBuffer::new(&mut text, false);
+        let mut buffer = AutoIndentBuffer::new(&mut text, language, false, 0);
         for key in keys.chars() {
             let mut cursor = selection.primary;
             if key == '←' {
@@ -250,6 +368,29 @@ mod tests {
         text.insert_text("»", end.index);
         text.insert_text("«", start.index);
         text
+    }
+
+    #[test]
+    fn python_blocks_indent_and_unindent() {
+        for (before, keys, after) in [
+            (
+                "«»",
+                "if é:\nx\nelif y[1:]:\nreturn\nelse:\n",
+                "if é:\n    x\nelif y[1:]:\n    return\nelse:\n    «»",
+            ),
+            ("«»", "try:\nif a:\nb\nexcept E:", "try:\n    if a:\n        b\nexcept E:«»"),
+            ("if a:\n    if b:\n        c\n«»", "else:", "if a:\n    if b:\n        c\nelse:«»"),
+            ("«»", "match a:\ncase 1:\nb\ncase 2:", "match a:\n    case 1:\n        b\n    case 2:«»"),
+            ("case 1:«»", "\nmatch b:\ncase 2:", "case 1:\n    match b:\n        case 2:«»"),
+            ("if a // 2:  # (why«»", "\n", "if a // 2:  # (why\n    «»"),
+            ("x = ':'  # note:«»", "\n", "x = ':'  # note:\n«»"),
+            ("«»", "f({\n'a':\n1,\n})\n", "f({\n    'a':\n    1,\n})\n«»"),
+            ("if (a and\n        b):«»", "\n", "if (a and\n        b):\n    «»"),
+            ("if a:\n\tif b:«»", "\npass\n\t", "if a:\n\tif b:\n\t\tpass\n\t\t«»"),
+            ("«»", "else:\nfl\t\n", "else:\n    flush()\n    «»"),
+        ] {
+            assert_eq!(typed(Language::Python, before, keys), after, "{before:?} + {keys:?}");
+        }
     }
 
     #[test]
@@ -276,7 +417,7 @@ mod tests {
             ("«a\nb»", "\tx", "x«»"),
             ("«a\nb»", "\t←", "«»"),
         ] {
-            assert_eq!(typed(before, keys), after, "{before:?} + {keys:?}");
+            assert_eq!(typed(Language::Rhai, before, keys), after, "{before:?} + {keys:?}");
         }
     }
 }

@@ -50,7 +50,7 @@ fn column(blocks: &[MarkdownBlock], headers: &[&str]) -> Vec<String> {
 
 #[test]
 fn code_blocks_log_what_their_comments_say() {
-    let blocks = parse_markdown(REFERENCE_MARKDOWN.text());
+    let blocks = parse_markdown(RHAI_REFERENCE.text());
     assert!(code_blocks(&blocks).count() >= 6);
     for code in code_blocks(&blocks) {
         let expected = code.lines().filter_map(|line| Some(line.split_once("; // ")?.1.to_owned()));
@@ -61,7 +61,7 @@ fn code_blocks_log_what_their_comments_say() {
 
 #[test]
 fn the_rhai_in_every_table_runs() {
-    let blocks = parse_markdown(REFERENCE_MARKDOWN.text());
+    let blocks = parse_markdown(RHAI_REFERENCE.text());
     let variables = code_blocks(&blocks).find(|code| code.starts_with("let x =")).unwrap();
     let cells = column(&blocks, &["Rhai", "Function", "Request"]);
     assert!(cells.len() > 60);
@@ -93,9 +93,8 @@ fn the_traps_are_real() {
 }
 
 #[test]
-fn the_reference_has_the_commands_title_and_covers_the_labs_api() {
-    let text = REFERENCE_MARKDOWN.text();
-    assert_eq!(text.lines().next(), Some(format!("# {}", Command::ShowRhaiReference.entry().label).as_str()));
+fn the_reference_covers_the_labs_api() {
+    let text = RHAI_REFERENCE.text();
     for (usage, _) in catalog::lab("yours").unwrap().code_words() {
         let calls = sim::code::identifier_like_words(usage)
             .map(|name| format!("{name}("))
@@ -104,4 +103,13 @@ fn the_reference_has_the_commands_title_and_covers_the_labs_api() {
             assert!(text.contains(&call), "app/RHAI.md does not mention {call})");
         }
     }
+}
+
+#[test]
+fn list_items_are_paragraphs_and_links_are_plain_words() {
+    let blocks = parse_markdown("- `r[0]` is [a\n  link](x.md#y).\n- two\n1. three\n");
+    let expected = ["• `r[0]` is a link.", "• two", "1. three"];
+    assert_eq!(blocks, expected.map(|text| MarkdownBlock::Paragraph(text.to_owned())));
+    let blocks = parse_markdown(PYTHON_REFERENCE.text());
+    assert!(column(&blocks, &["function"]).contains(&"send(dest, body)".to_owned()));
 }
