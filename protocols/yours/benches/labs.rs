@@ -24,6 +24,23 @@ fn five_nodes_gossip(bencher: Bencher<'_, '_>, chaos: ChaosLevel) {
     bencher.counter(ItemsCount::new(events)).bench(|| run(&yours::LAB, set, chaos));
 }
 
+/// The same Raft in both languages. The Python version should handle at least two thirds as many events per second.
+#[divan::bench(args = ["rhai", "python"], sample_count = 20)]
+fn raft(bencher: Bencher<'_, '_>, language: &str) {
+    let source = match language {
+        "rhai" => include_str!("../tests/bugs/raft.rhai"),
+        _ => include_str!("../tests/bugs/raft.py"),
+    };
+    let mut setup =
+        build_run_setup(&yours::LAB, 1, ChaosLevel::None, Time::millis(60_000), &["workload=lin-kv"], &[]);
+    setup.parameters.set_code(Some(ProgramSource::new(source)));
+    let first = run_to_end(&yours::LAB, setup.clone());
+    assert!(first.trace.violations.is_empty());
+    bencher
+        .counter(ItemsCount::new(first.simulation.events().0))
+        .bench_local(|| run_to_end(&yours::LAB, setup.clone()));
+}
+
 /// A `start` handler that nests a list until it exceeds a limit. One node and five nodes should cost the same.
 #[divan::bench(args = ["nodes=1", "nodes=5"], sample_count = 5)]
 fn a_start_that_runs_into_a_limit(nodes: &str) {

@@ -9,7 +9,7 @@ use super::lang::{Map, PerEventLimits, Value, format_bytes};
 use super::limits::OVERHEAD_INTERPRETER_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
-use super::python_node::{ALARM_TIMER, PythonNode};
+use super::python_node::{ALARM_TIMER, Environment, MIN_RPC_ID, PythonNode};
 use super::storage::{Storage, WriteRecord};
 use super::value_conversion::{SerializableValue, truncate_chars};
 use super::{Context, Event, Timer};
@@ -140,7 +140,12 @@ impl Node {
                 let sender = service.map_or_else(|| super::host::actor_id_value(from), Value::from);
                 let is_request = from.is_client() && service.is_none();
                 let handler = if is_request { "request" } else { "message" };
-                context.rule(handler, || format!("calls {handler}() with “{}” from {from}", message.label()));
+                context.rule(handler, || {
+                    match self.python.is_some() && message.in_reply_to() >= Some(MIN_RPC_ID) {
+                        true => format!("receives the response “{}” from {from}", message.label()),
+                        false => format!("calls {handler}() with “{}” from {from}", message.label()),
+                    }
+                });
                 self.run_handler_reporting_errors(Input::Message { message, sender, is_request }, context);
             }
             Event::Timer(Timer::Own(place)) => {
@@ -209,7 +214,9 @@ impl Node {
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
         let (handled, input_steps) = match self.python.as_mut().zip(program.python()) {
             Some((node, program)) => {
-                (node.handle(program, &input, &mut turn, clocks, limits, lines.as_mut()), 0)
+                let environment =
+                    Environment { context: &mut turn, clocks, limits, disk: context.disk_contents() };
+                (node.handle(program, &input, environment, lines.as_mut()), 0)
             }
             None => {
                 let (argument, host) =

@@ -245,7 +245,8 @@ impl Settings {
         let parsed = parameters.code().map(|code| code.parse_cached(Program::parse));
         settings.program.parse_result = Some(parsed.unwrap_or_else(|| settings.built_in_program()));
         let code = parameters.code().filter(|_| more.services);
-        settings.services = code.map(|code| services_named_in(code.text())).unwrap_or_default();
+        settings.services =
+            code.map(|code| services_named_in(code.text(), settings.program.get().ok())).unwrap_or_default();
         settings
     }
 
@@ -328,10 +329,10 @@ impl Settings {
 }
 
 /// Returns the Maelstrom services, such as `lin-kv`, whose names appear as string literals in the program text `source`.
-fn services_named_in(source: &str) -> Vec<&'static str> {
-    // The substring search spares most programs the slower scan.
-    let is_named = |name: &&str| {
-        source.contains(name) && sim::code::identifier_like_words(source).any(|word| word == *name)
+fn services_named_in(source: &str, program: Option<&Program>) -> Vec<&'static str> {
+    let is_named = |name: &&str| match program {
+        Some(program) => program.find_interned_source_word(name).is_some(),
+        None => sim::code::identifier_like_words(source).any(|word| word == *name),
     };
     workload::MaelstromService::NAMES.into_iter().filter(is_named).collect()
 }

@@ -86,7 +86,7 @@ impl Storage {
         }
     }
 
-    fn get(&self, key: &str) -> Option<&Value> {
+    pub(crate) fn get(&self, key: &str) -> Option<&Value> {
         self.entries.get(key).map(|value| &value.0)
     }
 

@@ -3,6 +3,7 @@
 use crate::lang::{self, format_bytes};
 use python::{Error, Machine, Value, View};
 use serde_json::{Map, Value as Json};
+use std::sync::Arc;
 
 /// The deepest nesting of lists and dicts, as for Rhai. It also stops the conversion of a value that contains itself.
 const MAX_DEPTH: u32 = 100;
@@ -54,8 +55,44 @@ pub(super) fn encode(machine: &mut Machine, value: Value, max_bytes: u64) -> Res
     Ok((json?, bytes))
 }
 
+/// Like [`encode`], for a value that replaces `old` on disk. Many programs write their whole log after every change, so the
+/// unchanged start of a list is shared with `old` instead of being converted again.
+pub(super) fn encode_for_disk(
+    machine: &mut Machine,
+    value: Value,
+    old: Option<&lang::Value>,
+    max_bytes: u64,
+) -> Result<lang::Value, Error> {
+    let mut encoder = Encoder { machine, bytes: 0, max_bytes };
+    let stored = encoder.update(value, old, 0);
+    let bytes = encoder.bytes;
+    machine.charge_steps(bytes.min(max_bytes) / ENCODED_BYTES_PER_STEP)?;
+    stored
+}
+
+/// Whether writing `value` would store exactly `stored`.
+fn is_stored_as(machine: &Machine, value: Value, stored: &lang::Value) -> bool {
+    match (view_as_data(machine, value), stored) {
+        (View::None, lang::Value::Unit) => true,
+        (View::Bool(new), lang::Value::Bool(old)) => new == *old,
+        (View::Int(new), lang::Value::Int(old)) => new == *old,
+        (View::Float(new), lang::Value::Float(old)) => new.to_bits() == old.to_bits(),
+        (View::Str(new), lang::Value::Str(old)) => new == old.as_str(),
+        (View::List(new) | View::Tuple(new), lang::Value::Array(old)) => {
+            new.len() == old.len()
+                && new.iter().zip(old.iter()).all(|(new, old)| is_stored_as(machine, *new, old))
+        }
+        (View::Dict(new), lang::Value::Map(old)) => {
+            let find = |key: Value| old.get(as_text(machine, key)?);
+            new.len() == old.keys().len()
+                && new.iter().all(|(key, new)| find(*key).is_some_and(|old| is_stored_as(machine, *new, old)))
+        }
+        _ => false,
+    }
+}
+
 /// Converts JSON to the form in which a disk holds it. Unlike [`lang::Value::from_json`], this keeps floats.
-pub(super) fn to_stored(json: &Json) -> lang::Value {
+fn to_stored(json: &Json) -> lang::Value {
     match json {
         Json::Number(number) if number.is_f64() => lang::Value::Float(number.as_f64().unwrap_or_default()),
         Json::Array(items) => items.iter().map(to_stored).collect::<Vec<_>>().into(),
@@ -95,6 +132,39 @@ impl Encoder<'_> {
             )));
         }
         Ok(())
+    }
+
+    fn update(&mut self, value: Value, old: Option<&lang::Value>, depth: u32) -> Result<lang::Value, Error> {
+        let machine = self.machine;
+        match (machine.view(value), old) {
+            (View::List(items), Some(lang::Value::Array(old))) => {
+                let kept = items
+                    .iter()
+                    .zip(old.iter())
+                    .take_while(|(new, old)| is_stored_as(machine, **new, old))
+                    .count();
+                self.count(VALUE_BYTES + old.iter().take(kept).map(|item| item.size().bytes).sum::<u64>())?;
+                let mut array = Arc::clone(old);
+                if kept < old.len() {
+                    array = Arc::new(old.copy_range(0..kept).into());
+                }
+                for item in &items[kept..] {
+                    Arc::make_mut(&mut array).push(to_stored(&self.encode(*item, depth + 1)?));
+                }
+                Ok(lang::Value::Array(array))
+            }
+            (View::Dict(entries), Some(lang::Value::Map(old))) => {
+                self.count(DICT_BYTES + VALUE_BYTES * entries.len() as u64)?;
+                let mut fields = Vec::new();
+                for (key, item) in entries {
+                    let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
+                    self.count(key.len() as u64)?;
+                    fields.push((key, self.update(item, old.get(key), depth + 1)?));
+                }
+                Ok(lang::Map::from_fields(fields).into())
+            }
+            _ => Ok(to_stored(&self.encode(value, depth)?)),
+        }
     }
 
     fn encode(&mut self, value: Value, depth: u32) -> Result<Json, Error> {

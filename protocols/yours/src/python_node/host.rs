@@ -1,13 +1,13 @@
 //! Implements the `_host` calls of `potholes.py`, by recording the same effects as a Rhai program does.
 
-use super::ALARM_TIMER;
-use super::data::{as_text, encode, to_stored};
+use super::data::{as_text, encode, encode_for_disk};
+use super::{ALARM_TIMER, Environment};
 use crate::host::{
     Clocks, HostEffect, MAX_EFFECTS_PER_EVENT, MAX_TIMER_DELAY_MS, NO_NODE_IN_INVARIANT, actor_id_value,
 };
 use crate::host_api::HandlerContext;
-use crate::lang::{self, PerEventLimits, format_bytes};
-use crate::storage::{WriteKind, WriteRecord};
+use crate::lang::{self, format_bytes};
+use crate::storage::{Storage, WriteKind, WriteRecord};
 use crate::value_conversion::{SerializableValue, truncate_chars};
 use python::{Error, Host, Location, Machine, Value, View};
 use serde_json::{Map, Value as Json};
@@ -31,6 +31,7 @@ pub(super) struct Syncs {
 pub(super) struct PythonHost<'a> {
     context: &'a mut HandlerContext,
     clocks: Clocks,
+    disk: &'a Storage,
     max_value_bytes: u64,
     bytes_sent: u64,
     pub syncs: &'a mut Syncs,
@@ -86,15 +87,11 @@ impl Host for PythonHost<'_> {
 }
 
 impl<'a> PythonHost<'a> {
-    pub fn new(
-        context: &'a mut HandlerContext,
-        clocks: Clocks,
-        limits: PerEventLimits,
-        syncs: &'a mut Syncs,
-    ) -> Self {
+    pub fn new(Environment { context, clocks, limits, disk }: Environment<'a>, syncs: &'a mut Syncs) -> Self {
         Self {
             context,
             clocks,
+            disk,
             max_value_bytes: limits.max_value_bytes,
             bytes_sent: 0,
             syncs,
@@ -131,7 +128,9 @@ impl<'a> PythonHost<'a> {
             }
             ("wake_at", _) => HostEffect::CancelTimer { name: ALARM_TIMER.into() },
             ("write" | "disk_append", &[key, value]) => {
-                let value = to_stored(&encode(machine, value, self.max_value_bytes)?.0);
+                let old =
+                    as_text(machine, key).filter(|_| name == "write").and_then(|key| self.disk.get(key));
+                let value = encode_for_disk(machine, value, old, self.max_value_bytes)?;
                 write(
                     machine,
                     key,

@@ -15,6 +15,7 @@ use crate::host_api::HandlerContext;
 use crate::lang::{self, PerEventLimits};
 use crate::node::Input;
 use crate::program::HandlerResult;
+use crate::storage::Storage;
 use crate::value_conversion::{SerializableValue, to_json, truncate_chars};
 use host::{PythonHost, Syncs};
 pub(crate) use invariants::PythonChecker;
@@ -29,8 +30,18 @@ pub const PYTHON_MODULE: &str = include_str!("potholes.py");
 pub(crate) const ALARM_TIMER: &str = "(await)";
 /// The lab's budgets count Rhai's steps, each of which does the work of about this many of Python's.
 const PYTHON_STEPS_PER_STEP: u64 = 4;
+/// `rpc` numbers its requests from here upwards.
+pub(crate) const MIN_RPC_ID: u64 = 100_000_000_000;
 const MAX_ERROR_CHARS: usize = 400;
 const MAX_CALLERS_SHOWN: usize = 4;
+
+/// What a node's program can see and use during one event.
+pub(crate) struct Environment<'a> {
+    pub context: &'a mut HandlerContext,
+    pub clocks: Clocks,
+    pub limits: PerEventLimits,
+    pub disk: &'a Storage,
+}
 
 /// The memory of one node that runs a Python program.
 #[derive(Clone, Debug)]
@@ -51,18 +62,16 @@ impl PythonNode {
         &mut self,
         program: &PythonProgram,
         input: &Input,
-        context: &mut HandlerContext,
-        clocks: Clocks,
-        limits: PerEventLimits,
+        environment: Environment<'_>,
         executed_lines: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
         let machine = &mut self.machine;
-        machine.begin_event(python_limits(limits));
+        machine.begin_event(python_limits(environment.limits));
         if executed_lines.is_some() {
             machine.record_lines();
         }
-        let mut host = PythonHost::new(context, clocks, limits, &mut self.syncs);
-        let outcome = dispatch(machine, &mut host, program, input);
+        let mut host = PythonHost::new(environment, &mut self.syncs);
+        let outcome = dispatch(machine, &mut host, program, self.instance, input);
         if let Some(lines) = executed_lines {
             lines.extend(machine.recorded_lines());
         }
@@ -127,32 +136,50 @@ impl serde::Serialize for PythonNode {
     }
 }
 
-/// Calls the scheduler's function for `input`.
+/// Passes `input` to its handler, and runs every task that can then continue.
 fn dispatch(
     machine: &mut Machine,
     host: &mut PythonHost<'_>,
     program: &PythonProgram,
+    instance: Value,
     input: &Input,
 ) -> Result<Value, Error> {
     let entries = &program.entry_points;
-    match input {
+    let (entry, argument, may_answer_rpc) = match input {
         Input::Start { disk, incarnation } => {
             let disk = data::decode(machine, &to_json(disk).unwrap_or_default())?;
-            machine.call(host, entries.start, &[program.class, disk, Value::Int((*incarnation).into())])
+            return machine.call(
+                host,
+                entries.start,
+                &[program.class, disk, Value::Int((*incarnation).into())],
+            );
         }
         Input::Message { message, sender, is_request } => {
             let body = data::decode_object(machine, &message.body, sender.as_str())?;
-            machine.call(host, if *is_request { entries.request } else { entries.message }, &[body])
+            (
+                if *is_request { entries.request } else { entries.message },
+                body,
+                message.in_reply_to().is_some(),
+            )
         }
         Input::Timer(name) => {
             let name = machine.new_str(name.as_str().unwrap_or_default())?;
-            machine.call(host, entries.timer, &[name])
+            (entries.timer, name, false)
         }
-        Input::Alarm => machine.call(host, entries.alarm, &[]),
+        Input::Alarm => return machine.call(host, entries.alarm, &[]),
         Input::Synced => {
             let finished = Value::Int(host.syncs.finished);
-            machine.call(host, entries.sync, &[finished])
+            return machine.call(host, entries.sync, &[finished]);
         }
+    };
+    // Most events need nothing from the scheduler, and it is quicker to call their handler directly.
+    let method = machine
+        .attribute(instance, input.handler())
+        .filter(|it| !may_answer_rpc && program.methods.contains(it));
+    let Some(method) = method else { return machine.call(host, entry, &[argument]) };
+    match machine.call(host, method, &[instance, argument])? {
+        Value::None if matches!(machine.view(entries.ready), View::List([])) => Ok(Value::None),
+        result => machine.call(host, entries.after_handler, &[result]),
     }
 }
 
@@ -167,6 +194,9 @@ fn python_limits(limits: PerEventLimits) -> Limits {
 /// Converts an error, with its traceback, to one line of text. `default_line` is used if none of the learner's code was running.
 fn program_error(error: &Error, default_line: u32) -> ProgramError {
     let mut text = truncate_chars(&error.summary(), MAX_ERROR_CHARS);
+    if error.kind == python::ErrorKind::Unsupported && text.contains("'asyncio") {
+        text.push_str(". Use sleep(), rpc(), spawn() and gather(), which need no import");
+    }
     let mut frames: Vec<_> = error.traceback.iter().rev().collect();
     frames.dedup();
     if let [innermost, callers @ ..] = &frames[..]

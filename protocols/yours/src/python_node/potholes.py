@@ -275,23 +275,24 @@ def _remove_alarm(future: _Future) -> Callable[[], None]:
 
 
 def _run_ready() -> None:
-    global _ready
     while _ready:
-        batch, _ready = _ready, []
+        batch = _ready.copy()
+        _ready.clear()
         for callback, future in batch:
             callback(future)
 
 
 def _call_handler(name: str, argument: object) -> None:
     handler = getattr(_node, name, None)
-    if handler is not None:
-        if not callable(handler):
-            if callable(getattr(type(_node), name, None)):
-                raise TypeError(f"the attribute self.{name} hides the handler {name}(). Rename the attribute")
-        elif (result := handler(argument)) is not None and _is_coroutine(result):
-            _Task(result)
-    if _ready:
-        _run_ready()
+    if not callable(handler) and callable(getattr(type(_node), name, None)):
+        raise TypeError(f"the attribute self.{name} hides the handler {name}(). Rename the attribute")
+    _after_handler(handler(argument) if callable(handler) else None)
+
+
+def _after_handler(result: Any) -> None:
+    if _is_coroutine(result):
+        _Task(result)
+    _run_ready()
 
 
 def _on_start(node_class: type, disk: dict[str, Any], incarnation: int) -> None:
@@ -393,6 +394,15 @@ class _Process:
         self.disk: dict[str, Any] = json.loads(self.file.read_text()) if self.file and self.file.exists() else {}
         self.started_ns = time.monotonic_ns()
 
+    def count_start(self) -> int:
+        """Returns how often the node has started. Only a node with a disk folder can tell."""
+        if not self.file:
+            return 1
+        self.file.parent.mkdir(parents=True, exist_ok=True)
+        with self.file.with_suffix(".starts").open("ab") as tally:
+            tally.write(b".")
+            return tally.tell()
+
     def me(self) -> str:
         return self.node_id
 
@@ -434,7 +444,6 @@ class _Process:
 
     def flush(self) -> int:
         if self.file:
-            self.file.parent.mkdir(parents=True, exist_ok=True)
             with self.file.with_suffix(".tmp").open("w") as draft:
                 json.dump(self.disk, draft)
                 draft.flush()
@@ -510,8 +519,7 @@ def _serve(node_class: type, disk_folder: Path | None) -> None:
         if _process is None and message["type"] == "init":
             _process = _Process(message, disk_folder)
             reply(message)
-            # Tenths of a second number the starts. They wrap so that IDs stay below 2**53.
-            _on_start(node_class, _to_json(_process.disk), 1 + wall_clock() // 100 % 80_000)
+            _on_start(node_class, _to_json(_process.disk), _process.count_start())
         else:
             inbox.append(message)
         while _process and inbox:

@@ -19,11 +19,13 @@ pub(crate) struct PythonProgram {
     /// The state after the top level has run.
     pub(super) machine: Machine,
     pub(super) class: Value,
+    /// The handlers that are plain methods of the class.
+    pub(super) methods: Vec<Value>,
     pub(super) entry_points: EntryPoints,
     pub(super) invariants: Invariants,
 }
 
-/// The functions of `potholes.py` that the lab calls.
+/// The globals of `potholes.py` that the lab uses.
 pub(super) struct EntryPoints {
     pub start: Value,
     pub request: Value,
@@ -32,6 +34,9 @@ pub(super) struct EntryPoints {
     pub alarm: Value,
     pub sync: Value,
     pub copy_node: Value,
+    pub after_handler: Value,
+    /// The list of callbacks that are waiting to run.
+    pub ready: Value,
 }
 
 impl PythonProgram {
@@ -49,10 +54,14 @@ impl PythonProgram {
             timer: global("_on_timer"),
             alarm: global("_on_alarm"),
             sync: global("_on_sync"),
+            after_handler: global("_after_handler"),
+            ready: global("_ready"),
             copy_node: global("_copy_node"),
         };
         let invariants = Invariants::new(&machine, global("_invariants"), source)?;
-        let program = Self { machine, class, entry_points, invariants };
+        let methods = HANDLERS.iter().filter_map(|(name, _)| machine.attribute(class, name));
+        let methods = methods.filter(|method| machine.type_name(*method) == "function").collect();
+        let program = Self { machine, class, methods, entry_points, invariants };
         program.check_handlers(source)?;
         match scan::find_missing_await(source) {
             Some((line, name)) => Err(error_at(

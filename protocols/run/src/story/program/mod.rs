@@ -65,6 +65,10 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
             .map(|it| (serde_json::from_str(&it.detail).map_or(it.label, |body| show(&body)), it.from));
         let mut sentences: Vec<String> = narrator.describe_odd_arrival(event).into_iter().collect();
         let opening = match (narrator.rules_in(event).first(), body) {
+            // The response to an RPC resumes a waiting handler instead of calling one.
+            (Some(rule), Some((body, from))) if rule.explanation.starts_with("receives") => {
+                format!("{} receives the response {body} from {from}", rule.actor)
+            }
             (Some(rule), Some((body, from))) => {
                 format!("{}'s {}() handles {body} from {from}", rule.actor, rule.rule_id)
             }
