@@ -78,8 +78,12 @@ fn passes(assignment: &Assignment, run: &Run) -> bool {
 fn the_manuals_assignments_need_a_real_program() {
     for assignment in examples() {
         let start = starting_run(&assignment);
-        let built_in = start.lab().code(&start.parameters).map(ProgramSource::new);
-        for run in [start.clone(), with_program(start, None), with_program(start, built_in)] {
+        let [rhai, python] = ["rhai", "python"].map(|language| {
+            let mut parameters = start.parameters.clone();
+            parameters.set("language", language).unwrap();
+            with_program(start, start.lab().code(&parameters).map(ProgramSource::new))
+        });
+        for run in [start.clone(), with_program(start, None), rhai, python] {
             assert!(!passes(&assignment, &run), "{}", assignment.title);
         }
         assert_eq!(trivial_program_warnings(&assignment), [""; 0], "{}", assignment.title);
@@ -93,7 +97,7 @@ fn correct_programs_pass_the_manuals_assignments() {
     let raft = lessons::find("build-raft-store").unwrap().node_program_source("model").unwrap();
     for (mut assignment, program) in [(store, raft), (election, election_source)] {
         assignment.survives = testkit::pick_by_test_depth(6, assignment.survives);
-        let program = ProgramSource::new(&format!("// A student's copy.\n{program}"));
+        let program = ProgramSource::new(&format!("# A student's copy.\n{program}"));
         let run = with_program(starting_run(&assignment), Some(program));
         assert!(passes(&assignment, &run), "{}", assignment.title);
     }

@@ -2,7 +2,8 @@
 
 use lessons::file::StepAction;
 use lessons::session::LearnerAnswer;
-use lessons::{Condition, Lesson, LessonSession, StepPhase, check};
+use lessons::{Condition, Lesson, LessonSession, StepPhase, check, editions};
+use sim::code::Language;
 use testkit::{is_deep_test_run, pick_by_test_depth};
 use tests::parallel::run_seeds_in_parallel;
 
@@ -16,12 +17,15 @@ fn chosen() -> Option<String> {
     std::env::var("LESSON").ok()
 }
 
-/// The chosen lesson, or else all lessons.
+/// The chosen lesson, or else all lessons, followed by their Rhai editions.
 fn asked_for() -> Vec<&'static Lesson> {
-    match chosen() {
+    let lessons = match chosen() {
         Some(id) => vec![lessons::find(&id).unwrap_or_else(|| panic!("LESSON: there is no lesson “{id}”"))],
         None => lessons::all().iter().collect(),
-    }
+    };
+    let translated = lessons.iter().filter(|lesson| editions::has_editions(&lesson.id));
+    let in_rhai = translated.map(|lesson| editions::find(&lesson.id, Language::Rhai).unwrap());
+    lessons.iter().copied().chain(in_rhai).collect()
 }
 
 /// Checks the lessons on all cores, and fails with every problem found.
@@ -64,7 +68,9 @@ fn every_lesson_holds() {
             check::check_lesson_allowing_redundant_actions(with_short_searches(lesson))
         };
         assert!(checked.events > 0 || !checked.has_passed(), "{}: nothing was replayed", lesson.id);
-        checked.wrong.iter().map(|reason| format!("{}: {reason}", lesson.id)).collect()
+        let is_rhai = editions::has_editions(&lesson.id) && editions::language_of(lesson) == Language::Rhai;
+        let edition = if is_rhai { " in Rhai" } else { "" };
+        checked.wrong.iter().map(|reason| format!("{}{edition}: {reason}", lesson.id)).collect()
     });
 }
 

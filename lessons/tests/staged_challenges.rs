@@ -3,6 +3,7 @@
 use lessons::{Lesson, LessonSession, StepPhase};
 use run::failure_search::{CandidateRunGenerator, SearchGoal};
 use run::{Playback, Run};
+use sim::code::Language;
 use sim::{ProgramSource, Time};
 
 /// The number of runs that a stage's program must survive.
@@ -47,7 +48,9 @@ fn each_stage_continues_the_one_before() {
 
 #[test]
 fn no_stage_is_passed_by_its_starter() {
-    for stage in stages() {
+    let in_rhai =
+        stages().into_iter().map(|stage| lessons::editions::find(&stage.id, Language::Rhai).unwrap());
+    for stage in stages().into_iter().chain(testkit::every_nth_unless_deep(in_rhai, 4)) {
         let hunt = CandidateRunGenerator::new(&challenge(stage), SearchGoal::AnyViolation);
         let failure = (0..RUNS).find(|number| hunt.run_candidate(*number).found.is_some());
         assert!(failure.is_some(), "{}", stage.id);
@@ -58,7 +61,7 @@ fn no_stage_is_passed_by_its_starter() {
 #[test]
 fn a_log_without_deduplication_does_not_pass() {
     let lesson = lessons::find("log-on-lin-kv").unwrap();
-    let program = lesson.node_program_source("model").unwrap().replace("if offset >= 0", "if false");
+    let program = lesson.node_program_source("model").unwrap().replace("if entry in entries", "if False");
     let mut run = challenge(lesson);
     run.parameters.set_code(Some(ProgramSource::new(&program)));
     let (_, broken) =

@@ -9,8 +9,8 @@ use potholes::action::{LessonAction, SidePanelTab, UiAction};
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
 
-const UNFINISHED: &str = "fn request(r) { reply(r, #{ echo: r.ec";
-const FINISHED: &str = "fn request(r) { reply(r, #{ echo: r.echo }); }";
+const UNFINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'ec";
+const FINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'echo': r['echo']})";
 
 fn apply(window: &mut Harness<'_, App>, action: UiAction) {
     window.state_mut().state_mut().apply_action(action);
@@ -56,7 +56,7 @@ fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
 
     replace_text(&mut window, UNFINISHED);
     open_challenge(&mut window, "one-copy");
-    assert!(editor(&window).contains("this.values"), "each challenge has its own draft");
+    assert!(editor(&window).contains("self.values"), "each challenge has its own draft");
     open_challenge(&mut window, "first-program");
     assert_eq!(editor(&window), UNFINISHED);
 

@@ -14,7 +14,7 @@ use sim::{ActorId, RunPosition, Time};
 
 type Window = Harness<'static, App>;
 
-const REFERENCE: &str = "Rhai for Python and JavaScript programmers";
+const REFERENCE: &str = "Language reference: Python and Rhai";
 /// n1 logs a number every 100 ms, on line 9.
 const TICKS: &str = "fn start(disk) {
     this.ticks = 0;
@@ -316,7 +316,9 @@ fn selecting_or_stepping_to_an_event_highlights_the_lines_that_ran() {
 fn the_reference_opens_beside_the_editor_and_on_a_phone() {
     for size in [DESK, PHONE] {
         let mut window = challenge(size);
-        click(&mut window, "Rhai reference");
+        click(&mut window, "Python reference");
+        window.get_by_label("send(dest, body)");
+        click(&mut window, "Rhai nodes");
         window.get_by_label(REFERENCE);
         window.get_by_label("xs.append(4)");
         assert_eq!(window.query_by_role(Role::MultilineTextInput).is_some(), size == DESK);
@@ -333,16 +335,58 @@ fn the_reference_opens_beside_the_editor_and_on_a_phone() {
 
 #[test]
 fn search_finds_the_reference_from_any_lab() {
-    for query in ["rhai", "language"] {
+    for query in ["rhai", "python", "language"] {
         let mut window = harness(DESK, lab("raft", 5, &[]));
         apply(&mut window, UiAction::Window(Command::OpenCommandPalette));
         window.get_by_role(Role::TextInput).type_text(query);
         window.run_steps(3);
         window.get_by_label_contains(REFERENCE).click();
         window.run_steps(3);
-        window.get_by_label("xs.append(4)");
+        window.get_by_label("send(dest, body)");
         window.key_press(Key::Escape);
         window.run_steps(3);
         assert!(window.query_by_label(REFERENCE).is_none());
     }
+}
+
+#[test]
+fn python_is_indented_and_completed_as_it_is_typed() {
+    let mut window = challenge(DESK);
+    select_all(&mut window);
+    in_one_frame(&mut window, keys("class Node:\ndef re\t\nse"));
+    window.get_by_label("send(dest, body)");
+    in_one_frame(&mut window, vec![key(Modifiers::NONE, Key::ArrowDown)]);
+    in_one_frame(&mut window, keys("\t't', 5)\nrep"));
+    click(&mut window, "reply(r, body)");
+    in_one_frame(&mut window, keys("r)\nno"));
+    in_one_frame(&mut window, vec![key(Modifiers::NONE, Key::Escape)]);
+    assert!(window.query_by_label("nodes()").is_none() && window.ctx.text_edit_focused());
+    assert_eq!(
+        text(&window),
+        "class Node:\n    def request(self, r: dict) -> None:\n        set_timer('t', 5)\n        reply(r)\n        no"
+    );
+}
+
+#[test]
+fn a_python_error_shows_its_traceback() {
+    let program = "class Node:\n    def start(self, disk):\n        self.load(disk)\n\n    def load(self, disk):\n        disk['term']\n\n    def request(self, r): pass\n";
+    let window = running(DESK, program, 150);
+    window.get_by_label("Line 6");
+    assert!(window.query_all_by_label_contains("KeyError: 'term'").next().is_some());
+    window.get_by_role_and_label(Role::Link, "Called from start at line 3");
+}
+
+#[test]
+fn the_menu_switches_a_lesson_to_rhai_and_back_to_the_draft() {
+    let mut window = challenge(DESK);
+    select_all(&mut window);
+    in_one_frame(&mut window, keys("class Mine"));
+    click(&mut window, "More program actions");
+    click(&mut window, "Switch to Rhai");
+    assert!(text(&window).contains("fn learn(value)"));
+    click(&mut window, "Rhai reference");
+    window.get_by_label("xs.append(4)");
+    click(&mut window, "More program actions");
+    click(&mut window, "Switch to Python");
+    assert_eq!(text(&window), "class Mine");
 }

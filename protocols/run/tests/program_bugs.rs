@@ -2,12 +2,12 @@
 
 use run::Run;
 use run::failure_search::{FailureSearch, SearchGoal, run_until_violation};
+use sim::code::Language;
 use sim::command::parse_timed_command;
 use sim::{ProgramSource, Span, Time};
 use testkit::pick_by_test_depth;
 
-const RAFT: &str = "bugs/raft.rhai";
-const PAXOS: &str = "bugs/paxos.rhai";
+const LANGUAGES: [Language; 2] = [Language::Rhai, Language::Python];
 /// A second Raft, whose leaders append a no-op and whose heartbeats carry entries.
 const OTHER_RAFT: &str = "data/raft.rhai";
 
@@ -23,12 +23,17 @@ fn read(path: &str) -> String {
     std::fs::read_to_string(format!("{}/../yours/tests/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-/// One block of `bugs.txt`.
-struct Bug(String);
+/// One block of `bugs.txt`, in one language.
+struct Bug(String, Language);
 
 impl Bug {
     fn all() -> Vec<Bug> {
-        read("bugs/bugs.txt").split("\n\n").map(|block| Bug(block.to_owned())).collect()
+        let in_both = |block: &str| LANGUAGES.map(|language| Bug(block.to_owned(), language));
+        read("bugs/bugs.txt").split("\n\n").flat_map(in_both).collect()
+    }
+
+    fn name(&self) -> String {
+        format!("{}.{}", self.value("bug"), self.1.extension())
     }
 
     fn values(&self, key: &'static str) -> impl Iterator<Item = &str> {
@@ -41,9 +46,13 @@ impl Bug {
 
     /// A run of the correct program, and one of the buggy program.
     fn runs(&self) -> [Run; 2] {
-        let program = &read(if self.value("program") == "raft" { RAFT } else { PAXOS });
-        assert_eq!(program.matches(self.value("correct")).count(), 1, "{}", self.value("bug"));
-        [program, &program.replace(self.value("correct"), self.value("buggy"))].map(|text| {
+        let program = &read(&format!("bugs/{}.{}", self.value("program"), self.1.extension()));
+        let (correct, buggy) = match self.1 {
+            Language::Rhai => (self.value("correct"), self.value("buggy")),
+            Language::Python => (self.value("correct in Python"), self.value("buggy in Python")),
+        };
+        assert_eq!(program.matches(correct).count(), 1, "{}", self.name());
+        [program, &program.replace(correct, buggy)].map(|text| {
             let mut run = key_value_store(text);
             self.values("set").for_each(|setting| run.parameters.assign(setting).unwrap());
             run
@@ -84,15 +93,15 @@ fn other_raft_with_figure_8_bug() -> Run {
 #[test]
 fn each_bug_is_proved_by_a_script_that_the_correct_program_survives() {
     let bugs = Bug::all();
-    assert!(bugs.len() >= 15);
+    assert!(bugs.len() >= 2 * 22);
     for bug in bugs {
         let length = bug.value("for").parse().unwrap();
         let [correct, buggy] = bug.runs().map(|run| {
             run_until_violation(&scripted(run, length, bug.values("at")), SearchGoal::AnyViolation).0
         });
-        assert_eq!(correct, None, "{}", bug.value("bug"));
+        assert_eq!(correct, None, "{}", bug.name());
         let violated = buggy.map(|broken| broken.goal.guarantee_id(catalog::lab("yours").unwrap()));
-        assert_eq!(violated, Some(bug.value("violates")), "{}", bug.value("bug"));
+        assert_eq!(violated, Some(bug.value("violates")), "{}", bug.name());
     }
 }
 
@@ -124,15 +133,15 @@ fn the_search_finds_the_bugs() {
         |bug: &Bug| pick_by_test_depth(bug.value("bug") == "last-promise-wins", bug.value("bug") != HARDEST);
     for bug in Bug::all().into_iter().filter(is_tried) {
         let [_, buggy] = bug.runs();
-        assert!(search(&buggy, BUDGET).smallest_failure().is_some(), "{}", bug.value("bug"));
+        assert!(search(&buggy, BUDGET).smallest_failure().is_some(), "{}", bug.name());
     }
 }
 
 #[test]
 fn the_search_finds_nothing_in_correct_programs() {
-    for program in [RAFT, PAXOS, OTHER_RAFT] {
+    for program in ["bugs/raft.rhai", "bugs/paxos.rhai", "bugs/raft.py", "bugs/paxos.py", OTHER_RAFT] {
         let mut run = key_value_store(&read(program));
         run.end = Time::millis(8_000);
-        assert_eq!(search(&run, pick_by_test_depth(5_000, 500_000)).smallest_failure(), None);
+        assert_eq!(search(&run, pick_by_test_depth(5_000, 500_000)).smallest_failure(), None, "{program}");
     }
 }

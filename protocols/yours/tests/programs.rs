@@ -10,7 +10,28 @@ tests::conformance!(LAB);
 #[test]
 fn every_workload_has_a_program_that_holds() {
     for workload in yours::settings::WorkloadKind::WORDS {
-        assert_guarantees_hold_under_chaos(&LAB, 20, &[&format!("workload={workload}"), "think=100ms"]);
+        for language in ["language=rhai", "language=python"] {
+            assert_guarantees_hold_under_chaos(
+                &LAB,
+                20,
+                &[&format!("workload={workload}"), "think=100ms", language],
+            );
+        }
+    }
+}
+
+#[test]
+fn every_pothole_breaks_the_python_counter() {
+    for pothole in LAB.potholes() {
+        let mut run = high_chaos_run(&LAB);
+        for setting in ["language=python", "think=100ms", pothole.set] {
+            run.parameters.assign(setting).unwrap();
+        }
+        assert!(
+            (0..300).any(|seed| violated_guarantees(&run, seed).contains("the sum is right")),
+            "{}",
+            pothole.id
+        );
     }
 }
 

@@ -133,11 +133,11 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     press(&page, &["A response with no text", "Send “hello”", "Continue"])?;
     tab_to(&page, "Your program")?;
     let text = page.eval_js("document.activeElement.value")?;
-    ensure(text.as_str().is_some_and(|text| text.contains("reply(r);")), || {
+    ensure(text.as_str().is_some_and(|text| text.contains("reply(r)")), || {
         format!("the editor reads {text}")
     })?;
     page.press_key("a", CTRL_MODIFIER)?;
-    page.type_text("fn request(r) { reply(r, #{ echo: r.echo }); }")?;
+    page.type_text("class Node: request = lambda self, r: reply(r, {'echo': r['echo']})")?;
     press(&page, &["Run it", "Try to break it", "Continue", "It may or may not", "Confirm my prediction"])?;
     wait_for_takeaway(&page)
 }

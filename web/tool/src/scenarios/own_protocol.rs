@@ -46,34 +46,35 @@ const RUNAWAY_PROGRAM_CASES_TEXT: &str = include_str!("../../../../app/tests/run
 /// each of which exceeds a resource limit. The one that floods the network with messages needs the most memory.
 const MAX_PAGE_MEMORY_BYTES: u64 = 96 << 20;
 
-/// Replaces the editor's text with `program`.
-fn type_program(page: &Page, program: &str) -> Result<()> {
+/// Replaces the editor's text with a Python program whose only handler has this `body`. The editor indents the lines.
+fn type_request_handler(page: &Page, body: &str) -> Result<()> {
     page.click_on("Your program")?;
     page.press_key("a", CTRL_MODIFIER)?;
-    page.type_text(program)?;
+    page.type_text("class Node:")?;
+    for line in ["def request(self, r):", body] {
+        page.press_key("Enter", 0)?;
+        page.type_text(line)?;
+    }
     page.wait_two_frames()
 }
 
 fn editor_indents_runnable_program(env: &TestEnvironment<'_>) -> Result<()> {
-    const EXPECTED_INDENTED_PROGRAM: &str = "fn request(r) {\n    log(40 + 2);\n}";
+    const EXPECTED_INDENTED_PROGRAM: &str = "class Node:\n    def request(self, r):\n        log(40 + 2)";
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
-    let asked = json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "1s" }).to_string();
+    let asked = json!({ "lab": "yours", "set": { "workload": "echo", "language": "python" }, "for": "1s" })
+        .to_string();
     let ran = page.eval_js(&format!("JSON.parse(window.potholes.run({}))", json!(asked)))?;
     let page = env.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
-    type_program(&page, "fn request(r) {")?;
-    for line in ["log(40 + 2);", "}"] {
-        page.press_key("Enter", 0)?;
-        page.type_text(line)?;
-    }
+    type_request_handler(&page, "log(40 + 2)")?;
     page.click_on("Run it")?;
     page.wait_until_app_state_satisfies(&format!("s.run.code === {}", json!(EXPECTED_INDENTED_PROGRAM)))?;
     page.click_on("Log")?;
     let logged =
-        "[...document.querySelectorAll('#mirror > *')].some((e) => e.ariaLabel?.endsWith('42 (line 2)'))";
+        "[...document.querySelectorAll('#mirror > *')].some((e) => e.ariaLabel?.endsWith('42 (line 3)'))";
     page.wait_until(logged, FAILURE_SEARCH_TIMEOUT, "an entry in the log")?;
     env.save_screenshot(&page, "log")?;
-    page.click_on("Rhai reference")?;
-    page.find_element("xs.append(4)")?;
+    page.click_on("Python reference")?;
+    page.find_element("Rhai nodes")?;
     env.save_screenshot(&page, "reference")
 }
 
@@ -86,12 +87,12 @@ fn completes_programming_challenge(env: &TestEnvironment<'_>) -> Result<()> {
     page.find_element_with_timeout("Continue", FAILURE_SEARCH_TIMEOUT)?;
     env.save_screenshot(&page, "broken")?;
     page.click_on("Continue")?;
-    type_program(&page, "fn request(r) { reply(r, #{ echo: r.echo };")?;
-    page.find_element("Line 1")?;
+    type_request_handler(&page, "reply(r, {'echo': r['echo'])")?;
+    page.find_element("Line 3")?;
     ensure(!page.is_element_shown("Try to break it")?, || "what cannot be read can be searched".to_owned())?;
-    type_program(&page, "fn request(r) { reply(r, #{ echo: r.echo }); }")?;
+    type_request_handler(&page, "reply(r, {'echo': r['echo']})")?;
     page.click_on("Run it")?;
-    page.wait_until_app_state_satisfies("s.run.code?.includes('r.echo')")?;
+    page.wait_until_app_state_satisfies("s.run.code?.includes(`r['echo']`)")?;
     page.click_on("Try to break it")?;
     page.find_element_with_timeout("Continue", FAILURE_SEARCH_TIMEOUT)?;
     env.save_screenshot(&page, "passed")?;
@@ -123,13 +124,13 @@ fn challenge_retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> 
     page.click_on("Skip")?;
     page.click_on("Continue")?;
     search_fails()?;
-    prepend("/* again */ ")?;
+    prepend("# again ")?;
     run_it("again")?;
     search_fails()?;
 
-    prepend("/* draft */ ")?;
+    prepend("# draft ")?;
     page.wait_until(
-        "localStorage.getItem('potholes')?.includes('/* draft */')",
+        "localStorage.getItem('potholes')?.includes('# draft')",
         UI_RESPONSE_TIMEOUT,
         "the draft to be saved",
     )?;
@@ -138,11 +139,11 @@ fn challenge_retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> 
     if page.is_element_shown("Continue")? {
         page.click_on("Continue")?;
     }
-    run_it("/* draft */ /* again */")?;
+    run_it("# draft # again")?;
     page.click_on("Restart this step")?;
     page.wait_until_app_state_satisfies("!s.run.code?.includes('draft')")?;
     env.save_screenshot(&page, "taken-back")?;
-    run_it("/* draft */ /* again */")
+    run_it("# draft # again")
 }
 
 fn stops_runaway_programs(env: &TestEnvironment<'_>) -> Result<()> {
@@ -164,7 +165,8 @@ fn stops_runaway_programs(env: &TestEnvironment<'_>) -> Result<()> {
         })?;
         let friend = env.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
         let told = format!("s.claims.some((claim) => claim.sentence?.includes({}))", json!(words));
-        friend.wait_until_app_state_satisfies(&told)?;
+        let is_told = format!("((s) => {told})(JSON.parse(window.potholes.state()))");
+        friend.wait_until(&is_told, FAILURE_SEARCH_TIMEOUT, name)?;
         run_palette_command(&friend, "Your first protocol: an echo server")?;
         friend.wait_until_app_state_satisfies("s.lesson?.name === 'first-program'")?;
     }
