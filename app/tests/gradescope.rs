@@ -88,6 +88,20 @@ fn a_correct_submission_earns_all_points() {
 }
 
 #[test]
+fn a_python_file_is_graded_in_the_assignments_run() {
+    let correct = "\u{feff}class Node:\r\n\tdef request(self, r):\r\n\t\treply(r, {'echo': r['echo']})\r\n";
+    for (program, code, words) in [
+        (correct.to_owned(), EXIT_OK, "passed       echo.py"),
+        (correct.replace("r['echo']", "r['text']"), EXIT_VIOLATION, "KeyError: 'text'"),
+        (correct.replace("r):", "r)"), EXIT_INVALID_REQUEST, "Line 2: SyntaxError"),
+    ] {
+        let autograder = Autograder::new(1, &[("echo.py", &program), ("potholes.py", yours::PYTHON_MODULE)]);
+        let said = autograder.grade("submission", "results.json");
+        assert!(said.code == code && said.out.contains(words), "{}{}", said.out, said.err);
+    }
+}
+
+#[test]
 fn any_other_submission_earns_zero_with_the_reason() {
     let correct = link(CORRECT);
     let runaway = link("fn request(r) { loop {} }");

@@ -117,6 +117,23 @@ fn for_those_who_write_protocols() {
     assert!(follow(&page("protocols/README.md"), &Folder::new()) >= 5);
 }
 
+#[testkit::needs("python3")]
+#[test]
+fn for_those_who_write_python_nodes() {
+    let folder = Folder::new();
+    assert!(follow(&page("protocols/yours/PYTHON.md"), &folder) >= 4);
+    std::fs::write(folder.file("store.py"), page("protocols/yours/tests/data/async_store.py")).unwrap();
+    for line in [
+        "potholes run yours --code node.py --set workload=broadcast --for 5s",
+        "potholes run yours --code ids.py --set workload=unique-ids --for 5s",
+        "potholes node -w lin-kv --bin python3 --node-count 2 --rate 50 \
+         --time-limit 1 --rest 0 -- $PWD/potholes.py $PWD/store.py $PWD/disks && grep -q sessions disks/n1.json",
+    ] {
+        let done = shell(line, &folder.0).output().unwrap();
+        assert!(done.status.success(), "{line}\n{done:?}");
+    }
+}
+
 #[test]
 fn for_teachers() {
     let page = page("lessons/README.md");
@@ -149,6 +166,7 @@ fn links_lead_somewhere() {
         "protocols/README.md",
         "protocols/check/README.md",
         "protocols/sim/README.md",
+        "protocols/yours/PYTHON.md",
     ] {
         let folder = root.join(path).parent().unwrap().to_owned();
         for rest in page(path).split("](").skip(1) {

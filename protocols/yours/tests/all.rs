@@ -8,6 +8,8 @@ mod generated;
 mod hints;
 mod language;
 mod limits;
+mod own_invariants;
 mod programs;
+mod python;
 mod requirements;
 mod workloads;
