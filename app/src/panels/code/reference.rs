@@ -108,7 +108,7 @@ impl LanguageReferencePage {
         let mut target = None;
         ScrollArea::horizontal().id_salt("contents").show(ui, |ui| {
             ui.horizontal(|ui| {
-                ui.set_max_width(MAX_PAGE_WIDTH);
+                ui.set_max_width(2.0 * MAX_PAGE_WIDTH);
                 ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
                 for (index, block) in self.blocks.iter().enumerate() {
                     if matches!(block, MarkdownBlock::Heading(title) if widgets::text_link(ui, title).clicked()) {
@@ -195,7 +195,7 @@ fn parse_markdown(source: &str) -> Vec<MarkdownBlock> {
     let mut lines = source.lines().peekable();
     while let Some(line) = lines.next() {
         if let Some(title) = line.strip_prefix("## ") {
-            blocks.push(MarkdownBlock::Heading(title.to_owned()));
+            blocks.push(MarkdownBlock::Heading(title.replace('`', "")));
         } else if line.starts_with("```") {
             let code: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
             blocks.push(MarkdownBlock::Code(code.join("\n")));

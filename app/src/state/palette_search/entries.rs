@@ -158,8 +158,11 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
         let set = UiAction::Edit(RunEdit::Parameter(pothole.set.to_owned()));
         let mut actions = open(vec![set, UiAction::ShowTab(SidePanelTab::ViolationSearch)]);
         if runs_code && !is_open {
-            actions[0] =
-                UiAction::OpenText(format!("potholes 1\nlab {} {}\nshown 0s\n", about.id, about.revision));
+            let language = if about.id == "yours" { "set language=python\n" } else { "" };
+            actions[0] = UiAction::OpenText(format!(
+                "potholes 1\nlab {} {}\n{language}shown 0s\n",
+                about.id, about.revision
+            ));
         }
         let entry = SearchEntry::new(SearchEntryKind::Pothole, capitalized(pothole.title), actions);
         let doc = lab

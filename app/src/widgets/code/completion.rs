@@ -136,7 +136,13 @@ impl CompletionList {
         ui.style_mut().wrap_mode = Some(TextWrapMode::Extend);
         Frame::popup(ui.style()).show(ui, |ui| {
             for (index, ((signature, _), rest)) in entries.iter().enumerate() {
-                if ui.selectable_label(index == self.selected, theme::mono_text(*signature)).clicked() {
+                if ui
+                    .selectable_label(
+                        index == self.selected,
+                        theme::mono_text(*signature).color(theme::palette(ui).text),
+                    )
+                    .clicked()
+                {
                     clicked = Some(*rest);
                 }
             }

@@ -382,7 +382,7 @@ mod tests {
             ("if a:\n    if b:\n        c\n«»", "else:", "if a:\n    if b:\n        c\nelse:«»"),
             ("«»", "match a:\ncase 1:\nb\ncase 2:", "match a:\n    case 1:\n        b\n    case 2:«»"),
             ("case 1:«»", "\nmatch b:\ncase 2:", "case 1:\n    match b:\n        case 2:«»"),
-            ("if a // 2:  # (why«»", "\n", "if a // 2:  # (why\n    «»"),
+            ("def f(a=4 // 2):  # (why«»", "\n", "def f(a=4 // 2):  # (why\n    «»"),
             ("x = ':'  # note:«»", "\n", "x = ':'  # note:\n«»"),
             ("«»", "f({\n'a':\n1,\n})\n", "f({\n    'a':\n    1,\n})\n«»"),
             ("if (a and\n        b):«»", "\n", "if (a and\n        b):\n    «»"),
