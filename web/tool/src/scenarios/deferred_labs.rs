@@ -68,20 +68,20 @@ fn opens_lab_when_it_arrives(env: &TestEnvironment<'_>) -> Result<()> {
     let host = FaultyStaticHost::start_for_file(env, DEFERRED_WASM_FILE, DownloadBehaviour::Stall)?;
     let page = host.open_app(env, "")?;
     page.click_on("Lessons")?;
-    page.click_on("Labs")?;
-    page.find_element("Paxos")?;
-    env.save_screenshot(&page, "home")?;
     page.press_key("k", CTRL_MODIFIER)?;
     page.type_text("paxos")?;
     page.find_element("Loading the lessons, failures and definitions…")?;
-    page.click_on("Write your own")?;
+    page.press_key("Escape", 0)?;
+    page.click_on("Labs")?;
+    page.click_on("Kafka-style log")?;
     page.find_element("Loading the lab…")?;
+    env.save_screenshot(&page, "home")?;
     host.set_behaviour(DownloadBehaviour::CaptivePortal);
     page.find_element("Could not download the lab. Check your connection.")?;
     wait_for_lab(&page, "raft")?;
     host.set_behaviour(DownloadBehaviour::ServeNormally);
-    page.click_on("Write your own")?;
-    wait_for_lab(&page, "yours")
+    page.click_on("Kafka-style log")?;
+    wait_for_lab(&page, "log")
 }
 
 fn loads_synchronously(env: &TestEnvironment<'_>) -> Result<()> {
