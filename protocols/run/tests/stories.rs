@@ -92,10 +92,6 @@ fn reruns_confirm_the_story_of_every_pothole() {
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
         run.chaos = ChaosLevel::High;
         run.lab().quick().iter().chain([&set]).for_each(|set| run.parameters.assign(set).unwrap());
-        // SWIM replies from memory by default, so fixing this pothole changes a run only if replies should wait for the disk.
-        if set == "ack_without_work=on" {
-            run.parameters.assign("check_disk=on").unwrap();
-        }
         let (story, pothole) = (tell(&run), set.split('=').next().unwrap());
         let card = RuleCard::parse(run.lab().card()).unwrap();
         let rule = story.mechanism.as_ref().filter(|it| it.step.is_some()).and_then(|it| card.rule(&it.rule));
@@ -121,7 +117,7 @@ fn reruns_confirm_every_gallery_story_and_its_fix() {
         let mut run = gallery(path.file_stem().unwrap().to_str().unwrap());
         let story = tell(&run);
         let fix = story.fix.as_ref().ok_or("no fix".to_owned()).and_then(|fix| {
-            run.parameters.assign(&fix.set).unwrap();
+            fix.keep.iter().chain([&fix.set]).for_each(|set| run.parameters.assign(set).unwrap());
             let still = harm_of(&run).filter(|harm| harm.guarantee() == story.guarantee);
             still.map_or(Ok(()), |harm| Err(format!("with {}: {}", fix.set, harm.sentence)))
         });
@@ -290,4 +286,73 @@ fn markdown_has_only_the_messages_that_matter_and_a_run_that_replays() {
     assert!(arrows.len() <= 10 && arrows.contains(&"    c1->>n1: write tea"), "{arrows:#?}");
     assert!(arrows.iter().any(|arrow| arrow.starts_with("    n1-xn2")), "{arrows:#?}");
     assert_eq!(parse(block("text")), run);
+}
+
+/// The story of a run of `lab`, given the rest of its run file with semicolons between the lines.
+fn story_of(lab: &str, lines: &str) -> Story {
+    tell(&parse(&format!("potholes 1\nlab {lab}\n{}\n", lines.replace("; ", "\n"))))
+}
+
+fn says(story: &Story, words: &str) -> bool {
+    story.steps.iter().any(|step| step.text.contains(words))
+}
+
+#[test]
+fn a_fault_is_told_with_the_message_that_it_cost_and_the_event_that_it_prevented() {
+    let story = story_of(
+        "2pc",
+        "set load=off; set presume_while_deciding=on; seed 13; for 442ms; at 161ms transfer c2 books→food 36; \
+         at 219ms drop next 1 *→n2",
+    );
+    assert!(says(&story, "It is the vote that"), "{story:#?}");
+    assert!(says(&story, "n2 decides to commit transaction n2.1 (at 0.277 s)"), "{story:#?}");
+}
+
+#[test]
+fn a_harmless_strike_of_the_bug_is_not_blamed() {
+    let story = story_of(
+        "derived",
+        "set load=off; set last_arrival_wins=on; seed 107; for 2.974s; at 200ms put c3 offer=dates2; at 250ms \
+         pause n1 for 985ms; at 1s put c3 offer=soap3; at 2.8s ask c3 offer",
+    );
+    assert!(story.cause.starts_with("The bug is in step "), "{story:#?}");
+}
+
+#[test]
+fn a_message_that_overtakes_another_is_pointed_out() {
+    let story = story_of(
+        "2pc",
+        "set shards=2; set load=off; set forget_before_acks=on; seed 11; for 1.672s; at 443ms transfer c2 \
+         food→fuel 35; at 556ms pause n2 for 1s",
+    );
+    assert!(says(&story, "overtakes its earlier"), "{story:#?}");
+}
+
+#[test]
+fn a_fix_keeps_the_mode_that_its_pothole_implied() {
+    let story = story_of(
+        "dynamo",
+        "set load=off; set fallbacks_count=on; seed 18; for 1.177s; at 200ms cut n1 n4; at 788.740628ms put \
+         c3 list=eggs; at 1s get c1 list",
+    );
+    assert!(story.fix.as_ref().unwrap().keep.as_deref() == Some("quorum=strict"), "{story:#?}");
+}
+
+#[test]
+fn a_compare_and_set_that_ran_twice_is_not_called_a_read_of_an_unwritten_value() {
+    let story = story_of(
+        "raft",
+        "set load=off; set no_sessions=on; seed 5; for 1.905s; at 200ms put c2 list=kale; at 600ms cas c2 \
+         list kale mint; at 600ms cut n1 n3 n4 n5 → n2 for 5.163s",
+    );
+    assert!(story.headline.contains("only that request itself could have written mint"), "{story:#?}");
+}
+
+#[test]
+fn a_bug_in_a_built_in_program_is_told_by_the_state_that_it_changes() {
+    let story = story_of(
+        "yours",
+        "set load=off; set last_message_wins=on; seed 7; for 2.368s; at 200ms add c2 1; at 2.289s read c1",
+    );
+    assert!(says(&story, "n2 changes “sums” from"), "{story:#?}");
 }

@@ -143,7 +143,14 @@ impl ViolationExplainer<'_> {
             self.describe_call_past_tense(operation, call, None),
             self.describe_value(operation, call.observed_value()?),
         );
-        let (headline, because) = if self.is_single_op_unwritten_read() {
+        let found_own_value =
+            matches!(call, RegisterCall::Mismatch { seen, .. } if operation.input.last() == Some(seen));
+        let (headline, because) = if found_own_value && self.is_single_op_unwritten_read() {
+            (
+                format!("{observation} and failed, but only that request itself could have written {value}."),
+                "A compare-and-set that fails must have no effect.".to_owned(),
+            )
+        } else if self.is_single_op_unwritten_read() {
             (
                 format!("{observation}, but no client had written {value}."),
                 format!("No write of {value} had begun when {client_name} received its response."),

@@ -236,7 +236,11 @@ impl OutboundCallManager {
     pub fn on_attempt_timeout(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
         let call = self.open_calls.get_mut(&call_id)?;
         let for_cache = call.purpose == CallPurpose::CacheFill;
+        let key = call.key;
         for late in std::mem::take(&mut call.attempts_in_flight) {
+            context.rule("retry", || {
+                format!("times out waiting for {}, and counts the attempt for {key} as failed", late.target)
+            });
             self.record_outcome_in_overload_guard(late.target, Some(late.breaker_generation), false, context);
         }
         let keeps_waiting = self.try_schedule_retry(call_id, context) || !for_cache;
@@ -263,13 +267,18 @@ impl OutboundCallManager {
         if call.attempts_in_flight.len() != 1 || call.attempt_count > 1 || call.is_backing_off {
             return;
         }
+        let lapse = if self.retry_budget.retries_left() == 0 {
+            ", although its retry budget is exhausted"
+        } else {
+            ""
+        };
         if !self.retry_budget.try_spend_retry(context.settings()) {
             context.rule("hedge", || "does not hedge because its retry budget is exhausted".to_owned());
             context.report_fact(Fact::RetryBudgetExhausted);
         } else if self.try_send_attempt(call_id, context) {
             let delay = context.settings().hedge;
             context.rule("hedge", || {
-                format!("hedges because its first attempt has had no response for {delay}")
+                format!("hedges because its first attempt has had no response for {delay}{lapse}")
             });
             context.report_fact(Fact::HedgedRequestSent);
         } else {
@@ -309,6 +318,7 @@ impl OutboundCallManager {
             });
             return false;
         }
+        let is_over_budget = self.retry_budget.retries_left() == 0;
         if !self.retry_budget.try_spend_retry(context.settings()) {
             context.rule("retry", || "does not retry because its retry budget is exhausted".to_owned());
             context.report_fact(Fact::RetryBudgetExhausted);
@@ -316,10 +326,9 @@ impl OutboundCallManager {
         }
         call.is_backing_off = true;
         let attempt = call.attempt_count + 1;
-        let unlimited = context.settings().potholes.retry_without_budget;
         context.rule("retry", || {
-            let budget = match unlimited {
-                true => "without checking its retry budget".to_owned(),
+            let budget = match is_over_budget {
+                true => "although its retry budget is exhausted".to_owned(),
                 false => format!("which leaves {} in its retry budget", self.retry_budget.retries_left()),
             };
             format!("schedules attempt {attempt} after a backoff of {}, {budget}", wait.rounded())

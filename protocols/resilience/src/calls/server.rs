@@ -140,12 +140,17 @@ impl RequestProcessor {
             }
             let now = context.monotonic_time();
             self.queueing_delay = now.since(job.arrived);
+            let is_assumed = context.settings().potholes.deadline_not_passed;
             context.rule("serve", || {
                 let deadline = match time_until(now, job.due) {
                     Span::ZERO => {
                         let left = time_until(job.arrived, job.due).rounded();
                         format!("although its deadline has passed (it arrived with {left} left)")
                     }
+                    left if is_assumed => format!(
+                        "assuming that {} is left, because it cannot tell whether the device has given up",
+                        left.rounded()
+                    ),
                     left => format!("with {} left", left.rounded()),
                 };
                 let delay = self.queueing_delay.rounded();

@@ -350,7 +350,10 @@ impl WorkflowService {
             self.task_queue.push_front(job);
         } else if is_limited && given >= limit {
             context.rule("timeout", || {
-                format!("dead-letters {} because delivery {given} of {limit} timed out", job.describe())
+                format!(
+                    "dead-letters {} because delivery {given} timed out and the limit is {limit}",
+                    job.describe()
+                )
             });
             self.end_job(job, WorkflowOutcome::TaskTimedOut, context);
         } else {

@@ -154,6 +154,10 @@ impl Minimizer {
         let Some(fixed) = self.fix.map(|fix| fix.applied_to(run)).filter(|fixed| fixed != run) else {
             return true;
         };
+        let withdraws = |run| self.fix.is_some_and(|fix| fix.withdraws(run, &self.smallest.harm));
+        if withdraws(run) && !withdraws(&self.smallest.run) {
+            return false;
+        }
         self.reruns.test(&fixed).await.is_none_or(|rerun| rerun.harm.is_none())
     }
 

@@ -1,24 +1,38 @@
 //! Says why a fault is necessary, by comparing the failing run with the rerun that lacks it.
 
-use super::effects::{MAX_FACTS_COMPARED, is_abort};
+use super::effects::{MAX_FACTS_COMPARED, SLACK, is_abort};
 use super::investigation::Failure;
 use super::steps::{Beat, Narrator, Purpose};
-use super::terms::{mentions, wording};
+use super::terms::{Terms, mentions, overlap, wording};
+use sim::command::Command;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::SortedMap;
-use sim::time::{Span, Time};
+use sim::time::Time;
 use sim::trace::{FactRecord, Trace};
 
-/// An event that the other run reports this soon after the harm has only been delayed.
-const SLACK: Span = Span::millis(300);
+/// How many differences between the two runs are searched for one that belongs in the story.
+const MAX_DIFFERENCES: usize = 24;
 
-/// Where the nodes first act differently because of a fault.
+/// A significant fact that only one of two runs reports.
+struct Difference {
+    at: Time,
+    event: EventId,
+    actor: ActorId,
+    name: &'static str,
+    text: String,
+}
+
+/// How the nodes act differently because of a fault.
 pub(super) struct Consequence {
     fault: EventId,
-    /// The first significant event that happens only with the fault.
-    caused: Option<(EventId, String)>,
-    /// The first significant event that happens only without it, with its time.
-    prevented: Option<(Time, String)>,
+    /// What happens only with the fault.
+    caused: Vec<Difference>,
+    /// What happens only without it.
+    prevented: Vec<Difference>,
+}
+
+fn actors_in(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.parse::<ActorId>().is_ok())
 }
 
 /// The significant facts that nodes report from event `from` until `until`, other than those that only restate a fault.
@@ -33,11 +47,10 @@ fn significant_facts(trace: &Trace, from: EventId, until: Time) -> impl Iterator
 }
 
 /// The facts of `ours` that have no counterpart in `theirs`. Numbers are ignored, because any fault shifts times and counters.
-fn unmatched<'a>(ours: &'a Trace, theirs: &Trace, from: EventId, until: Time) -> Vec<FactRecord<'a>> {
+fn unmatched(ours: &Trace, theirs: &Trace, from: EventId, until: Time) -> Vec<Difference> {
     let key = |fact: &FactRecord<'_>| {
         let text = fact.sentence.to_string();
-        let words = text.split(|letter: char| !letter.is_alphanumeric());
-        wording(&text) + &words.filter(|word| word.parse::<ActorId>().is_ok()).take(2).collect::<String>()
+        wording(&text) + &actors_in(&text).take(2).collect::<String>()
     };
     let mut counts = SortedMap::<String, i64>::new();
     for fact in significant_facts(theirs, from, until + SLACK) {
@@ -48,43 +61,65 @@ fn unmatched<'a>(ours: &'a Trace, theirs: &Trace, from: EventId, until: Time) ->
         *left -= 1;
         *left < 0
     };
-    significant_facts(ours, from, until).filter(is_unmatched).collect()
+    let facts = significant_facts(ours, from, until).filter(is_unmatched).take(MAX_DIFFERENCES);
+    facts
+        .map(|it| Difference {
+            at: it.at,
+            event: it.event,
+            actor: it.actor,
+            name: it.name,
+            text: it.sentence.to_string(),
+        })
+        .collect()
 }
 
 impl Consequence {
     /// Compares the failing run with `without`, the trace of a rerun that lacks the fault at event `fault`.
-    pub fn find(narrator: &Narrator<'_>, fault: EventId, without: &Trace) -> Self {
-        let Failure { trace, harm, .. } = narrator.failure;
-        let is_on_topic = |fact: &FactRecord<'_>| narrator.is_on_topic(&fact.sentence.to_string());
-        let caused = unmatched(trace, without, fault, harm.at).into_iter().find(is_on_topic);
-        let prevented = unmatched(without, trace, fault, harm.at).into_iter().find(is_on_topic);
-        Self {
-            fault,
-            caused: caused
-                .filter(|it| it.event <= harm.event)
-                .map(|it| (it.event, narrator.describe_fact(&it))),
-            prevented: prevented.map(|it| (it.at, it.sentence.to_string())),
-        }
+    pub fn find(Failure { trace, harm, .. }: &Failure, fault: EventId, without: &Trace) -> Self {
+        let mut caused = unmatched(trace, without, fault, harm.at);
+        caused.retain(|it| it.event <= harm.event);
+        // A node that does the same in both runs, for another reason, has not been prevented from anything.
+        let mut prevented = unmatched(without, trace, fault, harm.at);
+        prevented.retain(|it| caused.iter().all(|other| (other.actor, other.name) != (it.actor, it.name)));
+        Self { fault, caused, prevented }
     }
 
-    /// Tells whichever comes first: the event that the fault causes, or the one that it prevents.
+    /// Tells the first event that the fault causes or prevents, of those that concern the rest of the story.
     pub fn add_to(&self, narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
-        let caused_at = self.caused.as_ref().map(|(event, _)| narrator.time_of(*event));
-        let prevented = self.prevented.as_ref().filter(|(at, _)| caused_at.is_none_or(|other| *at < other));
-        if let Some((at, text)) = prevented {
-            // Overlapping faults often prevent the same event.
-            let is_news = !beats
-                .iter()
-                .flat_map(|beat| &beat.sentences)
-                .any(|said| said.starts_with("in a rerun") && mentions(said, text));
-            let beat = beats.iter_mut().find(|beat| beat.event == self.fault && beat.fault.is_some());
-            if let Some(beat) = beat.filter(|_| is_news) {
-                beat.sentences.push(format!("in a rerun without this, {text} (at {at})"));
-            }
-        } else if let Some((event, text)) = &self.caused
-            && beats.iter().all(|beat| beat.event != *event)
+        let Some(own) = beats.iter().position(|it| it.event == self.fault && it.fault.is_some()) else {
+            return;
+        };
+        let others = || beats.iter().filter(|it| it.fault.is_none());
+        let is_in_story = |actor: &str| others().flat_map(|it| &it.sentences).any(|it| mentions(it, actor));
+        let is_hit = |actor: &str| mentions(&beats[own].sentences[0], actor);
+        let is_relevant = |it: &&Difference| {
+            narrator.is_on_topic(&it.text)
+                && actors_in(&it.text).all(|actor| is_in_story(actor) || is_hit(actor))
+        };
+        // Any fault changes much that has nothing to do with the harm.
+        let bears_on_harm = |it: &&Difference| {
+            narrator.mentions_value(&it.text)
+                || Terms::of(&it.text).shares_place(&narrator.topic)
+                || overlap(&it.text, &narrator.failure.harm.evidence) >= 50
+                || matches!(
+                    beats[own].fault.as_ref().map(|it| &it.command),
+                    Some(Command::Pause { .. } | Command::Crash { .. })
+                ) && actors_in(&it.text).next().is_some_and(|actor| is_hit(actor) && !is_in_story(actor))
+        };
+        let caused = self.caused.iter().find(is_relevant);
+        let prevented = self.prevented.iter().filter(is_relevant).find(bears_on_harm);
+        if let Some(Difference { at, text, .. }) =
+            prevented.filter(|it| caused.is_none_or(|other| it.at < other.at))
         {
-            beats.push(Beat::new(*event, Purpose::Link, text.clone()));
+            // Overlapping faults often prevent the same event.
+            let sentence = format!("in a rerun without this, {text}");
+            if !beats.iter().flat_map(|beat| &beat.sentences).any(|said| said.starts_with(&sentence)) {
+                beats[own].sentences.push(format!("{sentence} (at {at})"));
+            }
+        } else if let Some(caused) = caused.filter(|it| beats.iter().all(|beat| beat.event != it.event)) {
+            let mut facts = narrator.failure.trace.facts.iter_for_event(caused.event);
+            let fact = facts.find(|it| it.sentence.to_string() == caused.text);
+            beats.extend(fact.map(|it| Beat::new(it.event, Purpose::Link, narrator.describe_fact(&it))));
         }
     }
 }

@@ -5,7 +5,7 @@ use super::cues;
 use super::effects::{Counterfactuals, MAX_FACTS_COMPARED, is_abort};
 use super::fix::Remedy;
 use super::investigation::Failure;
-use super::mechanism::{Misfire, is_lapse, is_refusal};
+use super::mechanism::{Misfire, is_refusal};
 use super::reruns::Meter;
 use super::signs::score;
 use super::steps::{Beat, Narrator, Purpose, describe_rule};
@@ -13,7 +13,7 @@ use super::terms::{Terms, is_gauge, level, mentions, overlap, restates, wording}
 use crate::sorting::SharedSort;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
-use sim::rules::{Cue, RuleFiring};
+use sim::rules::Cue;
 use sim::time::{Span, Time};
 use sim::trace::{FactRecord, Trace};
 
@@ -114,10 +114,8 @@ async fn collect_clues<'a>(
     all.order_by(|it| std::cmp::Reverse(it.0));
     let mut clues = Vec::new();
     for (event, actor, kind, text, fact) in all {
-        let is_routine = fact.as_ref().map_or(actor.is_client(), is_noise)
-            || narrator.time_of(event) == Time::ZERO
-            || is_gauge(&text);
-        if is_routine && !is_cued(&text) {
+        let is_routine = fact.as_ref().map_or(actor.is_client(), is_noise) || is_gauge(&text);
+        if narrator.time_of(event) == Time::ZERO || is_routine && !is_cued(&text) {
             continue;
         }
         clues.push(Clue {
@@ -145,7 +143,7 @@ pub(super) async fn add_links(
     cues: &[Cue],
     beats: &mut Vec<Beat>,
 ) {
-    let cues = cues::Cues::new(narrator, (misfire, remedy), cues);
+    let cues = cues::Cues::new(narrator, misfire, cues);
     let mut clues = collect_clues(narrator, meter, |text| cues.any_matches(text)).await;
     let failure = narrator.failure;
     let internal = remedy.and_then(|remedy| failure.first_internal_violation(remedy));
@@ -167,16 +165,26 @@ pub(super) async fn add_links(
     clues.retain(|clue| !clue.is_routine && !surges.contains(&clue.kind));
 
     let room = MAX_STEPS.saturating_sub(narrator.group(beats.clone()).len()).max(MIN_LINKS - cued.min(2));
+    let mut wordings = Vec::new();
     for _ in 0..room.saturating_sub(surges.len()) {
-        // A short story takes weaker clues.
-        let needed = MIN_SCORES.get(narrator.group(beats.clone()).len()).copied().unwrap_or(MIN_SCORE);
+        // A short story takes weaker clues, unless the card has said what it needs.
+        let needed = MIN_SCORES
+            .get(narrator.group(beats.clone()).len())
+            .filter(|_| cued < 2)
+            .copied()
+            .unwrap_or(MIN_SCORE);
         // Of two clues with the same score, the earlier one is told.
         clues.order_by(|it| (std::cmp::Reverse(it.score), it.event, it.fact.is_none()));
         let Some(best) = clues.iter().take_while(|it| it.score >= needed).find(|it| !it.is_told_in(beats))
         else {
             break;
         };
-        beats.push(best.to_beat(narrator));
+        // A third sentence in the same words is routine.
+        let words = wording(&best.text);
+        if best.is_distinct || wordings.iter().filter(|it| **it == words).count() < 2 {
+            beats.push(best.to_beat(narrator));
+        }
+        wordings.push(words);
         let (event, actor, has_value) = (best.event, best.actor, narrator.mentions_value(&best.text));
         let kinds: Vec<&str> = clues.iter().filter(|it| it.event == event).map(|it| it.kind).collect();
         for other in clues.iter_mut().filter(|it| kinds.contains(&it.kind) && !it.is_distinct) {
@@ -184,16 +192,6 @@ pub(super) async fn add_links(
             let is_twin =
                 has_value && other.actor == actor && actor.is_node() && narrator.mentions_value(&other.text);
             other.score += if is_twin { 2 } else { -4 };
-        }
-    }
-    // The rerun that locates the bug finds its last necessary strike, but an earlier one may have prepared it.
-    if let Some(strike) = misfire.firing.as_ref().filter(|it| is_lapse(it) && !misfire.buggy_rules.is_empty())
-    {
-        let is_alike = |it: &RuleFiring| wording(&it.explanation) == wording(&strike.explanation);
-        for beat in beats.iter_mut().filter(|it| it.purpose == Purpose::Link && it.event < strike.event) {
-            if narrator.rules_in(beat.event).iter().any(is_alike) {
-                beat.purpose = Purpose::Misfire;
-            }
         }
     }
 }

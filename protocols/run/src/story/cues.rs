@@ -4,7 +4,6 @@
 //! the events that happened in the run.
 
 use super::context::Clue;
-use super::fix::Remedy;
 use super::mechanism::Misfire;
 use super::steps::{Beat, Narrator};
 use super::terms::{mentions, restates};
@@ -21,13 +20,8 @@ pub(super) struct Cues<'a> {
 }
 
 impl<'a> Cues<'a> {
-    pub fn new(
-        narrator: &'a Narrator<'a>,
-        (misfire, remedy): (&Misfire, Option<&Remedy>),
-        all: &'a [Cue],
-    ) -> Self {
-        let pothole = remedy.and_then(|it| it.change.pothole).map(|it| it.id);
-        let cues = all.iter().filter(|cue| Some(&*cue.pothole_id) == pothole).collect();
+    pub fn new(narrator: &'a Narrator<'a>, misfire: &Misfire, all: &'a [Cue]) -> Self {
+        let cues = all.iter().filter(|cue| Some(&*cue.pothole_id) == misfire.pothole).collect();
         Self { narrator, cues, strike: misfire.firing.as_ref().map(|it| (it.event, it.actor)) }
     }
 
@@ -67,9 +61,9 @@ impl<'a> Cues<'a> {
         after(word).filter(|_| fits)
     }
 
-    /// Adds an event for each cue that a clue matches, unless the story has it already. Returns how many it added.
+    /// Adds an event for each cue that a clue matches, unless the story has it already. Returns how many matched.
     pub fn add_events(&self, clues: &[Clue<'_>], beats: &mut Vec<Beat>) -> usize {
-        let (before, mut chosen) = (beats.len(), Vec::new());
+        let mut chosen = Vec::new();
         for cue in &self.cues {
             let is_on_side = |clue: &Clue<'_>| {
                 cue.side.is_eq() || self.strike.is_some_and(|(event, _)| clue.event.cmp(&event) == cue.side)
@@ -93,6 +87,6 @@ impl<'a> Cues<'a> {
                 beats.push(clue.to_beat(self.narrator));
             }
         }
-        beats.len() - before
+        chosen.len()
     }
 }

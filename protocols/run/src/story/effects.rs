@@ -8,6 +8,7 @@ use super::replay::Replay;
 use super::reruns::Reruns;
 use super::steps::{Beat, Narrator, Purpose};
 use super::terms::mentions;
+use crate::blame::guarantee_applies_only_after_healing;
 use crate::explanation::TraceExplainer;
 use crate::loss_cause::MessageLossCauseFinder;
 use crate::run::Run;
@@ -30,7 +31,7 @@ pub(super) const MAX_FACTS_COMPARED: usize = 4_000;
 /// A message serves a request if that request is among this many of its latest triggers.
 const MAX_HOPS_FROM_REQUEST: usize = 4;
 /// How long after the harm a rerun's facts still count as having happened.
-const SLACK: Span = Span::millis(300);
+pub(super) const SLACK: Span = Span::millis(300);
 
 /// What the nodes reported in the reruns that did not fail.
 #[derive(Default)]
@@ -81,8 +82,18 @@ pub(super) async fn add_faults(
         }
         let mut beat = Beat::new(mark.event, Purpose::Fault, describe_fault(trace, timed, mark));
         beat.fault = Some(timed.clone());
+        // A bug in the recovery would contradict the usual wording.
+        if beats.iter().any(|it| it.purpose == Purpose::Misfire && narrator.time_of(it.event) == mark.at) {
+            beat.sentences[0] = beat.sentences[0].replace(" and recovers from its disk", "");
+        }
+        if &*mark.word == "heal"
+            && harm.guarantee().is_some_and(|id| guarantee_applies_only_after_healing(run.lab(), id))
+        {
+            beat.sentences.push("the guarantee applies only once the faults have healed".to_owned());
+        }
         let is_brief = faults.len() > MAX_FAULTS_IN_DETAIL;
-        let victims = add_lost_messages(narrator, &timed.command, mark, is_brief, &mut beat);
+        let (victims, has_cost_value) =
+            add_lost_messages(narrator, &timed.command, mark, is_brief, &mut beat);
         if let Some(rerun) = rerun.filter(|it| it.harm.is_none()) {
             let facts = rerun.trace.facts.range(rerun.trace.facts.first_fact_index_from_event(mark.event)..);
             // Otherwise the lost messages are the effect, or there is no one value to follow.
@@ -101,8 +112,12 @@ pub(super) async fn add_faults(
                 .next()
                 .filter(|text| !narrator.witnesses.iter().any(|it| mentions(text, &it.client.to_string())));
             let is_repair = matches!(&*mark.word, "restart" | "heal" | "mend" | "resume" | "release");
-            if first.is_none() && !is_repair && !harm.is_gradual() {
-                counterfactuals.consequences.push(Consequence::find(narrator, mark.event, &rerun.trace));
+            if first.is_none() && !is_repair && !has_cost_value && !harm.is_gradual() {
+                counterfactuals.consequences.push(Consequence::find(
+                    narrator.failure,
+                    mark.event,
+                    &rerun.trace,
+                ));
             }
             beat.sentences.extend(first.map(|fact| format!("in a rerun without this, {fact}")));
             counterfactuals.without_fault.push((mark.event, facts_between(&rerun.trace, mark.at, end)));
@@ -152,14 +167,15 @@ fn describe_fault(trace: &Trace, timed: &TimedCommand, mark: &ExecutedCommand) -
     }
 }
 
-/// Names the most telling message that was lost to a fault. Returns the receivers of all the lost messages.
+/// Names the most telling message that was lost to a fault. Returns the receivers of all the lost messages, and whether a partition
+/// cost a message with a client's value, which explains the fault by itself.
 fn add_lost_messages(
     narrator: &Narrator<'_>,
     command: &Command,
     mark: &ExecutedCommand,
     is_brief: bool,
     beat: &mut Beat,
-) -> Vec<ActorId> {
+) -> (Vec<ActorId>, bool) {
     let Failure { trace, harm, .. } = narrator.failure;
     let (story, explainer) = (&trace.story, TraceExplainer::new(trace));
     let finder = MessageLossCauseFinder::new(&story.sites, &story.marks);
@@ -200,9 +216,12 @@ fn add_lost_messages(
         .find(carries_value)
         .or(notable().find(carries_value));
     // Nodes that stop hearing from their leader replace it, which explains more than the votes that are lost afterwards.
-    let from_leader = lost.iter().find(|(_, arrow)| arrow.rank == RoleCategory::Leader && arrow.to.is_node());
+    let from_leader =
+        lost.iter().filter(|(_, arrow)| arrow.rank == RoleCategory::Leader && arrow.to.is_node());
+    let is_named = |actor: ActorId| narrator.topic.words.contains(&actor.to_string());
+    let from_leader = from_leader.min_by_key(|(_, arrow)| !is_named(arrow.to));
     let Some((_, first)) = carrier.or(from_leader).or(notable().next()).or(lost.first()) else {
-        return Vec::new();
+        return (Vec::new(), false);
     };
     let copies =
         || lost.iter().filter(|(_, arrow)| (arrow.sent_by, arrow.kind) == (first.sent_by, first.kind));
@@ -217,16 +236,17 @@ fn add_lost_messages(
             (!is_named).then(|| format!("{which} the {noun} that {from} sends to {to} at {}", first.sent))
         }
         // What a crashed node misses matters less than the state that it loses.
-        Command::Crash { .. } if first.rank != RoleCategory::Leader => None,
+        Command::Crash { .. } if first.rank != RoleCategory::Leader && !is_named(first.from) => None,
         _ if carrier.is_some() => {
             Some(format!("as a result, the {noun} that {from} sends at {} never reaches {to}", first.sent))
         }
-        Command::Crash { .. } => None,
+        Command::Crash { .. } if first.from.is_node() => None,
         _ if is_brief => None,
         _ if lost.len() == 1 => Some(format!("as a result, {from}'s {noun} to {to} is lost")),
         _ => Some(format!("as a result, {} messages are lost, such as {from}'s {noun} to {to}", lost.len())),
     });
-    lost.iter().map(|(_, arrow)| arrow.to).collect()
+    let is_partition = matches!(command, Command::Cut { .. } | Command::CutOneWay { .. });
+    (lost.iter().map(|(_, arrow)| arrow.to).collect(), is_partition && carrier.is_some())
 }
 
 /// Says so where a message that a told event sent was lost, unless a fault's beat has named it already.
@@ -260,6 +280,32 @@ pub(super) fn add_fates_of_messages(Failure { trace, harm, .. }: &Failure, beats
         beat.messages.extend(copies().map(|(id, _)| *id));
         named.extend(&beat.messages);
         told += 1;
+    }
+}
+
+/// A built-in program's rules only name its handlers, so this says how the bug, and each request, changed the node's state.
+pub(super) async fn add_program_states(reruns: &Reruns, narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
+    let Failure { run, trace, .. } = narrator.failure;
+    if run.lab().code(&run.parameters).is_none() || run.has_external_program() {
+        return;
+    }
+    let strikes = beats.iter().filter(|it| it.purpose == Purpose::Misfire).map(|it| it.event);
+    let is_told = |it: &&OperationRecord| beats.iter().any(|beat| Some(beat.event) == it.completed_by);
+    let requests = trace.story.operations.iter().filter(is_told).filter_map(|it| narrator.response_event(it));
+    let events: SortedSet<EventId> = strikes.chain(requests).collect();
+    let mut replay = Replay::new(&reruns.quickened(run), &reruns.meter);
+    for event in events {
+        let Some(node) = trace.event(event).and_then(|it| it.actor) else { continue };
+        replay.skip_to(event).await;
+        let before = replay.fields(node);
+        replay.skip_to(EventId(event.0 + 1)).await;
+        let after = replay.fields(node);
+        let changes = after.iter().filter_map(|now| {
+            let was =
+                before.iter().find(|it| it.id == now.id && it.value != now.value && !it.value.is_empty())?;
+            Some(format!("{node} changes “{}” from `{}` to `{}`", now.name, was.value, now.value))
+        });
+        beats.extend(changes.take(2).map(|it| Beat::new(event, Purpose::Link, it)));
     }
 }
 
@@ -306,7 +352,11 @@ pub(super) async fn add_crashes(
             Beat::new(
                 it.event,
                 Purpose::Fault,
-                it.sentence.to_string().replacen(" aborts: ", " crashes, because ", 1),
+                it.sentence.to_string().replacen(
+                    " aborts: ",
+                    " crashes before its latest write is durable, because ",
+                    1,
+                ),
             )
         })
         .collect();
@@ -314,14 +364,11 @@ pub(super) async fn add_crashes(
     let mut all = restarts(&failure.trace, failure.harm.event);
     all.retain(|(_, crash, _)| beats.iter().any(|beat| beat.event == *crash));
     for (node, crash, restart) in all.into_iter().take_while(|_| !reruns.is_exhausted()) {
-        let fields = |replay: &Replay<'_>| {
-            replay.simulation.view().actor(node).map(|it| it.fields.clone()).unwrap_or_default()
-        };
         let mut replay = Replay::new(&reruns.quickened(&failure.run), &reruns.meter);
         replay.skip_to(crash).await;
-        let (before, unsynced) = (fields(&replay), replay.simulation.unsynced_writes(node));
+        let (before, unsynced) = (replay.fields(node), replay.simulation.unsynced_writes(node));
         replay.skip_to(EventId(restart.0 + 1)).await;
-        let after = fields(&replay);
+        let after = replay.fields(node);
         if let Some(beat) =
             beats.iter_mut().find(|beat| beat.event == crash && beat.purpose == Purpose::Fault)
         {
@@ -344,7 +391,7 @@ pub(super) async fn add_crashes(
         let Some((.., fixed_restart)) = same else { continue };
         let mut replay = Replay::new(&reruns.quickened(&remedy.run), &reruns.meter);
         replay.skip_to(EventId(fixed_restart.0 + 1)).await;
-        let fixed = fields(&replay);
+        let fixed = replay.fields(node);
         let forgotten = after.iter().filter_map(|now| {
             let name = now.name;
             let was =

@@ -46,6 +46,14 @@ impl Change {
         changed
     }
 
+    /// Whether the lab offers the guarantee that `harm` violates only until this change is made.
+    pub fn withdraws(self, run: &Run, harm: &Harm) -> bool {
+        let claims = |run: &Run| {
+            run.lab().claims(&run.parameters).iter().any(|it| Some(it.guarantee) == harm.guarantee())
+        };
+        claims(run) && !claims(&self.applied_to(run))
+    }
+
     /// The change as `ID=VALUE`.
     pub fn assignment(self, run: &Run) -> String {
         assignment(&self.applied_to(run), self.index)
@@ -63,6 +71,32 @@ pub(super) async fn find(reruns: &Reruns, run: &Run, trace: &Trace, harm: &Harm)
         }
     }
     None
+}
+
+/// Every value of each switch and choice that configures the protocol.
+fn alternatives(run: &Run) -> impl Iterator<Item = Change> {
+    let specs = run.parameters.specs().iter().enumerate();
+    specs.filter(|(_, spec)| !spec.pothole && !SCENARIO_SETTINGS.contains(&spec.id)).flat_map(
+        |(index, spec)| {
+            let values: Vec<ParameterValue> = match spec.kind {
+                ParameterKind::Switch => vec![ParameterValue::Switch(false), ParameterValue::Switch(true)],
+                ParameterKind::Choice(options) => {
+                    (0..options.len() as u8).map(ParameterValue::Choice).collect()
+                }
+                _ => Vec::new(),
+            };
+            values.into_iter().map(move |value| Change { index, value, pothole: None })
+        },
+    )
+}
+
+/// Some potholes also select the mode that they belong to, such as strict quorums, so turning one off withdraws the guarantee
+/// instead of restoring it. Returns the setting that keeps that mode.
+pub(super) fn implied_setting(run: &Run, trace: &Trace, harm: &Harm) -> Option<Change> {
+    let off = candidates(run, trace, harm).into_iter().next()?;
+    let is_needed = off.pothole.is_some() && off.withdraws(run, harm);
+    alternatives(run)
+        .find(|mode| is_needed && !mode.withdraws(run, harm) && !off.withdraws(&mode.applied_to(run), harm))
 }
 
 /// Lists the changes to try, best explanation first: turning off a pothole, choosing a value with which the lab offers the
@@ -97,20 +131,10 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
         !reason.contains(&lab.names().format_setting_with_aliases(&assignment(run, change.index)))
     });
     if !harm.is_failure() {
-        let alternatives = (0..specs.len()).filter(is_relevant).flat_map(|index| {
-            let values: Vec<ParameterValue> = match specs[index].kind {
-                ParameterKind::Switch => vec![ParameterValue::Switch(false), ParameterValue::Switch(true)],
-                ParameterKind::Choice(options) => {
-                    (0..options.len() as u8).map(ParameterValue::Choice).collect()
-                }
-                _ => Vec::new(),
-            };
-            values.into_iter().map(move |value| Change { index, value, pothole: None })
-        });
         let offers_it = |change: &Change| {
             lab.claims(&change.applied_to(run).parameters).iter().any(|claim| claim.guarantee == id)
         };
-        changes.extend(resets.iter().copied().chain(alternatives).filter(offers_it));
+        changes.extend(resets.iter().copied().chain(alternatives(run)).filter(offers_it));
     }
     changes.extend(resets);
     changes

@@ -107,7 +107,19 @@ impl Violated {
             let order = if is_allowed && is_isolation_level(it.id) { all.len() - index } else { *index };
             // An error in a learner's program says more than the silence that follows it.
             let is_internal = it.violation.operations.is_empty() || has_program && it.id == "progress";
-            (promised, !is_lost_write_guarantee(lab, it.id), is_internal, it.id == "progress", order)
+            // A checker can only call another key's or tenant's value unwritten. The lab knows where it came from.
+            let is_vague = it.violation.sentence.contains("no client had tried to write")
+                && all.iter().any(|other| {
+                    other.violation.event == it.violation.event && other.violation.operations.is_empty()
+                });
+            (
+                promised,
+                !is_lost_write_guarantee(lab, it.id),
+                is_vague,
+                is_internal,
+                it.id == "progress",
+                order,
+            )
         };
         all.iter().enumerate().min_by_key(rank).map(|(_, worst)| worst)
     }

@@ -146,18 +146,26 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     let mut story = Story::opening(&harm);
     let margin = margin(&run, &harm);
     let mut reruns = Reruns::new(meter, harm.kind, run.end.min(harm.at + margin));
-    let Some(original) = reproduce(&mut reruns, &run, &harm).await else {
+    let Some(mut original) = reproduce(&mut reruns, &run, &harm).await else {
         story.unknown.push(
             "The causes are unknown, because this run is too long to rerun within the budget.".to_owned(),
         );
         return story;
     };
+    let mut keep = None;
+    if let Some(mode) = fix::implied_setting(&original.run, &original.trace, &original.harm) {
+        let explicit = mode.applied_to(&original.run);
+        let same = reruns.examine(&explicit).await.and_then(|it| Failure::new(explicit, it));
+        if let Some(same) = same.filter(|it| it.harm == original.harm) {
+            (original, keep) = (same, Some(mode.assignment(&run)));
+        }
+    }
     // The fix is the most useful finding, so it gets its share of the budget first.
     let mut remedy = fix::find(&reruns.share(25), &original.run, &original.trace, &original.harm).await;
     if let Some(remedy) = &remedy {
         let diverges_at = crate::compare::first_divergence(&original.trace, &remedy.rerun.trace, EventId(0));
         let (set, diverges_at) = (remedy.change.assignment(&run), diverges_at.map_or(harm.at, |it| it.at));
-        story.fix = Some(Fix { set, sentence: String::new(), diverges_at });
+        story.fix = Some(Fix { set, keep, sentence: String::new(), diverges_at });
     }
     let minimal = conditions::minimize(
         reruns.share(60),
@@ -216,10 +224,12 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         context::add_links(&narrator, &reruns.meter, findings, &counterfactuals, card.cues(), &mut beats)
             .await;
         effects::add_fates_of_messages(&failure, &mut beats);
+        effects::add_program_states(&reruns, &narrator, &mut beats).await;
     }
     if let Some(remedy) = &remedy {
-        mechanism::confirm_strikes(&reruns, &failure, (&misfire, remedy), &mut beats).await;
+        mechanism::confirm_strikes(&reruns, &narrator, (&misfire, remedy), &mut beats).await;
     }
+    narrator.blame_final_lapse(&mut beats);
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);
     story.steps = groups.iter().map(|group| narrator.step(group)).collect();
@@ -279,10 +289,11 @@ fn conclude(
         (Some(it), None, _) => format!("The bug is the pothole “{}”: {doc}", it.title),
         (_, _, None) => "The lab does not promise progress while a fault lasts.".to_owned(),
         (_, _, Some(ViolationCause::NotPromised { sentence })) => {
-            format!("No promise was broken. {sentence}")
+            format!("This is not a bug. {sentence}")
         }
         (_, _, Some(ViolationCause::Pothole { id, title })) => format!(
-            "The pothole “{title}” is on: {} No rerun showed that turning it off is enough to prevent this.",
+            "The pothole “{title}” {}: {} No rerun showed that turning it off is enough to prevent this.",
+            step.map_or_else(|| "is on".to_owned(), |step| format!("changes the rule in step {step}")),
             card.pothole_explanation(id)
                 .or(run.parameters.find(id).ok().map(|(_, spec)| spec.doc))
                 .unwrap_or("")
@@ -302,7 +313,17 @@ fn conclude(
     });
     let Some(fix) = &mut story.fix else { return };
     let set = lab.names().format_setting_with_aliases(&fix.set);
-    fix.sentence = format!("In a rerun with `{set}`, this failure does not happen.");
+    if remedy.is_some_and(|it| it.change.withdraws(run, harm)) {
+        fix.sentence = format!(
+            "A rerun with `{set}` reports no violation, but with that setting the lab does not offer this guarantee."
+        );
+        return;
+    }
+    let keep = fix.keep.iter().map(|it| {
+        format!(" and `{}` (which the pothole implies)", lab.names().format_setting_with_aliases(it))
+    });
+    let keep: String = keep.collect();
+    fix.sentence = format!("In a rerun with `{set}`{keep}, this failure does not happen.");
     if !has_pothole {
         // Of a setting's choices, only the two that are being compared matter.
         let was = remedy

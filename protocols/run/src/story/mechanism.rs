@@ -4,12 +4,13 @@
 //! late. Bisection finds the last event before which the fix still helps. The buggy and the fixed run then go on from there
 //! until they first apply a rule differently.
 
+use super::effects::is_abort;
 use super::fix::{Change, Remedy};
 use super::harm::Harm;
 use super::investigation::Failure;
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
-use super::steps::{Beat, Purpose};
+use super::steps::{Beat, Narrator, Purpose};
 use super::terms::{Terms, mentions};
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
@@ -28,6 +29,8 @@ pub(super) const TOLERANCE: Span = Span::millis(1_000);
 /// What the comparison of the failing run with a fixed one revealed.
 #[derive(Default)]
 pub(super) struct Misfire {
+    /// The pothole that is responsible or, if no fix was found, suspected.
+    pub pothole: Option<&'static str>,
     /// The application of the rule that did the damage.
     pub firing: Option<RuleFiring>,
     /// Other applications of the buggy rule that are part of the same failure.
@@ -62,10 +65,7 @@ pub(super) async fn bisect(reruns: &Reruns, failure: &Failure, change: Change) -
     let (mut in_time, mut too_late) = (0, harm.event.0 + 1);
     let mut probes = [too_late, in_time].into_iter();
     // If the change withdraws the guarantee, it "helps" at any moment.
-    let claims =
-        |run: &Run| run.lab().claims(&run.parameters).iter().any(|it| Some(it.guarantee) == harm.guarantee());
-    let withdraws = claims(run) && !claims(&change.applied_to(run));
-    if harm.is_about_progress() || withdraws || !run.parameters.specs()[change.index].live {
+    if harm.is_about_progress() || change.withdraws(run, harm) || !run.parameters.specs()[change.index].live {
         return None;
     }
     loop {
@@ -79,34 +79,48 @@ pub(super) async fn bisect(reruns: &Reruns, failure: &Failure, change: Change) -
     }
 }
 
-/// Withdraws the blame from each further strike of the bug that the harm does not depend on. A strike keeps it only if a rerun with
-/// the fix in force for just that event avoids or postpones the harm.
+/// Decides which other beats share the blame with the strike that the bisection found, which is only the last that the harm needs.
+///
+/// A lapse counts if it is about the same entry or slot as the harm, or is by a node that the violation names. Any other strike
+/// counts only if a rerun with the fix in force for just that event avoids or postpones the harm.
 pub(super) async fn confirm_strikes(
     reruns: &Reruns,
-    failure: &Failure,
+    narrator: &Narrator<'_>,
     (misfire, remedy): (&Misfire, &Remedy),
     beats: &mut [Beat],
 ) {
-    let (Failure { run, harm, .. }, change) = (failure, remedy.change);
+    let (failure @ Failure { run, harm, .. }, change) = (narrator.failure, remedy.change);
     let Some((first, value)) = misfire.firing.as_ref().zip(run.parameters.value_at(change.index)) else {
         return;
     };
-    // No single strike decides a harm that builds up.
-    if harm.is_gradual() || !run.parameters.specs()[change.index].live {
-        return;
-    }
     let reruns = Reruns { until: reruns.until.min(harm.at + TOLERANCE), ..reruns.clone() };
-    for beat in beats.iter_mut().filter(|it| it.purpose == Purpose::Misfire && it.event != first.event) {
-        let before = failure.position_after_events(beat.event.0);
-        let after = failure.trace.event(beat.event).map_or(harm.at, |it| it.at) + Span(1);
-        let mended = changed_from(
-            &changed_from(run, change, before),
-            Change { value, ..change },
-            RunPosition::at(after),
-        );
-        if reruns.test(&mended).await.is_none_or(|it| it.harm.is_some_and(|again| again.at == harm.at)) {
-            beat.purpose = Purpose::Link;
+    let is_other =
+        |it: &&mut Beat| matches!(it.purpose, Purpose::Misfire | Purpose::Link) && it.event != first.event;
+    for beat in beats.iter_mut().filter(is_other) {
+        let mut strikes =
+            narrator.rules_in(beat.event).iter().filter(|it| misfire.buggy_rules.contains(&it.rule_id));
+        let lapse =
+            strikes.find(|it| is_lapse(it) && wording(it) == wording(first) && it.event < first.event);
+        if lapse.is_none() && beat.purpose == Purpose::Link {
+            continue;
         }
+        let is_evident = lapse.is_some_and(|it| {
+            Terms::of(&it.explanation).shares_place(&Terms::of(&harm.evidence))
+                || mentions(&harm.evidence, &it.actor.to_string())
+        });
+        let is_blamed =
+            if lapse.is_some_and(|it| Terms::of(&it.explanation).strays_from(&Terms::of(&harm.evidence))) {
+                false
+            } else if is_evident || harm.is_gradual() || !run.parameters.specs()[change.index].live {
+                // No single strike decides a harm that builds up.
+                true
+            } else {
+                let mended = changed_from(run, change, failure.position_after_events(beat.event.0));
+                let after = RunPosition::at(narrator.time_of(beat.event) + Span(1));
+                let rerun = reruns.test(&changed_from(&mended, Change { value, ..change }, after)).await;
+                rerun.is_some_and(|it| it.harm.is_none_or(|again| again.at != harm.at))
+            };
+        beat.purpose = if is_blamed { Purpose::Misfire } else { Purpose::Link };
     }
 }
 
@@ -180,7 +194,9 @@ pub(super) async fn find(
     let mut then = differences
         .clone()
         .filter(|other| firing.is_some_and(|it| (other.at, other.actor) == (it.at, it.actor)));
-    let same_rule = then.clone().find(|other| firing.is_some_and(|it| it.rule_id == other.rule_id));
+    let same_rule = then.clone().filter(|other| firing.is_some_and(|it| it.rule_id == other.rule_id));
+    let same_rule =
+        same_rule.min_by_key(|it| Terms::of(&it.explanation).strays_from(&Terms::of(&harm.evidence)));
     // If the fixed run applies the buggy rule in the same words or not at all, another decision at that moment is a coincidence.
     let instead = same_rule
         .or(then.find(|other| change.pothole.is_none() || is_buggy(other) || is_refusal(other)))
@@ -201,7 +217,7 @@ pub(super) async fn find(
             buggy.iter().copied().filter(|it| it.event != first.event && wording(it) == wording(first));
         // Without a bisection, the first such decision may have been harmless.
         let is_guess = (by_bisection.is_none()
-            || instead.is_none() && run.lab().code(&run.parameters).is_none())
+            || instead.is_none() && !is_lapse(first) && run.lab().code(&run.parameters).is_none())
             && !harm.is_gradual()
             && !on_the_way.contains(&first.event);
         let last =
@@ -212,7 +228,30 @@ pub(super) async fn find(
         let for_key = alike.clone().find(|it| !names_key(first) && names_key(it));
         // If the fixed run makes such decisions too, one that it never makes is the likelier cause.
         let unusual = novel.rfind(|it| !is_new(&first) && !is_lapse(first) && on_the_way.contains(&it.event));
+        // A request starves because of what the bug does while it waits.
+        let starved = harm.witnesses.first().and_then(|id| find_operation(trace, *id));
+        let starved = starved.filter(|it| harm.is_about_progress() && first.event < it.invoked_by);
+        let starving = starved.and_then(|request| {
+            alike.clone().find(|it| {
+                it.event > request.invoked_by && mentions(&it.explanation, &request.client.to_string())
+            })
+        });
+        // Fixing the same lapse at a node that the violation does not name may only have shifted the timing.
+        let is_named = |it: &RuleFiring| mentions(&harm.evidence, &it.actor.to_string());
+        let by_victim = alike.clone().rfind(|it| {
+            is_lapse(it)
+                && !is_named(first)
+                && is_named(it)
+                && it.explanation == first.explanation
+                && !it.explanation.contains("fsync")
+        });
+        // A client that accepts a bad response does the harm there and then.
+        let by_client =
+            alike.clone().rfind(|it| is_lapse(it) && it.actor.is_client() && it.event == harm.event);
         strike_before_crash(failure, first, &buggy)
+            .or(by_client)
+            .or(by_victim)
+            .or(starving)
             .or(unusual)
             .or(for_key)
             .or(last)
@@ -238,6 +277,7 @@ pub(super) async fn find(
     buggy_rules.order_with(Ord::cmp);
     buggy_rules.dedup();
     Misfire {
+        pothole: change.pothole.map(|it| it.id),
         firing: firing.cloned(),
         again,
         related,
@@ -270,8 +310,8 @@ fn strike_before_crash<'a>(
     buggy: &[&'a RuleFiring],
 ) -> Option<&'a RuleFiring> {
     let Failure { trace, harm, .. } = failure;
-    let crash = trace.facts.iter().rfind(|it| it.is_crash() && it.event < harm.event)?;
-    let is_about_disk = first.explanation.contains("fsync");
+    let crash = trace.facts.iter().rfind(|it| (it.is_crash() || is_abort(it)) && it.event < harm.event)?;
+    let is_about_disk = ["fsync", "page cache"].iter().any(|word| first.explanation.contains(word));
     let mut before = buggy.iter().copied().filter(|it| it.actor == crash.actor && it.event < crash.event);
     let last = before.clone().next_back()?;
     let has_fact = |it: &&RuleFiring| {
@@ -279,11 +319,14 @@ fn strike_before_crash<'a>(
     };
     let last = before.rfind(has_fact).unwrap_or(last);
     let is_far = if crash.event < first.event {
-        is_about_disk && crash.actor == first.actor
+        is_about_disk
     } else {
         last.at.since(first.at).0 > TOLERANCE.0 / 2
+            || is_about_disk
+                && !trace.facts.iter().any(|it| it.actor == first.actor && (it.is_crash() || is_abort(&it)))
     };
-    (is_lapse(last) == is_lapse(first) && last.rule_id == first.rule_id && is_far).then_some(last)
+    let is_alike = is_lapse(last) == is_lapse(first) && last.rule_id == first.rule_id;
+    ((is_alike || is_about_disk && is_lapse(last)) && is_far).then_some(last)
 }
 
 /// If the same node makes the same decision again at once, and only then loses a message, that is the time that counts.
@@ -330,7 +373,9 @@ pub(super) fn last_of_pothole(failure: &Failure, firings: &[RuleFiring], card: &
     let is_buggy = |it: &&RuleFiring| {
         it.event <= harm.event && card.rule(it.rule_id).is_some_and(|rule| rule.is_changed_by_pothole(id))
     };
-    Misfire { firing: firings.iter().rfind(is_buggy).cloned(), ..Misfire::default() }
+    let mut strikes = firings.iter().filter(is_buggy);
+    let firing = strikes.clone().rfind(|it| is_lapse(it)).or(strikes.next_back());
+    Misfire { pothole: Some(id), firing: firing.cloned(), ..Misfire::default() }
 }
 
 /// The same bug often strikes twice: once to create the bad state, and once to act on it. Given the `first` strike that was

@@ -14,9 +14,10 @@
 //! | `replay` | What did the nodes compare, hold and send at that moment? |
 //! | `effects`, `consequences`, `context`, `program` | What did each fault do, what connects the steps, and which lines of a program ran? |
 //! | `cues`, `signs`, `terms` | Which other events are worth telling, and are two sentences about the same thing? |
-//! | `steps`, `markdown` | How is it told? |
+//! | `steps`, `arrivals`, `markdown` | How is it told? |
 
 pub mod anomaly;
+mod arrivals;
 mod conditions;
 mod consequences;
 mod context;
@@ -147,6 +148,9 @@ pub struct Mechanism {
 pub struct Fix {
     /// The setting, as `ID=VALUE`.
     pub set: String,
+    /// A setting that the pothole implied, and that must be made explicit when the pothole is turned off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep: Option<String>,
     /// Says what happens with it.
     pub sentence: String,
     /// When the runs with and without it first differ.

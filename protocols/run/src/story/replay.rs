@@ -2,12 +2,12 @@
 
 use super::reruns::Meter;
 use crate::run::Run;
-use sim::ids::{EventId, MessageId};
+use sim::ids::{ActorId, EventId, MessageId};
 use sim::lab::{Running, StopReason};
 use sim::rules::RuleFiring;
 use sim::time::{RunPosition, Time};
 use sim::trace::{Trace, TraceRecorder};
-use sim::view::InFlightMessageView;
+use sim::view::{InFlightMessageView, InspectorField};
 
 /// Rules are collected for at most this many events, because each firing is formatted as text.
 pub(super) const MAX_EXPLAINED_EVENTS: u64 = 40_000;
@@ -51,6 +51,11 @@ impl<'a> Replay<'a> {
             }
         }
         firings
+    }
+
+    /// The state that the inspector would show for `actor` now.
+    pub fn fields(&self, actor: ActorId) -> Vec<InspectorField> {
+        self.simulation.view().actor(actor).map(|it| it.fields.clone()).unwrap_or_default()
     }
 
     /// Advances to just before a message arrives or is lost, and returns it. A message that is lost as it is sent is never in

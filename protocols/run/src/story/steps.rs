@@ -12,16 +12,14 @@ use crate::guarantee_status::GuaranteeOfferStatus;
 use crate::history::find_operation;
 use crate::run::Run;
 use crate::sorting::SharedSort;
-use sim::command::{ActorSelector, Command, TimedCommand};
+use sim::command::TimedCommand;
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::kit::{capitalized, join_as_prose_list, with_indefinite_article};
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::ordered::SortedSet;
 use sim::roster::Roster;
 use sim::rules::RuleFiring;
 use sim::time::{Span, Time};
-use sim::timeline_data::{
-    ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, Value,
-};
+use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, Value};
 use sim::trace::{EventKind, FactRecord};
 
 /// The maximum number of the proof's operations that get a beat of their own.
@@ -87,7 +85,7 @@ pub(super) struct Narrator<'a> {
     pub topic: Terms,
     pub firings: &'a [RuleFiring],
     /// The rules that the responsible pothole changes.
-    buggy_rules: Vec<&'static str>,
+    pub buggy_rules: Vec<&'static str>,
     roster: Roster,
 }
 
@@ -273,7 +271,9 @@ impl<'a> Narrator<'a> {
     fn describe_peers(&self, firing: &RuleFiring, misfire: &Misfire) -> Option<String> {
         const NEAR: Span = Span::millis(50);
         let from = self.firings.partition_point(|it| it.at + NEAR < firing.at);
-        let near = self.firings[from..].iter().take_while(|it| it.at <= firing.at + NEAR);
+        let near = self.firings[from..]
+            .iter()
+            .take_while(|it| it.at <= firing.at + NEAR && it.event <= self.failure.harm.event);
         let near = near.filter(|it| {
             it.rule_id == firing.rule_id && self.buggy_rules.contains(&it.rule_id) && is_lapse(it)
         });
@@ -463,103 +463,27 @@ impl<'a> Narrator<'a> {
         facts.map(|fact| self.describe_fact(&fact)).filter(|text| self.is_on_topic(text))
     }
 
-    /// The message that `event` delivers, if its sender was Byzantine at the time.
-    pub fn byzantine_message(&self, event: EventId) -> Option<MessageArrow> {
-        let trace = &self.failure.trace;
-        let EventKind::Deliver(id) = trace.event(event)?.kind else { return None };
-        let arrow = trace.story.arrow(id)?;
-        let is_lying = |(_, timed, mark): (_, &TimedCommand, &ExecutedCommand)| match timed.command {
-            Command::Lie { who: ActorSelector::Actor(who), span, .. } => {
-                who == arrow.from
-                    && mark.at <= arrow.sent
-                    && span.is_none_or(|span| arrow.sent < mark.at + span)
-            }
-            _ => false,
-        };
-        self.failure.commands().any(is_lying).then_some(arrow)
-    }
-
-    /// Says so if a rule acts on a message from a node that has turned Byzantine, unless the rule names that node itself.
-    fn describe_byzantine_sender(&self, firing: &RuleFiring) -> Option<String> {
-        let arrow = self
-            .byzantine_message(firing.event)
-            .filter(|it| !mentions(&firing.explanation, &it.from.to_string()))?;
-        let noun =
-            with_indefinite_article(&TraceExplainer::new(&self.failure.trace).message_type_noun(&arrow));
-        Some(format!("{} receives {noun} from {}, which is Byzantine", arrow.to, arrow.from))
-    }
-
-    /// Whether `event` delivers a message that a fault has held up for a long time.
-    pub fn was_held_up(&self, event: EventId) -> bool {
-        const LONG: Span = Span::millis(150);
-        let story = &self.failure.trace.story;
-        let Some(EventKind::Deliver(id)) = self.failure.trace.event(event).map(|it| it.kind) else {
-            return false;
-        };
-        story.arrow(id).is_some_and(|it| !it.routine && it.ended.since(it.sent) >= LONG)
-            && self.describe_odd_arrival(event).is_some()
-    }
-
-    /// Says so if the message that `event` delivers is a duplicate, or arrives long after it was sent.
-    pub fn describe_odd_arrival(&self, event: EventId) -> Option<String> {
-        /// A message is late if it takes this many times as long as the median of those sent before it.
-        const LATE_FACTOR: u64 = 4;
-        const SAMPLE: usize = 200;
-        let (trace, story) = (&self.failure.trace, &self.failure.trace.story);
-        let EventKind::Deliver(id) = trace.event(event)?.kind else { return None };
-        let arrow = story.arrow(id)?;
-        let what = format!("{}'s {}", arrow.from, TraceExplainer::new(trace).message_type_noun(&arrow));
-        let mut earlier =
-            story.arrows.range(story.arrow_indices_between(arrow.sent, arrow.ended)).filter(|other| {
-                (other.from, other.to) == (arrow.from, arrow.to)
-                    && other.end == MessageOutcome::Delivered
-                    && other.end_event < event
-            });
-        let was_ordered = |words: &[&str]| {
-            story
-                .marks
-                .iter()
-                .any(|mark| mark.event <= event && words.iter().any(|word| mark.text.contains(word)))
-        };
-        let duplicates = was_ordered(&["duplicate"]);
-        if duplicates
-            && earlier.clone().any(|other| (other.sent_by, other.kind) == (arrow.sent_by, arrow.kind))
-        {
-            return Some(format!("{} receives {what} a second time", arrow.to));
-        }
-        if !was_ordered(&["delay", "hold", "reorder", "pause"]) {
-            return None;
-        }
-        let sample = story
-            .arrows
-            .range(..id.0 as usize + 1)
-            .rev()
-            .take(SAMPLE)
-            .filter(|it| it.end == MessageOutcome::Delivered);
-        let mut latencies: Vec<u64> = sample.map(|it| it.ended.since(it.sent).0).collect();
-        latencies.sort_unstable();
-        let overtaken =
-            if earlier.any(|other| other.sent_by > arrow.sent_by) { ", out of order" } else { "" };
-        (arrow.ended.since(arrow.sent).0 > latencies.get(latencies.len() / 2)? * LATE_FACTOR)
-            .then(|| format!("{what} from {} reaches {} only now{overtaken}", arrow.sent, arrow.to))
+    /// Blames a lapse of the buggy rule in the violation's own event. It may be too late for a fix to help, so no rerun finds it.
+    pub fn blame_final_lapse(&self, beats: &mut Vec<Beat>) {
+        let event = self.failure.harm.event;
+        let strikes = self.rules_in(event).iter().filter(|it| self.buggy_rules.contains(&it.rule_id));
+        let lapse = strikes.map(describe_rule).find(|it| it.contains("although") && self.is_on_topic(it));
+        beats.extend(lapse.map(|it| Beat::new(event, Purpose::Misfire, it)));
     }
 
     /// Tells the event at which an invariant failed, without repeating the headline.
     fn detection_beat(&self, harm: &Harm) -> Option<Beat> {
         let mut sentences: Vec<String> = self.significant_facts(harm.event).take(2).collect();
-        if sentences.is_empty() {
+        // A missed deadline is noticed at whichever event comes next.
+        let is_deadline =
+            harm.promised == GuaranteeOfferStatus::OfferedOnceFaultsHeal && harm.evidence.contains("healed");
+        if sentences.is_empty() && !is_deadline {
             let fact =
                 self.failure.trace.facts.iter_for_event(harm.event).find(|fact| fact.name != "started");
             let rule = self.rules_in(harm.event).last().map(describe_rule);
             sentences.extend(fact.map(|fact| self.describe_fact(&fact)).or(rule).filter(|it| !is_gauge(it)));
         }
-        // The last strike may be too late for a fix to help, but it is the one that does the harm.
-        let mut strikes =
-            self.rules_in(harm.event).iter().filter(|it| self.buggy_rules.contains(&it.rule_id));
-        sentences.splice(
-            ..0,
-            strikes.find(|it| is_lapse(it)).map(describe_rule).filter(|it| self.is_on_topic(it)),
-        );
+        sentences.splice(..0, self.describe_overtaking(harm.event));
         if harm.lost_value.is_some() {
             sentences.push(harm.evidence.clone());
         }
@@ -570,6 +494,7 @@ impl<'a> Narrator<'a> {
     /// Puts the beats in order, and merges the closest neighbours until they fit into [`MAX_STEPS`] steps.
     pub fn group(&self, mut beats: Vec<Beat>) -> Vec<Vec<Beat>> {
         beats.order_by(|beat| (beat.event, beat.purpose));
+        let has_many_faults = beats.iter().filter(|beat| beat.fault.is_some()).count() > MAX_STEPS;
         let mut groups: Vec<Vec<Beat>> = beats.into_iter().map(|beat| vec![beat]).collect();
         let cost = |pair: &[Vec<Beat>]| {
             let (left, right) = (&pair[0][pair[0].len() - 1], &pair[1][0]);
@@ -580,6 +505,10 @@ impl<'a> Narrator<'a> {
                 || gap < MILLISECOND && (is_alike || left.purpose == Purpose::Fault)
             {
                 true => 0,
+                // A long series of faults shares a step, which leaves the others for the mechanism.
+                false if has_many_faults && pair.iter().flatten().all(|it| it.purpose == Purpose::Fault) => {
+                    length as u64
+                }
                 false => {
                     (1 + gap.isqrt()).saturating_mul((length * length) as u64 * if is_alike { 1 } else { 2 })
                 }

@@ -271,12 +271,12 @@ impl MetadataService {
         }
         let shard = context.settings().shard_id_with_range(&hottest);
         let has_room = self.shard_map.shards.len() < MAX_SHARDS;
-        context.report_fact(Fact::Hot { shard, share: u64::from(share), room: has_room });
+        context.report_fact(Fact::Hot { shard: shard.clone(), share: u64::from(share), room: has_room });
         if context.settings().potholes.no_split || !has_room {
-            return context.rule("hot", || format!("does not split shard {}, although it receives {share} % of all requests (the threshold is {threshold} %)", hottest.id));
+            return context.rule("hot", || format!("does not split shard {shard}, although it receives {share} % of all requests (the threshold is {threshold} %)"));
         }
         let split_position = self.best_split_position(&hottest);
-        context.rule("hot", || format!("decides to split shard {} at key k{split_position}, because it receives {share} % of all requests (the threshold is {threshold} %)", hottest.id));
+        context.rule("hot", || format!("decides to split shard {shard} at key k{split_position}, because it receives {share} % of all requests (the threshold is {threshold} %)"));
         self.try_begin_split(hottest.id, split_position, context);
     }
 

@@ -195,15 +195,15 @@ impl Server {
             self.write_disk_record(DiskRecord::BeginHandoff { shard, new_owner, new_epoch }, context);
         }
         let potholes = context.settings().potholes;
-        let keys = potholes.serve_while_moving.then(|| self.shard_id_with_range(shard, context));
-        context.rule("handoff", || match keys {
-            Some(keys) => format!("sends a copy of shard {keys} to {new_owner}, but keeps serving it"),
-            _ if sends_again => format!("resends shard {shard} to {new_owner}, because the move has not been confirmed"),
+        let keys = self.shard_id_with_range(shard, context);
+        context.rule("handoff", || match potholes.serve_while_moving {
+            true => format!("sends a copy of shard {keys} to {new_owner}, but keeps serving it"),
+            _ if sends_again => format!("resends shard {keys} to {new_owner}, because the move has not been confirmed"),
             _ if potholes.handover_before_fsync => format!(
-                "stops serving shard {shard} and sends it to {new_owner} before its record of the handoff is durable"
+                "stops serving shard {keys} and sends it to {new_owner} before its record of the handoff is durable"
             ),
             _ => format!(
-                "stops serving shard {shard}, and will send it to {new_owner} once its record of the handoff is durable"
+                "stops serving shard {keys}, and will send it to {new_owner} once its record of the handoff is durable"
             ),
         });
         let pending_sync = self.unsynced_writes.pending_sync().filter(|_| !potholes.handover_before_fsync);
