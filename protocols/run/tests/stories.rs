@@ -92,6 +92,10 @@ fn reruns_confirm_the_story_of_every_pothole() {
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
         run.chaos = ChaosLevel::High;
         run.lab().quick().iter().chain([&set]).for_each(|set| run.parameters.assign(set).unwrap());
+        // SWIM replies from memory by default, so fixing this pothole changes a run only if replies should wait for the disk.
+        if set == "ack_without_work=on" {
+            run.parameters.assign("check_disk=on").unwrap();
+        }
         let (story, pothole) = (tell(&run), set.split('=').next().unwrap());
         let card = RuleCard::parse(run.lab().card()).unwrap();
         let rule = story.mechanism.as_ref().filter(|it| it.step.is_some()).and_then(|it| card.rule(&it.rule));

@@ -46,6 +46,6 @@ pub(super) const TERMS: &[Term] = &[
         "The operations that clients perform in a test, together with the guarantees that their results are checked against.")
         .with_lesson("first-program"),
     define_term("Rhai", "yours",
-        "The scripting language in which you write your own protocols in Potholes. Its syntax resembles Rust and JavaScript.")
+        "A scripting language in which you can write your own protocols in Potholes. Its syntax resembles Rust and JavaScript.")
         .with_lesson("first-program"),
 ];

@@ -99,8 +99,7 @@ pub(super) async fn confirm_strikes(
     for beat in beats.iter_mut().filter(is_other) {
         let mut strikes =
             narrator.rules_in(beat.event).iter().filter(|it| misfire.buggy_rules.contains(&it.rule_id));
-        let lapse =
-            strikes.find(|it| is_lapse(it) && wording(it) == wording(first) && it.event < first.event);
+        let lapse = strikes.find(|it| is_lapse(it) && it.event < first.event);
         if lapse.is_none() && beat.purpose == Purpose::Link {
             continue;
         }
