@@ -217,7 +217,7 @@ pub enum CliCommand {
     Picture(ScreenshotArgs),
     /// Grade students' submissions for an assignment, and print one line per submission.
     ///
-    /// The exit code is 1 if any submission does not pass, or 2 if any cannot be read.
+    /// The exit code is 1 if any submission does not pass, 2 if any cannot be read, or 3 if grading one reaches a limit.
     Grade(GradeArgs),
     /// Serve the web app on the local network and show its URL as a QR code.
     ///
