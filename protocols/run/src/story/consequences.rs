@@ -50,7 +50,7 @@ fn significant_facts(trace: &Trace, from: EventId, until: Time) -> impl Iterator
 fn unmatched(ours: &Trace, theirs: &Trace, from: EventId, until: Time) -> Vec<Difference> {
     let key = |fact: &FactRecord<'_>| {
         let text = fact.sentence.to_string();
-        wording(&text) + &actors_in(&text).take(2).collect::<String>()
+        actors_in(&text).take(2).fold(wording(&text), |key, actor| key + actor)
     };
     let mut counts = SortedMap::<String, i64>::new();
     for fact in significant_facts(theirs, from, until + SLACK) {

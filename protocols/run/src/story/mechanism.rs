@@ -99,7 +99,8 @@ pub(super) async fn confirm_strikes(
     for beat in beats.iter_mut().filter(is_other) {
         let mut strikes =
             narrator.rules_in(beat.event).iter().filter(|it| misfire.buggy_rules.contains(&it.rule_id));
-        let lapse = strikes.find(|it| is_lapse(it) && it.event < first.event);
+        let is_told = |it: &RuleFiring| beat.sentences.iter().any(|said| said.contains(&it.explanation));
+        let lapse = strikes.find(|it| is_lapse(it) && it.event < first.event && is_told(it));
         if lapse.is_none() && beat.purpose == Purpose::Link {
             continue;
         }
@@ -244,12 +245,15 @@ pub(super) async fn find(
                 && it.explanation == first.explanation
                 && !it.explanation.contains("fsync")
         });
+        let first_refusal =
+            alike.clone().find(|it| is_refusal(it) && is_new(it) && !is_named(first) && is_named(it));
         // A client that accepts a bad response does the harm there and then.
         let by_client =
             alike.clone().rfind(|it| is_lapse(it) && it.actor.is_client() && it.event == harm.event);
         strike_before_crash(failure, first, &buggy)
             .or(by_client)
             .or(by_victim)
+            .or(first_refusal)
             .or(starving)
             .or(unusual)
             .or(for_key)
@@ -309,8 +313,10 @@ fn strike_before_crash<'a>(
     buggy: &[&'a RuleFiring],
 ) -> Option<&'a RuleFiring> {
     let Failure { trace, harm, .. } = failure;
-    let crash = trace.facts.iter().rfind(|it| (it.is_crash() || is_abort(it)) && it.event < harm.event)?;
-    let is_about_disk = ["fsync", "page cache"].iter().any(|word| first.explanation.contains(word));
+    let crashes = trace.facts.iter().filter(|it| (it.is_crash() || is_abort(it)) && it.event < harm.event);
+    let crash = crashes.max_by_key(|it| (it.actor == first.actor && it.event < first.event, it.event))?;
+    let is_about_disk =
+        ["fsync", "page cache", "not persist"].iter().any(|word| first.explanation.contains(word));
     let mut before = buggy.iter().copied().filter(|it| it.actor == crash.actor && it.event < crash.event);
     let last = before.clone().next_back()?;
     let has_fact = |it: &&RuleFiring| {
