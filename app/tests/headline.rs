@@ -86,8 +86,15 @@ fn a_read_that_misses_an_acknowledged_write_is_a_stale_read() {
 
 #[test]
 fn a_read_of_a_value_that_nobody_wrote_is_not_called_stale() {
+    let run = "potholes 1\nlab derived\nset load=off\nset drop_if_older=on\nseed 16\nfor 388ms\n\
+        at 200ms get c1 offer\nat 250ms put c3 offer=dates\n";
+    assert_eq!(headline_of_file(run), (Verdict::Violated, "Read of unwritten value".to_owned()));
+}
+
+#[test]
+fn a_lab_that_knows_where_a_value_came_from_names_the_anomaly() {
     let leak = headline_of_file(include_str!("../gallery/somebody-elses-answer.txt"));
-    assert_eq!(leak, (Verdict::Violated, "Read of unwritten value".to_owned()));
+    assert_eq!(leak, (Verdict::Violated, "Data leaked to another tenant".to_owned()));
 }
 
 #[test]

@@ -121,7 +121,7 @@ fn for_those_who_write_protocols() {
 #[test]
 fn for_those_who_write_python_nodes() {
     let folder = Folder::new();
-    assert!(follow(&page("protocols/yours/PYTHON.md"), &folder) >= 4);
+    assert!(follow(&page("app/PYTHON.md"), &folder) >= 4);
     std::fs::write(folder.file("store.py"), page("protocols/yours/tests/data/async_store.py")).unwrap();
     for line in [
         "potholes run yours --code node.py --set workload=broadcast --for 5s",
@@ -166,7 +166,7 @@ fn links_lead_somewhere() {
         "protocols/README.md",
         "protocols/check/README.md",
         "protocols/sim/README.md",
-        "protocols/yours/PYTHON.md",
+        "app/PYTHON.md",
     ] {
         let folder = root.join(path).parent().unwrap().to_owned();
         for rest in page(path).split("](").skip(1) {

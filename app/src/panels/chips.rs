@@ -63,7 +63,7 @@ fn show_invitation(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if Button::secondary("Break it for me").show(ui).clicked() {
         actions.push(UiAction::Window(Key::SearchForViolation));
     }
-    if Button::secondary("How it works").tooltip(state.lab().about().summary).show(ui).clicked() {
+    if Button::secondary("Introduction").tooltip(state.lab().about().summary).show(ui).clicked() {
         actions.extend([UiAction::Select(Selection::None), UiAction::ShowTab(SidePanelTab::Inspector)]);
     }
 }

@@ -49,13 +49,13 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
 fn an_untouched_lab_offers_a_first_step_until_the_learner_takes_one() {
     let mut window = harness(DESK, lab("raft", 8, &[]));
     window.run_steps(3);
-    window.get_by_label("How it works").click();
+    window.get_by_label("Introduction").click();
     window.run_steps(3);
     window.get_by_label("About this lab");
     let crash = sim::command::parse_command("crash n1").unwrap();
     window.state_mut().state_mut().apply_action(UiAction::Do(crash));
     window.run_steps(3);
-    assert!(window.query_by_label("How it works").is_none());
+    assert!(window.query_by_label("Introduction").is_none());
 }
 
 #[test]

@@ -171,13 +171,13 @@ fn a_tell_line_adds_the_event_that_it_names() {
          at 10ms transact c2 rice bread to p1\nat 462ms pause n3 for 2.139s\n\
          at 500ms transact c2 oats flour to p1\nat 2.468s transact c2 mint peas to p1\n",
     );
-    let tells_of_marker = |card: &str| {
+    let tells_of_failover = |card: &str| {
         let mut builder = StoryBuilder::new(&run, harm_of(&run).unwrap(), RuleCard::parse(card).unwrap());
         while !builder.advance(u64::MAX) {}
-        builder.story().steps.iter().any(|step| step.text.contains("commit marker"))
+        builder.story().steps.iter().any(|step| step.text.contains("to lead p0"))
     };
     let without: Vec<&str> = run.lab().card().lines().filter(|line| !line.starts_with("  - Tell")).collect();
-    assert!(tells_of_marker(run.lab().card()) && !tells_of_marker(&without.join("\n")));
+    assert!(tells_of_failover(run.lab().card()) && !tells_of_failover(&without.join("\n")));
 }
 
 #[test]

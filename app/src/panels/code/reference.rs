@@ -1,4 +1,4 @@
-//! The language references: `protocols/yours/PYTHON.md` and `app/RHAI.md`.
+//! The language references: `app/PYTHON.md` and `app/RHAI.md`.
 //!
 //! The files use a subset of Markdown: headings, paragraphs, lists, code blocks and tables, with inline code, bold text and links.
 
@@ -13,7 +13,7 @@ use crate::panels::loading;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
 
-const PYTHON_REFERENCE: DownloadableText = text_file!("../protocols/yours/PYTHON.md");
+const PYTHON_REFERENCE: DownloadableText = text_file!("PYTHON.md");
 const RHAI_REFERENCE: DownloadableText = text_file!("RHAI.md");
 /// The languages that a table can compare with Rhai, in the order of its columns.
 const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
