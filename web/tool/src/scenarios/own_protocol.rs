@@ -169,6 +169,8 @@ fn stops_runaway_programs(env: &TestEnvironment<'_>) -> Result<()> {
         friend.wait_until(&is_told, FAILURE_SEARCH_TIMEOUT, name)?;
         run_palette_command(&friend, "Your first protocol: an echo server")?;
         friend.wait_until_app_state_satisfies("s.lesson?.name === 'first-program'")?;
+        // An open tab keeps running, and would slow down the cases that follow.
+        friend.eval_js("setTimeout(() => location.replace('about:blank'), 100); true")?;
     }
     println!("        {} bytes of memory", page.wasm_memory_bytes()?);
     println!("        benchmark: the slowest program takes {longest:.2} s of CPU time");
