@@ -122,8 +122,8 @@
 
   // Downloads the WebAssembly module and reports progress. The total size comes from the build, because `Content-Length` is the
   // compressed size.
-  async function fetchProgram() {
-    const response = await fetch(`potholes_bg.wasm?v=${VERSION}`);
+  async function fetchProgram(cache) {
+    const response = await fetch(`potholes_bg.wasm?v=${VERSION}`, { cache });
     if (!response.ok) throw new Error(`The app could not be downloaded (HTTP status ${response.status}).`);
     const next = pieces(response.body);
     let got = 0;
@@ -457,8 +457,10 @@
     navigator.serviceWorker.register('sw.js').catch((error) => console.info('Could not cache Potholes for offline use:', error));
   }
 
-  // Start the download and streaming compilation first, because testing for WebGL alone can take a second.
-  const compiled = hasWasm() ? WebAssembly.compileStreaming(fetchProgram()) : null;
+  // Start the download and streaming compilation first, because testing for WebGL alone can take a second. A download that
+  // breaks off is tried once more, without the browser's cache.
+  const compile = (cache) => WebAssembly.compileStreaming(fetchProgram(cache));
+  const compiled = hasWasm() ? compile('default').catch(() => compile('reload')) : null;
   // The error is reported where the promise is awaited.
   compiled?.catch(() => {});
   if (compiled && startsWithReading()) download = fetchRest('default');
