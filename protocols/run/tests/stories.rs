@@ -92,10 +92,6 @@ fn reruns_confirm_the_story_of_every_pothole() {
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
         run.chaos = ChaosLevel::High;
         run.lab().quick().iter().chain([&set]).for_each(|set| run.parameters.assign(set).unwrap());
-        // SWIM replies from memory by default, so fixing this pothole changes a run only if replies should wait for the disk.
-        if set == "ack_without_work=on" {
-            run.parameters.assign("check_disk=on").unwrap();
-        }
         let (story, pothole) = (tell(&run), set.split('=').next().unwrap());
         let card = RuleCard::parse(run.lab().card()).unwrap();
         let rule = story.mechanism.as_ref().filter(|it| it.step.is_some()).and_then(|it| card.rule(&it.rule));
@@ -154,7 +150,7 @@ fn every_tell_line_quotes_its_lab() {
             for part in cue
                 .parts
                 .iter()
-                .filter(|it| !["{culprit}", "{other}", "{named}", "{value}"].contains(&it.as_str()))
+                .filter(|it| !["{culprit}", "{other}", "{named}", "{crashed}", "{value}"].contains(&it.as_str()))
             {
                 assert!(files.iter().any(|it| it.text.contains(part)), "{id}, {}: “{part}”", cue.pothole_id);
                 count += 1;

@@ -92,7 +92,7 @@ fn describe_lie(narrator: &Narrator<'_>, event: EventId) -> Option<String> {
 async fn collect_clues<'a>(
     narrator: &Narrator<'a>,
     meter: &Meter,
-    is_cued: impl Fn(&str) -> bool,
+    is_cued: impl Fn(EventId, &str) -> bool,
 ) -> Vec<Clue<'a>> {
     let Failure { trace, harm, .. } = narrator.failure;
     let operations = &trace.story.operations;
@@ -115,7 +115,7 @@ async fn collect_clues<'a>(
     let mut clues = Vec::new();
     for (event, actor, kind, text, fact) in all {
         let is_routine = fact.as_ref().map_or(actor.is_client(), is_noise) || is_gauge(&text);
-        if narrator.time_of(event) == Time::ZERO || is_routine && !is_cued(&text) {
+        if narrator.time_of(event) == Time::ZERO || is_routine && !is_cued(event, &text) {
             continue;
         }
         clues.push(Clue {
@@ -144,7 +144,7 @@ pub(super) async fn add_links(
     beats: &mut Vec<Beat>,
 ) {
     let cues = cues::Cues::new(narrator, misfire, cues);
-    let mut clues = collect_clues(narrator, meter, |text| cues.any_matches(text)).await;
+    let mut clues = collect_clues(narrator, meter, |event, text| cues.any_matches(event, text)).await;
     let failure = narrator.failure;
     let internal = remedy.and_then(|remedy| failure.first_internal_violation(remedy));
     let own = Some((&failure.harm.evidence, failure.harm.event)).filter(|_| !failure.has_proof());

@@ -4,11 +4,12 @@
 //! the events that happened in the run.
 
 use super::context::Clue;
+use super::effects::is_abort;
 use super::mechanism::Misfire;
-use super::steps::{Beat, Narrator};
-use super::terms::{mentions, restates};
+use super::steps::{Beat, Narrator, describe_rule};
+use super::terms::{Terms, mentions, restates};
 use sim::ids::{ActorId, EventId};
-use sim::rules::Cue;
+use sim::rules::{Cue, RuleFiring};
 use std::cmp::Ordering;
 
 /// The cues of the pothole that is responsible for a failure.
@@ -21,20 +22,43 @@ pub(super) struct Cues<'a> {
 
 impl<'a> Cues<'a> {
     pub fn new(narrator: &'a Narrator<'a>, misfire: &Misfire, all: &'a [Cue]) -> Self {
-        let cues = all.iter().filter(|cue| Some(&*cue.pothole_id) == misfire.pothole).collect();
+        let cues = all.iter().filter(|cue| cue.pothole_id == misfire.entry && !cue.is_blame).collect();
         Self { narrator, cues, strike: misfire.firing.as_ref().map(|it| (it.event, it.actor)) }
     }
 
-    pub fn any_matches(&self, text: &str) -> bool {
-        self.cues.iter().any(|cue| self.matches(cue, text))
+    /// The `Blame` lines under the card's `entry`.
+    pub fn for_blame(narrator: &'a Narrator<'a>, entry: &str, all: &'a [Cue]) -> Self {
+        let cues = all.iter().filter(|cue| cue.pothole_id == entry && cue.is_blame).collect();
+        Self { narrator, cues, strike: None }
     }
 
-    fn matches(&self, cue: &Cue, text: &str) -> bool {
-        cue.parts.iter().try_fold(text, |rest, part| self.text_after(part, rest)).is_some()
+    /// Chooses the strike that these `Blame` lines describe. `found` is the one that the reruns point to.
+    pub fn choose_strike<'f>(&self, found: Option<&RuleFiring>, strikes: &[&'f RuleFiring]) -> Option<&'f RuleFiring> {
+        let topic = Terms::of(&self.narrator.failure.harm.evidence);
+        let target = found.map_or(self.narrator.failure.harm.event, |it| it.event);
+        self.cues.iter().find_map(|cue| {
+            let matching = strikes.iter().copied().filter(|it| self.matches(cue, it.event, &describe_rule(it)));
+            matching.min_by_key(|it| {
+                let distance = match cue.pick {
+                    Ordering::Less => it.event.0,
+                    Ordering::Equal => it.event.0.abs_diff(target.0),
+                    Ordering::Greater => u64::MAX - it.event.0,
+                };
+                (Terms::of(&it.explanation).strays_from(&topic), distance, Some(*it) != found)
+            })
+        })
     }
 
-    /// What follows the first occurrence of a pattern's `part` in `text`.
-    fn text_after<'t>(&self, part: &str, text: &'t str) -> Option<&'t str> {
+    pub fn any_matches(&self, event: EventId, text: &str) -> bool {
+        self.cues.iter().any(|cue| self.matches(cue, event, text))
+    }
+
+    fn matches(&self, cue: &Cue, event: EventId, text: &str) -> bool {
+        cue.parts.iter().try_fold(text, |rest, part| self.text_after(part, event, rest)).is_some()
+    }
+
+    /// What follows the first occurrence of a pattern's `part` in `text`, which describes `event`.
+    fn text_after<'t>(&self, part: &str, event: EventId, text: &'t str) -> Option<&'t str> {
         let Narrator { failure, values, witnesses, .. } = self.narrator;
         let after = |word: &str| text.split_once(word).map(|(_, rest)| rest);
         if part == "{value}" {
@@ -52,6 +76,10 @@ impl<'a> Cues<'a> {
         let fits = match part {
             "{culprit}" => is_culprit,
             "{other}" => !is_culprit,
+            "{crashed}" => ["crashed", "aborted"].into_iter().any(|name| {
+                let mut facts = failure.trace.facts_by_name_up_to(failure.harm.event, name);
+                facts.any(|it| it.actor == actor && it.event >= event && (it.is_crash() || is_abort(&it)))
+            }),
             "{named}" => {
                 [&failure.harm.evidence, &failure.harm.sentence].iter().any(|it| mentions(it, word))
                     || witnesses.iter().any(|it| it.client == actor)
@@ -70,7 +98,7 @@ impl<'a> Cues<'a> {
             };
             // A repeated cue asks for another event.
             let candidates = clues.iter().filter(|it| {
-                is_on_side(it) && self.matches(cue, &it.text) && !chosen.contains(&(it.event, &cue.parts))
+                is_on_side(it) && self.matches(cue, it.event, &it.text) && !chosen.contains(&(it.event, &cue.parts))
             });
             let best = candidates.max_by_key(|it| {
                 let order = match cue.pick {

@@ -4,6 +4,7 @@ use super::conditions::{assignment, changed_settings, is_valid};
 use super::harm::Harm;
 use super::reruns::{Rerun, Reruns};
 use crate::blame;
+use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::run::Run;
 use crate::sorting::SharedSort;
 use sim::command::Command;
@@ -94,9 +95,14 @@ fn alternatives(run: &Run) -> impl Iterator<Item = Change> {
 /// instead of restoring it. Returns the setting that keeps that mode.
 pub(super) fn implied_setting(run: &Run, trace: &Trace, harm: &Harm) -> Option<Change> {
     let off = candidates(run, trace, harm).into_iter().next()?;
-    let is_needed = off.pothole.is_some() && off.withdraws(run, harm);
-    alternatives(run)
-        .find(|mode| is_needed && !mode.withdraws(run, harm) && !off.withdraws(&mode.applied_to(run), harm))
+    let id = harm.guarantee()?;
+    // The mode may also be what puts the run's faults within the fault model.
+    let excuses = |run: &Run| {
+        let cause = attribute_violation(&off.applied_to(run), trace, id, harm.event);
+        off.withdraws(run, harm) || matches!(cause, ViolationCause::Outside { .. })
+    };
+    let is_needed = off.pothole.is_some() && excuses(run);
+    alternatives(run).find(|mode| is_needed && !mode.withdraws(run, harm) && !excuses(&mode.applied_to(run)))
 }
 
 /// Lists the changes to try, best explanation first: turning off a pothole, choosing a value with which the lab offers the

@@ -227,7 +227,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         effects::add_program_states(&reruns, &narrator, &mut beats).await;
     }
     if let Some(remedy) = &remedy {
-        mechanism::confirm_strikes(&reruns, &narrator, (&misfire, remedy), &mut beats).await;
+        mechanism::confirm_strikes(&reruns, &narrator, (&misfire, remedy), &card, &mut beats).await;
     }
     narrator.blame_final_lapse(&mut beats);
     story.messages = narrator.messages_of(&beats);
@@ -300,6 +300,9 @@ fn conclude(
         ),
         (_, _, Some(blame)) => blame.describe_for_lab(lab),
     };
+    if let Some(account) = card.pothole_explanation(&misfire.entry).filter(|_| misfire.entry.contains('=')) {
+        story.cause = format!("{} {account}", story.cause);
+    }
     let changed = |id| card.rules.iter().find(|rule| rule.is_changed_by_pothole(id));
     let has_pothole = pothole.is_some();
     let pothole = pothole.map(|pothole| pothole.id).or(suspect);
@@ -324,7 +327,7 @@ fn conclude(
     });
     let keep: String = keep.collect();
     fix.sentence = format!("In a rerun with `{set}`{keep}, this failure does not happen.");
-    if !has_pothole {
+    if !has_pothole && card.pothole_explanation(&misfire.entry).is_none() {
         // Of a setting's choices, only the two that are being compared matter.
         let was = remedy
             .map(|it| lab.names().format_setting_with_aliases(&assignment(run, it.change.index)))

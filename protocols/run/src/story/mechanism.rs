@@ -4,13 +4,15 @@
 //! late. Bisection finds the last event before which the fix still helps. The buggy and the fixed run then go on from there
 //! until they first apply a rule differently.
 
+use super::conditions::assignment;
+use super::cues::Cues;
 use super::effects::is_abort;
 use super::fix::{Change, Remedy};
 use super::harm::Harm;
 use super::investigation::Failure;
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
-use super::steps::{Beat, Narrator, Purpose};
+use super::steps::{Beat, Narrator, Purpose, describe_rule};
 use super::terms::{Terms, mentions};
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
@@ -29,8 +31,10 @@ pub(super) const TOLERANCE: Span = Span::millis(1_000);
 /// What the comparison of the failing run with a fixed one revealed.
 #[derive(Default)]
 pub(super) struct Misfire {
-    /// The pothole that is responsible or, if no fix was found, suspected.
-    pub pothole: Option<&'static str>,
+    /// The heading of the card's entry on the cause: a pothole's ID, or a setting as `ID=VALUE`.
+    pub entry: String,
+    /// Whether a `Blame` line describes `firing`.
+    pub is_described: bool,
     /// The application of the rule that did the damage.
     pub firing: Option<RuleFiring>,
     /// Other applications of the buggy rule that are part of the same failure.
@@ -87,6 +91,7 @@ pub(super) async fn confirm_strikes(
     reruns: &Reruns,
     narrator: &Narrator<'_>,
     (misfire, remedy): (&Misfire, &Remedy),
+    card: &RuleCard,
     beats: &mut [Beat],
 ) {
     let (failure @ Failure { run, harm, .. }, change) = (narrator.failure, remedy.change);
@@ -94,22 +99,28 @@ pub(super) async fn confirm_strikes(
         return;
     };
     let reruns = Reruns { until: reruns.until.min(harm.at + TOLERANCE), ..reruns.clone() };
+    let (topic, blame) = (Terms::of(&harm.evidence), Cues::for_blame(narrator, &misfire.entry, card.cues()));
     let is_other =
         |it: &&mut Beat| matches!(it.purpose, Purpose::Misfire | Purpose::Link) && it.event != first.event;
     for beat in beats.iter_mut().filter(is_other) {
         let mut strikes =
             narrator.rules_in(beat.event).iter().filter(|it| misfire.buggy_rules.contains(&it.rule_id));
         let is_told = |it: &RuleFiring| beat.sentences.iter().any(|said| said.contains(&it.explanation));
+        let is_described = |it: &RuleFiring| blame.any_matches(it.event, &describe_rule(it));
+        if misfire.is_described && !strikes.clone().any(is_described) {
+            beat.purpose = Purpose::Link;
+            continue;
+        }
         let lapse = strikes.find(|it| is_lapse(it) && it.event < first.event && is_told(it));
         if lapse.is_none() && beat.purpose == Purpose::Link {
             continue;
         }
         let is_evident = lapse.is_some_and(|it| {
-            Terms::of(&it.explanation).shares_place(&Terms::of(&harm.evidence))
+            Terms::of(&it.explanation).shares_place(&topic)
                 || mentions(&harm.evidence, &it.actor.to_string())
         });
         let is_blamed =
-            if lapse.is_some_and(|it| Terms::of(&it.explanation).strays_from(&Terms::of(&harm.evidence))) {
+            if lapse.is_some_and(|it| Terms::of(&it.explanation).strays_from(&topic)) {
                 false
             } else if is_evident || harm.is_gradual() || !run.parameters.specs()[change.index].live {
                 // No single strike decides a harm that builds up.
@@ -261,6 +272,11 @@ pub(super) async fn find(
             .or(strike_on_topic(failure, first, &buggy))
             .or(strike_with_loss(trace, first, &buggy))
     });
+    let entry = change.pothole.map_or_else(|| assignment(run, change.index), |it| it.id.to_owned());
+    let narrator = Narrator::new(failure, firings);
+    let strikes: Vec<&RuleFiring> = until_harm().filter(is_buggy).collect();
+    let described = Cues::for_blame(&narrator, &entry, card.cues()).choose_strike(better.or(firing), &strikes);
+    let better = described.or(better).filter(|it| Some(*it) != firing);
     let (firing, instead) = if better.is_some() { (better, None) } else { (firing, instead) };
     let others = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
     let (again, related): (Vec<_>, Vec<_>) = others.into_iter().partition(|it| {
@@ -280,7 +296,8 @@ pub(super) async fn find(
     buggy_rules.order_with(Ord::cmp);
     buggy_rules.dedup();
     Misfire {
-        pothole: change.pothole.map(|it| it.id),
+        entry,
+        is_described: described.is_some(),
         firing: firing.cloned(),
         again,
         related,
@@ -380,7 +397,7 @@ pub(super) fn last_of_pothole(failure: &Failure, firings: &[RuleFiring], card: &
     };
     let mut strikes = firings.iter().filter(is_buggy);
     let firing = strikes.clone().rfind(|it| is_lapse(it)).or(strikes.next_back());
-    Misfire { pothole: Some(id), firing: firing.cloned(), ..Misfire::default() }
+    Misfire { entry: id.to_owned(), firing: firing.cloned(), ..Misfire::default() }
 }
 
 /// The same bug often strikes twice: once to create the bad state, and once to act on it. Given the `first` strike that was

@@ -43,6 +43,13 @@
 //! includes the most relevant one, or the `first` or `last` one. `before` and `after` restrict it to one side of the moment when
 //! the bug strikes. In a pattern, `…` matches any text, `{culprit}` the actor that the bug strikes, `{other}` any other actor,
 //! `{named}` an actor that the violation names, and `{value}` a value that it concerns.
+//!
+//! Reruns find the last strike of a bug that the harm depends on, which may be one that only shifts the timing. A `Blame` line says
+//! what a harmful strike looks like. If the reruns' choice does not match it and another application of the buggy rule does, the
+//! story blames that one. In its pattern, `{crashed}` matches an actor that crashes later. With `first` or `last`, the line also
+//! overrides a choice that matches. Of several `Blame` lines, the first that matches anything applies.
+//!
+//! A setting that weakens a guarantee can have an entry under `Potholes` too, headed `ID=VALUE`.
 
 mod parse;
 mod source;
@@ -104,12 +111,14 @@ pub struct RuleCard {
     cues: Vec<Cue>,
 }
 
-/// A `Tell` line of a card, which names an event that the stories of a pothole need.
+/// A `Tell` or `Blame` line of a card, which names an event that the stories of a pothole need.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cue {
     /// The pothole's ID.
     pub pothole_id: String,
+    /// Whether it is a `Blame` line, which names the strike of the bug itself.
+    pub is_blame: bool,
     /// Which of the matching events is meant: the first (`Less`), the last (`Greater`) or the most relevant.
     pub pick: Ordering,
     /// Whether the event comes before the bug strikes (`Less`), after it (`Greater`) or at any time.
@@ -130,7 +139,7 @@ impl RuleCard {
         self.pothole_explanations.iter().find(|(pothole, _)| pothole == id).map(|(_, text)| text.as_str())
     }
 
-    /// The `Tell` lines of all potholes.
+    /// The `Tell` and `Blame` lines of all potholes.
     #[doc(hidden)]
     pub fn cues(&self) -> &[Cue] {
         &self.cues

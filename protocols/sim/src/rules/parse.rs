@@ -75,10 +75,10 @@ impl RuleCard {
             }
             return Ok(());
         }
-        if let Some(cue) = line.strip_prefix("  - Tell").filter(|_| section_heading == "Potholes") {
-            return self
-                .parse_cue(cue)
-                .ok_or("“  - Tell [first|last] [before|after]: pattern”, under a pothole");
+        if let Some(cue) = line.strip_prefix("  - ").filter(|_| section_heading == "Potholes") {
+            return self.parse_cue(cue).ok_or(
+                "“  - Tell [first|last] [before|after]: pattern” or “  - Blame [first|last]: pattern”, under a pothole",
+            );
         }
         let item = line.strip_prefix("- ").ok_or("a list item on a single line")?;
         if section_heading == "Differences" {
@@ -106,7 +106,8 @@ impl RuleCard {
     }
 
     fn parse_cue(&mut self, text: &str) -> Option<()> {
-        let (mut options, pattern) = text.split_once(": ")?;
+        let is_blame = text.starts_with("Blame");
+        let (mut options, pattern) = text.strip_prefix(if is_blame { "Blame" } else { "Tell" })?.split_once(": ")?;
         let mut take = |words: [(&str, Ordering); 2]| {
             let found =
                 words.into_iter().find_map(|(word, order)| Some((options.strip_prefix(word)?, order)));
@@ -115,9 +116,10 @@ impl RuleCard {
         };
         let pick = take([(" first", Ordering::Less), (" last", Ordering::Greater)]);
         let side = take([(" before", Ordering::Less), (" after", Ordering::Greater)]);
-        let pothole_id = self.pothole_explanations.last().filter(|_| options.is_empty())?.0.clone();
+        let is_valid = options.is_empty() && (side.is_eq() || !is_blame);
+        let pothole_id = self.pothole_explanations.last().filter(|_| is_valid)?.0.clone();
         let parts = pattern.split('…').map(|part| part.trim().to_owned()).collect();
-        self.cues.push(Cue { pothole_id, pick, side, parts });
+        self.cues.push(Cue { pothole_id, is_blame, pick, side, parts });
         Some(())
     }
 
@@ -214,6 +216,14 @@ mod tests {
         assert!(
             parse("  - Tell: wins").is_err() && parse("- lazy: It flushes.\n  - Tell soon: wins").is_err()
         );
+    }
+
+    #[test]
+    fn a_pothole_may_name_the_decision_that_is_to_blame() {
+        let parse = |line: &str| RuleCard::parse(&format!("{CARD}## Potholes\n- lazy: It flushes.\n  - {line}\n"));
+        assert!(parse("Blame last: flushes").unwrap().cues()[0].is_blame);
+        assert!(!parse("Tell last: flushes").unwrap().cues()[0].is_blame);
+        assert!(parse("Blame before: flushes").is_err());
     }
 
     #[test]
