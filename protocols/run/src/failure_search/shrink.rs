@@ -249,10 +249,28 @@ impl Shrinker {
         let Some(violation) = found.filter(|violation| self.is_same_violation(violation)) else {
             return false;
         };
+        // Some potholes widen the fault model, so that every run with them fails in that way.
+        if run.parameters != self.smallest_run.parameters
+            && self.fails_without_pothole(run.clone())
+            && !self.fails_without_pothole(self.smallest_run.clone())
+        {
+            return false;
+        }
         self.initial_command_count = self.initial_command_count.max(run.commands.len());
         self.smallest_run = run;
         self.violation = violation;
         true
+    }
+
+    /// Whether `run` has settings, such as too few nodes, under which it fails even without the pothole that is being blamed.
+    fn fails_without_pothole(&mut self, mut run: Run) -> bool {
+        let ViolationCause::Pothole { id, .. } = self.violation.blame else { return false };
+        let Ok((index, spec)) = run.parameters.find(id) else { return false };
+        run.parameters.set_value(index, spec.default);
+        let mut control = ExecutionUntilViolation::new(run, self.violation.goal);
+        control.advance_and_check_done(u64::MAX);
+        self.simulated_event_count += control.event_count();
+        control.violation().is_some_and(|it| matches!(it.blame, ViolationCause::Outside { .. }))
     }
 
     /// Whether `violation` has the same guarantee and cause as the one being shrunk. Comparing causes keeps a failure due to a
