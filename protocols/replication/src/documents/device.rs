@@ -183,6 +183,12 @@ impl Device {
             format!("applies “{}” as change {id}, and sends it {when} it is durable", change.edit.label())
         });
         explain::explain_merge(&self.replica.document, &change, context);
+        if context.is_replaying_for_explanation()
+            && context.settings().potholes.forget_deletes_by_age
+            && let Some(text) = self.describe_unexpired_parent(&change.edit, context.monotonic_time())
+        {
+            context.rule("list", || text);
+        }
         self.apply_and_persist(DiskRecord::Make(Arc::clone(&change)), context);
         context.report_fact(Fact::Makes { change, has: self.replica.have.change_count() });
         // Assume that the others have the earlier changes or will receive them. If not, they request them.
@@ -353,22 +359,28 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
                 if !early {
                     return format!("discards the {noun} of {items}, {stable}");
                 }
-                let young = after
-                    .in_list_order()
-                    .filter(|(_, it)| it.first_deleting_change().is_some_and(|by| !closed.contains(by)));
-                let young = join_as_prose_list(young.map(|(_, item)| format!("“{}”", item.text)));
-                let rest = if young.is_empty() {
-                    ""
-                } else {
-                    &format!("; it can still attach items to the deleted {young}")
-                };
-                format!("discards the {noun} of {items}, based on age alone{rest}")
+                format!("discards the {noun} of {items}, based on age alone")
             });
             let before = self.replica.document.list.len();
             self.apply_and_persist(DiskRecord::Drop(stable_everywhere), context);
             let count = before - self.replica.document.list.len();
             context.report_fact(Fact::Forgets { count, early });
         }
+    }
+
+    /// If `edit` attaches an item to a tombstone, says why that tombstone has not expired on this device.
+    fn describe_unexpired_parent(&self, edit: &Edit, now: Time) -> Option<String> {
+        let Edit::Insert { text, spot, .. } = edit else { return None };
+        let parent = self.replica.document.list.get(spot.parent?)?;
+        let deletion = parent.first_deleting_change()?;
+        let when = self.replica.logged_change(deletion).map(|it| format!(" at {} by its clock", it.wall));
+        let (sample, sampled_at, _) = self.samples_for_tombstone_expiry;
+        let checks = match sample.contains(deletion) {
+            true => format!("only its latest expiry check, {} ago,", now.since(sampled_at).rounded()),
+            false => "none of its expiry checks".to_owned(),
+        };
+        let origin = format!("“{}”, which {} deleted{}", parent.text, deletion.device(), when.unwrap_or_default());
+        Some(format!("attaches “{text}” to the tombstone {origin}; {checks} has seen that deletion"))
     }
 
     /// Returns the changes that this device has held for at least the tombstone lifetime, `settings.forget_after`. Their age is

@@ -75,27 +75,28 @@ pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut 
         Edit::Count { .. } => "counter",
     };
     let (potholes, is_author) = (context.settings().potholes, change.id.device() == context.me());
+    if potholes.forget_deletes_by_age
+        && let Edit::Insert { text, spot, .. } = &change.edit
+        && spot.parent.is_some_and(|id| document.list.get(id).is_none())
+    {
+        let author = change.id.device();
+        context.rule("collect", || {
+            let reason = format!("whose tombstone it discarded by age while {author} could still use it");
+            format!("inserts “{text}” at the root instead of under its parent, {reason}")
+        });
+        return;
+    }
     let clock = if potholes.winner_by_wall_clock { "wall-clock" } else { "Lamport" };
     context.rule(rule, || match &change.edit {
         Edit::Insert { text, spot, .. } => {
             let side = if spot.side == ChildSide::Left { "left" } else { "right" };
             let parent = match spot.parent.map(|id| document.list.get(id)) {
                 None => "the root".to_owned(),
-                Some(None) if potholes.forget_deletes_by_age => {
-                    return format!("inserts “{text}” at the root instead of under its parent, whose tombstone it has discarded");
-                }
                 Some(None) => {
                     return format!("inserts “{text}” at the root, because it lacks the item's parent");
                 }
                 Some(Some(item)) => match item.first_deleting_change() {
                     None => format!("“{}”", item.text),
-                    Some(by) if is_author && potholes.forget_deletes_by_age => {
-                        format!(
-                            "the tombstone “{}” (it applied {}'s deletion too recently to discard it)",
-                            item.text,
-                            by.device()
-                        )
-                    }
                     Some(_) => format!("the tombstone “{}”", item.text),
                 },
             };

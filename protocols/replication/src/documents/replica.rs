@@ -136,6 +136,11 @@ impl Replica {
         self.change_log.iter().find(|it| it.id == change.id && it.edit != change.edit)
     }
 
+    /// Returns the change with this ID, if it is still in the log.
+    pub(super) fn logged_change(&self, id: ChangeId) -> Option<&Arc<Change>> {
+        self.change_log.iter().find(|it| it.id == id)
+    }
+
     /// Returns the latest change in the log.
     pub fn latest_change(&self) -> Option<&Arc<Change>> {
         self.change_log.last()

@@ -22,7 +22,11 @@ fn describe_discarded_version(own: &VersionSet, incoming: &VersionSet, kept: &Ve
     let lost = siblings.versions().iter().find(|it| kept.dots().all(|dot| dot != it.dot))?;
     Some(match kept.dots().any(|dot| lost.past.contains(dot)) {
         true => format!(", although “{lost}” was written to replace it"),
-        false => format!(", and discards “{lost}” although the writes are concurrent"),
+        false => {
+            let is_older = kept.versions().iter().all(|it| lost.stamp < it.stamp);
+            let (age, dot) = (if is_older { "the older " } else { "" }, lost.dot);
+            format!(", and discards {age}“{lost}” (version {dot}) although the writes are concurrent")
+        }
     })
 }
 

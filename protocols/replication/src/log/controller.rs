@@ -103,12 +103,20 @@ impl Controller {
     fn fence_expired_brokers(&mut self, context: &mut Context<'_>) {
         let (now, session) = (context.monotonic_time(), context.settings().session);
         let mut metadata = ClusterMetadata::clone(&self.metadata);
+        let mut expired = Vec::new();
         for (broker, last_heartbeat) in &self.last_heartbeat_times {
             if now.since(*last_heartbeat) > session && metadata.is_live(*broker) {
                 context.report_fact(Fact::Fenced { node: *broker });
-                context.rule("elect", || format!("treats {broker} as failed, because it has been silent for longer than the session timeout of {session}"));
                 metadata.fence_broker(*broker);
+                expired.push(*broker);
             }
+        }
+        if !expired.is_empty() {
+            context.rule("elect", || {
+                let subject = if expired.len() == 1 { "it has" } else { "they have" };
+                let reason = format!("{subject} been silent for longer than the session timeout of {session}");
+                format!("treats {} as failed, because {reason}", join_as_prose_list(expired.iter()))
+            });
         }
         self.elect_and_publish_metadata(metadata, context);
     }
@@ -137,7 +145,8 @@ format!("elects {leader} to lead p{partition} in epoch {}, {reason} the ISR ({is
                     context.report_fact(Fact::Leaderless { partition });
                     context.rule("elect", || {
                         let isr = join_as_prose_list(new.in_sync.iter());
-                        format!("leaves p{partition} offline, because no broker in its ISR ({isr}) is live")
+                        let reason = format!("the last remaining member of its ISR, {isr}, is not live");
+                        format!("leaves p{partition} offline, because {reason}")
                     });
                 }
                 _ => {}

@@ -56,7 +56,7 @@ impl Broker {
         let by = (self.id, self.log_end_offset(COORDINATOR_PARTITION));
         let syncs = context.settings().syncs_each_record();
         context.rule("produce", || {
-            let cache = if syncs { "" } else { " to the page cache, without an fsync," };
+            let cache = if syncs { "" } else { &format!(" to the {},", self.describe_page_cache()) };
             let (state, epoch) = (state.summary(), self.leader_epoch(COORDINATOR_PARTITION));
             format!("appends the state “{state}”{cache} at offset {} of partition p0 in epoch {epoch}", by.1)
         });

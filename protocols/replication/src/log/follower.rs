@@ -34,6 +34,11 @@ impl Broker {
         is_pending
     }
 
+    /// Says where an unsynced record is and what puts it at risk, for a rule's explanation.
+    pub(super) fn describe_page_cache(&self) -> String {
+        format!("page cache, without an fsync (a crash of {} can erase it)", self.id)
+    }
+
     pub(super) fn on_fetch_response(&mut self, message: Message, context: &mut Context<'_>) {
         let Message::Records { partition, number, records, watermark, .. } = message else { return };
         if !self.is_pending_fetch(partition, number, context) {
@@ -42,9 +47,14 @@ impl Broker {
         if !records.is_empty() {
             let start = self.log_end_offset(partition);
             self.write_to_log(partition, DiskRecord::Append { partition, records }, context);
-            if !context.settings().syncs_each_record() {
-                context.rule("produce", || { let records = self.partition_log(partition).quote_from(start);
-format!("confirms {records} to the leader of p{partition} from its page cache, without an fsync") });
+            if !context.settings().syncs_each_record() && context.is_replaying_for_explanation() {
+                let log = self.partition_log(partition);
+                for (offset, record) in (start..).zip(log.range(start, log.end_offset())) {
+                    context.rule("produce", || {
+                        let record = format!("“{}” at offset {offset} of p{partition}", record.display_text());
+                        format!("confirms {record} to the leader from its {}", self.describe_page_cache())
+                    });
+                }
             }
             context.report_fact(Fact::Copied { partition, end: self.log_end_offset(partition) });
         }

@@ -146,7 +146,7 @@ Some(it) if it.in_transaction => format!(", because producer epoch {} is still v
 Some(it) => format!(", because its sequence number, {}, is the next one", it.number),
 None => describe_unchecked_append(&log, offset, by).unwrap_or_default(),
 };
-                    let cache = if syncs { "" } else { " to the page cache, without an fsync," };
+                    let cache = if syncs { "" } else { &format!(" to the {},", self.describe_page_cache()) };
                     let waits = acks != Acks::Leader;
                     let reply = if waits {
                         ""

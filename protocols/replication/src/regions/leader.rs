@@ -234,7 +234,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
                         } else {
                             " and its lease is valid"
                         };
-                        format!("replies, because {holder} has write {place}{rest}")
+                        format!("replies to {}, because {holder} has write {place}{rest}", origin.client)
                     });
                     let id = self.log().write_id_at(place).unwrap_or(WriteId { place, config: epoch });
                     ClientResponse::Done { id }
