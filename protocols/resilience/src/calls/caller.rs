@@ -267,18 +267,15 @@ impl OutboundCallManager {
         if call.attempts_in_flight.len() != 1 || call.attempt_count > 1 || call.is_backing_off {
             return;
         }
-        let lapse = if self.retry_budget.retries_left() == 0 {
-            ", although its retry budget is exhausted"
-        } else {
-            ""
-        };
+        let is_over_budget = self.retry_budget.retries_left() == 0;
         if !self.retry_budget.try_spend_retry(context.settings()) {
             context.rule("hedge", || "does not hedge because its retry budget is exhausted".to_owned());
             context.report_fact(Fact::RetryBudgetExhausted);
         } else if self.try_send_attempt(call_id, context) {
             let delay = context.settings().hedge;
             context.rule("hedge", || {
-                format!("hedges because its first attempt has had no response for {delay}{lapse}")
+                let budget = self.retry_budget.explain_spending(is_over_budget);
+                format!("hedges because its first attempt has had no response for {delay}, {budget}")
             });
             context.report_fact(Fact::HedgedRequestSent);
         } else {
@@ -327,10 +324,7 @@ impl OutboundCallManager {
         call.is_backing_off = true;
         let attempt = call.attempt_count + 1;
         context.rule("retry", || {
-            let budget = match is_over_budget {
-                true => "although its retry budget is exhausted".to_owned(),
-                false => format!("which leaves {} in its retry budget", self.retry_budget.retries_left()),
-            };
+            let budget = self.retry_budget.explain_spending(is_over_budget);
             format!("schedules attempt {attempt} after a backoff of {}, {budget}", wait.rounded())
         });
         context.report_fact(Fact::Retries { attempt });

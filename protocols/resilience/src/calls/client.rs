@@ -90,7 +90,9 @@ impl Client {
         context.report_fact(Fact::DevicesReconnecting);
         let (in_lockstep, period) = (context.settings().potholes.no_jitter, context.settings().period);
         context.rule("reconnect", || match in_lockstep {
-            true => "reconnects all its devices at the same moment".to_owned(),
+            true => {
+                format!("reconnects all its devices at the same moment, so they call together every {period}")
+            }
             false => format!("spreads its devices' reconnections over {period}"),
         });
         let mut draw = context.new_rng();

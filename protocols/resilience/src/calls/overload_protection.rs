@@ -54,6 +54,16 @@ impl RetryBudget {
         self.retry_count = self.retry_count.saturating_sub(1);
     }
 
+    /// Describes the budget just after a retry or hedged request, as a clause of that rule's explanation.
+    pub(super) fn explain_spending(&self, was_exhausted: bool) -> String {
+        if was_exhausted {
+            let earlier = self.retry_count.saturating_sub(1);
+            format!("although its retry budget is exhausted after {earlier} retries or hedges")
+        } else {
+            format!("which leaves {} in its retry budget", self.retries_left())
+        }
+    }
+
     /// The number of whole retries currently available.
     pub fn retries_left(&self) -> u64 {
         self.available_retry_hundredths / 100

@@ -141,11 +141,22 @@ impl RequestProcessor {
             let now = context.monotonic_time();
             self.queueing_delay = now.since(job.arrived);
             let is_assumed = context.settings().potholes.deadline_not_passed;
+            let (limit, timeout) =
+                (context.settings().deadline, context.settings().attempt_timeout(job.from));
             context.rule("serve", || {
                 let deadline = match time_until(now, job.due) {
                     Span::ZERO => {
                         let left = time_until(job.arrived, job.due).rounded();
                         format!("although its deadline has passed (it arrived with {left} left)")
+                    }
+                    _ if is_assumed && policy.looks && self.queueing_delay > limit => {
+                        format!(
+                            "although devices give up after {limit}, because {} sent no deadline",
+                            job.from
+                        )
+                    }
+                    _ if is_assumed && policy.looks && self.queueing_delay > timeout => {
+                        format!("which exceeds the attempt timeout of {timeout}, with no deadline to check")
                     }
                     left if is_assumed => format!(
                         "assuming that {} is left, because it cannot tell whether the device has given up",

@@ -80,6 +80,16 @@ impl Autoscaler {
         self.recent_desired_counts.back().copied().unwrap_or(self.wanted)
     }
 
+    /// If a planted bug made the latest sample ask for the wrong number of instances, returns the right number.
+    pub(super) fn corrected_count(&self, ready: u32, settings: &Settings) -> Option<u64> {
+        let load = *self.recent_concurrency_hundredths.back()?;
+        let needed = desired_instance_count(ready.into(), ready.into(), load, settings.target)
+            .clamp(1, settings.instances.into());
+        let wanted = u64::from(self.wanted);
+        let is_wrong = wanted < needed || wanted > needed && self.latest_desired_instances() == self.wanted;
+        is_wrong.then_some(needed)
+    }
+
     /// Adds a finished invocation's CPU time to the total since the last load measurement. Only the `scale_on_cpu` bug
     /// scales on this total.
     pub fn add_cpu_time(&mut self, cpu_time: Span) {

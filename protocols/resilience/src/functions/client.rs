@@ -58,11 +58,12 @@ impl open_loop::Request for ShopRequest {
     }
 
     fn send(&self, request: u64, timeout: Span, context: &mut Context<'_>) {
+        // The timeout doubles with each attempt.
+        let is_retry = timeout > context.settings().timeout;
         context.rule("request", || {
-            format!(
-                "sends the request “{}” and will retry after {timeout}",
-                request_label_for_display(&self.label())
-            )
+            let verb = if is_retry { "times out, resends" } else { "sends" };
+            let label = request_label_for_display(&self.label());
+            format!("{verb} the request “{label}” and will retry after {timeout}")
         });
         let message = match self.clone() {
             Self::PlaceOrder { order, item_name } => Message::Order { request, order, word: item_name },

@@ -291,11 +291,16 @@ impl FaasPlatform {
         let scales = self.autoscaler.recompute_desired_instances(ready, starting, now, context.settings());
         if context.settings().uses_autoscaler() {
             let (potholes, target) = (context.settings().potholes, context.settings().target);
+            let corrected = self.autoscaler.corrected_count(ready, context.settings());
             context.rule("autoscale", || {
+                let remark = match corrected {
+                    Some(count) => format!("although the load calls for {count}"),
+                    None => "the recent maximum".to_owned(),
+                };
                 let metric = if potholes.scale_on_cpu { "CPU time alone" } else { "concurrent requests" };
                 let counts = if potholes.count_starting { "counting" } else { "ignoring" };
                 let need = pluralize(self.autoscaler.latest_desired_instances().into(), "instance");
-                format!("computes a need for {need} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", self.autoscaler.wanted)
+                format!("computes a need for {need} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, {remark}", self.autoscaler.wanted)
             });
             context.report_fact(scales);
             self.scale_to_desired_count(context);

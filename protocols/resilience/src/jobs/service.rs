@@ -175,6 +175,10 @@ impl WorkflowService {
             Message::Acknowledge { job, at }
                 if self.pending_task_at_index(job, at).is_some_and(|task| task != WaitForTimer) =>
             {
+                context.rule("timeout", || {
+                    let workflow = job.describe();
+                    format!("will never redeliver the pending task of {workflow}, because {from} sent an acknowledgement")
+                });
                 context.cancel_timer(Timer::Job(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
                 self.task_states.insert(job, Acknowledged(from));
@@ -345,7 +349,16 @@ impl WorkflowService {
         let limit = context.settings().deliveries;
         context.report_fact(Fact::Silent { job, from });
         if context.settings().potholes.poison {
-            context.rule("timeout", || format!("puts {} back at the front of the queue after delivery {given}, ignoring the limit of {limit}", job.describe()));
+            context.rule("timeout", || {
+                let lapse = match is_limited && given >= limit {
+                    true => format!("ignoring the limit of {limit}"),
+                    false => "with no backoff".to_owned(),
+                };
+                format!(
+                    "puts {} back at the front of the queue after delivery {given}, {lapse}",
+                    job.describe()
+                )
+            });
             self.task_states.insert(job, Queued);
             self.task_queue.push_front(job);
         } else if is_limited && given >= limit {
@@ -386,7 +399,13 @@ impl WorkflowService {
             let (timeout, times) = (context.settings().effective_visibility_timeout(), job.given + 1);
             context.rule("deliver", || {
                 let workflow = id.describe();
-                format!("delivers “{task}” of {workflow} to {worker} (delivery {times}) and hides the task for {timeout}")
+                let delivery = format!("delivers “{task}” of {workflow} to {worker} (delivery {times})");
+                match &message {
+                    Message::Run { version, .. } if *version != job.version => {
+                        format!("{delivery} with version {version} instead of version {}", job.version)
+                    }
+                    _ => format!("{delivery} and hides the task for {timeout}"),
+                }
             });
             context.report_fact(Fact::Gives { job: id, to: worker, task, times });
             // No guarantee depends on the delivery count, so it gets no fsync of its own and becomes durable with the next write.

@@ -93,13 +93,23 @@ impl Worker {
             Message::Run { job, at, version, steps } => {
                 self.maybe_ack_before_running(from, job, at, context);
                 if job.is_poison() {
-                    context.rule("replay", || format!("crashes on the blank address in {}", job.describe()));
+                    context.rule("replay", || {
+                        let crash = format!("crashes on the blank address in {}", job.describe());
+                        let lost: Vec<_> =
+                            self.running_activities.keys().map(|id| format!("“{id}”")).collect();
+                        match lost.is_empty() {
+                            true => crash,
+                            false => format!("{crash}, and loses its work on {}", lost.join(" and ")),
+                        }
+                    });
                     return self.crash_process(job, context);
                 }
                 let next = replay_workflow_code(&steps, version, context);
                 context.rule("replay", || {
                     let history = format_activities(&steps);
-                    format!("replays “{job}” (history: {history}) and finds that version {version} of the code {next}")
+                    let is_reordered = is_email_out_of_order(&steps, next);
+                    let lapse = if is_reordered { ", in hash map order instead of list order" } else { "" };
+                    format!("replays “{job}” (history: {history}) and finds that version {version} of the code {next}{lapse}")
                 });
                 if let ReplayOutcome::Stop { recorded, asks } = next {
                     context.report_fact(Fact::Stops { job, recorded, asks });
@@ -198,6 +208,17 @@ fn replay_workflow_code(
         recipients.sort_by_cached_key(|_| draw.random_range(0..u64::MAX));
     }
     workflow::replay_workflow(recorded, code_version, &recipients)
+}
+
+/// Whether a replay of `history` ended by emailing a different recipient from the one that list order puts there.
+fn is_email_out_of_order(history: &[RecordedActivity], outcome: ReplayOutcome) -> bool {
+    let (recipient, mismatch) = match outcome {
+        ReplayOutcome::Do(Activity::Mail(recipient)) => (recipient, None),
+        ReplayOutcome::Stop { recorded, asks: Activity::Mail(recipient) } => (recipient, Some(recorded)),
+        _ => return false,
+    };
+    let replayed = history.iter().take_while(|(call, _)| Some(*call) != mismatch);
+    replayed.filter(|(call, _)| matches!(call, Activity::Mail(_))).count() != usize::from(recipient)
 }
 
 crate::deprecated::aliases!(jobs::worker);

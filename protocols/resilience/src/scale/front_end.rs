@@ -131,7 +131,8 @@ impl FrontEnd {
         self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
         context.rule("call", || {
             let items = if undo { String::new() } else { format!(" up to item {upto} of {}", order.pieces) };
-            format!("asks {service} to {} {client}'s order{items}", step.action_name(undo))
+            let lapse = if !undo && upto < order.pieces { ", instead of all items in one call" } else { "" };
+            format!("asks {service} to {} {client}'s order{items}{lapse}", step.action_name(undo))
         });
         self.journal.send_when_durable(service, Message::Do { id, order, step, upto, price, undo }, context);
         context.set_timer(Timer::Again(client.number()), context.settings().resend);

@@ -197,7 +197,7 @@ impl Server {
         let potholes = context.settings().potholes;
         let keys = self.shard_id_with_range(shard, context);
         context.rule("handoff", || match potholes.serve_while_moving {
-            true => format!("sends a copy of shard {keys} to {new_owner}, but keeps serving it"),
+            true => format!("sends a copy of shard {keys} to {new_owner} and keeps serving it"),
             _ if sends_again => format!("resends shard {keys} to {new_owner}, because the move has not been confirmed"),
             _ if potholes.handover_before_fsync => format!(
                 "stops serving shard {keys} and sends it to {new_owner} before its record of the handoff is durable"
