@@ -73,6 +73,12 @@ impl PaxosNode {
         context: &mut Context<'_>,
     ) {
         if !context.settings().potholes.last_overwrites {
+            let promised = self.durable_state.promised;
+            if context.settings().potholes.forget_promise && ballot > promised {
+                context.rule("promise", || {
+                    format!("raises its promise from {promised} to ballot {ballot} in memory only")
+                });
+            }
             self.raise_promise(from, ballot, context);
         }
     }

@@ -30,11 +30,15 @@ impl RaftNode {
         }
         if !idle {
             let skips_wait = context.settings().potholes.ack_before_fsync;
+            // Figure 8 turns on which term's entry each server holds at an index.
+            let term_matters = context.settings().potholes.commit_old_terms;
             context.rule("append", || {
+                let last = entries.last().filter(|_| term_matters);
+                let term = last.map(|entry| format!(" (term {})", entry.term)).unwrap_or_default();
                 let when = if skips_wait { "without waiting for fsync" } else { "after fsync" };
                 let matched = previous.index;
                 format!(
-                    "accepts the entries up to index {upto}, because its log matches the leader's \
+                    "accepts the entries up to index {upto}{term}, because its log matches the leader's \
                      at index {matched}, and acknowledges them {when}"
                 )
             });

@@ -42,9 +42,12 @@ impl RaftNode {
         } else {
             let round = leader.round + 1;
             leader.reads.push(PendingRead { heartbeat_round: round, ..read });
+            let (now, heartbeat) = (context.monotonic_time(), context.settings().heartbeat);
             context.rule("read", || {
+                let obstacle = self.explain_missing_majority(now, heartbeat * 2).unwrap_or_default();
                 format!(
-                    "delays a read at index {read_index} until a majority acknowledges heartbeat round {round}"
+                    "delays a read at index {read_index} until a majority acknowledges heartbeat round \
+                     {round}{obstacle}"
                 )
             });
             self.start_heartbeat_round(context);
@@ -108,6 +111,16 @@ impl RaftNode {
         let text = format!("{}: {}", Operation::Get { key }.label(), format_optional_value(&value)).into();
         context.report_fact(Fact::Read { client, text, sure: confirmation });
         WaitingClient { client, sequence }.reply(ClientResponse::Response(Response::Value(value)), context);
+    }
+
+    /// Names the followers that have been silent for longer than `limit`, if this leader has no majority without them.
+    fn explain_missing_majority(&self, now: Time, limit: Span) -> Option<String> {
+        let Role::Leader(leader) = &self.role else { return None };
+        let (members, mut silent) = (self.configuration(), self.peers());
+        silent.retain(|peer| now.since(leader.last_heard_at(*peer)) > limit);
+        (members.voters().len() - silent.len() < members.majority_size()).then(|| {
+            format!(", which cannot happen while it hears nothing from {}", join_as_prose_list(silent))
+        })
     }
 
     /// Says why this leader trusts its lease, if a correctly timed lease would have expired by now.

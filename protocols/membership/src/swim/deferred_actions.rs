@@ -2,6 +2,7 @@
 
 use super::member::DeferredAction::{self, *};
 use super::{Context, DiskRecord, Fact, Member, Message};
+use sim::ids::ActorId;
 
 impl Member {
     /// Performs `action` after a disk write has become durable, or at once if it need not wait. Answering a client and adopting
@@ -12,9 +13,16 @@ impl Member {
         let waits = (settings.check_disk || self.pending_incarnation.is_some())
             && !settings.potholes.ack_without_work;
         if let SendAck { to, .. } = action {
-            context.rule("ping", || match waits {
-                true => format!("waits for a disk write before it acknowledges {to}'s ping"),
-                false => format!("acknowledges {to}'s ping from memory, without using its disk"),
+            let vouches_for_disk = settings.potholes.ack_without_work;
+            context.rule("ping", || {
+                if waits {
+                    return format!("waits for a disk write before it acknowledges {to}'s ping");
+                }
+                let ack = format!("acknowledges {to}'s ping from memory, without using its disk");
+                match self.waiting_clients().next().filter(|_| vouches_for_disk) {
+                    Some(client) => format!("{ack}, although {client}'s job is still waiting for that disk"),
+                    None => ack,
+                }
             });
         }
         let write = match action {
@@ -25,6 +33,14 @@ impl Member {
         };
         context.write(write);
         self.deferred_actions.push_back((context.sync(), action));
+    }
+
+    /// The clients whose jobs are waiting for the disk, oldest job first.
+    pub(super) fn waiting_clients(&self) -> impl Iterator<Item = ActorId> {
+        self.deferred_actions.iter().filter_map(|(_, action)| match action {
+            FinishJob { client, .. } => Some(*client),
+            _ => None,
+        })
     }
 
     pub(super) fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {

@@ -140,6 +140,11 @@ impl Member {
             }
             // The pending writes may never become durable. Drop their actions, because the senders will retry.
             Event::DiskFailed { .. } => {
+                for client in self.waiting_clients() {
+                    context.rule("job", || {
+                        format!("drops {client}'s job, because the disk write for it failed")
+                    });
+                }
                 self.deferred_actions.clear();
                 context.report_fact(Fact::DiskErrorOccurred);
             }
