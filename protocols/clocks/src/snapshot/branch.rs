@@ -146,18 +146,20 @@ impl BankBranch {
         let is_short = self.account < coins;
         context.rule("transfer", || {
             let decision = if is_short { "declines to send" } else { "sends" };
-            let postponed = self.postponed_markers.last().filter(|_| !is_short);
-            let early =
-                postponed.map_or(String::new(), |it| format!(", ahead of its marker for snapshot {it}"));
-            format!(
-                "{decision} {} to {to}, out of a balance of {}{early}",
-                pluralize(coins, "coin"),
-                self.account
-            )
+            format!("{decision} {} to {to}, out of a balance of {}", pluralize(coins, "coin"), self.account)
         });
         if is_short {
             context.report_fact(Fact::Short { coins });
             return Response::InsufficientBalance;
+        }
+        for snapshot in &self.postponed_markers {
+            context.rule("record", || {
+                format!(
+                    "sends {} to {to} ahead of its marker for snapshot {snapshot}, although it has already \
+                     recorded its balance",
+                    pluralize(coins, "coin")
+                )
+            });
         }
         self.account -= coins;
         context.report_fact(Fact::Paid { coins, to });

@@ -111,7 +111,8 @@ impl Shard {
         if forgets_undo && key.undo && change.is_none() {
             context.rule("undo", || {
                 format!(
-                    "has nothing to compensate yet, and reports success without recording {}",
+                    "receives {} before it has applied the step to be compensated, and reports success \
+                     without recording the idempotency key",
                     key.describe()
                 )
             });

@@ -88,7 +88,9 @@ impl Requests for HouseholdClient {
                 ReadMode::Stale => Time(now.earliest.0.saturating_sub(settings.ago.0)),
             };
             let hidden_error = Span(settings.doubt.0 - settings.doubt.0 / 10).rounded();
-            let is_understated = settings.potholes.doubt_too_small && settings.looks == ReadMode::Strong;
+            let is_understated = settings.potholes.doubt_too_small
+                && settings.looks == ReadMode::Strong
+                && super::has_truly_passed(at, context);
             context.rule("snapshot", || {
                 let lapse = match is_understated {
                     true => format!(", although the true time can be up to {hidden_error} later"),

@@ -83,6 +83,12 @@ fn truetime_now(context: &Context<'_>) -> TimeInterval {
     context.settings().truetime_interval(context.wall_clock())
 }
 
+/// Whether the true time is after `at`. A real node cannot know this, so it only selects the wording of an explanation. It relies
+/// on this lab's monotonic clocks, which do not drift unless a command makes them.
+fn has_truly_passed(at: Time, context: &Context<'_>) -> bool {
+    context.monotonic_time().on_wall_clock() > at
+}
+
 #[derive(Clone, Debug, Serialize, sim::Actor)]
 #[nodes(stop_on_disk_failure, work)]
 pub enum Actor {

@@ -140,8 +140,16 @@ fn describe_omitted_write(disk: &DurableState, at: Time, accounts: &[Account]) -
             part.at
         ));
     }
-    let later = accounts.iter().flat_map(|account| disk.store.versions(*account)).find(|it| it.at > at)?;
-    Some(format!("; the result omits transaction “{}”, whose timestamp ({}) is later", later.txn, later.at))
+    let versions = accounts.iter().flat_map(|account| disk.store.versions(*account));
+    // A follower may have logged a commit that it has not applied yet.
+    let logged = disk.log.iter().skip(disk.applied as usize).filter_map(|record| match record {
+        LogRecord::Commit { txn, books, at } if books.iter().any(|(it, _)| accounts.contains(it)) => {
+            Some((txn.to_string(), *at))
+        }
+        _ => None,
+    });
+    let (txn, later) = versions.map(|it| (it.txn.to_string(), it.at)).chain(logged).find(|it| it.1 > at)?;
+    Some(format!("; the result omits transaction “{txn}”, whose timestamp ({later}) is later"))
 }
 
 crate::deprecated::aliases!(spanner::replica_core);

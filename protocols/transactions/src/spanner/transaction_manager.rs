@@ -380,8 +380,9 @@ impl TransactionManager {
                 if has_passed && core.disk.commit_timestamp_of(*primary, txn).is_some() {
                     let (at, waited) = (*at, context.monotonic_time().since(*since));
                     let earliest = truetime_now(context).earliest;
-                    let (is_understated, error) =
-                        (context.settings().potholes.doubt_too_small, context.settings().doubt);
+                    let error = context.settings().doubt;
+                    let is_understated =
+                        context.settings().potholes.doubt_too_small && !super::has_truly_passed(at, context);
                     context.rule("wait", || match earliest > at {
                         true if is_understated => format!("acknowledges transaction “{txn}”, because TT.now().earliest ({earliest}) has passed its timestamp ({at}), although the true time can be up to {} earlier", Span(error.0 - error.0 / 10).rounded()),
                         true => format!("acknowledges transaction “{txn}”, because TT.now().earliest ({earliest}) has passed its timestamp ({at})"),
