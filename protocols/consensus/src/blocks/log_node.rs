@@ -277,7 +277,10 @@ impl SignedLogNode {
         };
         for (coin, at, answer) in coins.iter().filter_map(settled) {
             context.rule("settle", || match answer {
-                Delivered if trusting => format!("delivers for entry {at} without asking any witness"),
+                Delivered if trusting => {
+                    let item = self.shop.ordered_item(&coin);
+                    format!("delivers {item} for entry {at} without asking any witness")
+                }
                 Delivered => format!(
                     "delivers for entry {at}, because most witnesses confirm the log up to entry {upto}"
                 ),

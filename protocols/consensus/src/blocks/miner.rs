@@ -275,9 +275,11 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
             if miner_has_one_payment_limit(context) && payments > 1 {
                 context.rule("validate", || {
                     let work = blocks.last().map_or(0, |tip| tip.total);
+                    let (miner, own) = (block.miner, self.chain.total_work());
                     format!(
-                        "rejects block {height}, and with it a branch whose total work is {work}, because the block has \
-                         {payments} payments and this miner allows only one"
+                        "rejects {miner}'s block {height}, and with it a branch whose total work is {work}, because the block has \
+                         {payments} payments and this miner allows only one, although the shop accepts such blocks; \
+                         its own chain's work stays at {own}"
                     )
                 });
                 context.report_fact(Fact::Refuses { height, miner: block.miner });
@@ -316,7 +318,13 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
             let lapse = match (theirs > own) == (total > work) {
                 true => String::new(),
                 false => {
-                    format!(", although that branch's total work is {total} and its own chain's is {work}")
+                    let new = self.chain.get(id).map_or(0, |block| block.work);
+                    let old =
+                        self.chain.main_chain_block_at(self.chain.height()).map_or(0, |block| block.work);
+                    format!(
+                        ", although that branch's total work is {total} and its own chain's is {work} \
+                         (their latest blocks have difficulties of {new} and {old})"
+                    )
                 }
             };
             format!(
@@ -402,8 +410,9 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
             let answer = if to == me { OrderOutcome::Delivered } else { OrderOutcome::NotPaid };
             context.rule("deliver", || {
                 let confirmations = pluralize(height + 1 - block_height, "confirmation");
+                let item = self.shop.ordered_item(&coin);
                 match to == me {
-                    true => format!("delivers, because the payment in block {block_height} has {confirmations} and it requires {depth}"),
+                    true => format!("delivers, because the payment for {item} in block {block_height} has {confirmations} and it requires {depth}"),
                     false => format!("refuses to deliver, because block {block_height}, with {confirmations}, pays the coin to {to}"),
                 }
             });

@@ -37,6 +37,11 @@ impl Shop {
         self.orders.keys().copied().collect()
     }
 
+    /// Names the goods in the open order that `coin` pays for.
+    pub(super) fn ordered_item(&self, coin: &Coin) -> &str {
+        self.orders.get(coin).map_or("the goods", |order| &*order.payment.text)
+    }
+
     /// Records `buyer`'s order as waiting for its payment to be confirmed, and returns true. If the shop has already
     /// delivered for this coin, the order is a retry: replies “delivered” again and returns false.
     pub fn try_open_order(

@@ -144,6 +144,66 @@ pub(super) fn should_withhold_message(message: &Message, behaviour: &str, to: Ac
     }
 }
 
+/// If this replica is Byzantine, explains what it does to `message` on its way to `receivers`.
+pub(super) fn explain_misbehaviour(
+    message: &Message,
+    receivers: impl Iterator<Item = ActorId>,
+    context: &mut super::Context<'_>,
+) {
+    if !context.is_replaying_for_explanation() {
+        return;
+    }
+    let Some(behaviour) = context.byzantine_behaviour() else { return };
+    let targets = receivers.filter(|to| *to != context.me() && context.is_byzantine_towards(*to));
+    let (victims, actions): (Vec<ActorId>, Vec<String>) =
+        targets.filter_map(|to| Some((to, describe_misbehaviour(message, behaviour, to)?))).unzip();
+    if let Some(action) = actions.first() {
+        context
+            .rule("misbehave", || format!("misbehaves towards {}: it {action}", join_as_prose_list(victims)));
+    }
+}
+
+/// Says what `behaviour` does to `message`, or returns `None` if the message is routine or stays unchanged. The simulator makes
+/// the random choices later, so the description holds for all of them.
+fn describe_misbehaviour(message: &Message, behaviour: &str, to: ActorId) -> Option<String> {
+    let original = match message {
+        Message::PrePrepare { vote, .. } | Message::Vote(vote) => {
+            format!("its {} for sequence number {}", vote.phase.name().to_uppercase(), vote.number)
+        }
+        Message::ViewChange(change) => format!("its VIEW-CHANGE for view {}", change.view),
+        Message::NewView(new_view) => format!("its NEW-VIEW for view {}", new_view.view),
+        Message::Proof(_) => "the proof of its stable checkpoint".to_owned(),
+        Message::Reply(reply) => format!("its reply ({})", quote_client_result(&reply.response.detail())),
+        _ => return None,
+    };
+    match behaviour {
+        "silent" => return Some(format!("withholds {original}")),
+        "whim" => return Some(format!("decides at random whether to send, falsify or withhold {original}")),
+        _ => {}
+    }
+    let replacement = match tamper_with_message(message, behaviour, to, 0)? {
+        Message::PrePrepare { vote, .. } | Message::Vote(vote) => match behaviour {
+            "contradict" => "one for a different digest".to_owned(),
+            _ => format!("one for sequence number {}", vote.number),
+        },
+        Message::Relay(slots) => {
+            format!("forged votes for sequence number {} in every replica's name", slots.first()?.number)
+        }
+        Message::State { snapshot, .. } => {
+            format!("an invented state at sequence number {}", snapshot.number)
+        }
+        Message::Reply(reply) => {
+            format!("the false result {}", quote_client_result(&reply.response.detail()))
+        }
+        Message::NewView(_) => "one that drops the prepared requests".to_owned(),
+        Message::ViewChange(_) => {
+            "one that may hide or alter its certificates or name a later view".to_owned()
+        }
+        _ => return None,
+    };
+    Some(format!("replaces {original} with {replacement}"))
+}
+
 /// Returns the client that sent `message` if it is a request and the Byzantine `behaviour` is `ignore`, which drops one
 /// client's requests. Otherwise returns `None`.
 pub(super) fn censored_client(message: &Message, behaviour: &str) -> Option<ActorId> {

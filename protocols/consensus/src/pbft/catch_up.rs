@@ -63,10 +63,36 @@ impl Replica {
                 let (view, votes) = (change.view, pluralize(change.vote_count() as u64, "signed vote"));
                 format!("resends its VIEW-CHANGE for view {view}, which carries {votes}, to every replica")
             });
+            self.explain_stalled_view_change(context);
             self.broadcast(&Message::ViewChange(change), context);
         }
         if executed < stable {
             self.request_state_transfer(context);
+        }
+    }
+
+    /// With only 3f replicas, says so if an honest replica has long been waiting for a view that too few others want.
+    fn explain_stalled_view_change(&self, context: &mut Context<'_>) {
+        const MIN_RETRIES: u32 = 6;
+        if !context.settings().potholes.three_f
+            || self.status_count_since_progress < MIN_RETRIES
+            || context.byzantine_behaviour().is_some()
+        {
+            return;
+        }
+        let (view, settings) = (self.view(), context.settings());
+        let (needed, size) = (usize::from(settings.weak_quorum_size()), settings.replica_count());
+        let senders = || self.view_changes().filter(|change| change.view >= view).map(|change| change.by);
+        if senders().count() < needed {
+            context.rule("join", || {
+                format!(
+                    "is stuck waiting for view {view} with VIEW-CHANGE messages from only {}, and the others \
+                     join only after {needed}; it no longer votes, and with {size} replicas instead of {}, too few \
+                     other backups time out with it",
+                    join_as_prose_list(senders()),
+                    size + 1
+                )
+            });
         }
     }
 

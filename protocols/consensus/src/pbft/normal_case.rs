@@ -6,6 +6,7 @@
 //! it.
 
 use super::RejectionReason::{InvalidSignature, MalformedCertificate};
+use super::byzantine::explain_misbehaviour;
 use super::fact::{describe_request, describe_small_quorum};
 use super::replica::PendingRequest;
 use super::{
@@ -138,6 +139,7 @@ impl Replica {
         if context.settings().uses_unordered_reads() {
             self.send_when_durable(client, message, context);
         } else {
+            explain_misbehaviour(&message, std::iter::once(client), context);
             context.send(client, message);
         }
     }
@@ -204,7 +206,11 @@ impl Replica {
         }
         if vote.view != view || !self.is_within_watermarks(number, context) {
             return context.rule("prepare", || {
-                format!("ignores a {vote}, because it is not for view {view} or is outside the watermarks")
+                if vote.view == view {
+                    format!("ignores a {vote}, because that number is outside its watermarks")
+                } else {
+                    format!("ignores a {vote}, because it has left that view for view {view}")
+                }
             });
         }
         if !Self::verify_or_reject_vote(from, &vote, context) {

@@ -1,6 +1,7 @@
 //! A replica's state, roles and event dispatch. A replica signs its votes and sends them only once the state behind them is
 //! durable.
 
+use super::byzantine::explain_misbehaviour;
 use super::message::ReplicaStatus;
 use super::signature_schemes::SignatureScheme;
 use super::signed_messages::ViewChange;
@@ -336,6 +337,7 @@ impl Replica {
     /// undo.
     pub(super) fn broadcast(&mut self, message: &Message, context: &mut Context<'_>) {
         let sync = self.sync_pending_writes(context);
+        explain_misbehaviour(message, context.settings().replica_ids(), context);
         for to in context.settings().replica_ids().filter(|to| *to != self.id) {
             context.send_when_synced(sync, to, message.clone());
         }
@@ -344,6 +346,7 @@ impl Replica {
     /// Sends to one actor once all earlier writes are durable.
     pub(super) fn send_when_durable(&mut self, to: ActorId, message: Message, context: &mut Context<'_>) {
         let sync = self.sync_pending_writes(context);
+        explain_misbehaviour(&message, std::iter::once(to), context);
         context.send_when_synced(sync, to, message);
     }
 

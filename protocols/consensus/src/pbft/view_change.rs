@@ -160,7 +160,18 @@ impl Replica {
                     }
                     None => "none of them reports a prepared request".to_owned(),
                 };
-                format!("starts view {view} with VIEW-CHANGE messages from {senders}{lapse}; {reports}")
+                let (_, order) = new_view_assignments(&here);
+                let gaps: Vec<_> = order.iter().filter(|it| it.1 == Digest::NULL).map(|it| it.0).collect();
+                let nulls = match gaps[..] {
+                    [] => String::new(),
+                    [only] => format!(", and it fills the gap at {only} with a null request"),
+                    [first, .., last] => {
+                        format!(", and it fills the gaps from {first} to {last} with null requests")
+                    }
+                };
+                format!(
+                    "starts view {view} with VIEW-CHANGE messages from {senders}{lapse}; {reports}{nulls}"
+                )
             });
             self.start_view_as_primary(here, context);
         }

@@ -50,6 +50,26 @@ fn gradient_message_id(message: &Message) -> Option<GradientMessageId> {
     }
 }
 
+/// Says so if this node corrupts the gradient in `message`, or passes on a sum that is corrupt already.
+fn explain_corruption(receiver: ActorId, message: &Message, context: &mut Context<'_>) {
+    let (Message::Part { step, sum, .. }
+    | Message::Push { step, sum, .. }
+    | Message::Total { step, sum, .. }) = message
+    else {
+        return;
+    };
+    let step = step + 1;
+    if context.is_byzantine_towards(receiver) && !matches!(message, Message::Total { .. }) {
+        context.rule("corrupt", || {
+            format!("flips a bit in the gradient that it sends to {receiver} for step {step}")
+        });
+    } else if !sum.has_valid_checksum() {
+        context.rule("corrupt", || {
+            format!("unknowingly passes the corrupt sum for step {step} on to {receiver}")
+        });
+    }
+}
+
 /// Appends a transfer unless the queue already holds it. Returns true if the queue was empty, in which case the caller
 /// must start the transfer.
 fn enqueue_unless_duplicate(queue: &mut VecDeque<GradientTransfer>, transfer: GradientTransfer) -> bool {
@@ -80,6 +100,9 @@ impl NetworkInterface {
     }
 
     pub(super) fn send(&mut self, receiver: ActorId, message: Message, context: &mut Context<'_>) {
+        if context.is_replaying_for_explanation() {
+            explain_corruption(receiver, &message, context);
+        }
         let Some(transmission_time) = self.transmission_time(&message, context) else {
             return context.send(receiver, message);
         };

@@ -199,7 +199,13 @@ impl Worker {
         let seen = step.saturating_sub(settings.staleness);
         context.report_fact(Fact::Computes { step, generation: self.membership_generation, share, seen });
         if share == 0 && potholes.uneven_batches {
-            context.rule("compute", || format!("skips step {}, because it has no samples", step + 1));
+            context.rule("compute", || {
+                let (step, samples) = (step + 1, pluralize(count, "sample"));
+                format!(
+                    "skips step {step} without sending a gradient, because the batch has only {samples} for \
+                     {workers} workers and it gets none"
+                )
+            });
             return;
         }
         let Some(weights) = self.model.weights_for_step(step, &settings) else { return };
@@ -211,9 +217,17 @@ impl Worker {
             let (even, mine) = (count.cast_signed(), (workers * samples).cast_signed());
             own.iter_mut().for_each(|sum| *sum = *sum * even / mine);
         }
+        let me = context.me();
         context.rule("compute", || {
-            let scale = if potholes.mean_of_means { ", scaled as if all shares were equal" } else { "" };
-            format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{scale}", step + 1, index + 1, pluralize(count, "sample"))
+            let position = self.position_in_ring(me) as u64;
+            let lapse = if position != index {
+                format!(", although its own share is number {}", position + 1)
+            } else if potholes.mean_of_means && samples > 0 && workers * samples != count {
+                format!(", but scales it by {count}/{} as if all shares were equal", workers * samples)
+            } else {
+                String::new()
+            };
+            format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{lapse}", step + 1, index + 1, pluralize(count, "sample"))
         });
         if settings.exchange == GradientExchange::ParameterServer && workers > 1 {
             let sum = Arc::new(GradientSum::new(&own));
