@@ -66,6 +66,30 @@ fn a_python_invariant_can_remember_the_past() {
 }
 
 #[test]
+fn a_python_invariant_runs_only_when_something_that_it_reads_has_changed() {
+    let counting = |read: &str| {
+        let code = python(&format!("{read}\nhighest[len(highest)] = 1\nassert len(highest) <= len(nodes())"));
+        first_violation(&play(&code, &[]))
+    };
+    assert_eq!(counting("pass"), "");
+    assert!(counting("cluster['n1'].items").contains("fails"));
+}
+
+#[test]
+fn a_change_deep_inside_an_attribute_is_checked() {
+    for change in
+        ["self.items[0]['a'].n = 'x' * 9", "self.items[0]['b'].add(7)", "self.items[0]['a'].n = False"]
+    {
+        let code =
+            python("for it in cluster.values(): assert str(it.items) == \"[{'a': Box(n=0), 'b': set()}]\"")
+                .replace("self.items = []", "self.items = [{'a': Box(0), 'b': set()}]")
+                .replace("self.items.append(1)", change);
+        let code = format!("from dataclasses import dataclass\n@dataclass\nclass Box:\n    n: int\n{code}");
+        assert_eq!(play(&code, &[]).trace.violations[0].at, Time::millis(100), "{change}");
+    }
+}
+
+#[test]
 fn false_is_a_violation_and_an_error_is_not() {
     for (code, words) in [
         (python("return len(cluster) < len(nodes())"), "in_step (line 9) fails"),

@@ -16,7 +16,8 @@ use std::collections::BTreeSet;
 
 const MAX_INVARIANTS: usize = 100;
 /// Code with one of these words can read an attribute without naming it.
-const REFLECTION_WORDS: [&str; 6] = ["vars", "dir", "getattr", "hasattr", "__dict__", "attrgetter"];
+const REFLECTION_WORDS: [&str; 9] =
+    ["asdict", "astuple", "replace", "vars", "dir", "getattr", "hasattr", "__dict__", "attrgetter"];
 
 /// A program's invariants.
 pub(super) struct Invariants {
@@ -44,13 +45,10 @@ impl Invariants {
         if let Some((.., line)) = functions.get(MAX_INVARIANTS) {
             return Err(error_at(*line, &format!("a program can have at most {MAX_INVARIANTS} invariants")));
         }
-        // A wrapper or a lambda has no `def` to start from, and a dataclass reads all of its fields in `==` and `repr`.
+        // A wrapper or a lambda has no `def` to start from.
         let names: Vec<&str> = functions.iter().map(|(_, name, _)| name.as_str()).collect();
         let is_plain = |name: &&str| source.contains(&format!("@invariant\ndef {name}("));
-        let fields = machine
-            .global(super::program::MODULE_NAME, "Node")
-            .and_then(|it| machine.attribute(it, "__dataclass_fields__"));
-        let readable = (!names.is_empty() && names.iter().all(is_plain) && fields.is_none())
+        let readable = (!names.is_empty() && names.iter().all(is_plain))
             .then(|| scan::reachable_words(source, &names))
             .filter(|words| !REFLECTION_WORDS.iter().any(|word| words.contains(word)))
             .map(|words| words.into_iter().map(str::to_owned).collect());
@@ -72,6 +70,8 @@ pub(crate) struct PythonChecker {
     machine: Machine,
     copies: SortedMap<ActorId, Value>,
     host: DetachedHost,
+    /// Whether the invariants have passed on the present copies.
+    is_checked: bool,
 }
 
 impl PythonChecker {
@@ -80,14 +80,16 @@ impl PythonChecker {
             machine: program.machine.clone(),
             copies: SortedMap::new(),
             host: DetachedHost::for_invariants(node_count),
+            is_checked: false,
         }
     }
 
     pub fn forget(&mut self, id: ActorId) {
         self.copies.remove(&id);
+        self.is_checked = false;
     }
 
-    /// Updates the copy of one node and checks every invariant. Returns the steps that this took.
+    /// Updates the copy of one node and checks every invariant, unless nothing that they read has changed. Returns the steps that this took.
     pub fn check(
         &mut self,
         program: &PythonProgram,
@@ -100,7 +102,14 @@ impl PythonChecker {
         self.machine.begin_event(limits);
         let first_line = program.invariants.functions.first().map_or(1, |(.., line)| *line);
         let failed = |error: Error| Failure::Error(program_error(&error, first_line));
-        let copy = self.copy(program, node).map_err(failed)?;
+        let mut attributes = node.attributes();
+        self.machine.charge_steps(attributes.len() as u64).map_err(failed)?;
+        attributes.retain(|(name, _)| program.invariants.may_read(name));
+        if self.is_checked && self.is_up_to_date(id, node, &attributes) {
+            return Ok(self.machine.usage().steps / PYTHON_STEPS_PER_STEP);
+        }
+        self.is_checked = false;
+        let copy = self.copy(program, node, &attributes).map_err(failed)?;
         self.copies.insert(id, copy);
         for (function, name, line) in &program.invariants.functions {
             let cluster = self.cluster().map_err(failed)?;
@@ -127,13 +136,29 @@ impl PythonChecker {
         }
         let roots: Vec<Value> = self.copies.iter().map(|(_, copy)| *copy).collect();
         self.machine.end_event(&roots).map_err(failed)?;
+        self.is_checked = true;
         Ok(self.machine.usage().steps / PYTHON_STEPS_PER_STEP)
     }
 
-    fn copy(&mut self, program: &PythonProgram, node: &PythonNode) -> Result<Value, Error> {
-        let (attributes, mut entries) = (node.attributes(), Vec::new());
-        self.machine.charge_steps(4 * attributes.len() as u64)?;
-        for (name, value) in attributes.into_iter().filter(|(name, _)| program.invariants.may_read(name)) {
+    fn is_up_to_date(&mut self, id: ActorId, node: &PythonNode, attributes: &[(&str, Value)]) -> bool {
+        let Some(View::Instance { fields, .. }) = self.copies.get(&id).map(|it| self.machine.view(*it))
+        else {
+            return false;
+        };
+        let has_same_names = fields.iter().map(|it| it.0).eq(attributes.iter().map(|it| it.0));
+        let copies: Vec<Value> = fields.into_iter().map(|(_, copy)| copy).collect();
+        let mut pairs = copies.into_iter().zip(attributes);
+        has_same_names && pairs.all(|(copy, (_, value))| self.machine.is_copy_of(copy, &node.machine, *value))
+    }
+
+    fn copy(
+        &mut self,
+        program: &PythonProgram,
+        node: &PythonNode,
+        attributes: &[(&str, Value)],
+    ) -> Result<Value, Error> {
+        let mut entries = Vec::new();
+        for &(name, value) in attributes {
             let parcel = node.machine.export(value);
             self.machine.charge_steps(parcel.bytes() / 32)?;
             entries.push((self.machine.new_str(name)?, self.machine.import(&parcel)?));

@@ -344,6 +344,10 @@ def _on_sync(completed: int) -> None:
 
 
 def _copy_node(node_class: type, attributes: dict[str, Any]) -> object:
+    if hasattr(node_class, "__dataclass_fields__"):
+        # The generated methods would read the fields that were not copied.
+        for method in ("__eq__", "__hash__", "__repr__"):
+            setattr(node_class, method, getattr(object, method))
     node: object = object.__new__(node_class)
     for name, value in attributes.items():
         setattr(node, name, value)

@@ -115,7 +115,9 @@ pub(super) fn reachable_words<'a>(source: &'a str, roots: &[&'a str]) -> BTreeSe
         if statement.tokens.len() == 1 || matches!(statement.tokens[0], "import" | "from") {
             continue;
         }
-        let found = statement.tokens.into_iter().flat_map(words);
+        // Declaring a field, as in `log: list[Entry]`, does not read it.
+        let declared = usize::from(statement.tokens[1] == ":");
+        let found = statement.tokens.into_iter().skip(declared).flat_map(words);
         match function_indent.and(functions.last_mut()) {
             Some((_, body)) => body.extend(found),
             None => reached.extend(found),
