@@ -147,11 +147,10 @@ fn every_tell_line_quotes_its_lab() {
         let (id, card) = (lab.about().id, RuleCard::parse(lab.card()).unwrap());
         let files = catalog::source_files(id).unwrap();
         for cue in card.cues() {
-            for part in cue
-                .parts
-                .iter()
-                .filter(|it| !["{culprit}", "{other}", "{named}", "{crashed}", "{value}"].contains(&it.as_str()))
-            {
+            for part in cue.parts.iter().filter(|it| {
+                !["{culprit}", "{other}", "{named}", "{crashed}", "{healed}", "{stalled}", "{value}"]
+                    .contains(&it.as_str())
+            }) {
                 assert!(files.iter().any(|it| it.text.contains(part)), "{id}, {}: “{part}”", cue.pothole_id);
                 count += 1;
             }
@@ -267,7 +266,7 @@ fn a_program_is_explained_by_its_own_lines() {
     assert_eq!((&story.anomaly[..], story.at > Time::millis(2_000)), ("Stale read", true));
     let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
     assert!(
-        answer.code.contains(&(line, buggy.to_owned())) && answer.text.contains("but not on n1"),
+        answer.code.contains(&(line, format!("  {buggy}"))) && answer.text.contains("but not on n1"),
         "{answer:#?}"
     );
     assert!(story.steps.iter().any(|step| step.text.contains("it carried “write 0 7”")), "{story:#?}");

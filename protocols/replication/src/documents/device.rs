@@ -379,7 +379,8 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
             true => format!("only its latest expiry check, {} ago,", now.since(sampled_at).rounded()),
             false => "none of its expiry checks".to_owned(),
         };
-        let origin = format!("“{}”, which {} deleted{}", parent.text, deletion.device(), when.unwrap_or_default());
+        let origin =
+            format!("“{}”, which {} deleted{}", parent.text, deletion.device(), when.unwrap_or_default());
         Some(format!("attaches “{text}” to the tombstone {origin}; {checks} has seen that deletion"))
     }
 

@@ -114,7 +114,8 @@ impl Controller {
         if !expired.is_empty() {
             context.rule("elect", || {
                 let subject = if expired.len() == 1 { "it has" } else { "they have" };
-                let reason = format!("{subject} been silent for longer than the session timeout of {session}");
+                let reason =
+                    format!("{subject} been silent for longer than the session timeout of {session}");
                 format!("treats {} as failed, because {reason}", join_as_prose_list(expired.iter()))
             });
         }

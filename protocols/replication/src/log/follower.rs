@@ -51,7 +51,8 @@ impl Broker {
                 let log = self.partition_log(partition);
                 for (offset, record) in (start..).zip(log.range(start, log.end_offset())) {
                     context.rule("produce", || {
-                        let record = format!("“{}” at offset {offset} of p{partition}", record.display_text());
+                        let record =
+                            format!("“{}” at offset {offset} of p{partition}", record.display_text());
                         format!("confirms {record} to the leader from its {}", self.describe_page_cache())
                     });
                 }

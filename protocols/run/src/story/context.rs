@@ -172,7 +172,7 @@ pub(super) async fn add_links(
             .get(narrator.group(beats.clone()).len())
             .filter(|_| cued < 2)
             .copied()
-            .unwrap_or(MIN_SCORE);
+            .unwrap_or(if cued < 3 { MIN_SCORE } else { MIN_SCORE + 2 });
         // Of two clues with the same score, the earlier one is told.
         clues.order_by(|it| (std::cmp::Reverse(it.score), it.event, it.fact.is_none()));
         let Some(best) = clues.iter().take_while(|it| it.score >= needed).find(|it| !it.is_told_in(beats))
@@ -302,7 +302,7 @@ fn add_surges<'a>(
         let Some(first) = clues.iter().filter(is_it).rfind(|it| it.event > start) else { continue };
         let mut beat = first.to_beat(narrator);
         beat.sentences.push(format!(
-            "between {from} and {}, this happens {count} times, against {usual} with the fix",
+            "between {from} and {}, there are {count} events of this kind, against {usual} with the fix",
             harm.at
         ));
         beats.push(beat);

@@ -6,8 +6,9 @@
 use super::context::Clue;
 use super::effects::is_abort;
 use super::mechanism::Misfire;
-use super::steps::{Beat, Narrator, describe_rule};
+use super::steps::{Beat, Narrator, describe_rule, writes_of};
 use super::terms::{Terms, mentions, restates};
+use crate::liveness::are_all_faults_healed;
 use sim::ids::{ActorId, EventId};
 use sim::rules::{Cue, RuleFiring};
 use std::cmp::Ordering;
@@ -33,18 +34,30 @@ impl<'a> Cues<'a> {
     }
 
     /// Chooses the strike that these `Blame` lines describe. `found` is the one that the reruns point to.
-    pub fn choose_strike<'f>(&self, found: Option<&RuleFiring>, strikes: &[&'f RuleFiring]) -> Option<&'f RuleFiring> {
+    pub fn choose_strike<'f>(
+        &self,
+        found: Option<&RuleFiring>,
+        strikes: &[&'f RuleFiring],
+    ) -> Option<&'f RuleFiring> {
         let topic = Terms::of(&self.narrator.failure.harm.evidence);
+        let (keys, strays) = (topic.keys(), |it: &RuleFiring| Terms::of(&it.explanation).strays_from(&topic));
         let target = found.map_or(self.narrator.failure.harm.event, |it| it.event);
         self.cues.iter().find_map(|cue| {
-            let matching = strikes.iter().copied().filter(|it| self.matches(cue, it.event, &describe_rule(it)));
+            let matching =
+                strikes.iter().copied().filter(|it| self.matches(cue, it.event, &describe_rule(it)));
+            let matching = matching.filter(|it| !strays(it) || found.is_none_or(strays));
             matching.min_by_key(|it| {
                 let distance = match cue.pick {
                     Ordering::Less => it.event.0,
                     Ordering::Equal => it.event.0.abs_diff(target.0),
                     Ordering::Greater => u64::MAX - it.event.0,
                 };
-                (Terms::of(&it.explanation).strays_from(&topic), distance, Some(*it) != found)
+                (
+                    strays(it),
+                    !keys.iter().any(|key| mentions(&it.explanation, key)),
+                    distance,
+                    Some(*it) != found,
+                )
             })
         })
     }
@@ -61,9 +74,19 @@ impl<'a> Cues<'a> {
     fn text_after<'t>(&self, part: &str, event: EventId, text: &'t str) -> Option<&'t str> {
         let Narrator { failure, values, witnesses, .. } = self.narrator;
         let after = |word: &str| text.split_once(word).map(|(_, rest)| rest);
+        match part {
+            "{stalled}" => return failure.harm.is_about_progress().then_some(text),
+            "{healed}" => return are_all_faults_healed(&failure.trace, event).then_some(text),
+            _ => {}
+        }
         if part == "{value}" {
+            let written: Vec<String> =
+                witnesses.iter().flat_map(|it| writes_of(it)).map(|(_, value)| value.to_string()).collect();
             // A transaction such as “tea” may write the value “tea-70”.
-            let mut names = values.iter().flat_map(|value| [value, value.split('-').next().unwrap_or(value)]);
+            let mut names = values
+                .iter()
+                .chain(&written)
+                .flat_map(|value| [value, value.split(['-', '+']).next().unwrap_or(value)]);
             return after(names.find(|name| !name.is_empty() && mentions(text, name))?);
         }
         if !part.starts_with('{') {
@@ -98,7 +121,9 @@ impl<'a> Cues<'a> {
             };
             // A repeated cue asks for another event.
             let candidates = clues.iter().filter(|it| {
-                is_on_side(it) && self.matches(cue, it.event, &it.text) && !chosen.contains(&(it.event, &cue.parts))
+                is_on_side(it)
+                    && self.matches(cue, it.event, &it.text)
+                    && !chosen.contains(&(it.event, &cue.parts))
             });
             let best = candidates.max_by_key(|it| {
                 let order = match cue.pick {

@@ -92,6 +92,11 @@ pub(super) async fn add_faults(
             beat.sentences.push("the guarantee applies only once the faults have healed".to_owned());
         }
         let is_brief = faults.len() > MAX_FAULTS_IN_DETAIL;
+        if &*mark.word == "heal" {
+            let back = restarts(trace, harm.event).into_iter().filter(|it| narrator.time_of(it.2) == mark.at);
+            let nodes = join_as_prose_list(back.map(|(node, ..)| node));
+            beat.sentences.splice(1..1, (!nodes.is_empty()).then(|| format!("that restarts {nodes}")));
+        }
         let (victims, has_cost_value) =
             add_lost_messages(narrator, &timed.command, mark, is_brief, &mut beat);
         if let Some(rerun) = rerun.filter(|it| it.harm.is_none()) {
@@ -122,9 +127,29 @@ pub(super) async fn add_faults(
             beat.sentences.extend(first.map(|fact| format!("in a rerun without this, {fact}")));
             counterfactuals.without_fault.push((mark.event, facts_between(&rerun.trace, mark.at, end)));
         }
+        if beat.sentences.len() == 1 && !is_brief {
+            beat.sentences.extend(describe_wait(narrator, &timed.command, mark));
+        }
         beats.push(beat);
     }
     counterfactuals
+}
+
+/// Names the first significant message that has to wait for a paused actor.
+fn describe_wait(narrator: &Narrator<'_>, command: &Command, mark: &ExecutedCommand) -> Option<String> {
+    let Command::Pause { span, .. } = command else { return None };
+    let Failure { trace, harm, .. } = narrator.failure;
+    let end = span.map_or(harm.at, |span| harm.at.min(mark.at + span));
+    let mut arrows = trace.story.arrows.range(trace.story.arrow_indices_between(mark.at, end));
+    let waiting = arrows.find(|it| {
+        let is_held = it.end_event > mark.event && it.ended >= end && it.sent + SLACK < end;
+        is_held && !it.routine && !it.end.is_lost() && mentions(&mark.text, &it.to.to_string())
+    })?;
+    let noun = TraceExplainer::new(trace).message_type_noun(&waiting);
+    Some(format!(
+        "its messages have to wait, such as the {noun} that {} sends at {}",
+        waiting.from, waiting.sent
+    ))
 }
 
 /// Describes a command, and says so if it hits a leader.
@@ -233,7 +258,10 @@ fn add_lost_messages(
             let is_named =
                 beat.sentences[0].contains(&noun) && mentions(&beat.sentences[0], &from.to_string());
             let which = if lost.len() == 1 { "it is" } else { "one of them is" };
-            (!is_named).then(|| format!("{which} the {noun} that {from} sends to {to} at {}", first.sent))
+            match is_named {
+                true => (first.sent > mark.at + SLACK).then(|| format!("{which} sent at {}", first.sent)),
+                false => Some(format!("{which} the {noun} that {from} sends to {to} at {}", first.sent)),
+            }
         }
         // What a crashed node misses matters less than the state that it loses.
         Command::Crash { .. } if first.rank != RoleCategory::Leader && !is_named(first.from) => None,

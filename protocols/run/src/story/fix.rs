@@ -96,13 +96,16 @@ fn alternatives(run: &Run) -> impl Iterator<Item = Change> {
 pub(super) fn implied_setting(run: &Run, trace: &Trace, harm: &Harm) -> Option<Change> {
     let off = candidates(run, trace, harm).into_iter().next()?;
     let id = harm.guarantee()?;
-    // The mode may also be what puts the run's faults within the fault model.
-    let excuses = |run: &Run| {
-        let cause = attribute_violation(&off.applied_to(run), trace, id, harm.event);
-        off.withdraws(run, harm) || matches!(cause, ViolationCause::Outside { .. })
+    // The mode may also decide which nodes there are, or which faults they tolerate.
+    let loses_mode = |run: &Run| {
+        let fixed = off.applied_to(run);
+        off.withdraws(run, harm)
+            || run.lab().cast(&run.parameters) != run.lab().cast(&fixed.parameters)
+            || matches!(attribute_violation(&fixed, trace, id, harm.event), ViolationCause::Outside { .. })
     };
-    let is_needed = off.pothole.is_some() && excuses(run);
-    alternatives(run).find(|mode| is_needed && !mode.withdraws(run, harm) && !excuses(&mode.applied_to(run)))
+    let is_needed = off.pothole.is_some() && loses_mode(run);
+    alternatives(run)
+        .find(|mode| is_needed && !mode.withdraws(run, harm) && !loses_mode(&mode.applied_to(run)))
 }
 
 /// Lists the changes to try, best explanation first: turning off a pothole, choosing a value with which the lab offers the

@@ -229,7 +229,9 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     if let Some(remedy) = &remedy {
         mechanism::confirm_strikes(&reruns, &narrator, (&misfire, remedy), &card, &mut beats).await;
     }
-    narrator.blame_final_lapse(&mut beats);
+    if !misfire.is_described {
+        narrator.blame_final_lapse(&mut beats);
+    }
     story.messages = narrator.messages_of(&beats);
     let groups = narrator.group(beats);
     story.steps = groups.iter().map(|group| narrator.step(group)).collect();

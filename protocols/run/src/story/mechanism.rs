@@ -100,6 +100,7 @@ pub(super) async fn confirm_strikes(
     };
     let reruns = Reruns { until: reruns.until.min(harm.at + TOLERANCE), ..reruns.clone() };
     let (topic, blame) = (Terms::of(&harm.evidence), Cues::for_blame(narrator, &misfire.entry, card.cues()));
+    let broken_at = failure.first_internal_violation(remedy).map(|it| it.violation.event);
     let is_other =
         |it: &&mut Beat| matches!(it.purpose, Purpose::Misfire | Purpose::Link) && it.event != first.event;
     for beat in beats.iter_mut().filter(is_other) {
@@ -107,7 +108,9 @@ pub(super) async fn confirm_strikes(
             narrator.rules_in(beat.event).iter().filter(|it| misfire.buggy_rules.contains(&it.rule_id));
         let is_told = |it: &RuleFiring| beat.sentences.iter().any(|said| said.contains(&it.explanation));
         let is_described = |it: &RuleFiring| blame.any_matches(it.event, &describe_rule(it));
-        if misfire.is_described && !strikes.clone().any(is_described) {
+        // Once an invariant is broken, a further strike is only a symptom.
+        let is_late = broken_at.is_some_and(|event| (first.event..beat.event).contains(&event));
+        if misfire.is_described && (is_late || !strikes.clone().any(is_described)) {
             beat.purpose = Purpose::Link;
             continue;
         }
@@ -116,21 +119,19 @@ pub(super) async fn confirm_strikes(
             continue;
         }
         let is_evident = lapse.is_some_and(|it| {
-            Terms::of(&it.explanation).shares_place(&topic)
-                || mentions(&harm.evidence, &it.actor.to_string())
+            Terms::of(&it.explanation).shares_place(&topic) || mentions(&harm.evidence, &it.actor.to_string())
         });
-        let is_blamed =
-            if lapse.is_some_and(|it| Terms::of(&it.explanation).strays_from(&topic)) {
-                false
-            } else if is_evident || harm.is_gradual() || !run.parameters.specs()[change.index].live {
-                // No single strike decides a harm that builds up.
-                true
-            } else {
-                let mended = changed_from(run, change, failure.position_after_events(beat.event.0));
-                let after = RunPosition::at(narrator.time_of(beat.event) + Span(1));
-                let rerun = reruns.test(&changed_from(&mended, Change { value, ..change }, after)).await;
-                rerun.is_some_and(|it| it.harm.is_none_or(|again| again.at != harm.at))
-            };
+        let is_blamed = if lapse.is_some_and(|it| Terms::of(&it.explanation).strays_from(&topic)) {
+            false
+        } else if is_evident || harm.is_gradual() || !run.parameters.specs()[change.index].live {
+            // No single strike decides a harm that builds up.
+            true
+        } else {
+            let mended = changed_from(run, change, failure.position_after_events(beat.event.0));
+            let after = RunPosition::at(narrator.time_of(beat.event) + Span(1));
+            let rerun = reruns.test(&changed_from(&mended, Change { value, ..change }, after)).await;
+            rerun.is_some_and(|it| it.harm.is_none_or(|again| again.at != harm.at))
+        };
         beat.purpose = if is_blamed { Purpose::Misfire } else { Purpose::Link };
     }
 }
@@ -275,7 +276,8 @@ pub(super) async fn find(
     let entry = change.pothole.map_or_else(|| assignment(run, change.index), |it| it.id.to_owned());
     let narrator = Narrator::new(failure, firings);
     let strikes: Vec<&RuleFiring> = until_harm().filter(is_buggy).collect();
-    let described = Cues::for_blame(&narrator, &entry, card.cues()).choose_strike(better.or(firing), &strikes);
+    let described =
+        Cues::for_blame(&narrator, &entry, card.cues()).choose_strike(better.or(firing), &strikes);
     let better = described.or(better).filter(|it| Some(*it) != firing);
     let (firing, instead) = if better.is_some() { (better, None) } else { (firing, instead) };
     let others = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));

@@ -106,8 +106,13 @@ pub(super) fn describe_rule(firing: &RuleFiring) -> String {
 
 /// The keys that a transaction wrote.
 pub(super) fn written_keys(operation: &OperationRecord) -> impl Iterator<Item = String> {
+    writes_of(operation).map(|(key, _)| key.to_string())
+}
+
+/// Each key and value that a transaction wrote.
+pub(super) fn writes_of(operation: &OperationRecord) -> impl Iterator<Item = (&Value, &Value)> {
     operation.output.iter().filter(|_| operation.function == "txn").filter_map(|step| match step {
-        Value::List(parts) if parts.len() == 3 && parts[0] != "r".into() => Some(parts[1].to_string()),
+        Value::List(parts) if parts.len() == 3 && parts[0] != "r".into() => Some((&parts[1], &parts[2])),
         _ => None,
     })
 }
@@ -473,11 +478,14 @@ impl<'a> Narrator<'a> {
 
     /// Tells the event at which an invariant failed, without repeating the headline.
     fn detection_beat(&self, harm: &Harm) -> Option<Beat> {
-        let mut sentences: Vec<String> = self.significant_facts(harm.event).take(2).collect();
         // A missed deadline is noticed at whichever event comes next.
-        let is_deadline =
-            harm.promised == GuaranteeOfferStatus::OfferedOnceFaultsHeal && harm.evidence.contains("healed");
-        if sentences.is_empty() && !is_deadline {
+        if ["healed", "long after"].iter().any(|words| harm.evidence.contains(words))
+            && harm.lost_value.is_none()
+        {
+            return None;
+        }
+        let mut sentences: Vec<String> = self.significant_facts(harm.event).take(2).collect();
+        if sentences.is_empty() {
             let fact =
                 self.failure.trace.facts.iter_for_event(harm.event).find(|fact| fact.name != "started");
             let rule = self.rules_in(harm.event).last().map(describe_rule);
@@ -493,7 +501,16 @@ impl<'a> Narrator<'a> {
 
     /// Puts the beats in order, and merges the closest neighbours until they fit into [`MAX_STEPS`] steps.
     pub fn group(&self, mut beats: Vec<Beat>) -> Vec<Vec<Beat>> {
-        beats.order_by(|beat| (beat.event, beat.purpose));
+        beats.order_by(|beat| match beat.purpose {
+            // The rules of one event are told in the order in which they fired.
+            Purpose::Misfire | Purpose::Link => {
+                let is_told =
+                    |rule: &RuleFiring| beat.sentences.iter().any(|it| it.contains(&rule.explanation));
+                let position = self.rules_in(beat.event).iter().position(is_told);
+                (beat.event, Purpose::Link, position.unwrap_or(usize::MAX))
+            }
+            purpose => (beat.event, purpose, 0),
+        });
         let has_many_faults = beats.iter().filter(|beat| beat.fault.is_some()).count() > MAX_STEPS;
         let mut groups: Vec<Vec<Beat>> = beats.into_iter().map(|beat| vec![beat]).collect();
         let cost = |pair: &[Vec<Beat>]| {
@@ -537,7 +554,7 @@ impl<'a> Narrator<'a> {
                 if beat.fault.is_none() && sentences.iter().any(repeats) {
                     continue;
                 }
-                if at.since(told_time).0 >= NOTABLE_GAP {
+                if at.since(told_time).0 >= if beat.fault.is_some() { MILLISECOND } else { NOTABLE_GAP } {
                     sentences.push((beat.event, format!("At {at}, {sentence}")));
                     told_time = at;
                 } else if let Some((_, last)) = sentences.last_mut().filter(|_| beat.fault.is_some())

@@ -46,10 +46,10 @@
 //!
 //! Reruns find the last strike of a bug that the harm depends on, which may be one that only shifts the timing. A `Blame` line says
 //! what a harmful strike looks like. If the reruns' choice does not match it and another application of the buggy rule does, the
-//! story blames that one. In its pattern, `{crashed}` matches an actor that crashes later. With `first` or `last`, the line also
-//! overrides a choice that matches. Of several `Blame` lines, the first that matches anything applies.
-//!
-//! A setting that weakens a guarantee can have an entry under `Potholes` too, headed `ID=VALUE`.
+//! story blames that one. With `first` or `last`, the line also overrides a choice that matches. Of several such lines, the first
+//! that matches anything applies. `{crashed}` matches an actor that crashes later. `{healed}` and `{stalled}` match no text, but
+//! require that all faults have healed, and that the harm is a lack of progress. A setting that weakens a guarantee can have an
+//! entry under `Potholes` too, headed `ID=VALUE`.
 
 mod parse;
 mod source;

@@ -107,7 +107,8 @@ impl RuleCard {
 
     fn parse_cue(&mut self, text: &str) -> Option<()> {
         let is_blame = text.starts_with("Blame");
-        let (mut options, pattern) = text.strip_prefix(if is_blame { "Blame" } else { "Tell" })?.split_once(": ")?;
+        let (mut options, pattern) =
+            text.strip_prefix(if is_blame { "Blame" } else { "Tell" })?.split_once(": ")?;
         let mut take = |words: [(&str, Ordering); 2]| {
             let found =
                 words.into_iter().find_map(|(word, order)| Some((options.strip_prefix(word)?, order)));
@@ -220,7 +221,8 @@ mod tests {
 
     #[test]
     fn a_pothole_may_name_the_decision_that_is_to_blame() {
-        let parse = |line: &str| RuleCard::parse(&format!("{CARD}## Potholes\n- lazy: It flushes.\n  - {line}\n"));
+        let parse =
+            |line: &str| RuleCard::parse(&format!("{CARD}## Potholes\n- lazy: It flushes.\n  - {line}\n"));
         assert!(parse("Blame last: flushes").unwrap().cues()[0].is_blame);
         assert!(!parse("Tell last: flushes").unwrap().cues()[0].is_blame);
         assert!(parse("Blame before: flushes").is_err());

@@ -470,7 +470,9 @@ impl Coordinator {
                 context.rule("answer", || match known {
                     None => format!("has no record of transaction {id}, so it answers ABORT to {from}"),
                     Some(Logging(_)) => {
-                        format!("is still logging its commit of transaction {id}, but answers ABORT to {from}")
+                        format!(
+                            "is still logging its commit of transaction {id}, but answers ABORT to {from}"
+                        )
                     }
                     Some(_) => format!("has not decided transaction {id} yet, but answers ABORT to {from}"),
                 });

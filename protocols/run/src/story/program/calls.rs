@@ -78,6 +78,11 @@ impl Call {
         all.filter(|(_, was, now)| was != now)
     }
 
+    /// Whether it deletes or overwrites entries of a list.
+    pub fn replaces_entries(&self) -> bool {
+        self.changes().any(|(_, was, now)| list_change(was, now).is_some_and(|it| !it.1.is_empty()))
+    }
+
     /// Whether the node comes to lead: it says so, or a message moves it to a new phase, which it announces to every node.
     pub fn takes_charge(&self) -> bool {
         let me = self.node.to_string();

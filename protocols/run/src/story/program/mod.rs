@@ -10,7 +10,7 @@ use super::reruns::Meter;
 use super::steps::{Beat, Narrator, Purpose};
 use crate::explanation::TraceExplainer;
 use crate::sorting::SharedSort;
-use calls::{Call, holds, is_scalar, list_change, shorten, show};
+use calls::{Call, holds, is_scalar, list_change, show};
 use serde_json::Value as Json;
 use sim::ids::{EventId, MessageId};
 use sim::kit::join_as_prose_list;
@@ -50,7 +50,7 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
         lines.extend(lines.iter().filter_map(|line| source.function_of(*line)).collect::<Vec<_>>());
         lines.order_with(Ord::cmp);
         lines.dedup();
-        told.push((suspect, lines.into_iter().map(|line| (line, shorten(source.line(line)))).collect()));
+        told.push((suspect, source.excerpt(&lines)));
     }
     told.order_by(|(suspect, _)| suspect.event);
 
@@ -163,6 +163,12 @@ async fn add_lost_copies(
         for (id, arrow) in lost.into_iter().take(MAX_LOST_MESSAGES_READ) {
             let Some(message) = replay.message(trace, id).await else { continue };
             if serde_json::from_str(&message.detail).is_ok_and(|body| holds(&body, write)) {
+                let mut faults =
+                    beats.iter_mut().filter(|it| it.fault.is_some() && it.messages.contains(&id));
+                if let Some(fault) = faults.find(|it| it.sentences.len() == 2) {
+                    fault.sentences.push(format!("that message carries “{}”", write.label));
+                    break;
+                }
                 let how = TraceExplainer::new(trace).describe_lost_message(&arrow);
                 let sentence = format!("{how}, and it carried “{}”", write.label);
                 beats

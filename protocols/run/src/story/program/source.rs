@@ -1,7 +1,9 @@
 //! Reads a learner's source text for hints on how its fields are used. A wrong hint costs a less telling story, never a false
 //! claim about the run.
 
+use super::calls::shorten;
 use sim::code::Language;
+use sim::ordered::SortedSet;
 
 /// A list whose entries the program executes in order, and the counter that says how far it has got.
 pub(super) struct Cursor {
@@ -13,12 +15,15 @@ pub(super) struct Cursor {
 
 pub(super) struct Source<'a> {
     lines: Vec<&'a str>,
+    indents: Vec<usize>,
     language: Language,
 }
 
 impl<'a> Source<'a> {
     pub fn new(text: &'a str) -> Self {
-        Self { lines: text.lines().map(str::trim).collect(), language: Language::of(text) }
+        let indents =
+            text.lines().map(|line| line.chars().take_while(|it| it.is_whitespace()).count()).collect();
+        Self { lines: text.lines().map(str::trim).collect(), indents, language: Language::of(text) }
     }
 
     /// Rewrites each `()` that stands for a missing value in `sentence` as the program's language spells it.
@@ -36,6 +41,17 @@ impl<'a> Source<'a> {
         self.lines.get((number as usize).wrapping_sub(1)).copied().unwrap_or_default()
     }
 
+    /// Quotes lines with their numbers. Each level of indentation among them becomes two spaces.
+    pub fn excerpt(&self, numbers: &[u32]) -> Vec<(u32, String)> {
+        let indent = |number: &u32| self.indents.get((*number as usize).wrapping_sub(1)).copied();
+        let levels: SortedSet<_> = numbers.iter().map(indent).collect();
+        let quote = |number: &u32| {
+            let depth = levels.iter().filter(|level| **level < indent(number)).count();
+            (*number, format!("{}{}", "  ".repeat(depth), shorten(self.line(*number))))
+        };
+        numbers.iter().map(quote).collect()
+    }
+
     /// The number of the line that starts the function around line `number`.
     pub fn function_of(&self, number: u32) -> Option<u32> {
         (1..=number)
@@ -45,11 +61,10 @@ impl<'a> Source<'a> {
 
     /// Whether the program writes a field to disk anywhere.
     pub fn stores(&self, field: &str) -> bool {
-        let under_its_name = [format!("write(\"{field}\""), format!("write('{field}'")];
-        self.lines.iter().any(|line| {
-            line.contains("write(") && uses_field(line, field)
-                || under_its_name.iter().any(|it| line.contains(it))
-        })
+        let under_its_name = [format!("(\"{field}\""), format!("('{field}'")];
+        let mut writes =
+            self.lines.iter().filter(|line| line.contains("write(") || line.contains("disk_append("));
+        writes.any(|line| uses_field(line, field) || under_its_name.iter().any(|it| line.contains(it)))
     }
 
     /// Finds a line such as `this.log[this.lastApplied]` next to one that increments the counter.

@@ -253,6 +253,10 @@ impl<'a> Inquiry<'a> {
                 .before(second.event)
                 .rfind(|it| it.node == second.node && epoch(&it.before) != epoch(&it.after))?;
             self.accuse(choice.event, 13, None);
+            let mut later = self.calls.iter().filter(|it| it.event > second.event);
+            if let Some(clash) = later.find(|it| it.replaces_entries()) {
+                self.accuse(clash.event, 12, None);
+            }
             return Some(());
         };
         let between = self.before(later.event).filter(|it| it.node == later.node && it.event > earlier.event);
@@ -387,13 +391,7 @@ impl<'a> Inquiry<'a> {
     fn find_late_messages(&mut self) {
         let is_odd = |call: &&Call| self.narrator.describe_odd_arrival(call.event).is_some();
         let odd: Vec<&Call> = self.calls.iter().filter(is_odd).collect();
-        let is_telling = |call: &&Call| {
-            call.takes_charge()
-                || call
-                    .changes()
-                    .any(|(_, was, now)| list_change(was, now).is_some_and(|it| !it.1.is_empty()))
-        };
-        for call in odd.into_iter().filter(is_telling) {
+        for call in odd.into_iter().filter(|call| call.takes_charge() || call.replaces_entries()) {
             let points = self.suspects.get(&call.event).map_or(4, |it| it.score + 2);
             self.accuse(call.event, points, None);
         }
@@ -435,15 +433,20 @@ impl<'a> Inquiry<'a> {
                     at_harm.get(&node).and_then(|it| last_index(it)).is_some_and(|last| claimed > last);
                 let remark =
                     format!("`{field}` now says {claimed} for {node}, whose `{list}` ends at index {last}");
-                Some((call, is_lasting, remark))
+                Some((call, is_lasting, node, remark))
             })
         });
         // An error that the other node never makes up for comes first.
-        let (call, _, remark) = errors.min_by_key(|(_, is_lasting, _)| !is_lasting)?;
+        let (call, _, node, remark) = errors.min_by_key(|(_, is_lasting, ..)| !is_lasting)?;
         self.accuse(call.event, 13, [remark]);
         let mut handled = self.narrator.failure.triggers(call.event).skip(1).take(2);
         let request = handled.find(|event| !self.narrator.rules_in(*event).is_empty())?;
         self.accuse(request, 12, None);
+        // The response may have been true when it was sent.
+        let since = self.before(call.event).filter(|it| it.node == node && it.event > request);
+        for loss in since.filter(|it| last_index(&it.after) < last_index(&it.before)) {
+            self.accuse(loss.event, 14, ["it had already acknowledged that".to_owned()]);
+        }
         Some(())
     }
 
@@ -502,10 +505,7 @@ impl<'a> Inquiry<'a> {
         let Some([request, response]) = exchange else { return };
         self.accuse(request, 10, None);
         self.accuse(response, 10, states_at(self.calls, end).into_iter().map(describe));
-        let shrinks = |call: &&Call| {
-            call.changes().any(|(_, was, now)| list_change(was, now).is_some_and(|it| !it.1.is_empty()))
-        };
-        if let Some(call) = self.calls.iter().rfind(shrinks) {
+        if let Some(call) = self.calls.iter().rfind(|call| call.replaces_entries()) {
             self.accuse(call.event, 11, None);
         }
     }
