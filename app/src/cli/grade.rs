@@ -247,7 +247,10 @@ fn grade_submission(
 fn result_for_worker_failure(failure: &WorkerFailure, limits: ResourceLimits) -> GradingResult {
     let why = match failure {
         WorkerFailure::TimeLimitExceeded => {
-            format!("grading took more than {} s; raise --time-limit and try again", limits.cpu_seconds)
+            format!(
+                "grading took more than {} s of CPU time; raise --time-limit and try again",
+                limits.cpu_seconds
+            )
         }
         WorkerFailure::MemoryLimitExceeded => {
             format!(

@@ -147,9 +147,11 @@ pub(super) fn format_report(
     }
     ignored.append_to(&mut lines, "Commands that had no effect");
 
-    let (required, others): (Vec<_>, Vec<_>) = outcomes.iter().partition(|outcome| {
+    let (required, mut others): (Vec<_>, Vec<_>) = outcomes.iter().partition(|outcome| {
         outcome.applies_under_injected_faults || outcome.is_failure() || outcome.is_undecided()
     });
+    // A program's report leaves out the guarantees of other workloads.
+    others.retain(|outcome| outcome.is_satisfied.is_some() || lab.code(&run.parameters).is_none());
     guarantee_table(lab, &required).append_to(&mut lines, "Guarantees");
     guarantee_table(lab, &others).append_to(&mut lines, "Not guaranteed in this run");
     if show_coverage {
