@@ -335,7 +335,8 @@ impl App {
         let seconds = self.last_frame_at_seconds.map_or(0.0, |last| (now - last).max(0.0));
         self.last_frame_at_seconds = Some(now);
         let needs_repaint = self.state.tick(seconds);
-        let toast = self.state.toasts.count_down_toasts(seconds);
+        // After an idle spell or a slow frame, a new toast would otherwise expire before anyone saw it.
+        let toast = self.state.toasts.count_down_toasts(seconds.min(1.0)).map(|left| left.min(1.0));
         if needs_repaint {
             context.request_repaint();
             return;
@@ -595,6 +596,10 @@ impl App {
         self.run_frame_catching_panics(ui, App::run_frame);
         if let Some(persister) = &mut self.persister {
             if persister.record_painted_frame() {
+                // A visitor may leave between two frames. The page itself counts a crash that happens then.
+                if cfg!(target_arch = "wasm32") {
+                    persister.clear_startup_attempt();
+                }
                 ui.ctx().request_repaint();
             }
             persister.save_if_changed(&mut self.state);

@@ -5,7 +5,7 @@ use sim::chaos::ChaosLevel;
 use sim::view::ActiveFault;
 
 use super::branches::BranchMenu;
-use crate::action::{Selection, SidePanelTab, UiAction};
+use crate::action::{Selection, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
 use crate::theme;
@@ -64,7 +64,7 @@ fn show_invitation(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         actions.push(UiAction::Window(Key::SearchForViolation));
     }
     if Button::secondary("Introduction").tooltip(state.lab().about().summary).show(ui).clicked() {
-        actions.extend([UiAction::Select(Selection::None), UiAction::ShowTab(SidePanelTab::Inspector)]);
+        actions.extend(super::top_bar::DESCRIBE_LAB);
     }
 }
 

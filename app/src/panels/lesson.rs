@@ -91,7 +91,7 @@ pub fn show_title_and_step(ui: &mut Ui, active_lesson: &ActiveLesson) {
     });
 }
 
-/// Returns the title of the lesson's learning path and the lesson's position on that path, such as `Getting started · 2 of 3`.
+/// Returns the title of the lesson's learning path and the lesson's position on that path, such as `Getting started · Lesson 2 of 3`.
 /// The text is empty if the lesson is on no path.
 fn learning_path_position_text(active_lesson: &ActiveLesson) -> String {
     let lesson = active_lesson.lesson();
@@ -99,7 +99,7 @@ fn learning_path_position_text(active_lesson: &ActiveLesson) -> String {
     let title = crate::state::home::learning_path_title(&lesson.path);
     match path.iter().position(|other| other.id == lesson.id) {
         // No-break spaces keep the position on one line when a long title wraps.
-        Some(index) => format!("{title} · {}\u{a0}of\u{a0}{}", index + 1, path.len()),
+        Some(index) => format!("{title} · Lesson\u{a0}{}\u{a0}of\u{a0}{}", index + 1, path.len()),
         // An imported lesson.
         None if lesson.path.is_empty() => String::new(),
         None => format!("{title} · {}", lesson.number),

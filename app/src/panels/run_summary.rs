@@ -55,7 +55,9 @@ pub fn show_run_summary_panel(
     }
     // The steps often fill the column, so what to do next comes before them.
     if !summary.writes {
-        if Button::primary("Try it yourself").full_width().show(ui).clicked() {
+        if !state.is_comparing_with_fix()
+            && Button::primary("Try it yourself").full_width().show(ui).clicked()
+        {
             actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
         }
         summary.story().inspect(|builder| story::show_fix_button(ui, state, builder, actions));

@@ -3,7 +3,7 @@
 use eframe::egui::{Label, Ui};
 use run::story::StoryBuilder;
 
-use crate::action::{ComparisonAction, ComparisonVariation, UiAction};
+use crate::action::{ComparisonAction, UiAction};
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
@@ -67,25 +67,34 @@ pub(super) fn show_conclusions(ui: &mut Ui, builder: &StoryBuilder) {
     ui.add_space(spacing::TIGHT_GAP);
 }
 
-/// Offers to run the fix beside the failing run.
+/// Offers to run the fix beside the failing run, and guides that comparison.
 pub(super) fn show_fix_button(
     ui: &mut Ui,
     state: &State,
     builder: &StoryBuilder,
     actions: &mut Vec<UiAction>,
 ) {
-    let (story, run) = (builder.story(), builder.run());
-    // A pothole that a command turns on cannot be turned off by a setting.
-    let changes_run = |set: &str| {
-        let mut parameters = run.parameters.clone();
-        parameters.assign(set).is_ok() && parameters != run.parameters
-    };
-    if let Some(fix) = story.fix.as_ref().filter(|fix| state.beside.is_none() && changes_run(&fix.set))
-        && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
+    let Some((fix, variation)) = builder.story().fix.as_ref().zip(state.fix_variation()) else { return };
+    if state.beside.is_none() && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
     {
-        actions
-            .push(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(fix.set.clone()))));
+        actions.push(UiAction::Beside(ComparisonAction::Compare(variation)));
         actions.push(UiAction::Beside(ComparisonAction::ToDifference(fix.diverges_at)));
+    }
+    let Some(comparison) = state.beside.as_ref().filter(|_| state.is_comparing_with_fix()) else { return };
+    let [before, after] = comparison.run_titles();
+    let at = fix.diverges_at;
+    ui.label(theme::body_text(format!(
+        "The fix changes “{before}” to “{after}”. The two runs first differ at {at}."
+    )));
+    let (label, target) = match state.playback.shown_moment().at < builder.harm().at {
+        true => ("Compare the outcomes", builder.harm().at),
+        false => ("Go to the first difference", at),
+    };
+    if Button::primary(label).full_width().show(ui).clicked() {
+        actions.push(UiAction::Beside(ComparisonAction::ToDifference(target)));
+    }
+    if Button::secondary("Stop comparing").full_width().show(ui).clicked() {
+        actions.push(UiAction::Beside(ComparisonAction::EndComparison));
     }
 }
 

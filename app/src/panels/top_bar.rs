@@ -221,6 +221,7 @@ const MENU_COMMANDS: &[Key] = &[
     Key::GoHome,
     Key::BrowseLessons,
     Key::BrowseLabs,
+    Key::ShowFailureGallery,
     Key::ShowLabSettings,
     Key::ShowCommandList,
     Key::SendRequest,
@@ -236,7 +237,6 @@ const MENU_COMMANDS: &[Key] = &[
     Key::Export,
     Key::ShowFigures,
     Key::ShowConsistencyModels,
-    Key::ShowFailureGallery,
     Key::StartPresentation,
     Key::CreateAssignment,
     Key::ShowGlossary,
@@ -324,9 +324,12 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
 }
 
 /// With nothing selected, the inspector describes the lab.
+pub(super) const DESCRIBE_LAB: [UiAction; 2] =
+    [UiAction::Select(Selection::None), UiAction::ShowTab(SidePanelTab::Inspector)];
+
 fn show_about_entry(ui: &mut Ui, actions: &mut Vec<UiAction>) {
     if ui.button("About this lab").clicked() {
-        actions.extend([UiAction::Select(Selection::None), UiAction::ShowTab(SidePanelTab::Inspector)]);
+        actions.extend(DESCRIBE_LAB);
         ui.close();
     }
 }
@@ -439,7 +442,14 @@ fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut V
     // Where the lab menu is shown, it has the theme.
     let has_menu = !state.is_welcome_screen() && !state.is_beginner_mode();
     for key in [Key::ToggleTheme, Key::CopyLink].into_iter().skip(usize::from(has_menu)) {
-        if command_icon_button(ui, key).clicked() {
+        let button = match has_menu && bar_width > MIN_WIDTH_FOR_APP_NAME {
+            true => widgets::Button::secondary("Share")
+                .icon(Icon::Link)
+                .tooltip("Copy a link to this moment")
+                .show(ui),
+            false => command_icon_button(ui, key),
+        };
+        if button.clicked() {
             actions.push(UiAction::Window(key));
         }
     }

@@ -26,7 +26,11 @@ impl App {
             let (left, right) = area.split_left_right_at_fraction(0.5);
             [left, right]
         };
-        let names = comparison.run_titles();
+        let names = match state.is_comparing_with_fix() && state.is_story_beside_picture() {
+            // The story names the setting.
+            true => ["Original run", "With the fix"].map(str::to_owned),
+            false => comparison.run_titles(),
+        };
         let canvases = [
             (&mut panel_states.canvas, &mut panel_states.lower_panes),
             (&mut panel_states.comparison_canvas, &mut panel_states.comparison_lower_panes),

@@ -102,7 +102,10 @@ pub fn derive_compared_run(run: &Run, variation: &ComparisonVariation) -> Result
     match variation {
         ComparisonVariation::Setting(assignment) => {
             let mut other = run.clone();
-            other.parameters.assign(assignment).map_err(|error| error.to_string())?;
+            // A fix may need a second setting, which follows a comma.
+            for part in assignment.split(',') {
+                other.parameters.assign(part).map_err(|error| error.to_string())?;
+            }
             if other.parameters == run.parameters {
                 let assignment = run.lab().names().format_setting_with_aliases(assignment);
                 return Err(format!("This run already uses {assignment}, so there is nothing to compare"));
@@ -128,7 +131,8 @@ pub fn compared_run_title(variation: &ComparisonVariation, variant_lab: &'static
     match variation {
         ComparisonVariation::Setting(assignment) => {
             let names = variant_lab.names();
-            let (setting, value) = assignment.split_once('=').unwrap_or((assignment, ""));
+            let first = assignment.split(',').next().unwrap_or_default();
+            let (setting, value) = first.split_once('=').unwrap_or((first, ""));
             let id = names.id_for_alias(NameKind::Setting, setting.trim());
             names.setting_heading(id, names.choice_id_for_alias(id, value.trim()))
         }
@@ -147,8 +151,10 @@ fn resolve_setting_assignment(run: &Run, assignment: &str) -> Option<(&'static s
 /// users may type. `variant_run` is the run with that change applied. A change of lab is returned as it is.
 fn resolve_setting_aliases(variation: ComparisonVariation, variant_run: &Run) -> ComparisonVariation {
     let ComparisonVariation::Setting(assignment) = &variation else { return variation };
-    resolve_setting_assignment(variant_run, assignment)
-        .map_or(variation, |(id, value)| ComparisonVariation::Setting(format!("{id}={value}")))
+    let resolve =
+        |part| resolve_setting_assignment(variant_run, part).map(|(id, value)| format!("{id}={value}"));
+    let parts: Option<Vec<String>> = assignment.split(',').map(resolve).collect();
+    parts.map_or(variation, |parts| ComparisonVariation::Setting(parts.join(",")))
 }
 
 impl State {
@@ -484,6 +490,16 @@ mod tests {
             compared_run_title(&ComparisonVariation::Setting("think_time=2s".to_owned()), state.lab())
         );
         assert!(state.share_link().ends_with("&beside=think%3D2s"), "{}", state.share_link());
+    }
+
+    #[test]
+    fn a_second_setting_reaches_the_variant_and_its_link() {
+        let mut state = state("raft", 1);
+        let both = ComparisonVariation::Setting("load=off,think_time=2s".to_owned());
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(both)));
+        let beside = State::from_link(&state.share_link(), u64::MAX).unwrap().beside.unwrap();
+        assert_eq!(beside.compared_run_playback().parameters().non_default_assignments().len(), 2);
+        assert_eq!(beside.run_titles()[1], "Without background load");
     }
 
     #[test]

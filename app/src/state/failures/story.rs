@@ -4,7 +4,7 @@ use run::Run;
 use run::story::{Harm, Step, Story, StoryBuilder};
 
 use super::State;
-use crate::action::{Selection, SidePanelTab};
+use crate::action::{ComparisonVariation, Selection, SidePanelTab};
 use crate::downloads::{self, LoadState};
 
 /// The number of events that a story's reruns simulate per frame.
@@ -33,10 +33,26 @@ impl State {
         all.into_iter().flatten().find(is_current).filter(|_| !self.is_prediction_pending())
     }
 
+    /// The change of settings that prevents the open run's failure.
+    pub(crate) fn fix_variation(&self) -> Option<ComparisonVariation> {
+        let fix = self.story()?.story().fix.as_ref()?;
+        // A pothole that a command turns on cannot be turned off by a setting.
+        let mut parameters = self.playback.run().parameters.clone();
+        parameters.assign(&fix.set).ok().filter(|_| parameters != self.playback.run().parameters)?;
+        let keep = fix.keep.as_ref().map(|keep| format!(",{keep}")).unwrap_or_default();
+        Some(ComparisonVariation::Setting(format!("{}{keep}", fix.set)))
+    }
+
+    pub(crate) fn is_comparing_with_fix(&self) -> bool {
+        self.beside
+            .as_ref()
+            .is_some_and(|it| Some(it.difference_from_original()) == self.fix_variation().as_ref())
+    }
+
     /// Does one frame's work on the story that the verdict panel shows. Returns whether more work remains.
     pub(super) fn continue_story(&mut self) -> bool {
-        let layout = &self.saved.layout;
-        if !layout.inspector && !matches!(layout.sheet, SidePanelTab::Verdict | SidePanelTab::Inspector) {
+        let is_in_sheet = matches!(self.saved.layout.sheet, SidePanelTab::Verdict | SidePanelTab::Inspector);
+        if !self.is_inspector_shown() && !is_in_sheet {
             return false;
         }
         // The story is hidden during a prediction, and would be started again in every frame.
@@ -103,13 +119,13 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::action::{ComparisonAction, ComparisonVariation, UiAction};
+    use crate::action::{ComparisonAction, UiAction};
     use crate::state::saved_state::SavedState;
 
     #[test]
     fn no_story_is_built_while_a_prediction_hides_it() {
         let mut state = State::from_link("#lesson=one-liar.4", u64::MAX).unwrap();
-        state.saved.layout.inspector = true;
+        state.saved.layout.sheet = SidePanelTab::Verdict;
         assert!(state.is_prediction_pending() && state.playback.harm().is_some());
         assert!(!state.continue_story());
     }
@@ -120,6 +136,9 @@ mod tests {
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
         let mut state = State::new(run::Playback::open(run), saved);
+        state.run_frames_until_idle();
+        assert!(state.story().is_none(), "no story is built until the verdict is open");
+        state.apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
         while state.story().is_none() {
             assert!(state.tick(0.0));
         }
@@ -138,8 +157,8 @@ mod tests {
         assert_eq!(state.story().map(StoryBuilder::story), Some(&story));
 
         let fix = story.fix.unwrap();
-        state
-            .apply_action(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(fix.set))));
+        state.apply_action(UiAction::Beside(ComparisonAction::Compare(state.fix_variation().unwrap())));
+        assert!(state.is_comparing_with_fix());
         state.apply_action(UiAction::Beside(ComparisonAction::ToDifference(fix.diverges_at)));
         state.run_frames_until_idle();
         assert_eq!(

@@ -1,6 +1,7 @@
 //! The text that explains the open run: a shared run's summary, a lecture's captions, and the story line.
 
 use run::Playback;
+use sim::names::NameKind;
 use sim::timeline_data::ExecutedCommand;
 
 use super::State;
@@ -37,8 +38,17 @@ fn describe_latest_event(playback: &Playback) -> String {
         (Some(fact), Some(mark)) if mark.event > fact.event => describe(mark),
         (Some(fact), _) => format!("{}: {}", fact.at, fact.sentence),
         (None, Some(mark)) => describe(mark),
+        (None, None) if holds_elections(playback) => {
+            format!("{}: no leader yet. The first node to time out starts an election", shown.at)
+        }
         (None, None) => format!("{}", shown.at),
     }
+}
+
+/// Whether the nodes run a built-in protocol that elects its leader.
+fn holds_elections(playback: &Playback) -> bool {
+    let lab = playback.lab();
+    lab.names().get(NameKind::Role, "candidate").is_some() && lab.code(playback.parameters()).is_none()
 }
 
 impl State {

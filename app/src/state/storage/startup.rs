@@ -86,7 +86,7 @@ impl State {
 
     /// The data to save for the next visit.
     pub fn to_saved_state(&self) -> SavedState {
-        let shown = self.playback.shown_moment();
+        let shown = self.playback.seek_target().unwrap_or(self.playback.shown_moment());
         let run = (!self.is_welcome_screen()).then(|| self.playback.run().to_text(Some(shown), None));
         let lesson = self.lesson.as_ref().map(|course| (course.step_permalink_id(), course.step_index()));
         let assignment = self.assignment.as_ref().map(assignment::ActiveAssignment::link_params);

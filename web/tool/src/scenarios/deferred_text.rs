@@ -107,9 +107,6 @@ fn keeps_progress_when_download_fails(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(lesson["step"] == json!(1), || format!("the app started with the lesson {lesson}"))?;
     let is_saved = "JSON.parse(localStorage.getItem('potholes')).lesson?.[1] === 1";
     page.wait_until(is_saved, UI_RESPONSE_TIMEOUT, "the lesson to be saved")?;
-    // Leaving during the first few frames counts as a crash, after which the app starts without the lesson.
-    let has_started = "localStorage.getItem('potholes-stops') === null";
-    page.wait_until(has_started, UI_RESPONSE_TIMEOUT, "the start to be confirmed")?;
 
     host.set_behaviour(DownloadBehaviour::NotFound);
     page.navigate_to(&format!("{}index.html", host.server.url()))?;

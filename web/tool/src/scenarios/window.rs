@@ -320,7 +320,7 @@ fn link_restores_playback_position(env: &TestEnvironment<'_>) -> Result<()> {
     for _ in 0..3 {
         page.press_key("ArrowLeft", 0)?;
     }
-    page.click_on("Copy link")?;
+    page.click_on("Share")?;
     let link =
         page.wait_until("navigator.clipboard.readText()", UI_RESPONSE_TIMEOUT, "a link on the clipboard")?;
     let link = link.as_str().unwrap_or_default().to_owned();
