@@ -147,6 +147,8 @@ fn every_tell_line_quotes_its_lab() {
         let (id, card) = (lab.about().id, RuleCard::parse(lab.card()).unwrap());
         let files = catalog::source_files(id).unwrap();
         for cue in card.cues() {
+            let setting = cue.pothole_id.split('=').next().unwrap();
+            assert!(lab.parameters().iter().any(|it| it.id == setting), "{id} has no setting {setting}");
             for part in cue.parts.iter().filter(|it| {
                 !["{culprit}", "{other}", "{named}", "{crashed}", "{healed}", "{stalled}", "{value}"]
                     .contains(&it.as_str())
@@ -173,6 +175,19 @@ fn a_tell_line_adds_the_event_that_it_names() {
     };
     let without: Vec<&str> = run.lab().card().lines().filter(|line| !line.starts_with("  - Tell")).collect();
     assert!(tells_of_failover(run.lab().card()) && !tells_of_failover(&without.join("\n")));
+}
+
+#[test]
+fn a_blame_line_moves_the_blame_to_the_strike_that_it_describes() {
+    let run = gallery("etcd-lock");
+    let blamed = |card: &str| {
+        let mut builder = StoryBuilder::new(&run, harm_of(&run).unwrap(), RuleCard::parse(card).unwrap());
+        while !builder.advance(u64::MAX) {}
+        builder.story().steps[builder.story().mechanism.as_ref().unwrap().step.unwrap() - 1].text.clone()
+    };
+    let without: Vec<&str> = run.lab().card().lines().filter(|line| !line.starts_with("  - Blame")).collect();
+    assert!(blamed(run.lab().card()).contains("already served"));
+    assert!(!blamed(&without.join("\n")).contains("already served"));
 }
 
 #[test]

@@ -172,7 +172,7 @@ pub(super) async fn add_links(
             .get(narrator.group(beats.clone()).len())
             .filter(|_| cued < 2)
             .copied()
-            .unwrap_or(if cued < 3 { MIN_SCORE } else { MIN_SCORE + 2 });
+            .unwrap_or(MIN_SCORE);
         // Of two clues with the same score, the earlier one is told.
         clues.order_by(|it| (std::cmp::Reverse(it.score), it.event, it.fact.is_none()));
         let Some(best) = clues.iter().take_while(|it| it.score >= needed).find(|it| !it.is_told_in(beats))
