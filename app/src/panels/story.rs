@@ -8,7 +8,7 @@ use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
-/// A longer step shows only its first sentence, unless it is the current one.
+/// A longer step shows only its first sentence, unless it is the current one or has the bug.
 const MAX_BRIEF_STEP_BYTES: usize = 140;
 
 /// The window has no style for inline code.
@@ -27,6 +27,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     }
     let shown = state.playback.shown_moment();
     let current = story.steps.iter().rposition(|step| step.moment <= shown && story.smaller_run.is_none());
+    let blamed = story.mechanism.as_ref().and_then(|it| it.step);
     for (index, step) in story.steps.iter().enumerate() {
         let (text, is_current) = (plain(&step.text), current == Some(index));
         // The steps of a smaller rerun cannot become current here, so they are shown whole.
@@ -35,8 +36,9 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
             .into_iter()
             .chain(text.split_once(".\n"))
             .min()
-            .filter(|_| !is_current && text.len() > MAX_BRIEF_STEP_BYTES);
-        let brief = brief.filter(|_| story.smaller_run.is_none()).map(|(first, _)| format!("{first}. …"));
+            .filter(|_| !is_current && blamed != Some(index + 1) && text.len() > MAX_BRIEF_STEP_BYTES);
+        let brief =
+            brief.filter(|_| story.smaller_run.is_none()).map(|(first, _)| format!("{first}.\u{a0}…"));
         let row = widgets::numbered_step_row(ui, index + 1, is_current, brief.as_ref().unwrap_or(&text));
         if brief.is_some() {
             ui.ctx().accesskit_node_builder(row.id, |node| node.set_label(format!("{}. {text}", index + 1)));
@@ -86,6 +88,7 @@ pub(super) fn show_fix_button(
     ui.label(theme::body_text(format!(
         "The fix changes “{before}” to “{after}”. The two runs first differ at {at}."
     )));
+    ui.add_space(spacing::TIGHT_GAP);
     let (label, target) = match state.playback.shown_moment().at < builder.harm().at {
         true => ("Compare the outcomes", builder.harm().at),
         false => ("Go to the first difference", at),

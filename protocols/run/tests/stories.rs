@@ -150,8 +150,17 @@ fn every_tell_line_quotes_its_lab() {
             let setting = cue.pothole_id.split('=').next().unwrap();
             assert!(lab.parameters().iter().any(|it| it.id == setting), "{id} has no setting {setting}");
             for part in cue.parts.iter().filter(|it| {
-                !["{culprit}", "{other}", "{named}", "{crashed}", "{healed}", "{stalled}", "{value}"]
-                    .contains(&it.as_str())
+                ![
+                    "{culprit}",
+                    "{other}",
+                    "{named}",
+                    "{crashed}",
+                    "{server}",
+                    "{healed}",
+                    "{stalled}",
+                    "{value}",
+                ]
+                .contains(&it.as_str())
             }) {
                 assert!(files.iter().any(|it| it.text.contains(part)), "{id}, {}: “{part}”", cue.pothole_id);
                 count += 1;

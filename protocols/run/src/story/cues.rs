@@ -27,10 +27,15 @@ impl<'a> Cues<'a> {
         Self { narrator, cues, strike: misfire.firing.as_ref().map(|it| (it.event, it.actor)) }
     }
 
-    /// The `Blame` lines under the card's `entry`.
-    pub fn for_blame(narrator: &'a Narrator<'a>, entry: &str, all: &'a [Cue]) -> Self {
+    /// The `Blame` lines under the card's `entry`. One with `{culprit}` matches only once the main `strike` is known.
+    pub fn for_blame(
+        narrator: &'a Narrator<'a>,
+        entry: &str,
+        strike: Option<&RuleFiring>,
+        all: &'a [Cue],
+    ) -> Self {
         let cues = all.iter().filter(|cue| cue.pothole_id == entry && cue.is_blame).collect();
-        Self { narrator, cues, strike: None }
+        Self { narrator, cues, strike: strike.map(|it| (it.event, it.actor)) }
     }
 
     /// Chooses the strike that these `Blame` lines describe. `found` is the one that the reruns point to.
@@ -99,6 +104,7 @@ impl<'a> Cues<'a> {
         let fits = match part {
             "{culprit}" => is_culprit,
             "{other}" => !is_culprit,
+            "{server}" => witnesses.last().is_some_and(|it| it.answered_by == Some(actor)),
             "{crashed}" => ["crashed", "aborted"].into_iter().any(|name| {
                 let mut facts = failure.trace.facts_by_name_up_to(failure.harm.event, name);
                 facts.any(|it| it.actor == actor && it.event >= event && (it.is_crash() || is_abort(&it)))

@@ -176,13 +176,18 @@ impl Harm {
                 format!("{}'s “{}” was acknowledged and then lost", write.client, write.label)
             }
             (None, [request, ..]) if *id == "progress" => format!(
-                "{}'s request “{}” had no response after {}, although {}",
+                "{} had no response to its request “{}”{} for {}, although {}",
                 request.client,
                 request.label,
+                if request.completed.is_some_and(|end| end < violation.at) {
+                    ", or to any later one,"
+                } else {
+                    ""
+                },
                 violation.at.since(request.invoked).rounded(),
                 match trace.story.marks.iter().any(|it| &*it.word == "lie" && it.event < violation.event) {
-                    true => "the network was healthy",
-                    false => "no fault was active",
+                    true => "the network was healthy by then",
+                    false => "no fault was active by then",
                 }
             ),
             _ => opening_of(&violation.sentence).to_owned(),

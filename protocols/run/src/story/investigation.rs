@@ -285,6 +285,11 @@ fn conclude(
         _ => None,
     };
     story.cause = match (pothole, step, blame) {
+        (Some(it), Some(_), _) if misfire.is_example => format!(
+            "The bug strikes repeatedly, for example in {}. It is the pothole “{}”: {doc}",
+            name_steps(&steps),
+            it.title
+        ),
         (Some(it), Some(_), _) => {
             format!("The bug is in {}. It is the pothole “{}”: {doc}", name_steps(&steps), it.title)
         }

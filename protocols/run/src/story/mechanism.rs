@@ -33,6 +33,8 @@ pub(super) const TOLERANCE: Span = Span::millis(1_000);
 pub(super) struct Misfire {
     /// The heading of the card's entry on the cause: a pothole's ID, or a setting as `ID=VALUE`.
     pub entry: String,
+    /// Whether the harm builds up over many strikes like `firing`, so that it is only an example.
+    pub is_example: bool,
     /// Whether a `Blame` line describes `firing`.
     pub is_described: bool,
     /// The application of the rule that did the damage.
@@ -99,7 +101,8 @@ pub(super) async fn confirm_strikes(
         return;
     };
     let reruns = Reruns { until: reruns.until.min(harm.at + TOLERANCE), ..reruns.clone() };
-    let (topic, blame) = (Terms::of(&harm.evidence), Cues::for_blame(narrator, &misfire.entry, card.cues()));
+    let (topic, blame) =
+        (Terms::of(&harm.evidence), Cues::for_blame(narrator, &misfire.entry, Some(first), card.cues()));
     let broken_at = failure.first_internal_violation(remedy).map(|it| it.violation.event);
     let is_other =
         |it: &&mut Beat| matches!(it.purpose, Purpose::Misfire | Purpose::Link) && it.event != first.event;
@@ -277,7 +280,7 @@ pub(super) async fn find(
     let narrator = Narrator::new(failure, firings);
     let strikes: Vec<&RuleFiring> = until_harm().filter(is_buggy).collect();
     let described =
-        Cues::for_blame(&narrator, &entry, card.cues()).choose_strike(better.or(firing), &strikes);
+        Cues::for_blame(&narrator, &entry, None, card.cues()).choose_strike(better.or(firing), &strikes);
     let better = described.or(better).filter(|it| Some(*it) != firing);
     let (firing, instead) = if better.is_some() { (better, None) } else { (firing, instead) };
     let others = firing.map_or_else(Vec::new, |first| other_strikes(failure, remedy, first, &buggy, &fixed));
@@ -299,6 +302,10 @@ pub(super) async fn find(
     buggy_rules.dedup();
     Misfire {
         entry,
+        is_example: firing
+            .filter(|_| harm.is_gradual())
+            .map(wording)
+            .is_some_and(|words| buggy.iter().filter(|it| wording(it) == words).nth(2).is_some()),
         is_described: described.is_some(),
         firing: firing.cloned(),
         again,

@@ -546,6 +546,7 @@ impl<'a> Narrator<'a> {
         let mut sentences: Vec<(EventId, String)> = Vec::new();
         let mut told_time = self.time_of(first);
         for beat in group {
+            let is_key = beat.fault.is_some() || beat.purpose == Purpose::Misfire || !beat.code.is_empty();
             for sentence in &beat.sentences {
                 let (sentence, at) = (sentence.trim_end_matches('.'), self.time_of(beat.event));
                 let repeats = |(event, earlier): &(EventId, String)| {
@@ -554,7 +555,7 @@ impl<'a> Narrator<'a> {
                 if beat.fault.is_none() && sentences.iter().any(repeats) {
                     continue;
                 }
-                if at.since(told_time).0 >= if beat.fault.is_some() { MILLISECOND } else { NOTABLE_GAP } {
+                if at.since(told_time).0 >= if is_key { MILLISECOND } else { NOTABLE_GAP } {
                     sentences.push((beat.event, format!("At {at}, {sentence}")));
                     told_time = at;
                 } else if let Some((_, last)) = sentences.last_mut().filter(|_| beat.fault.is_some())

@@ -21,7 +21,7 @@ use source::{Source, uses_field, writes_field};
 /// The maximum number of calls that are told, and of those whose lines are quoted.
 const MAX_CALLS_TOLD: usize = 6;
 const MAX_CALLS_QUOTED: usize = 4;
-const MAX_LINES_PER_CALL: usize = 30;
+const MAX_LINES_PER_CALL: usize = 48;
 const MAX_CHANGES_PER_CALL: usize = 3;
 /// A change of a map is told only if it can be said in this many characters.
 const MAX_BRIEF_CHARS: usize = 70;

@@ -65,6 +65,10 @@ pub(super) fn rank(
         error.filter(|it| it.matters && narrator.rules_in(it.event).iter().any(|it| it.rule_id == "error"));
     if let Some(fact) = error.next() {
         inquiry.accuse(fact.event, 20, None);
+        // The call before it often left the state that it trips over.
+        if let Some(previous) = inquiry.before(fact.event).rfind(|it| it.node == fact.actor) {
+            inquiry.accuse(previous.event, 8, None);
+        }
     } else if narrator.failure.harm.kind == HarmKind::Violation("own-invariants") {
         inquiry.accuse(narrator.failure.harm.event, 20, None);
     } else if !is_explained && narrator.witnesses.iter().all(|it| it.outcome == OperationOutcome::Unknown) {
@@ -177,6 +181,20 @@ impl<'a> Inquiry<'a> {
                 first.0.node
             )],
         );
+
+        // A node that has executed one of the two commands never executes the other, even if its list changes.
+        let server = self.narrator.witnesses.last().and_then(|it| it.answered_by);
+        let server = server.filter(|node| ![first.0.node, second.0.node].contains(node));
+        let is_past = |state: &State| {
+            state
+                .get(&cursor.counter)
+                .and_then(Json::as_u64)
+                .is_some_and(|count| count + cursor.offset > index)
+        };
+        if let Some(call) = self.calls.iter().find(|it| Some(it.node) == server && is_past(&it.after)) {
+            let entry = entry_at(&call.after, &cursor.list, index);
+            self.accuse(call.event, 8, entry.map(|it| format!("it executes {place}, which is {}", show(it))));
+        }
 
         let gains = |call: &&Call, entry| !has(&call.before, entry) && has(&call.after, entry);
         let origin = self.calls.iter().find(|call| gains(call, second.1))?;
