@@ -376,7 +376,7 @@ impl Monitor {
 
     /// Records a new version, and reports a violation if it supersedes an acknowledged write that its client had not read.
     fn on_version_created(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
-        let &Fact::Made { ref key, ref text, dot, ref read, ref past } = fact else { return };
+        let &Fact::Made { ref key, dot, ref read, ref past, .. } = fact else { return };
         let by_timestamp = self.uses_last_write_wins;
         let history = self.key_history_mut(key);
         report.goal_reached_if(history.writes_executed_by_coordinators.contains(dot), SometimesDuplicatePut);
@@ -387,8 +387,11 @@ impl Monitor {
         let unread = || past.dots_missing_from(read);
         unread().for_each(|claimed| history.blindly_overwritten_writes.insert(claimed));
         if let Some(lost) = unread().filter(|it| history.acked_writes.contains(*it)).last() {
+            // A story takes the value that this sentence names for the lost one, so the new value is left out.
+            let ack = history.latest_acks.iter().find(|(_, (acked, _))| *acked == lost);
+            let request = ack.map(|(_, (_, request))| format!(" (“{request}”)")).unwrap_or_default();
             let sentence = format!(
-                "write {dot} to key “{key}” ({text}) overwrites the acknowledged write {lost}, which its \
+                "write {dot} to key “{key}” overwrites the acknowledged write {lost}{request}, which its \
                      client had never read"
             );
             report.violation(AckedWriteSurvives, sentence);

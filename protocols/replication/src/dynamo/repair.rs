@@ -205,7 +205,7 @@ impl Node {
         let Message::Exchange { parts: ranges, entries, answers: is_response } = message else { return };
         let mut changed = false;
         for (key, entry) in entries.iter() {
-            self.explain_missing_tombstone(from, key, entry, context);
+            self.explain_missing_tombstone(from, "anti-entropy", key, entry, context);
             changed |= self.store_if_merge_changes(key, entry, StoreOptions::default(), context);
         }
         if changed {

@@ -1,6 +1,6 @@
 //! The replica's side of a node. It merges incoming versions into its store, and acknowledges them only once they are durable.
 
-use super::message::format_versions;
+use super::message::{StoreReason, format_versions};
 use super::{ConflictResolution, Context, DiskRecord, Fact, Key, Message, Node, VectorClock, VersionSet};
 use sim::prelude::*;
 
@@ -79,7 +79,10 @@ impl Node {
             context.report_fact(Fact::Stored { key: Arc::clone(&key), text });
         }
         if skips_tombstone {
-            context.rule("store", || format!("forgets key “{key}” instead of keeping a tombstone"));
+            context.rule("store", || {
+                let hint = options.hint_owner.map(|owner| format!(" as a hint for {owner}"));
+                format!("forgets key “{key}” instead of keeping a tombstone{}", hint.unwrap_or_default())
+            });
             self.remove_entry(options.hint_owner, &key, context);
             context.report_fact(Fact::Forgot { key, knew });
         }
@@ -87,9 +90,11 @@ impl Node {
     }
 
     /// With `no_tombstones`, records that nothing stops the node from taking `entry`, which may have been deleted, for a new write.
+    /// `route` names the mechanism that delivered it.
     pub(super) fn explain_missing_tombstone(
         &self,
         from: ActorId,
+        route: &str,
         key: &Key,
         entry: &VersionSet,
         context: &mut Context<'_>,
@@ -99,7 +104,8 @@ impl Node {
             && !self.durable.entries.contains_key(key)
         {
             context.rule("store", || {
-                format!("accepts “{entry}” from {from} as new, because it has no record of key “{key}”")
+                let arrival = format!("receives “{entry}” from {from} through {route}");
+                format!("{arrival} and accepts it as new, because it has no record of key “{key}”")
             });
         }
     }
@@ -121,11 +127,16 @@ impl Node {
     /// The acknowledgement commits this node to keeping the entry, so it cancels any handoff of that key. Otherwise two nodes
     /// that are handing the key to each other could both drop it.
     pub(super) fn on_store_request(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
-        let Message::Store { id: message_id, key, entry, hint: hint_owner, .. } = message else { return };
+        let Message::Store { id: message_id, key, entry, hint: hint_owner, why } = message else { return };
         let hint_owner = hint_owner.filter(|owner| *owner != self.id);
         self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
         let options = StoreOptions { hint_owner, new_write_counter: None };
-        self.explain_missing_tombstone(from, key, entry, context);
+        let route = match why {
+            StoreReason::Handoff => "a handoff",
+            StoreReason::ReadRepair => "read repair",
+            StoreReason::ClientWrite => "a replica write",
+        };
+        self.explain_missing_tombstone(from, route, key, entry, context);
         if self.store_if_merge_changes(key, entry, options, context) {
             self.start_fsync(context);
         }

@@ -171,7 +171,7 @@ impl Consumer {
                 if context.settings().potholes.commit_before_work {
                     context.rule("consume", || {
                         let next = offset + 1;
-                        format!("commits offset {next} before processing the record at offset {offset}")
+                        format!("commits offset {next} before processing the record at offset {offset} of p{partition}")
                     });
                     self.commit_offset(partition, context);
                 } else {
@@ -233,10 +233,13 @@ impl Consumer {
         self.clear_pending_request(partition, context);
         context.cancel_timer(Timer::Work(partition));
         if let Some((offset, value)) = self.tasks.remove(&partition).and_then(|task| task.record) {
+            let commits_first = context.settings().potholes.commit_before_work;
             context.rule("rejoin", || {
-                format!(
-                    "abandons “{value}” at offset {offset} of p{partition}, because its generation has ended"
-                )
+                let record = format!("“{value}” at offset {offset} of p{partition}");
+                match commits_first {
+                    true => format!("abandons {record} unprocessed, because its generation has ended"),
+                    false => format!("has processed {record}, and learns that its generation has ended"),
+                }
             });
         }
     }

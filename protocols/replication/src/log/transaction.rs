@@ -46,7 +46,7 @@ impl Broker {
             (BeginTransaction, Some(last)) if last.begin_request_id > begin_request_id => return,
             // The producer gave up on its previous transaction, so abort it.
             (BeginTransaction, Some(last)) if last.end.is_none() => {
-                self.try_append_transaction_outcome(from, last.into_aborted(), context);
+                self.try_append_transaction_outcome(from, last.into_aborted(), false, context);
                 BrokerResponse::TransactionPending
             }
             (BeginTransaction, Some(last)) if !last.marked => BrokerResponse::TransactionPending,
@@ -62,12 +62,13 @@ impl Broker {
                 if last.end.is_none() {
                     let next_producer_epoch =
                         if context.settings().potholes.one_epoch { epoch } else { epoch + 1 };
-                    if caller.request_id < last.begin_request_id {
+                    let is_stale = caller.request_id < last.begin_request_id;
+                    if is_stale {
                         context.rule("transaction", || { let kind = if commit { "commit" } else { "abort" };
 format!("applies {from}'s {kind} request to the open transaction, although it was for an earlier one in epoch {epoch}") });
                     }
                     let ended = Transaction { next_producer_epoch, end: Some(commit), ..last };
-                    if !self.try_append_transaction_outcome(from, ended, context) {
+                    if !self.try_append_transaction_outcome(from, ended, is_stale, context) {
                         return;
                     }
                 }
@@ -96,11 +97,12 @@ format!("applies {from}'s {kind} request to the open transaction, although it wa
     }
 
     /// Logs a transaction's outcome, which is final once that record is committed. Returns false if too few replicas are in sync
-    /// to log it.
+    /// to log it. `is_stale` means that a request for an earlier transaction ended this one, which the caller explains itself.
     fn try_append_transaction_outcome(
         &mut self,
         producer: ActorId,
         ended: Transaction,
+        is_stale: bool,
         context: &mut Context<'_>,
     ) -> bool {
         let (next_producer_epoch, committed) = (ended.next_producer_epoch, ended.end == Some(true));
@@ -109,7 +111,14 @@ format!("applies {from}'s {kind} request to the open transaction, although it wa
         }
         self.volatile_coordinator_state.marking.confirmed_partitions.remove(&producer);
         context.report_fact(Fact::Decided { producer, committed });
-        context.rule("transaction", || format!("logs the outcome of {producer}'s transaction in producer epoch {}; the next one will use epoch {next_producer_epoch}", ended.epoch));
+        if !is_stale {
+            context.rule("transaction", || {
+                let verb = if next_producer_epoch == ended.epoch { "reuse" } else { "use" };
+                let transaction = format!("{producer}'s transaction in producer epoch {}", ended.epoch);
+                let next = format!("the next one will {verb} epoch {next_producer_epoch}");
+                format!("logs the outcome of {transaction}; {next}")
+            });
+        }
         self.advance_watermark(COORDINATOR_PARTITION, context);
         true
     }
@@ -180,7 +189,7 @@ format!("applies {from}'s {kind} request to the open transaction, although it wa
                 *since = (open.begin_request_id, now);
             }
             if now.since(since.1) > context.settings().give_up {
-                self.try_append_transaction_outcome(*producer, open.into_aborted(), context);
+                self.try_append_transaction_outcome(*producer, open.into_aborted(), false, context);
             }
         }
         self.send_transaction_markers(true, context);
