@@ -381,7 +381,11 @@ format!("commits {entry}, because a majority has it ({holders}{own}), {of_term} 
             let response = store.apply(command);
             let [old, new] = [&self.store, &store].map(|it| it.get(operation.key()).cloned());
             let (old, new) = (format_optional_value(&old), format_optional_value(&new));
+            let responds = matches!(&self.role, Role::Leader(leader) if leader.waiting.contains_key(&index));
             let effect = match response {
+                Response::Mismatch(_) if responds => format!(
+                    "this copy fails, because the value is now “{old}”, and that failure is sent to {client}"
+                ),
                 Response::Mismatch(_) => format!("this copy fails, because the value is now “{old}”"),
                 _ if old == new => format!("the value remains “{old}”"),
                 _ => format!("the value changes from “{old}” to “{new}”"),
