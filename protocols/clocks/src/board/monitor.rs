@@ -302,9 +302,10 @@ format!("post {id} “{text}” has vector timestamp [{vector}], but its causal 
             let error = format_nanos(
                 to_signed_nanos(interval.earliest.since(time).max(time.since(interval.latest))).max(1_000),
             );
+            let side = if time < interval.earliest { "before the start" } else { "past the end" };
             format!(
-                "post {id} was timestamped at {at}, when the true time (the time server's clock) was {time}, \
-                 about {error} outside the post's TrueTime interval of {interval}"
+                "when post {id} was timestamped at {at}, the true time (the time server's clock) was about \
+                 {error} {side} of the post's TrueTime interval"
             )
         });
     }

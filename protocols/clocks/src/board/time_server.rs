@@ -92,7 +92,8 @@ impl TimeServer {
 Some(old) if old.holder == from => format!("renews {from}'s lease {epoch} until {} by its wall clock", grant.until_wall),
 Some(LeaseGrant { holder, until, until_wall, .. }) if until > now => format!("grants lease {epoch} to {from}, because its wall clock reads {wall} and {holder}'s lease ran until \
                  {until_wall}, although that lease has {} left by its monotonic clock", until.since(now).rounded()),
-_ => format!("grants lease {epoch} to {from}, because no other lease is valid by its clock"), });
+            Some(LeaseGrant { holder, .. }) => format!("grants lease {epoch} to {from}, because {holder}'s lease has expired and no renewal has arrived"),
+            None => format!("grants lease {epoch} to {from}, because no other lease is valid by its clock"), });
         context.report_fact(Fact::Granted { epoch, holder: from });
         context.send_after_sync(sync, from, Message::Lease { number, epoch, until: grant.until_wall });
     }

@@ -226,6 +226,7 @@ impl Store {
         let is_write = matches!(request, StoreRequest::Write { .. });
         let is_checked = context.settings().store_checks_token(is_write);
         let has_tokens = context.settings().store != StoreTokenCheck::Unchecked;
+        let fences_only_writes = context.settings().potholes.reads_unchecked;
         context.rule("fence", || {
             let (token, recorded) = (credential.fencing_token(), self.state().newest);
             let highest = recorded.max(self.highest_served_token);
@@ -240,7 +241,11 @@ impl Store {
                 LockCredential::Token(it) if is_write && it.caveats().contains(&Caveat::ReadOnly) => {
                     ", although the token has a read-only caveat".to_owned()
                 }
+                _ if fences_only_writes && is_checked && token < highest => {
+                    format!(", which passes the check because token {highest} was never recorded")
+                }
                 _ if token < highest => format!(", although it has already served token {highest}"),
+                _ if is_checked && token > recorded => ", which it records as the highest so far".to_owned(),
                 _ if is_checked => format!("; the highest token recorded is {recorded}"),
                 _ => ", which it neither checks nor records".to_owned(),
             };

@@ -110,7 +110,9 @@ impl Requests for ClientState {
         (pending.node, self.has_sent_request, self.got_wrong_server_response) = (node, true, false);
         let (number, &Shard { id, owner, epoch, .. }) = (pending.number, shard);
         context.rule("route", || {
-            format!("sends “{ask}” to {node}; its map says that {owner} owns shard {id} in epoch {epoch}")
+            format!(
+                "sends “{ask}” to {node}; its map says that {owner} owns the key's shard ({id}) in epoch {epoch}"
+            )
         });
         context.send(node, Message::Request { number, shard: shard.id, epoch, ask });
         Some(context.settings().timeout)
