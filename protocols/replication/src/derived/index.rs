@@ -42,11 +42,12 @@ impl SearchIndex {
                     });
                     context.send(from, Message::Found { number, source: document, row });
                 }
-                Message::Publish { document, row } => self.apply_change(document, &row, context),
+                Message::Publish { document, row } => self.apply_change(document, &row, None, context),
                 Message::Changes { asked, after, upto, rows }
                     if self.follower.advance_position_unless_gap(asked, after, upto, context) =>
                 {
-                    rows.iter().for_each(|(document, row)| self.apply_change(*document, row, context));
+                    let poll = Some((context.monotonic_time().since(asked), after));
+                    rows.iter().for_each(|(document, row)| self.apply_change(*document, row, poll, context));
                 }
                 _ => {}
             },
@@ -55,8 +56,14 @@ impl SearchIndex {
     }
 
     /// Stores `row` if it is newer than the index's version of `document`, because changes can arrive late or twice.
-    /// The `last_arrival_wins` pothole stores older rows too.
-    fn apply_change(&mut self, document: DocumentId, row: &VersionedRow, context: &mut Context<'_>) {
+    /// The `last_arrival_wins` pothole stores older rows too. `poll` is the age and log position of the poll that fetched `row`.
+    fn apply_change(
+        &mut self,
+        document: DocumentId,
+        row: &VersionedRow,
+        poll: Option<(Span, u64)>,
+        context: &mut Context<'_>,
+    ) {
         let has = self.row_by_document.get(&document).map_or(0, |row| row.version);
         if row.version == has {
             return;
@@ -67,7 +74,11 @@ impl SearchIndex {
             let decision = if is_ignored { "ignores" } else { "applies" };
             let link = if !is_ignored && row.version < has { "although" } else { "because" };
             let version = row.version;
-            format!("{decision} version {version} of {document}, {link} its own copy is at version {has}")
+            let origin = poll.filter(|_| !is_ignored && version < has).map_or(String::new(), |(age, position)| {
+                let age = age.rounded();
+                format!("; this overtaken response answers a poll that it sent {age} ago, from position {position}")
+            });
+            format!("{decision} version {version} of {document}, {link} its own copy is at version {has}{origin}")
         });
         if is_ignored {
             return context.report_fact(Fact::Late { document, text });

@@ -76,6 +76,17 @@ impl DurableState {
         rows.sort_unstable_by_key(|(_, row)| row.version);
         rows.into()
     }
+
+    /// Describes the response to a poll from `copy`, which is behind at `position`, under the injected bug `dual_write`.
+    fn describe_dual_write_poll(&self, copy: ActorId, position: u64) -> String {
+        let (changes, end) = (self.changes_after(position), self.last_position);
+        let changes = changes.iter().map(|(document, row)| format!("version {} of {document}", row.version));
+        let changes = join_as_prose_list(changes);
+        match position {
+            0 => format!("sends {copy} {changes} as its initial load, which takes it past position 0"),
+            _ => format!("tells {copy} to advance from position {position} to {end}, without sending {changes}"),
+        }
+    }
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -132,13 +143,11 @@ impl PrimaryStore {
                 let (state, upto) = (&self.in_memory_state, self.in_memory_state.last_position);
                 let skips_log = context.settings().potholes.dual_write && place > 0;
                 let rows: Arc<[_]> = if skips_log { [].into() } else { state.changes_after(place) };
+                let is_dual_write = context.settings().potholes.dual_write;
                 context.rule("poll", || {
-if skips_log && place < upto {
-let skipped = state.changes_after(place);
-let skipped = skipped.iter().map(|(document, row)| format!("{document} (“{row}”)"));
-let skipped = join_as_prose_list(skipped);
-return format!("tells {from} to advance from position {place} to {upto}, without sending the change to {skipped}");
-}
+                    if is_dual_write && place < upto {
+                        return state.describe_dual_write_poll(from, place);
+                    }
                     let changes = pluralize(rows.len() as u64, "change");
                     format!("sends {from} {changes} after position {place}; its log ends at position {upto}")
                 });

@@ -310,8 +310,13 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
                 let lost = explain::list_missing_changes(discarded, kept);
                 let lapse = lost.map_or(String::new(), |lost| format!(", although only the discarded copy has {lost}"));
                 let (theirs, own) = (theirs.document.edited.0, replica.document.edited.0);
+                let margin = match (theirs == own, theirs.to_string() == own.to_string()) {
+                    (true, _) => "; the device ID breaks the tie",
+                    (_, true) => "; the discarded copy is older by less than 1 ms",
+                    _ => "",
+                };
                 let decision = if replaced { "overwrites its own copy with" } else { "keeps its own copy and discards" };
-                format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs}){lapse}")
+                format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs}{margin}){lapse}")
             }
             UnionIgnoringDeletes => explain::describe_union(replica, from, &theirs),
             UnionRespectingDeletes => format!("merges {from}'s copy, because the changes that it lacks are no longer in {from}'s log"),
@@ -359,7 +364,7 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
                 if !early {
                     return format!("discards the {noun} of {items}, {stable}");
                 }
-                format!("discards the {noun} of {items}, based on age alone")
+                format!("discards the {noun} of {items}, based on age alone, without waiting for every device to confirm")
             });
             let before = self.replica.document.list.len();
             self.apply_and_persist(DiskRecord::Drop(stable_everywhere), context);

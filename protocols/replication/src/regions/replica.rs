@@ -301,7 +301,8 @@ impl Replica {
         let promises = self.own_election.take().map(|bid| bid.votes_received).unwrap_or_default();
         context.rule("elect", || {
             let voters = join_as_prose_list(promises.keys());
-            format!("wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {voters}")
+            let range = self.range.display_name();
+            format!("wins epoch {epoch} of the {range} range, because it needs {needed} votes and has its own as well as those of {voters}")
         });
         let recency = |(fits, log): &(Epoch, Snapshot)| (*fits, log.last_write_id().place);
         self.apply_and_persist(RangeDiskRecord::Promise(epoch), context);
