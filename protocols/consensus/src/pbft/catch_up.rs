@@ -59,10 +59,19 @@ impl Replica {
         let status @ ReplicaStatus { changing, stable, executed, .. } = self.current_progress();
         self.broadcast(&Message::Status(status), context);
         if let Some(change) = self.view_change_by_sender.get(&self.id).filter(|_| changing).cloned() {
-            context.rule("join", || {
+            let resends = || {
                 let (view, votes) = (change.view, pluralize(change.vote_count() as u64, "signed vote"));
                 format!("resends its VIEW-CHANGE for view {view}, which carries {votes}, to every replica")
-            });
+            };
+            // The timer runs once a quorum wants the view, so only the NEW-VIEW is missing.
+            let awaits_new_view = context.is_timer_set(Timer::ViewChange);
+            if awaits_new_view && context.settings().potholes.timers_for_small_messages {
+                context.rule("timer", || {
+                    format!("{}, without allowing time for a large NEW-VIEW to arrive", resends())
+                });
+            } else {
+                context.rule("join", resends);
+            }
             self.explain_stalled_view_change(context);
             self.broadcast(&Message::ViewChange(change), context);
         }

@@ -321,6 +321,19 @@ impl Replica {
                 let lapse = describe_small_quorum(voters.len(), safe);
                 format!("{treats} after {commits} ({}){lapse}", join_as_prose_list(voters))
             });
+            if potholes.unproven_state
+                && number <= self.last_executed
+                && let Some(request) = disk.request_with_digest(digest)
+                && self.store.cached_response(request.client, request.timestamp).is_none()
+            {
+                context.rule("execute", || {
+                    let (client, label) = (request.client, request.operation.label());
+                    format!(
+                        "neither executes nor answers {client}'s request “{label}”, because it has installed \
+                         an invented state that claims to be past that request"
+                    )
+                });
+            }
             slot.committed = Some((view, digest));
             let text = self.durable_state.request_label(digest);
             context.report_fact(Fact::Committed { number, digest, text });
@@ -412,6 +425,12 @@ impl Replica {
                     context.rule("execute", || {
                         let result = quote_client_result(&response.detail());
                         format!("computes the correct result for {}: {result}", request.client)
+                    });
+                }
+                if context.settings().potholes.unproven_state && context.byzantine_behaviour().is_none() {
+                    context.rule("execute", || {
+                        let (client, result) = (request.client, quote_client_result(&response.detail()));
+                        format!("replies to {client} with {result}, computed from its own state")
                     });
                 }
                 self.reply(&request, response, None, context);

@@ -52,6 +52,7 @@ impl Replica {
             true => (NewViewTimedOut, "the new view has not started"),
             false => (RequestTimedOut, "a request has not executed"),
         };
+        let primary = context.settings().primary(view);
         let is_hasty = self.durable_state.changing && context.settings().potholes.timers_for_small_messages;
         context.rule("timer", || {
             let lapse = if is_hasty {
@@ -59,7 +60,8 @@ impl Replica {
             } else {
                 ""
             };
-            format!("gives up on view {view}, because {what} within {}{lapse}", timeout.rounded())
+            let timeout = timeout.rounded();
+            format!("gives up on view {view} (led by {primary}), because {what} within {timeout}{lapse}")
         });
         self.start_view_change(view.next(), reason, context);
     }
@@ -72,6 +74,15 @@ impl Replica {
     /// Stops taking part in earlier views and broadcasts a VIEW-CHANGE for `view`. The timeout doubles if nothing was executed
     /// since the previous view change (section 4.5.2).
     fn start_view_change(&mut self, view: View, reason: ViewChangeReason, context: &mut Context<'_>) {
+        let (abandoned, quorum) = (self.view(), context.settings().quorum_size());
+        if self.durable_state.changing && context.settings().primary(abandoned) == self.id {
+            context.rule("join", || {
+                format!(
+                    "could not start view {abandoned} as its primary, because it never held {quorum} valid \
+                     VIEW-CHANGE messages for that view"
+                )
+            });
+        }
         if !std::mem::take(&mut self.has_executed_since_view_change) {
             self.view_change_timeout = (self.view_change_timeout * 2).min(context.settings().patience_max);
         }
@@ -271,6 +282,17 @@ impl Replica {
             true => self.view_change_by_sender.get(&self.id).cloned().map(Message::ViewChange),
             false => self.durable_state.new_view.clone().map(Message::NewView),
         };
+        if let Some(Message::NewView(new_view)) = &proof
+            && context.settings().link > 0
+        {
+            context.rule("join", || {
+                let (view, votes) = (new_view.view, pluralize(new_view.vote_count() as u64, "signed vote"));
+                format!(
+                    "answers {replica} with another copy of the NEW-VIEW for view {view} ({votes}), \
+                     so its later messages to {replica} queue behind that copy"
+                )
+            });
+        }
         if let Some(proof) = proof {
             self.send_when_durable(replica, proof, context);
         }
