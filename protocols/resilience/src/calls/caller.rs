@@ -177,9 +177,13 @@ impl OutboundCallManager {
         let time = time_until(now, call.deadline);
         let propagated = (!context.settings().potholes.deadline_not_passed).then_some(time);
         let timeout = context.settings().attempt_timeout(context.me()).min(time);
+        let is_client_retry = attempt > 1 && context.me().is_client();
         context.rule("attempt", || {
             let deadline = match propagated {
                 Some(time) => format!("passing on the remaining {}", time.rounded()),
+                None if is_client_retry => {
+                    format!("without passing on the deadline, which is only {} away", time.rounded())
+                }
                 None => "without passing on the deadline".to_owned(),
             };
             format!("sends attempt {attempt} for {key} to {target}, {deadline}")

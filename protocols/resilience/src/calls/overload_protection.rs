@@ -196,10 +196,17 @@ impl CalleeOverloadGuard {
         let (verb, reason) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
                 let (failures, count) = self.breaker_window_after_outcome(is_success);
-                ("opens", format!("{} of the last {count} attempts failed", failures.count_ones()))
+                let note = match is_success {
+                    true => " (the latest succeeded, and gave the breaker enough outcomes to judge)",
+                    false => "",
+                };
+                ("opens", format!("{} of the last {count} attempts failed{note}", failures.count_ones()))
             }
             (_, false) => ("reopens", "an attempt failed while it was half-open".to_owned()),
             _ if is_trial => ("closes", "its trial call succeeded".to_owned()),
+            (BreakerState::Open(_), _) => {
+                ("closes", "an attempt that it sent before the breaker opened has now succeeded".to_owned())
+            }
             _ => ("closes", "a late response to an earlier request arrived".to_owned()),
         };
         format!("{verb} its circuit breaker for {target}, because {reason}")

@@ -80,6 +80,13 @@ impl Worker {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Timer(Timer::WorkerRestart) => self.boot_worker_process(context),
+            Event::Message { message: Message::Run { job, .. } | Message::Do { job, .. }, .. }
+                if !self.is_process_running =>
+            {
+                context.rule("receive", || {
+                    format!("misses the task of {}, because its process is still restarting", job.describe())
+                });
+            }
             _ if !self.is_process_running => {}
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Timer(Timer::Job(job)) => self.on_task_timer(JobId(job), context),

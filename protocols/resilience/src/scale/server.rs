@@ -318,7 +318,12 @@ impl Server {
             context.rule("replicate", || {
                 let (batch, first) = (pluralize(entries.len() as u64, "entry"), after + 1);
                 let open = peer.appends_in_flight;
-                format!("sends {server} a batch of {batch} from index {first} ({open} of {window} messages in flight)")
+                let unsent = self.log.last_index() + 1 - peer.next_index;
+                let backlog = match open == window && unsent > 0 {
+                    true => format!(", so {} must wait for an acknowledgement", pluralize(unsent, "entry")),
+                    false => String::new(),
+                };
+                format!("sends {server} a batch of {batch} from index {first} ({open} of {window} messages in flight){backlog}")
             });
             (peer.has_sent_since_heartbeat, peer.sent_commit_index) = (true, committed);
             self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
@@ -403,7 +408,17 @@ impl Server {
         let copied = others.checked_sub(1).map_or(u64::MAX, |last| match_indices[last]);
         let committed = self.journal.durable_log_length().min(copied);
         if committed > self.commit_index {
-            context.rule("commit", || format!("commits index {committed}, which is durable on its own disk and on at least {others} of its {}", pluralize(match_indices.len() as u64, "follower")));
+            context.rule("commit", || {
+                let local = format!("commits index {committed}, which is durable on its own disk");
+                let followers = pluralize(match_indices.len() as u64, "follower");
+                match (others, self.journal.durable_log_length()) {
+                    (0, _) => local,
+                    (_, durable) if durable > committed => format!(
+                        "commits only index {committed}, because replication lags behind its own disk, which is durable up to index {durable}"
+                    ),
+                    _ => format!("{local} and on at least {others} of its {followers}"),
+                }
+            });
             self.commit_index = committed;
             self.schedule_log_work_flush(context);
         }
