@@ -54,6 +54,7 @@ impl Shard {
                 context.rule("prewrite", || match refused {
                     None if is_held => format!("treats the prewrite of account “{account}” as a duplicate, because it already has a lock from timestamp {start}"),
                     None => format!("locks account “{account}” at timestamp {start}, because it has no other lock and no later write"),
+                    Some(WriteConflict) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because the account has a version committed at or after that timestamp"),
                     Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {}", why.describe()),
                 });
                 Message::Locked { ticket, account, refused }
@@ -179,14 +180,17 @@ impl Shard {
             });
             return StillRunning;
         }
+        let forgets = context.settings().potholes.no_rollback_record;
         context.rule("status", || {
+            let record =
+                if forgets { "but leaves no rollback record" } else { "and leaves a rollback record" };
             let state = match is_locked {
                 true => format!("has expired after {}", waited.rounded()),
                 false => "is missing".to_owned(),
             };
             format!(
                 "rolls back transaction “{name}” for a blocked reader, because its primary lock on account \
-                 “{primary}” {state}"
+                 “{primary}” {state}, {record}"
             )
         });
         self.roll_back(primary, start, name, context);

@@ -152,6 +152,12 @@ impl Leader {
     ) {
         match self.lease_if_serving(core, context) {
             Some(term) => self.transaction_manager.on_message(request, term, core, context),
+            None if self.is_serving => context.rule("lead", || {
+                format!(
+                    "cannot serve or commit, because no majority of its group has renewed its lease beyond {}",
+                    self.lease_expiry()
+                )
+            }),
             None => context.rule("lead", || {
                 "ignores the request because it has no valid lease or has not caught up with the log"
                     .to_owned()

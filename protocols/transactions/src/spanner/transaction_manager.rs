@@ -356,6 +356,9 @@ impl TransactionManager {
                 let (txn, books, since) = (txn.clone(), Arc::clone(books), context.monotonic_time());
                 let Some((primary, _)) = books.first().copied() else { return };
                 context.rule("timestamp", || {
+                    if at > earliest {
+                        return format!("assigns timestamp {at} to transaction “{txn}”, just after the highest timestamp that it has already used or declared safe; TT.now().latest was {after} when the request arrived");
+                    }
                     let prepared = if open.votes_by_group.is_empty() { String::new() } else { format!(" and the latest prepare timestamp is {min_timestamp}") };
                     format!("assigns timestamp {at} to transaction “{txn}”, because TT.now().latest was {after} when the request arrived{prepared}")
                 });

@@ -463,9 +463,16 @@ impl Coordinator {
                 });
                 context.send(from, Message::Outcome { id, commit: true });
             }
-            Some(_) if !context.settings().potholes.presume_while_deciding => context.rule("answer", || {
-                format!("has not decided transaction {id} yet, so participant {from} must wait")
-            }),
+            Some(phase) if !context.settings().potholes.presume_while_deciding => {
+                context.rule("answer", || {
+                    if matches!(phase, Logging(_)) {
+                        return format!(
+                            "is still logging its commit of transaction {id}, so {from} must wait"
+                        );
+                    }
+                    format!("has not decided transaction {id} yet, so participant {from} must wait")
+                })
+            }
             known => {
                 context.rule("answer", || match known {
                     None => format!("has no record of transaction {id}, so it answers ABORT to {from}"),
