@@ -68,6 +68,7 @@ impl Miner {
     /// Publishes all withheld blocks if the miner has stopped being Byzantine.
     pub fn publish_withheld_blocks_if_honest(&mut self, context: &mut Context<'_>) {
         if self.secret.hidden > 0 && MiningStrategy::active_on_this_node(context) == MiningStrategy::Honest {
+            context.rule("withhold", || "stops withholding blocks, because its attack has ended".to_owned());
             self.publish_withheld_blocks(0, context);
         }
     }
@@ -104,6 +105,9 @@ impl Miner {
         context.report_fact(Fact::Hides { height });
         if strategy == MiningStrategy::DoubleSpend && self.secret.hidden == 1 {
             let gold = self.attacker_payment_to_shop(height, context);
+            context.rule("withhold", || {
+                format!("pays for gold with a coin that its secret block {height} sends back to itself")
+            });
             context.report_fact(Fact::Pays { text: Arc::clone(&gold.text) });
             context.send(gold.to, Message::Order { number: height, payment: gold.clone() });
             self.secret.double_spend_attempt =

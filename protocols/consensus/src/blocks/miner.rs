@@ -318,12 +318,15 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
             let lapse = match (theirs > own) == (total > work) {
                 true => String::new(),
                 false => {
-                    let new = self.chain.get(id).map_or(0, |block| block.work);
-                    let old =
-                        self.chain.main_chain_block_at(self.chain.height()).map_or(0, |block| block.work);
+                    let (fork_height, shared_work) =
+                        std::iter::successors(self.chain.get(id), |block| self.chain.get(block.parent))
+                            .find(|block| self.chain.block_id_at_height(block.id.height) == block.id)
+                            .map_or((0, 0), |block| (block.id.height, block.total));
+                    let mean = |sum: u64, height: u64| (sum - shared_work) / (height - fork_height).max(1);
+                    let (new, old) = (mean(total, id.height), mean(work, self.chain.height()));
                     format!(
                         ", although that branch's total work is {total} and its own chain's is {work} \
-                         (their latest blocks have difficulties of {new} and {old})"
+                         (since the fork, their average difficulties are {new} and {old})"
                     )
                 }
             };

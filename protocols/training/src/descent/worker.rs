@@ -223,7 +223,9 @@ impl Worker {
             let lapse = if position != index {
                 format!(", although its own share is number {}", position + 1)
             } else if potholes.mean_of_means && samples > 0 && workers * samples != count {
-                format!(", but scales it by {count}/{} as if all shares were equal", workers * samples)
+                let divisor = workers * samples;
+                let scales = if divisor < count { "scales it up" } else { "scales it down" };
+                format!(", but {scales} by a factor of {count}/{divisor} as if all shares were equal")
             } else {
                 String::new()
             };
