@@ -22,7 +22,9 @@ impl Member {
         if late > slack {
             context.rule("pause", || {
                 let late = late.rounded();
-                format!("treats its own pause as silence from other members, although its timer fired {late} late")
+                format!(
+                    "treats its own pause as silence from other members, although its timer fired {late} late"
+                )
             });
             if let Some(target) = self.unacknowledged_probe_target() {
                 context.rule("pause", || format!("counts its last ping to {target} as failed, although it could not read an ack while paused"));

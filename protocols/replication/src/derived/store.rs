@@ -84,7 +84,9 @@ impl DurableState {
         let changes = join_as_prose_list(changes);
         match position {
             0 => format!("sends {copy} {changes} as its initial load, which takes it past position 0"),
-            _ => format!("tells {copy} to advance from position {position} to {end}, without sending {changes}"),
+            _ => format!(
+                "tells {copy} to advance from position {position} to {end}, without sending {changes}"
+            ),
         }
     }
 }

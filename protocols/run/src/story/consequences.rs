@@ -1,6 +1,6 @@
 //! Says why a fault is necessary, by comparing the failing run with the rerun that lacks it.
 
-use super::effects::{MAX_FACTS_COMPARED, SLACK, is_abort};
+use super::effects::{MAX_FACTS_COMPARED, REACH, SLACK, is_abort};
 use super::investigation::Failure;
 use super::steps::{Beat, Narrator, Purpose};
 use super::terms::{Terms, mentions, overlap, wording};
@@ -107,7 +107,8 @@ impl Consequence {
                 ) && actors_in(&it.text).next().is_some_and(|actor| is_hit(actor) && !is_in_story(actor))
         };
         let caused = self.caused.iter().find(is_relevant);
-        let prevented = self.prevented.iter().filter(is_relevant).find(bears_on_harm);
+        let soon = self.prevented.iter().take_while(|it| it.at <= narrator.time_of(self.fault) + REACH);
+        let prevented = soon.filter(is_relevant).find(bears_on_harm);
         if let Some(Difference { at, text, .. }) =
             prevented.filter(|it| caused.is_none_or(|other| it.at < other.at))
         {

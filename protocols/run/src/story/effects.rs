@@ -30,6 +30,8 @@ const MAX_FAULTS_IN_DETAIL: usize = 6;
 pub(super) const MAX_FACTS_COMPARED: usize = 4_000;
 /// A message serves a request if that request is among this many of its latest triggers.
 const MAX_HOPS_FROM_REQUEST: usize = 4;
+/// What a rerun without a fault does later than this after it is more likely a coincidence than the fault's effect.
+pub(super) const REACH: Span = Span::secs(3);
 /// How long after the harm a rerun's facts still count as having happened.
 pub(super) const SLACK: Span = Span::millis(300);
 
@@ -103,7 +105,9 @@ pub(super) async fn add_faults(
             let facts = rerun.trace.facts.range(rerun.trace.facts.first_fact_index_from_event(mark.event)..);
             // Otherwise the lost messages are the effect, or there is no one value to follow.
             let is_wanted = !is_brief && beat.messages.is_empty() && !harm.is_gradual();
-            let facts = facts.take_while(|fact| fact.at <= harm.at && is_wanted).take(MAX_FACTS_COMPARED);
+            let facts = facts
+                .take_while(|fact| fact.at <= harm.at.min(mark.at + REACH) && is_wanted)
+                .take(MAX_FACTS_COMPARED);
             let is_hit = |actor: ActorId| {
                 victims.contains(&actor) || victims.is_empty() && mentions(&mark.text, &actor.to_string())
             };
@@ -410,7 +414,9 @@ pub(super) async fn add_crashes(
                 count => format!("{text} and loses {}", pluralize(count.into(), "unsynced write")),
             };
         }
-        let Some(remedy) = remedy else { continue };
+        // A buggy recovery says for itself what it gets wrong.
+        let is_told = beats.iter().any(|it| it.event == restart && it.purpose == Purpose::Misfire);
+        let Some(remedy) = remedy.filter(|_| !is_told) else { continue };
 
         let at = |trace: &Trace, event| trace.event(event).map(|record| record.at);
         let mut same = restarts(&remedy.rerun.trace, EventId(u64::MAX)).into_iter();

@@ -176,7 +176,7 @@ impl Harm {
                 format!("{}'s “{}” was acknowledged and then lost", write.client, write.label)
             }
             (None, [request, ..]) if *id == "progress" => format!(
-                "{} had no response to its request “{}”{} for {}, although {}",
+                "{} had no successful response to its request “{}”{} for {}, although {}",
                 request.client,
                 request.label,
                 if request.completed.is_some_and(|end| end < violation.at) {

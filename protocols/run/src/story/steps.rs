@@ -386,7 +386,7 @@ impl<'a> Narrator<'a> {
         }
         if let (Some(beat), Some((count, fixed))) = (beats.first_mut(), misfire.repeats) {
             beat.sentences.push(format!(
-                "this rule fires {count} times up to {}, against {fixed} with the fix",
+                "from here until {}, this rule fires {count} times, against {fixed} with the fix",
                 harm.at
             ));
         }

@@ -42,7 +42,7 @@
 //! A `Tell` line names an event that those stories need. If a fact or a rule of the failing run matches its pattern, the story
 //! includes the most relevant one, or the `first` or `last` one. `before` and `after` restrict it to one side of the moment when
 //! the bug strikes. In a pattern, `…` matches any text, `{culprit}` the actor that the bug strikes, `{other}` any other actor,
-//! `{named}` an actor that the violation names, and `{value}` a value that it concerns.
+//! `{named}` an actor that the violation names, `{server}` the node that gave the bad response, and `{value}` a value concerned.
 //!
 //! Reruns find the last strike of a bug that the harm depends on, which may be one that only shifts the timing. A `Blame` line says
 //! what a harmful strike looks like. If the reruns' choice does not match it and another application of the buggy rule does, the
