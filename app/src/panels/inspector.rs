@@ -403,9 +403,12 @@ fn show_fault_button(
         false => widgets::shortcut_button(ui, label, &shown_key, key.entry().tooltip),
     };
     if let (Some(command), false) = (command, opens_menu) {
+        // A click turns the button into its opposite, whose preview would seem to describe what has just happened.
+        let has_moved =
+            ui.input(|it| it.pointer.time_since_last_movement() < it.pointer.time_since_last_click());
         if response.clicked() {
             actions.push(UiAction::Do(command));
-        } else if response.hovered() || response.has_focus() {
+        } else if response.hovered() && has_moved || response.has_focus() {
             actions.push(UiAction::Preview(Some(command)));
         }
     }

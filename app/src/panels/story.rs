@@ -37,8 +37,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
             .chain(text.split_once(".\n"))
             .min()
             .filter(|_| !is_current && blamed != Some(index + 1) && text.len() > MAX_BRIEF_STEP_BYTES);
-        let brief =
-            brief.filter(|_| story.smaller_run.is_none()).map(|(first, _)| format!("{first}.\u{a0}…"));
+        let brief = brief.filter(|_| story.smaller_run.is_none()).map(|(first, _)| format!("{first}. …"));
         let row = widgets::numbered_step_row(ui, index + 1, is_current, brief.as_ref().unwrap_or(&text));
         if brief.is_some() {
             ui.ctx().accesskit_node_builder(row.id, |node| node.set_label(format!("{}. {text}", index + 1)));

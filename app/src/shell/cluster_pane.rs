@@ -84,7 +84,7 @@ impl App {
         let line = rect.with_min_y(rect.bottom() - below).shrink2(vec2(spacing::WIDE_GAP, 0.0));
         with_clipped_ui(ui, line, "story", |ui| {
             let message = match &state.preview {
-                Some((_, message)) => state.isolated_leader_hint().unwrap_or_else(|| message.clone()),
+                Some((_, message)) => message.clone(),
                 None if state.is_prediction_pending() || is_told_by_story(state) => String::new(),
                 None => state.isolated_leader_hint().unwrap_or_else(|| state.narration_line()),
             };
