@@ -290,7 +290,7 @@ fn a_program_is_explained_by_its_own_lines() {
     assert_eq!((&story.anomaly[..], story.at > Time::millis(2_000)), ("Stale read", true));
     let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
     assert!(
-        answer.code.contains(&(line, format!("  {buggy}"))) && answer.text.contains("but not on n1"),
+        answer.code.contains(&(line, format!("    {buggy}"))) && answer.text.contains("but not on n1"),
         "{answer:#?}"
     );
     assert!(story.steps.iter().any(|step| step.text.contains("it carried “write 0 7”")), "{story:#?}");

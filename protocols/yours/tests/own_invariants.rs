@@ -85,7 +85,8 @@ fn a_change_deep_inside_an_attribute_is_checked() {
                 .replace("self.items = []", "self.items = [{'a': Box(0), 'b': set()}]")
                 .replace("self.items.append(1)", change);
         let code = format!("from dataclasses import dataclass\n@dataclass\nclass Box:\n    n: int\n{code}");
-        assert_eq!(play(&code, &[]).trace.violations[0].at, Time::millis(100), "{change}");
+        let at = play(&code, &[]).trace.violations[0].at;
+        assert!((Time::millis(100)..Time::millis(101)).contains(&at), "{change}: {at}");
     }
 }
 

@@ -68,12 +68,6 @@ pub(super) fn explain_delivery(
 /// Records an explanation for the user of how `change` is about to be merged into `document`: which CRDT rule applies, and the
 /// result. It does not modify the document.
 pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut Context<'_>) {
-    let rule = match change.edit {
-        Edit::Insert { .. } | Edit::Delete { .. } => "list",
-        Edit::Put { .. } => "register",
-        Edit::Tag { .. } | Edit::Untag { .. } => "set",
-        Edit::Count { .. } => "counter",
-    };
     let (potholes, is_author) = (context.settings().potholes, change.id.device() == context.me());
     if potholes.forget_deletes_by_age
         && let Edit::Insert { text, spot, .. } = &change.edit
@@ -87,6 +81,12 @@ pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut 
         return;
     }
     let clock = if potholes.winner_by_wall_clock { "wall-clock" } else { "Lamport" };
+    let rule = match change.edit {
+        Edit::Insert { .. } | Edit::Delete { .. } => "list",
+        Edit::Put { .. } => "register",
+        Edit::Tag { .. } | Edit::Untag { .. } => "set",
+        Edit::Count { .. } => "counter",
+    };
     context.rule(rule, || match &change.edit {
         Edit::Insert { text, spot, .. } => {
             let side = if spot.side == ChildSide::Left { "left" } else { "right" };
