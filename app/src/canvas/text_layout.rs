@@ -562,8 +562,8 @@ impl TextPlacer<'_> {
         text
     }
 
-    /// Places a node's status caption, such as "term 3", on its name plate, inside its disc or beside it. A small disc gets a
-    /// caption beside it only if the node is selected, is not up, or has a lab-specific caption (`actor.badge`).
+    /// Places a node's status caption, such as "term 3", on its name plate, inside its disc or beside it. A small disc, or one in
+    /// a crowd, gets a caption beside it only if the node is selected, is not up, or has a lab-specific caption (`actor.badge`).
     fn place_node_caption(&mut self, position: &ActorPosition, actor: &ActorView) {
         let text = self.status_caption(actor);
         if text.is_empty() {
@@ -578,8 +578,9 @@ impl TextPlacer<'_> {
         }
         let is_selected = self.inputs.scene.selection.contains_actor(position.actor);
         let matters = !actor.badge.is_empty() || actor.status != ActorStatus::Up || is_selected;
+        let is_crowded = self.inputs.scene.arrangement.spots.len() > MAX_ACTORS_WITH_TEXT_LABELS;
         if !self.try_place_caption_in_disc(position, &galley)
-            && (matters || position.radius >= MIN_RADIUS_FOR_INNER_CAPTION)
+            && (matters || position.radius >= MIN_RADIUS_FOR_INNER_CAPTION && !is_crowded)
         {
             self.place_caption_beside_actor(position, galley);
         }
