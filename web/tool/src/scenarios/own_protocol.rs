@@ -150,7 +150,7 @@ fn stops_runaway_programs(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.start_cpu_measurement()?;
     let mut longest = 0.0_f64;
-    for line in RUNAWAY_PROGRAM_CASES_TEXT.lines() {
+    for (index, line) in RUNAWAY_PROGRAM_CASES_TEXT.lines().enumerate() {
         let [name, words, code] = line.splitn(3, " | ").collect::<Vec<_>>()[..] else { continue };
         let asked =
             json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "5s", "code": code }).to_string();
@@ -163,6 +163,10 @@ fn stops_runaway_programs(env: &TestEnvironment<'_>) -> Result<()> {
         ensure(memory <= MAX_PAGE_MEMORY_BYTES, || {
             format!("{name} grows the page's memory to {memory} bytes")
         })?;
+        // Opening a tab takes far longer than running the program.
+        if index % 3 != 0 && !testkit::is_deep_test_run() {
+            continue;
+        }
         let friend = env.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
         let told = format!("s.claims.some((claim) => claim.sentence?.includes({}))", json!(words));
         let is_told = format!("((s) => {told})(JSON.parse(window.potholes.state()))");
