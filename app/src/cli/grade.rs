@@ -371,7 +371,10 @@ fn format_grade_details(
 ) -> String {
     let faults = pluralize(u64::from(mark.faults), "fault");
     let mut parts = Vec::new();
-    if has_assignment_file {
+    if has_assignment_file && mark.done == Some(true) && mark.commands == 0 {
+        // “0 faults” would suggest that a program had not been tested under any.
+        parts.push("Meets every requirement of the assignment".to_owned());
+    } else if has_assignment_file {
         parts.push(format!("{faults}, {}", pluralize(mark.commands as u64, "command")));
         parts.extend(mark.why.iter().cloned());
     } else {
