@@ -59,8 +59,13 @@ impl State {
         if self.is_prediction_pending() {
             return false;
         }
-        if self.story().is_none() {
-            let harm = self.playback.harm();
+        // The checker reports a violation first, and finds the operations that prove it a little later.
+        let harm = self.playback.harm();
+        let told = self.narration.story_of_open_run.as_ref().map(StoryBuilder::harm);
+        let has_new_proof = told.zip(harm).is_some_and(|(told, harm)| {
+            told.kind == harm.kind && told.witnesses.is_empty() && !harm.witnesses.is_empty()
+        });
+        if has_new_proof || self.story().is_none() {
             self.narration.story_of_open_run = harm.and_then(|harm| start_story(self.playback.run(), harm));
         }
         let story = self.narration.story_of_open_run.as_mut().filter(|story| !story.is_done());
@@ -72,6 +77,10 @@ impl State {
     pub(crate) fn finish_story(&mut self) {
         if self.playback.harm().is_some() && self.selection == Selection::None {
             self.open_story_of_failure();
+        }
+        while self.playback.harm().is_some()
+            && self.playback.advance_seek_and_checks(STORY_EVENTS_PER_FRAME) != run::PlaybackProgress::Done
+        {
         }
         while self.continue_story() {}
     }
@@ -128,6 +137,20 @@ mod tests {
         state.saved.layout.sheet = SidePanelTab::Verdict;
         assert!(state.is_prediction_pending() && state.playback.harm().is_some());
         assert!(!state.continue_story());
+    }
+
+    #[test]
+    fn a_story_that_began_before_the_proof_gets_the_proofs_headline() {
+        let run = Run::parse(include_str!("../../../gallery/stale-leader.txt"), catalog::LABS).unwrap();
+        let mut state = State::new(run::Playback::new(run.run), SavedState::default());
+        state.saved.layout.reveal_all_panels();
+        state.saved.layout.sheet = SidePanelTab::Verdict;
+        state.playback.jump_to(run.shown);
+        state.continue_story();
+        let headline = |state: &State| state.story().unwrap().story().headline.clone();
+        assert!(!headline(&state).contains("tea"));
+        state.finish_story();
+        assert!(headline(&state).contains("tea"));
     }
 
     #[test]
