@@ -293,7 +293,7 @@ fn a_program_is_explained_by_its_own_lines() {
         answer.code.contains(&(line, format!("    {buggy}"))) && answer.text.contains("but not on n1"),
         "{answer:#?}"
     );
-    assert!(story.steps.iter().any(|step| step.text.contains("it carried “write 0 7”")), "{story:#?}");
+    assert!(story.steps.iter().any(|step| step.text.contains("carries “write 0 7”")), "{story:#?}");
 }
 
 #[test]
