@@ -3,12 +3,22 @@
 //! The simulator knows no particular protocol, checker or user interface. It never uses the wall clock, threads, I/O or the
 //! iteration order of a hash map, so the same inputs always produce the same run.
 //!
-//! A protocol implements [`Protocol`] as pure handlers over plain state, and [`#[protocol]`](macro@protocol) generates
-//! everything that it leaves out. [`World`] runs one cluster of it. Code above the kernel sees only the type-erased [`Lab`], which
-//! starts [`Running`] clusters. Every event is recorded in a [`Trace`], whose [`TimelineData`] the timeline draws, and a [`ClusterView`]
-//! describes the cluster at one moment.
+//! A *lab* is a protocol with its settings, guarantees and pictures. `protocols/sim/README.md` is a step-by-step guide to writing
+//! one, and these pages are its reference.
 //!
-//! The crate's README is a step-by-step guide to writing a lab and running it in the Potholes window.
+//! # Where to start
+//!
+//! | to | use |
+//! |-|-|
+//! | Write a protocol as handlers over plain state | [`Protocol`], and [`#[protocol]`](macro@protocol), which generates the items that you leave out |
+//! | Handle a message, a timer or a finished disk sync | [`Event`], and the derives [`Message`](derive@Message) and [`Timer`](derive@Timer) |
+//! | Send, set a timer, write to disk or record a client's operation | [`Context`] |
+//! | Declare settings and planted bugs | [`Settings`] and [`Potholes`] |
+//! | Check the nodes' state | [`Fact`](derive@Fact), [`Invariants`] and [`Monitor`] |
+//! | Show the nodes' state | [`ActorView`](view::ActorView) and [`Whiteboard`](whiteboard::Whiteboard) |
+//! | Run a cluster and inspect it | [`Lab`], [`Running`], [`ClusterView`] and [`Trace`] |
+//!
+//! The `potholes` crate opens your lab in the window, `conformance` tests it, and `run` checks a single run.
 //!
 //! # Example
 //!
@@ -62,7 +72,7 @@
 //! assert_eq!(badges, ["heard", "heard", ""]);
 //! ```
 //!
-//! # Modules
+//! # Modules by topic
 //!
 //! | module | contents |
 //! |-|-|
