@@ -1,5 +1,8 @@
 //! The app's fonts and icon.
 //!
+//! This crate is internal to Potholes, and a lab does not need it. A lab chooses its icons with `sim::roster`, and draws with
+//! `sim::whiteboard`.
+//!
 //! `fonts/make.py` subsets the fonts to the characters in use. They are licensed under the SIL Open Font License, which is
 //! included in the same folder.
 

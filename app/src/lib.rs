@@ -1,4 +1,44 @@
-//! The Potholes app: its window and its command line. To run it with labs of your own, call `main_with_labs`.
+//! The Potholes app: its window and its command line.
+//!
+//! To run it with labs of your own, call [`main_with_labs`] or [`main_with_labs_and_lessons`] from your `main`. The modules below are
+//! the parts of the window, which a lab does not need. These crates matter more:
+//!
+//! | crate | use it to |
+//! |-|-|
+//! | [`sim`] | write a lab |
+//! | `conformance` | test the lab |
+//! | [`run`] | simulate and check one run |
+//! | [`lessons`] | check a lesson |
+//!
+//! # Example
+//!
+//! ```no_run
+//! # mod my_lab { pub use yours::LAB; }
+//! fn main() -> std::process::ExitCode {
+//!     potholes::main_with_labs(&[&my_lab::LAB])
+//! }
+//! ```
+//!
+//! A test can run a command in its own process with [`cli::run_with_environment`]. To include your lab, call
+//! [`catalog::register_labs`] first.
+//!
+//! ```
+//! use potholes::cli::{CliEnvironment, run_with_environment};
+//!
+//! let mut out = Vec::new();
+//! let mut environment = CliEnvironment {
+//!     out: &mut out,
+//!     err: &mut std::io::stderr(),
+//!     watched: false,
+//!     window: &|_| Err("this test has no display".into()),
+//!     interrupted: &Default::default,
+//! };
+//! let args = ["potholes", "run", "raft", "--for", "2s"].map(Into::into);
+//! assert_eq!(run_with_environment(args, &mut environment), 0);
+//! assert!(String::from_utf8_lossy(&out).contains("No guarantee is violated"));
+//! ```
+//!
+//! # Modules by topic
 //!
 //! This crate uses runs, lessons and labs through trait objects, and never uses a protocol's own types.
 //!

@@ -1,5 +1,7 @@
 //! The commands and their options. The doc comments here are the text of `--help`.
 //!
+//! This crate is internal to Potholes, and a lab does not need it. `potholes::main_with_labs` gives your lab the whole command line.
+//!
 //! This is a separate crate because the parser that clap generates is large and runs only once. The `dev` profile optimises
 //! the app, but need not optimise this. It is an implementation detail of `potholes`, with no stable API.
 

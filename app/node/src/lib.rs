@@ -1,6 +1,8 @@
 //! Runs real programs as the nodes of a cluster. Any program that speaks Maelstrom's protocol on standard input and output
 //! runs in real time over a simulated network, and `check` checks the resulting history.
 //!
+//! This crate is internal to Potholes, and a lab does not need it. Use it through `potholes node`, which calls [`run_cluster`].
+//!
 //! This crate depends on `check` and `workload`, and never on the simulator or the UI.
 //!
 //! The protocol, services, faults and statistics follow `doc/protocol.md` in github.com/jepsen-io/maelstrom. Unlike in

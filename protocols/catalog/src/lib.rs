@@ -2,6 +2,9 @@
 //!
 //! This crate depends on every protocol family and knows nothing about how labs are run or displayed. A program can add labs
 //! from other crates with [`register_labs`], so code that looks labs up should use [`labs`] or [`lab`] rather than [`LABS`].
+//! `potholes::main_with_labs` registers its labs for you.
+//!
+#![doc = include_str!("example.md")]
 
 use std::fmt;
 use std::sync::OnceLock;

@@ -1,5 +1,8 @@
 //! Checks histories of concurrent operations against consistency models and explains each violation.
 //!
+//! A lab does not call this crate. It names a model from [`models`] and claims each [`Guarantee`](names::Guarantee) by ID, and
+//! Potholes checks its clients' history.
+//!
 //! Within the workspace, this crate depends only on `derive`. It must not know about the simulator, protocols or the UI,
 //! and it must not use the wall clock, threads, I/O or hash-map iteration order.
 //!
@@ -7,10 +10,10 @@
 //! violation, [`LinearizabilityMonitor::start_counterexample_search`] searches incrementally for a [`ViolationProof`] (a minimal counterexample).
 //!
 //! ```
-//! use check::{Cell, Invocation, LinearizabilityMonitor, LinearizabilityVerdict, Outcome, Value};
+//! use check::{Invocation, LinearizabilityMonitor, LinearizabilityVerdict, Outcome, SingleValueModel, Value};
 //! use smallvec::smallvec;
 //!
-//! let mut monitor = LinearizabilityMonitor::new(Cell::KeyValue);
+//! let mut monitor = LinearizabilityMonitor::new(SingleValueModel::KeyValue);
 //! monitor.record_invocation(1, Invocation::write(0, 2, None, "milk"))?;
 //! monitor.record_completion(2, 0, Outcome::Ok, smallvec![])?;
 //! monitor.record_invocation(3, Invocation::write(1, 2, None, "salt"))?;
@@ -30,7 +33,7 @@
 //! # Ok::<(), check::RejectedEventError>(())
 //! ```
 //!
-//! # Modules
+//! # Modules by topic
 //! - [`read`] and [`mod@write`]: parse and serialise history files. [`mod@check`]: check a complete history.
 //! - [`history`]: [`Value`], [`Operation`], [`Invocation`], [`Outcome`] and [`History`].
 //! - [`models`]: the [`Model`] trait for sequential specifications, and [`SingleValueModel`] for registers and key-value stores.

@@ -5,8 +5,14 @@
 //! consistent global state with the Chandy-Lamport algorithm. [`lock`] is a lease-based lock service whose
 //! clients may pause for longer than their lease.
 //!
+//! The labs are [`board::LAB`], [`snapshot::LAB`] and [`lock::LAB`]. The snapshot lab is small and uses most of `sim`, so it is a
+//! good model for your own. Any lab can use [`LamportClock`](logical::LamportClock), [`VectorClock`](logical::VectorClock) and
+//! [`HybridClock`](logical::HybridClock).
+//!
 //! This crate depends on the simulation kernel (`sim`). It must not depend on a checker, another protocol
 //! family or the UI, and only monitors may read true time.
+//!
+#![doc = include_str!("example.md")]
 
 #[rustfmt::skip]
 mod deprecated;

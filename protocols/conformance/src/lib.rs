@@ -7,6 +7,10 @@
 //! Two more checks are opt-in, because they require optional parts of a lab: [`assert_monitor_matches_full_scan`] needs a scan, and
 //! [`generated_text::check_generated_text`] needs a complete table of names.
 //!
+#![doc = include_str!("example.md")]
+//!
+//! # Modules by topic
+//!
 //! | module | contents |
 //! |-|-|
 //! | [`rule_cards`], [`whiteboards`] | Checks of a lab's rule card, picture and roster. |

@@ -2,8 +2,13 @@
 //! the same key-value store ([`store`]) for the same clients ([`requests`]). For comparison, [`blocks`] has a blockchain, whose
 //! decisions are never final, and a signed log, which relies on a single operator.
 //!
-//! Knows: the kernel (`sim`).
-//! Never knows: a checker, another family, a screen.
+//! The labs are [`raft::LAB`], [`paxos::LAB`], [`pbft::LAB`] and [`blocks::LAB`]. To read one, start with [`raft::RaftStore`], which
+//! implements [`sim::Protocol`], and [`raft::node::RaftNode`], which is one server.
+//!
+//! This crate builds on the simulation kernel (`sim`). It must not depend on a checker, another family of labs or the user
+//! interface.
+//!
+#![doc = include_str!("example.md")]
 
 #[rustfmt::skip]
 mod deprecated;

@@ -2,8 +2,13 @@
 //!
 //! In [`swim`], members probe each other, gossip the results, and refute false suspicions.
 //!
-//! Knows: the kernel (`sim`).
-//! Never knows: a checker, another family, a screen. Only monitors know which members are really up.
+//! The lab is [`swim::LAB`]. To read it, start with [`swim::Swim`], which implements [`sim::Protocol`], and
+//! [`Member`](swim::member::Member), which is one node. Members report what they observe as a [`swim::Fact`].
+//!
+//! This crate builds on the simulation kernel (`sim`). It must not depend on a checker, another family of labs or the user
+//! interface. Only monitors know which members are really up.
+//!
+#![doc = include_str!("example.md")]
 
 #[rustfmt::skip]
 mod deprecated;

@@ -8,8 +8,13 @@
 //! - [`documents`]: CRDTs for a shared document that devices edit while offline.
 //! - [`regions`]: a store that spans three regions, with follower reads and data residency rules.
 //!
+//! Each of these modules exports its lab as `LAB`, such as [`dynamo::LAB`]. To read one, start with [`dynamo::DynamoLab`], which
+//! implements [`sim::Protocol`], and [`dynamo::node::Node`], which is one replica.
+//!
 //! This crate builds on the simulation kernel (`sim`). It must not depend on a checker, another family of labs or the user
 //! interface.
+//!
+#![doc = include_str!("example.md")]
 
 #[rustfmt::skip]
 mod deprecated;

@@ -4,8 +4,13 @@
 //! serverless functions in front of a database that does not scale with them. [`scale`] compares a replicated monolith with
 //! microservices.
 //!
-//! Knows: the kernel (`sim`).
-//! Never knows: a checker, another family, a screen.
+//! Each of these modules exports its lab as `LAB`, such as [`calls::LAB`]. To read one, start with [`calls::OverloadLab`], which
+//! implements [`sim::Protocol`], and [`calls::overload_protection`], which has the retry budget and the circuit breaker.
+//!
+//! This crate builds on the simulation kernel (`sim`). It must not depend on a checker, another family of labs or the user
+//! interface.
+//!
+#![doc = include_str!("example.md")]
 
 #[rustfmt::skip]
 mod deprecated;

@@ -1,13 +1,19 @@
 //! Operations on runs, independent of any UI: playback, branches, links, scripts and sweeps.
 //!
+//! A [`Run`] is a lab with its settings, seed and timed commands. [`execute_run`] simulates and checks it, and returns a
+//! [`RunReport`]. To move through a run in either direction, as the window does, use a [`Playback`].
+//!
 //! This crate depends on the kernel and the checkers. It knows nothing of particular labs, the screen, the wall clock,
 //! threads or I/O. Long computations are incremental (`advance(n events)` or `work(n events)`), so the caller chooses the
 //! thread and the slice size.
 //!
+#![doc = include_str!("example.md")]
+//!
+//! # Modules by topic
+//!
 //! | module | contents |
 //! |-|-|
-//! | [`run`](mod@run), [`text_format`], [`link`] | [`Run`], the input that determines everything else, and its text and link formats
-//! |
+//! | [`run`](mod@run), [`text_format`], [`link`] | [`Run`], the input that determines everything else, and its text and link formats |
 //! | [`playback`] | [`Playback`]: the moment shown, time travel, user commands, branches and undo |
 //! | [`history`] | converts the kernel's operations for the checkers |
 //! | [`live_checker`] | incremental verdicts on a growing run |

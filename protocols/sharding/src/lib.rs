@@ -3,8 +3,13 @@
 //! [`placement`] implements seven placement schemes as pure functions. [`store`] is a key-value store that runs on any of them, with
 //! a shard map, moves and splits. [`index`] reproduces two outages of a metadata service that every server depends on.
 //!
-//! Knows: the kernel (`sim`).
-//! Never knows: a checker, another family, a screen.
+//! The labs are [`store::LAB`] and [`index::LAB`]. Your own lab can place its shards with [`placement::assign_shards`] and any
+//! [`PlacementScheme`](placement::PlacementScheme).
+//!
+//! This crate builds on the simulation kernel (`sim`). It must not depend on a checker, another family of labs or the user
+//! interface.
+//!
+#![doc = include_str!("example.md")]
 
 #[rustfmt::skip]
 mod deprecated;

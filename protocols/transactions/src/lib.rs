@@ -9,8 +9,14 @@
 //! without a central coordinator: readers roll abandoned transactions forward or back. [`spanner`] assigns
 //! externally consistent commit timestamps, using clocks with bounded uncertainty ([`clocks::truetime`]).
 //!
+//! Each protocol's module exports its lab as `LAB`, such as [`two_phase::LAB`]. To read one, start with
+//! [`two_phase::TwoPhaseCommit`], which implements [`sim::Protocol`], and its two kinds of node:
+//! [`Coordinator`](two_phase::coordinator::Coordinator) and [`Shard`](two_phase::shard::Shard).
+//!
 //! This crate depends on the simulation kernel (`sim`) and on `clocks`. It must not depend on a checker,
 //! another protocol family or the UI.
+//!
+#![doc = include_str!("example.md")]
 
 #[rustfmt::skip]
 mod deprecated;

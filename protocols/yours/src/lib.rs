@@ -1,12 +1,17 @@
 //! A lab whose nodes run a program written by the learner.
 //!
+//! The lab is [`LAB`], and a run carries its program as a [`sim::ProgramSource`]. A lab that is written in Rust does not need this
+//! crate.
+//!
 //! Every node runs the same program, which has one handler per kind of event. The program sees only what a real node would see,
 //! and has no access to the simulator. Its state is a plain value, so time travel, branches, searches and links work as they do
 //! for any other protocol.
 //!
+#![doc = include_str!("example.md")]
+//!
 //! # Programs ([`program`])
-//! A program is a Python `class Node` (see `PYTHON.md`), or a Rhai script in which `this` holds the node's in-memory state. The
-//! examples here are in Rhai.
+//! A program is a Python `class Node` (see `app/PYTHON.md`), or a Rhai script in which `this` holds the node's in-memory state. The
+//! examples below are in Rhai.
 //!
 //! | function | when |
 //! |-|-|
