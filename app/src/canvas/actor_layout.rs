@@ -2,7 +2,7 @@
 //!
 //! Nodes are placed clockwise on an ellipse that fills the canvas, starting at the left. Large clusters use several
 //! concentric ellipses. Clients form a column to the left. Every actor gets space for its rings and crown, and for its
-//! captions if possible (see [`LabelSpacePolicy`]). If the ellipse is too narrow for discs that can hold a name, the actors are
+//! captions if possible (see `LabelSpacePolicy`). If the ellipse is too narrow for discs that can hold a name, the actors are
 //! placed in rows instead. A lab whose calls flow in one direction uses columns from left to right, and chooses the clients'
 //! column itself.
 //!

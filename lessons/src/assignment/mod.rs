@@ -1,6 +1,6 @@
 //! Assignments: a goal to achieve in a lab, with rules about what the student may change.
 //!
-//! The teacher's file ([`mod@file`]) defines the assignment, and a student submits a run. [`Grader`] trusts only that run, and
+//! The teacher's file (`file`) defines the assignment, and a student submits a run. [`Grader`] trusts only that run, and
 //! ignores any task or goal in the submitted link. The app applies the same rules, so students know the result before submitting.
 
 #[doc(hidden)]

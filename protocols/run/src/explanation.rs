@@ -1,6 +1,6 @@
 //! Explains an event by following its chain of causes backwards through the trace.
 //!
-//! At each event, the walk follows the most informative [cause](crate::cone::causes): the command that forced the
+//! At each event, the walk follows the most informative [cause](crate::causal_cone::direct_causes): the command that forced the
 //! event, or else its trigger (the event that sent the message or set the timer), or else the actor's previous event.
 //! The explanation keeps only the notable steps: facts, commands, an expected message that was lost, and the fault that
 //! caused the loss.

@@ -1,3 +1,3 @@
-//! The contents of a simulated disk: durable state and unsynced writes. Disk timing and faults are in [`crate::kernel`].
+//! The contents of a simulated disk: durable state and unsynced writes. Disk timing and faults are in `kernel`.
 
 pub use crate::protocol::storage::Disk;

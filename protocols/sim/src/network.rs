@@ -1,4 +1,4 @@
-//! A lab's initial network model: latency distributions and link behaviour. Run-time link state is in [`crate::kernel`].
+//! A lab's initial network model: latency distributions and link behaviour. Run-time link state is in `kernel`.
 
 use crate::ids::ActorId;
 use crate::random::KeyedRng;

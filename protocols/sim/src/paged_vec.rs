@@ -1,8 +1,8 @@
 //! Paged storage for the long, append-only lists of a trace.
 //!
 //! A vector that doubles its capacity wastes about half as much again as it needs, and copies everything when it grows. Pages
-//! avoid both costs. Some lists store their items in a packed form ([`crate::trace::EventLog`], [`crate::story::MessageArrows`],
-//! [`crate::facts::FactLog`]), so they return items by value, through [`Iter`] and the methods that [`list!`] generates.
+//! avoid both costs. Some lists store their items in a packed form ([`crate::trace::EventLog`], [`crate::timeline_data::MessageArrows`],
+//! [`crate::facts::FactLog`]), so they return items by value, through [`Iter`] and the methods that `list!` generates.
 
 use std::iter::FusedIterator;
 use std::ops::{Bound, Range, RangeBounds};

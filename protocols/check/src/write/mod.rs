@@ -31,7 +31,7 @@
 //!
 //! The header may list the expected guarantees, as in `"asked":["no-lost-write"]`. Reports lead with those, and
 //! violations of the others are not failures. A history cannot show `progress`, so a file that lists nothing else expects nothing
-//! that can be checked. `staleness` and `settle` give the [`TimeLimits`], in nanoseconds. For transactions, the header also gives `initial` and `sessions`
+//! that can be checked. `staleness` and `settle` give the `TimeLimits`, in nanoseconds. For transactions, the header also gives `initial` and `sessions`
 //! ([`crate::isolation::HistoryFormatAssumptions`]).
 //!
 //! Any known network messages follow, one per line. They are drawn on the timeline but not checked. `lost` says why a

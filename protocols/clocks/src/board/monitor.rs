@@ -1,7 +1,7 @@
 //! Checks the invariants incrementally as events occur.
 //!
 //! [`Monitor`] derives happens-before from the posts that servers report creating and receiving, never from
-//! the timestamps. For each server it keeps a [`CausalPast`], and checks every new post against it. Clients
+//! the timestamps. For each server it keeps a `CausalPast`, and checks every new post against it. Clients
 //! are processes too: whatever a client saw before its request happens before its post, whether or not a
 //! timestamp reflects that. Only the monitor knows the true time of an event and the time server's reading at
 //! that moment.

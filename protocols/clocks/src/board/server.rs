@@ -1,11 +1,11 @@
 //! A message board server: timestamps posts with five clocks, publishes them, receives other servers' posts,
 //! and pins posts while it holds the lease.
 //!
-//! - Timestamping: [`Server::on_post`] reads all clocks at once and logs the post. [`Server::publish_ready_posts`]
+//! - Timestamping: `Server::on_post` reads all clocks at once and logs the post. `Server::publish_ready_posts`
 //!   publishes it after commit wait.
-//! - Receiving: [`Server::on_replicated_posts`] merges received timestamps into the logical clocks.
-//! - Anti-entropy: each server periodically asks another for missing posts ([`Server::on_gossip_request`]).
-//! - Clock synchronisation: [`Server::on_time_response`].
+//! - Receiving: `Server::on_replicated_posts` merges received timestamps into the logical clocks.
+//! - Anti-entropy: each server periodically asks another for missing posts (`Server::on_gossip_request`).
+//! - Clock synchronisation: `Server::on_time_response`.
 //! - The lease: [`super::lease`].
 
 use super::durable::PostRequestOutcome;

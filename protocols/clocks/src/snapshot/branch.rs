@@ -1,10 +1,10 @@
 //! A bank branch: a node with an account, channels to all other nodes, and its share of each snapshot.
 //!
 //! It follows the two rules of Chandy and Lamport (1985, section 3.2). *Marker sending*: record the local
-//! state, and then send a marker on every channel before any other message ([`BankBranch::record_local_snapshot`]). *Marker
+//! state, and then send a marker on every channel before any other message (`BankBranch::record_local_snapshot`). *Marker
 //! receiving*: on a snapshot's first marker, record the local state and record that channel as empty. On a
 //! later marker, the channel's state is whatever arrived on it since the local state was recorded
-//! ([`BankBranch::on_marker`]).
+//! (`BankBranch::on_marker`).
 
 use super::channel::{ChannelReceiver, ChannelSender};
 use super::message::ChannelPayload::{Look, Marker, Money, Part};

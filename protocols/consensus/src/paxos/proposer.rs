@@ -243,7 +243,7 @@ impl PaxosNode {
     }
 
     /// Returns the presumed leader, to which this node can forward requests: the owner of the highest ballot seen from a peer.
-    /// Returns `None` if that ballot has not been seen recently, or if [`MAX_FORWARDING_ATTEMPTS`] attempts in a row have failed.
+    /// Returns `None` if that ballot has not been seen recently, or if `MAX_FORWARDING_ATTEMPTS` attempts in a row have failed.
     /// With the `no_waiting` pothole (injected bug), nodes never forward, so the result is always `None`.
     pub fn forwarding_target(&self, context: &Context<'_>) -> Option<ActorId> {
         let (ballot, at) = self.highest_peer_ballot_seen?;

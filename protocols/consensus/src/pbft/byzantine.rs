@@ -19,7 +19,7 @@
 //! | `repeat` | sends a false state, with a quorum of signatures that are all its own |
 //! | `quantum` | votes in every replica's name, with Ed25519 private keys that it has derived from the public keys |
 //!
-//! PBFT tolerates an attacker with a quantum computer only if no replica accepts Ed25519 (see [`untolerated_behaviours`]).
+//! PBFT tolerates an attacker with a quantum computer only if no replica accepts Ed25519 (see `untolerated_behaviours`).
 
 use super::keys::{SignatureScheme, sign_uncached};
 use super::message::ResentSlot;

@@ -12,13 +12,13 @@
 //! signed messages, and [`byzantine`] defines the Byzantine behaviours.
 //!
 //! # The normal case (§4.1, §4.2)
-//! In [`normal_case`], the primary assigns a request a sequence number (*pre-prepare*), the backups confirm that they accept no other
+//! In `normal_case`, the primary assigns a request a sequence number (*pre-prepare*), the backups confirm that they accept no other
 //! request at that number (*prepare*), and all replicas ensure that the assignment survives a view change (*commit*). A
 //! [`client`] accepts a result after f+1 matching replies.
 //!
 //! # Checkpoints (§4.3), view changes (§4.4), liveness (§4.5.2)
-//! In [`checkpoint`], a state that 2f+1 replicas vouch for replaces the log before it. In [`view_change`], a new view starts with
-//! pre-prepares that follow from signed certificates, which every replica checks. In [`catch_up`], any replica can retransmit
+//! In `checkpoint`, a state that 2f+1 replicas vouch for replaces the log before it. In `view_change`, a new view starts with
+//! pre-prepares that follow from signed certificates, which every replica checks. In `catch_up`, any replica can retransmit
 //! lost messages.
 //!
 //! # Persistence

@@ -30,7 +30,7 @@
 //!
 //! # Common deployments
 //!
-//! A primary that waits for one standby or none gives weaker guarantees: [`lost_writes`] counts the acknowledged writes that the next
+//! A primary that waits for one standby or none gives weaker guarantees: `lost_writes` counts the acknowledged writes that the next
 //! primary lacks. Redis controls this with `WAIT`, and PostgreSQL with `synchronous_commit`. Reads from the primary see a write
 //! once enough standbys have it, as in PostgreSQL. Redis shows it before `WAIT` returns, and the replicas of both systems show
 //! whatever they have, which is the pothole `read_newest`. Like Redis Sentinel, the manager chooses a new primary from the

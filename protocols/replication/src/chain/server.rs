@@ -1,9 +1,9 @@
 //! A server, which stores a replica and forwards writes. Reads are handled in [`super::reads`].
 //!
-//! The head or primary assigns each write a log position and forwards it ([`Server::on_put`]). A follower accepts only the write
+//! The head or primary assigns each write a log position and forwards it (`Server::on_put`). A follower accepts only the write
 //! that directly follows its last one, only in its current configuration, and only from its upstream server
-//! ([`Server::on_updates`]). The tail or primary decides which writes are committed, replies to their clients, and informs the
-//! other replicas ([`Server::advance_commit_to`]).
+//! (`Server::on_updates`). The tail or primary decides which writes are committed, replies to their clients, and informs the
+//! other replicas (`Server::advance_commit_to`).
 //!
 //! At the start of each configuration, followers report their log positions. A follower whose log matches continues from there,
 //! and any other follower receives a snapshot.

@@ -28,7 +28,7 @@
 //! by their embedding vectors. To upgrade the embedding model, it builds a second vector index and then switches queries and
 //! vectors together. It reuses a cached answer only for the same tenant, model and document version.
 //!
-//! # Clients ([`client`])
+//! # Clients (`client`)
 //!
 //! Each client belongs to a tenant (`customer` in the code) and sees only that tenant's documents. If a copy returns an older
 //! version than the client has seen, the client reads from the store. This provides read-your-writes and monotonic reads.

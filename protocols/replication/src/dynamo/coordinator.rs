@@ -3,7 +3,7 @@
 //! A request has one [`ReplicaRequest`] for each of the key's N replicas, called *owners* here. A put creates a version, sends it to all of
 //! them, and is acknowledged once W have stored it. A get queries all of them, and merges and returns the first R responses. An
 //! owner that does not respond is replaced by the next node in the preference list, which stores the version as a hint for that
-//! owner. A sloppy quorum counts such a fallback's response and a strict quorum does not ([`Node::counts_towards_quorum`]).
+//! owner. A sloppy quorum counts such a fallback's response and a strict quorum does not (`Node::counts_towards_quorum`).
 
 use super::message::{KeyOperation, KeyRequest, StoreReason, format_read_values};
 use super::node::DeferredAction;

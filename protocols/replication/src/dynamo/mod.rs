@@ -44,7 +44,7 @@
 //!
 //! # Requests (§4.5, §4.6)
 //!
-//! [`coordinator`] has the coordinator's put and get, sloppy quorums and hints. [`replica`] stores the versions that other nodes
+//! [`coordinator`] has the coordinator's put and get, sloppy quorums and hints. `replica` stores the versions that other nodes
 //! send.
 //!
 //! # Convergence (§4.6, §4.7, §5)

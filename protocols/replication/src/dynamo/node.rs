@@ -1,7 +1,7 @@
 //! A Dynamo node: its state, event dispatch, failure detection and membership.
 //!
 //! All nodes have the same role. Any node coordinates any request ([`super::coordinator`]), stores the keys that the ring assigns
-//! to it ([`super::replica`]) and synchronises with the other replicas ([`super::repair`]).
+//! to it (`replica`) and synchronises with the other replicas ([`super::repair`]).
 
 use super::in_flight::{CoordinatedRequest, Handoff, RequestDeduplicationEntry};
 use super::ring::key_ring_position;

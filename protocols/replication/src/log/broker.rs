@@ -1,5 +1,5 @@
 //! A broker: its replicas of all partitions, its disk, and the metadata from the controller. For each partition it acts as the
-//! leader ([`super::leader`]) or as a follower ([`super::follower`]).
+//! leader ([`super::leader`]) or as a follower (`follower`).
 
 use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinatorState};
 use super::leader_state::LeaderState;

@@ -36,7 +36,7 @@
 //! A leader accepts only a producer's next sequence number, and recognises duplicates of its last five records
 //! (`ProducerAppendInfo`). Each record carries the epoch of the leader that appended it, which shows where two logs diverge.
 //!
-//! # Leaders and followers ([`leader`], [`follower`], [`broker`])
+//! # Leaders and followers ([`leader`], `follower`, [`broker`])
 //!
 //! A follower fetches the records after its last one, which also tells the leader its log end offset (KRP 2.2). If the logs
 //! diverge, the leader tells the follower where to truncate (KRP 3.2). The high watermark is the lowest log end offset among the

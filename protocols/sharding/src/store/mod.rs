@@ -13,7 +13,7 @@
 //! The old owner stops serving, persists that and sends the shard; the new owner persists it and starts serving. Each step is
 //! durable before the next. A key therefore never has two owners, at the cost of a moment with none.
 //!
-//! # Membership                                   [`plan`], [`metadata_service::MetadataService`]
+//! # Membership                                   `plan`, [`metadata_service::MetadataService`]
 //! When a server joins or leaves, the placement scheme produces a new plan, and shards then move a few at a time. The schemes
 //! differ in how many shards they move.
 //!

@@ -1,7 +1,7 @@
 //! A storage server, which serves requests for its shards and hands shards off.
 //!
 //! # Serving requests
-//! A server serves a request only if it owns the shard in the request's epoch ([`Server::on_request`]). Otherwise it responds
+//! A server serves a request only if it owns the shard in the request's epoch (`Server::on_request`). Otherwise it responds
 //! “wrong server” and changes nothing. A response is sent once all the writes that it reflects are durable.
 //!
 //! # Handoffs

@@ -253,7 +253,7 @@ impl GuaranteeClaim {
         Self { guarantee, stands: tolerated_faults.to_vec(), within: None, partial_heal: false }
     }
 
-    /// Creates a guarantee with a time bound. See [`GuaranteeClaim::within`] for what the bound means for each guarantee.
+    /// Creates a guarantee with a time bound. See [`within`](field@GuaranteeClaim::within) for what the bound means for each guarantee.
     pub fn time_bounded(guarantee: &'static str, time_bound: Span, tolerated_faults: &[FaultClass]) -> Self {
         Self { within: Some(time_bound), ..Self::always(guarantee, tolerated_faults) }
     }

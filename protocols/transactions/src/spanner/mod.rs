@@ -17,7 +17,7 @@
 //! the lease expires. A new leader's timestamps are therefore all later, and earlier snapshot reads stay
 //! valid.
 //!
-//! # Read-write transactions (§4.2.1; [`client`], [`transaction_manager`])
+//! # Read-write transactions (§4.2.1; `client`, [`transaction_manager`])
 //!
 //! These read from the leaders under locks, and then run two-phase commit across the groups. The coordinator
 //! chooses the timestamp, logs it and waits. The paper applies a commit after commit wait. Here it is applied

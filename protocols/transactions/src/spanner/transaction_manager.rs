@@ -12,7 +12,7 @@
 //! The coordinator chooses a commit timestamp that is no earlier than any prepare timestamp, later than
 //! `TT.now().latest` when the request arrived, and later than any timestamp it has assigned. It responds once
 //! that timestamp has certainly passed (commit wait). Until then the writes are hidden, from read-write
-//! transactions by locks and from read-only ones by [safe time](TransactionManager::advance_safe_time).
+//! transactions by locks and from read-only ones by safe time (`TransactionManager::advance_safe_time`).
 
 use self::TransactionPhase::{Commits, Decides, HoldingLocks, Prepares, WaitingForLocks};
 use super::AttemptResponse::{Aborted, Committed, Locked, LocksReleased, Wounded};

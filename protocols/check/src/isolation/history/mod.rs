@@ -10,7 +10,7 @@
 //! prefix of it is stored as a length, in about twenty bytes. Only a read that diverges is stored element by element.
 //!
 //! # Order and time
-//! Each process's transactions must be added in session order. Positions ([`EventPositionAndTimestamp::at`]) are any numbers that
+//! Each process's transactions must be added in session order. Positions (`EventPositionAndTimestamp::at`) are any numbers that
 //! increase with time, such as line numbers. One transaction precedes another in real time if it ended at a smaller
 //! position than the other began. A history without positions has no real-time order.
 //!

@@ -2,7 +2,7 @@
 //! of every model for a history.
 //!
 //! Everything here is tables and their transitive closures. A test recomputes the weakest models that each anomaly
-//! rules out. [`diagram`] lays the models out for drawing, and [`descriptions`] gives their display names and descriptions.
+//! rules out. [`diagram`] lays the models out for drawing, and `descriptions` gives their display names and descriptions.
 
 pub mod anomalies;
 mod descriptions;

@@ -13,7 +13,7 @@
 //! # Batches
 //! All events added since the last check are processed as one batch, using everything known at that point. A pending
 //! write may take effect; if it later fails, the configurations that include it are discarded. If a batch is not
-//! linearizable, searches over shorter prefixes find the violating event ([`violating_prefix`]), so the verdict is the same as
+//! linearizable, searches over shorter prefixes find the violating event (`violating_prefix`), so the verdict is the same as
 //! if each prefix had been checked in turn.
 //!
 //! # Pruning
@@ -29,7 +29,7 @@
 //!   skipped if an otherwise equal one has used a subset of its indeterminate operations.
 //! - Whatever a pending operation needs must be present or be offered in time ([`crate::Model::needs`]). If only
 //!   add-only operations can precede a response, the state must not already contain too much
-//!   ([`crate::Model::leads_to`]). In a FIFO queue, the dequeue order reveals the enqueue order ([`fifo_pruning`]).
+//!   ([`crate::Model::leads_to`]). In a FIFO queue, the dequeue order reveals the enqueue order (`fifo_pruning`).
 
 mod calls;
 mod explore;
