@@ -1,6 +1,8 @@
 //! The guide in `protocols/sim/README.md` shows code that is tested, and its lab passes the public conformance tests.
 //! `app/tests/own_lab` runs the guide's labs and its lesson in the app.
 
+#[path = "../../protocols/sim/tests/protocol_macro/extended.rs"]
+mod extended;
 #[path = "../guide/lab.rs"]
 mod lab;
 
@@ -9,6 +11,11 @@ conformance::tests!(lab::LAB);
 /// A macro's arms are compiled only where they are used, so the guide's other form is tested too.
 mod with_recorded_hashes {
     conformance::tests!(super::lab::LAB, records = "guide/records");
+}
+
+/// A lab that gained a pothole as `.github/CONTRIBUTING.md` describes.
+mod with_more_potholes {
+    conformance::tests!(super::extended::LAB);
 }
 
 #[test]

@@ -7,6 +7,8 @@
 
 #[path = "../../../protocols/sim/tests/protocol_macro/backup.rs"]
 mod backup;
+#[path = "../../../protocols/sim/tests/protocol_macro/extended.rs"]
+mod extended;
 #[path = "../../../tests/guide/lab.rs"]
 mod primary;
 
@@ -25,7 +27,7 @@ use sim::{ActorId, LabList, RunPosition, Time};
 
 /// The environment variable that makes this executable act as the program.
 const ROLE: &str = "POTHOLES_OWN_LAB";
-const LABS: &LabList = &[&backup::LAB, &primary::LAB];
+const LABS: &LabList = &[&backup::LAB, &primary::LAB, &extended::LAB];
 const LESSON: &str = include_str!("stale-read.md");
 const LESSONS: &[(&str, &str)] = &[("stale-read", LESSON)];
 
@@ -46,6 +48,7 @@ fn main() -> ExitCode {
         ("own_lab::commands", commands as fn(&Path)),
         ("own_lab::links_and_run_files", links_and_run_files),
         ("own_lab::lessons_and_grading", lessons_and_grading),
+        ("own_lab::added_pothole", added_pothole),
         ("own_lab::pictures", pictures),
         ("own_lab::bad_ids", bad_ids),
         ("own_lab::window", window),
@@ -114,6 +117,14 @@ fn lessons_and_grading(folder: &Path) {
     std::fs::write(folder.join("homework.md"), assignment).unwrap();
     run(folder, &["run", "homework.md", "--at", "500ms partition n1 | n2", "--save", "answer.txt"], 1);
     run(folder, &["grade", "--assignment", "homework.md", "answer.txt"], 0);
+}
+
+/// A pothole that is declared with `#[more(…)]` is found, blamed and shared like any other.
+fn added_pothole(folder: &Path) {
+    let story = run(folder, &["break", "extended", "--set", "read_from_backup=on", "--save", "added.txt"], 1);
+    assert!(story.contains("Read from the backup") && story.contains("The backup may lag"), "{story}");
+    let saved = run::Run::parse(&std::fs::read_to_string(folder.join("added.txt")).unwrap(), LABS).unwrap();
+    run(folder, &["replay", &format!("#{}", saved.run.to_link(saved.shown, saved.digest))], 1);
 }
 
 fn pictures(folder: &Path) {
@@ -229,4 +240,13 @@ fn window(_: &Path) {
     window.run_steps(3);
     window.get_by_label("Break it for me");
     assert!(window.query_by_label_contains("Show the code").is_none());
+
+    // A pothole that is declared with `#[more(…)]` has a switch too.
+    let state = window.state_mut().state_mut();
+    *state = State::new(run::Playback::new(run::Run::new(&extended::LAB)), state.saved.clone());
+    state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+    window.run_steps(3);
+    window.get_by_role_and_label(Role::CheckBox, "Read from the backup").click_accesskit();
+    window.run_steps(3);
+    window.get_by_label("Break it for me");
 }

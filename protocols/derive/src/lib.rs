@@ -40,7 +40,10 @@ pub fn settings(input: TokenStream) -> TokenStream {
 
 /// Derives a lab's list of potholes (deliberate bugs) from a struct with one `bool` field per bug. Each field becomes an on/off
 /// parameter, and its `#[breaks(..)]` attribute gives the bug's title and the guarantees that it breaks.
-#[proc_macro_derive(Potholes, attributes(breaks))]
+///
+/// A released struct cannot gain a field. Put further potholes in a private struct that also derives `Potholes`, and name it in
+/// `#[more(MorePotholes)]` on this one. Handlers read it with `context.more_potholes::<MorePotholes>()`.
+#[proc_macro_derive(Potholes, attributes(breaks, more))]
 pub fn potholes(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_pothole_switches)
 }

@@ -258,13 +258,29 @@ pub fn derive_pothole_switches(input: &DeriveInput) -> syn::Result<TokenStream> 
         });
         names.push((name, id));
     }
-    let read = names.iter().map(|(name, id)| quote!(#name: parameters.switch(#id)));
+    let read = names.iter().map(|(name, id)| quote!(#name: parameters.is_pothole_on(#id)));
+    let (mut parameters, mut potholes) = (quote!(&[#(#parameters),*]), quote!(&[#(#potholes),*]));
+    let mut more_impl = None;
+    if let Some(more) = attribute_args(&input.attrs, "more") {
+        parameters = concat_lists(quote!(::sim::Parameter), parameters, quote!(<#more>::PARAMETERS));
+        potholes = concat_lists(quote!(::sim::lab::Pothole), potholes, quote!(<#more>::ALL));
+        // The trait comes with the attribute, so that a handler cannot read potholes that the lab does not offer.
+        more_impl = Some(quote! {
+            impl ::sim::parameter::MorePotholes for #more {
+                fn of(parameters: &::sim::Parameters) -> Self {
+                    Self::read(parameters)
+                }
+            }
+        });
+    }
     Ok(quote! {
+        #more_impl
+
         impl #type_name {
             /// One switch per pothole.
-            pub const PARAMETERS: &'static [::sim::Parameter] = &[#(#parameters),*];
+            pub const PARAMETERS: &'static [::sim::Parameter] = #parameters;
             /// Each pothole's title and the guarantees that it breaks.
-            pub const ALL: &'static [::sim::lab::Pothole] = &[#(#potholes),*];
+            pub const ALL: &'static [::sim::lab::Pothole] = #potholes;
 
             /// Reads which potholes are switched on.
             pub fn read(parameters: &::sim::Parameters) -> Self {

@@ -396,6 +396,14 @@ impl Parameters {
         matches!(self.get(id), Some(ParameterValue::Switch(true)))
     }
 
+    /// Like [`Parameters::get_switch`], but fast enough for a handler: it searches from the end, where the newest potholes are.
+    #[doc(hidden)]
+    #[inline]
+    pub fn is_pothole_on(&self, id: &str) -> bool {
+        let index = self.specs.iter().rposition(|spec| spec.id == id);
+        matches!(index.and_then(|index| self.values.get(index)), Some(ParameterValue::Switch(true)))
+    }
+
     /// Returns the value of an integer parameter, or 0 if there is no such parameter.
     pub fn get_integer(&self, id: &str) -> i64 {
         match self.get(id) {
@@ -427,6 +435,14 @@ impl Parameters {
         let differs = self.specs.iter().zip(self.values.iter()).filter(|(p, v)| p.default != **v);
         differs.map(|(p, v)| format!("{}={}", p.id, p.format_value(*v))).collect()
     }
+}
+
+/// The potholes that a lab gained after its release. `#[derive(Potholes)]` implements this for the struct that `#[more(..)]` names.
+#[doc(hidden)]
+#[diagnostic::on_unimplemented(note = "add `#[more({Self})]` to the lab's `Potholes` struct")]
+pub trait MorePotholes {
+    /// Reads which potholes are switched on.
+    fn of(parameters: &Parameters) -> Self;
 }
 
 impl PartialEq for Parameters {

@@ -3,6 +3,8 @@
 mod backup;
 mod counter;
 mod display;
+mod extended;
+mod more_potholes;
 
 use crate::support::Run;
 use backup::Backup;
