@@ -1,7 +1,7 @@
 //! The themed widgets that all panels are built from, one function each.
 //!
 //! Every widget has an accessible name and shows a ring while it has the keyboard focus. It is at least 40 points high in touch
-//! mode, and paler when the [`Ui`](eframe::egui::Ui) is disabled. Tooltips show keyboard shortcuts ([`with_tooltip`]). Widgets are
+//! mode, and paler when the [`Ui`] is disabled. Tooltips show keyboard shortcuts ([`with_tooltip`]). Widgets are
 //! stateless: the caller owns the selection.
 
 mod button;

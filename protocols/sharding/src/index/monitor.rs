@@ -1,4 +1,4 @@
-//! Checks the invariants incrementally during a run. [`find_violations`] checks a single state, and is used to test the monitor.
+//! Checks the invariants incrementally during a run. `find_violations` checks a single state, and is used to test the monitor.
 
 use super::Invariant::*;
 use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings};

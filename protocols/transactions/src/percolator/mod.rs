@@ -40,7 +40,7 @@
 //!
 //! # Workload
 //!
-//! See [`household`](crate::household). The combined balance of two accounts must not be negative, and write
+//! See [`household`]. The combined balance of two accounts must not be negative, and write
 //! skew violates that constraint.
 //!
 //! # Omissions
