@@ -1,4 +1,5 @@
-//! Operator commands to the leader: single-server membership changes (Ongaro 2014, chapter 4) and leadership transfer (§3.10).
+//! Operator commands to the leader: single-server membership changes (Ongaro 2014, chapter 4). `transfer.rs` carries out
+//! the third command, leadership transfer.
 //!
 //! A leader appends a configuration only after the previous one is committed, and only after it has committed an entry of its
 //! own term (Ongaro's 2015 fix). Otherwise two successive leaders could each change the same old configuration, and the
@@ -6,18 +7,26 @@
 
 use super::fact::describe_admin_command_refusal;
 use super::message::AdminCommand;
-use super::node::{JoiningServer, LeadershipTransfer, Role};
-use super::{
-    BecameFollowerReason, Configuration, Context, EntryPayload, Fact, LogIndex, MessageBody, RaftNode, Timer,
-    narrate,
-};
+use super::node::{FollowerProgress, Role};
+use super::{BecameFollowerReason, Configuration, Context, EntryPayload, Fact, LogIndex, RaftNode, narrate};
 use sim::prelude::*;
 
 /// The maximum number of replication rounds in which a new server's log must catch up before the leader gives up on adding it.
 const MAX_CATCH_UP_ROUNDS: u32 = 10;
 
 /// `Err` holds the reason why the leader refuses a command.
-type AdminResult = Result<(), String>;
+pub(super) type AdminResult = Result<(), String>;
+
+/// A new server that catches up in rounds before it becomes a voter (Ongaro 2014, §4.2.1).
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct JoiningServer {
+    pub node: ActorId,
+    pub round: u32,
+    /// The log index that the new server must replicate to finish the current catch-up round.
+    pub target: LogIndex,
+    /// When the current catch-up round began, on the leader's clock.
+    pub since: Time,
+}
 
 /// Returns the ID of the rule that explains `command`: "transfer" or "membership". The rules make up the summary of Raft that the
 /// app shows to the user.
@@ -92,17 +101,17 @@ impl RaftNode {
         }
         self.check_can_reconfigure(context)?;
         let now = context.monotonic_time();
-        let (progress, target) = (self.initial_follower_progress(now), self.last_entry_id().index);
+        let target = self.last_log_index();
         let Role::Leader(leader) = &mut self.role else { return Ok(()) };
         if let Some(joining) = leader.joining {
             return Err(format!("{} is being added", joining.node));
         }
         // The server gets the log before it gets a vote. As a voter with an empty log, it could hold up
         // commits until it had caught up (Ongaro 2014, §4.2.1).
-        leader.progress.entry(node).or_insert(progress);
+        leader.progress.entry(node).or_insert(FollowerProgress::new(target.next(), now));
         leader.joining = Some(JoiningServer { node, round: 1, target, since: now });
         context.report_fact(Fact::CatchingUp { node });
-        self.start_heartbeat_round(context);
+        self.send_heartbeats(context);
         Ok(())
     }
 
@@ -122,7 +131,7 @@ impl RaftNode {
     fn propose_configuration(&mut self, members: Configuration, context: &mut Context<'_>) {
         context.rule("membership", narrate::changes_membership(self, &members));
         self.propose(EntryPayload::Members(members), context);
-        self.advance_commit(context);
+        self.advance_commit_index(context);
     }
 
     /// Called when a follower's match index may have advanced. The follower may now be ready to become a voter or to take over.
@@ -187,53 +196,12 @@ impl RaftNode {
             context.report_fact(Fact::Removed { node: *node });
         }
         // Tell the removed servers that the change is committed, so that they do not start elections.
-        self.start_heartbeat_round(context);
+        self.send_heartbeats(context);
         if let Role::Leader(leader) = &mut self.role {
             leader.progress.retain(|node, _| !gone.contains(node));
         }
         if !now.is_voter(self.id) {
             self.become_follower(self.term(), BecameFollowerReason::RemovedFromCluster, context);
-        }
-    }
-
-    // --- leadership ---
-
-    fn transfer_leadership(&mut self, to: ActorId, context: &mut Context<'_>) -> AdminResult {
-        let voter = self.configuration().is_voter(to);
-        let Role::Leader(leader) = &mut self.role else { return Err("it does not lead".to_owned()) };
-        if to == self.id {
-            return Err("it leads already".to_owned());
-        }
-        if !voter {
-            return Err("it is not a member".to_owned());
-        }
-        leader.transfer = Some(LeadershipTransfer { to, told: false });
-        context.report_fact(Fact::Transferring { to });
-        context.set_timer(Timer::TransferTimeout, context.settings().election_max);
-        self.start_heartbeat_round(context);
-        self.send_timeout_now_if_ready(context);
-        Ok(())
-    }
-
-    /// Sends TimeoutNow to the transfer target once its log is up to date (§3.10). The leader gives up its lease for the rest
-    /// of the term, because that message may arrive arbitrarily late.
-    fn send_timeout_now_if_ready(&mut self, context: &mut Context<'_>) {
-        let last = self.last_entry_id().index;
-        let Role::Leader(leader) = &mut self.role else { return };
-        let Some(LeadershipTransfer { to, told: false }) = leader.transfer else { return };
-        if leader.progress.get(&to).is_none_or(|progress| progress.matched < last) {
-            return;
-        }
-        leader.transfer = Some(LeadershipTransfer { to, told: true });
-        (leader.lease, leader.lease_given_away) = (None, true);
-        context.rule("transfer", narrate::sends_timeout_now(to, last));
-        self.send(to, MessageBody::TimeoutNow, context);
-    }
-
-    pub(super) fn on_transfer_timeout(&mut self, context: &mut Context<'_>) {
-        let Role::Leader(leader) = &mut self.role else { return };
-        if let Some(LeadershipTransfer { to, .. }) = leader.transfer.take() {
-            context.report_fact(Fact::TransferFailed { to });
         }
     }
 }

@@ -2,9 +2,10 @@
 //! configuration overlaps any majority of the new one.
 //!
 //! The latest configuration in a log takes effect immediately, committed or not. If its entry is truncated, the previous one
-//! applies again. [`super::admin_commands`] implements the fix from 2015 (Ongaro, raft-dev, 10 July): a leader must first commit an
+//! applies again. `admin_commands.rs` implements the fix from 2015 (Ongaro, raft-dev, 10 July): a leader must first commit an
 //! entry of its own term.
 
+use super::{LogIndex, RaftNode};
 use sim::prelude::*;
 use smallvec::SmallVec;
 
@@ -59,6 +60,39 @@ impl Configuration {
         values.sort();
         let index = values.len().checked_sub(self.majority_size())?;
         values.get(index).copied()
+    }
+}
+
+impl RaftNode {
+    /// The current configuration: the latest in the node's log, committed or not.
+    pub fn configuration(&self) -> &Configuration {
+        self.durable_state.latest_configuration().map_or(&self.initial_configuration, |(_, members)| members)
+    }
+
+    pub(super) fn configuration_at(&self, index: LogIndex) -> &Configuration {
+        self.durable_state.configuration_at(index).unwrap_or(&self.initial_configuration)
+    }
+
+    /// The index of the latest configuration, if it is not yet committed.
+    pub(super) fn uncommitted_configuration_index(&self) -> Option<LogIndex> {
+        let (index, _) = self.durable_state.latest_configuration()?;
+        (index > self.commit_index).then_some(index)
+    }
+
+    pub fn is_voter(&self) -> bool {
+        self.configuration().is_voter(self.id)
+    }
+
+    /// Whether the node is a voter, or its removal is not yet committed. Until then it may still start an
+    /// election, because it could be the only node whose log is up to date (Ongaro 2014, §4.2.2).
+    pub(super) fn is_member(&self) -> bool {
+        let was_voter = |index: LogIndex| self.configuration_at(index.previous()).is_voter(self.id);
+        self.is_voter() || self.uncommitted_configuration_index().is_some_and(was_voter)
+    }
+
+    /// The voters other than this node.
+    pub(super) fn peers(&self) -> Vec<ActorId> {
+        self.configuration().voters().iter().copied().filter(|voter| *voter != self.id).collect()
     }
 }
 

@@ -1,274 +1,275 @@
-//! Leader election (§5.2, §5.4.1).
+//! Leader election (§5.2, §5.4.1), in the order in which it happens.
 //!
-//! A follower that stops hearing from the leader becomes a candidate in a new term and sends RequestVote to
-//! the other nodes. It becomes the leader if a majority votes for it. Any two majorities share a node, so two
-//! rules for voters make this safe:
+//! ```text
+//!   candidate                                     each other node
+//!   1. times out, having heard no leader
+//!   2. starts a new term, votes for itself
+//!                 -------- RequestVote ------->   3. grants or denies its vote
+//!   4. counts     <----- RequestVoteReply -----
+//!   5. leads, if a majority voted for it
+//!                 ------- AppendEntries ------>   6. follows the winner
+//! ```
+//!
+//! Any two majorities share a node, so two rules for voters make this safe:
 //!
 //! - A node votes once per term, so a term has at most one leader (Election Safety).
 //! - A node never votes for a log that is behind its own, so a leader has every committed entry
 //!   (Leader Completeness).
 //!
-//! The basic election comes first, in the order in which it happens. Its extensions follow. Calls to
-//! `context.rule` and `context.report_fact` only tell the app what happened.
+//! Timing affects only how soon there is a leader. If nobody wins, a timer expires and stage 1 begins again.
+//!
+//! A vote must survive a crash. `persist` writes it to the disk, it is *durable* once an fsync has finished,
+//! and `send_when_durable` holds a message back until then (`persistence.rs`).
+//!
+//! On a first reading, skip whatever is marked “Extension”, and the calls to `context.rule` and
+//! `context.report_fact`, which only tell the app what happened.
 
 use super::message::{RequestVote, RequestVoteReply};
-use super::node::{Role, VoteTally};
+use super::node::{FollowerProgress, Role};
 use super::{
-    Context, DiskRecord, EntryId, EntryPayload, Fact, LeaderState, LogIndex, MessageBody, RaftNode, ReadMode,
-    Term, Timer, narrate,
+    BecameFollowerReason, Context, DiskRecord, EntryId, EntryPayload, Fact, LeaderState, RaftNode, Term,
+    Timer, narrate,
 };
 use sim::prelude::*;
 
 impl RaftNode {
-    /// Restarts the election timer. A leader, or a node that may not campaign, has no timer.
+    // --- 1. A follower times out ---
+
+    /// Restarts the countdown to this node's next election. The leader's heartbeats keep restarting it, so
+    /// it expires only when they stop arriving.
     pub(super) fn reset_election_timer(&mut self, context: &mut Context<'_>) {
-        if !self.may_campaign() || self.is_leader() {
+        if !self.may_start_election() {
             return context.cancel_timer(Timer::Election);
         }
         // With equal timeouts, the followers would become candidates together and split the vote in term
         // after term. A new random timeout lets one of them go first (§5.2).
         let (min, max) = (context.settings().election_min, context.settings().election_max);
-        let added = context.new_rng().random_below(max.0 - min.0 + 1);
-        context.set_timer(Timer::Election, min + Span(added));
+        let jitter = Span(context.new_rng().random_below(max.0 - min.0 + 1));
+        context.set_timer(Timer::Election, min + jitter);
     }
 
     /// Handles a timeout: either the leader has gone silent, or the last election produced no winner (§5.2).
     pub(super) fn on_election_timeout(&mut self, context: &mut Context<'_>) {
-        if !self.may_campaign() || self.is_leader() {
+        // Extension: a leader lease or a slow disk can postpone the election.
+        if !self.may_start_election() || self.try_postpone_election(context) {
             return;
         }
-        // A leader with a lease answers reads on its own, trusting that no successor is elected before the
-        // lease expires (Ongaro 2014, §6.4.1).
-        let lease = context.settings().reads == ReadMode::LeaderLease;
-        if lease && self.has_recent_leader_contact(context) {
-            context.rule("election-timeout", narrate::waits_for_lease());
-            return self.reset_election_timer(context);
-        }
-        // Wait for the disk, or a slow one makes a candidate abandon each election before its vote counts.
-        if self.is_syncing() {
-            context.rule("election-timeout", narrate::waits_for_disk());
-            return self.reset_election_timer(context);
-        }
-
         context.rule("election-timeout", narrate::times_out(self, context));
-        if context.settings().prevote { self.start_pre_vote(context) } else { self.campaign(false, context) }
+        // Extension: a trial run, which calls `start_election` if this node could win.
+        if context.settings().prevote {
+            return self.start_pre_vote(context);
+        }
+        self.start_election(ElectionCause::Timeout, context);
     }
 
-    /// Becomes a candidate and starts an election (§5.2; figure 2, Candidates). `transfer` is true if the
-    /// leader asked for the election.
-    fn campaign(&mut self, transfer: bool, context: &mut Context<'_>) {
-        let log_is_durable = !self.is_syncing();
+    // --- 2. It becomes a candidate ---
 
-        // Votes in the current term may already be spent, so each election takes a new term. The candidate
-        // persists its vote for itself, so that it cannot also vote for a rival after a crash.
+    /// Takes the four steps of a new candidate (figure 2, Candidates).
+    pub(super) fn start_election(&mut self, cause: ElectionCause, context: &mut Context<'_>) {
+        let transfer = cause == ElectionCause::LeadershipTransfer;
+
+        // Increment currentTerm, because the votes of the old term may already be spent.
         let term = self.term().next();
         self.persist(DiskRecord::Term(term), context);
-        self.persist(DiskRecord::Vote(self.id), context);
         self.role = Role::Candidate(VoteTally { transfer, ..VoteTally::default() });
         context.report_fact(Fact::Candidate { term, transfer });
-        context.report_fact(Fact::Voted { term, candidate: self.id });
 
-        // If the vote is split, this timer starts the next election.
+        // Vote for itself. That uses up its one vote, so it will deny every rival in this term.
+        self.vote_for(self.id, context);
+
+        // Reset the election timer. If the vote is split, the timer starts the next election.
         self.reset_election_timer(context);
 
-        // Voters judge the candidate by its last entry (§5.4.1), so a crash must not be able to take that
-        // entry away. With `parallel_votes`, only the term and vote may still be on their way to the disk.
+        // Send RequestVote to all other nodes, which judge the candidate by its last log entry (§5.4.1).
+        // The requests leave once the new term and vote are durable.
         context.rule("campaign", narrate::campaigns(self, context));
-        let request = RequestVote { last: self.last_entry_id(), transfer };
         for peer in self.peers() {
-            if context.settings().parallel_votes && log_is_durable {
-                self.send(peer, request.clone(), context);
-            } else {
-                self.send_when_durable(peer, request.clone(), context);
-            }
+            self.send_vote_request(peer, RequestVote { last: self.last_entry_id(), transfer }, context);
         }
-
-        // The candidate's own vote counts once it is durable, which is normally later, in `on_synced`.
-        if self.sync_pending_writes(context).is_none() {
-            self.on_vote_reply(self.id, true, context);
-        }
+        self.count_own_vote_when_durable(context);
     }
 
-    /// Handles RequestVote from a candidate whose log ends with `last` (figure 2, RequestVote RPC, step 2).
-    /// `on_message` has already done step 1, which rejects an older term.
-    pub(super) fn on_request_vote(&mut self, from: ActorId, last: EntryId, context: &mut Context<'_>) {
-        let (term, own_last) = (self.term(), self.last_entry_id());
+    // --- 3. The other nodes vote ---
+
+    /// Decides whether to vote for `candidate` (figure 2, RequestVote RPC). `last_log` holds lastLogIndex
+    /// and lastLogTerm. `on_message` has already rejected a request from an older term.
+    pub(super) fn on_request_vote(
+        &mut self,
+        candidate: ActorId,
+        last_log: EntryId,
+        context: &mut Context<'_>,
+    ) {
+        let term = self.term();
 
         // One vote per term, first come first served (§5.2). A second vote could give two candidates a
         // majority each. A repeated request from the same candidate is harmless.
-        if let Some(rival) = self.durable_state.vote
-            && rival != from
+        if let Some(voted_for) = self.voted_for()
+            && voted_for != candidate
         {
-            context.rule("vote", narrate::already_voted(from, rival, term));
-            return self.deny_vote(from, term, context);
+            context.rule("vote", narrate::already_voted(candidate, voted_for, term));
+            return self.deny_vote(candidate, term, context);
         }
 
         // The election restriction (§5.4.1). A candidate whose log is behind may lack a committed entry, and
         // as the leader it would overwrite that entry. Every majority includes a node that has the entry and
         // refuses here. Terms are compared first, because a longer log may hold only a deposed leader's
-        // leftovers.
-        if (last.term, last.index) < (own_last.term, own_last.index) {
-            context.rule("vote", narrate::log_is_behind(from, last, own_last));
-            return self.deny_vote(from, term, context);
+        // leftovers: a log with the terms [1, 1, 1] is behind a log with [1, 2].
+        let own_last = self.last_entry_id();
+        if (last_log.term, last_log.index) < (own_last.term, own_last.index) {
+            context.rule("vote", narrate::log_is_behind(candidate, last_log, own_last));
+            return self.deny_vote(candidate, term, context);
         }
 
-        context.rule("vote", narrate::grants_vote(self, from, last, context));
-        if self.durable_state.vote.is_none() {
-            self.persist(DiskRecord::Vote(from), context);
-            context.report_fact(Fact::Voted { term, candidate: from });
-        }
+        context.rule("vote", narrate::grants_vote(self, candidate, last_log, context));
+        self.vote_for(candidate, context);
         // Give the candidate time to win. A denial does not restart the timer (figure 2, Followers).
         self.reset_election_timer(context);
         // The reply waits for the disk. Otherwise this node could crash, forget a vote that has been counted,
         // and vote again in the same term (Ongaro 2014, §3.8).
-        self.send_when_durable(from, RequestVoteReply { granted: true }, context);
+        self.send_when_durable(candidate, RequestVoteReply { granted: true }, context);
     }
 
-    /// Tells candidate `from` that its vote request for `term` is denied. This node's own term does not change, and may be lower
-    /// than `term`.
-    pub(super) fn deny_vote(&mut self, from: ActorId, term: Term, context: &mut Context<'_>) {
-        context.report_fact(Fact::Denied { term, candidate: from });
-        self.send(from, RequestVoteReply { granted: false }, context);
+    /// Sets votedFor, unless an earlier copy of the candidate's request has already set it.
+    fn vote_for(&mut self, candidate: ActorId, context: &mut Context<'_>) {
+        if self.voted_for().is_none() {
+            self.persist(DiskRecord::Vote(candidate), context);
+            context.report_fact(Fact::Voted { term: self.term(), candidate });
+        }
     }
 
-    /// Counts a response to RequestVote, and becomes the leader on reaching a majority (figure 2,
-    /// Candidates).
-    pub(super) fn on_vote_reply(&mut self, from: ActorId, granted: bool, context: &mut Context<'_>) {
+    /// Denies `candidate` a vote in `term`. A denial binds this node to nothing, so it is sent at once.
+    pub(super) fn deny_vote(&mut self, candidate: ActorId, term: Term, context: &mut Context<'_>) {
+        context.report_fact(Fact::Denied { term, candidate });
+        self.send(candidate, RequestVoteReply { granted: false }, context);
+    }
+
+    // --- 4. The candidate counts the votes ---
+
+    /// Counts one vote, and takes over on reaching a majority (figure 2, Candidates).
+    pub(super) fn on_request_vote_reply(
+        &mut self,
+        voter: ActorId,
+        vote_granted: bool,
+        context: &mut Context<'_>,
+    ) {
+        // A node that has already won or lost has no use for further votes.
         let Role::Candidate(votes) = &mut self.role else { return };
-        // The tally is a set of voters, so a duplicated response cannot count twice.
-        let new = votes.insert_vote(from, granted);
+        // The tally is a set of voters, so a duplicated reply cannot count twice.
+        let gained_vote = votes.insert_vote(voter, vote_granted) && vote_granted;
         let votes = votes.clone();
-        if granted && new {
-            context.report_fact(Fact::Granted { term: self.term(), voter: from });
+        if gained_vote {
+            context.report_fact(Fact::Granted { term: self.term(), voter });
         }
 
         // The majority is of all voters, not just of those that replied. Otherwise each side of a partition
-        // could elect a leader (§5.2).
-        let members = self.configuration();
-        if members.has_majority(&votes.granted) {
-            // A node must not lead before its term is durable. After a crash, it could win the same term
-            // again.
-            if self.is_syncing() {
-                return context.rule("win", narrate::waits_for_own_vote(self, &votes));
-            }
-            context.rule("win", narrate::wins(self, &votes));
-            self.become_leader(context);
-        } else if members.has_majority(&votes.denied) {
-            // The node remains a candidate until it hears from a winner or times out again.
-            context.rule("win", narrate::cannot_win(self, &votes));
-        } else if granted && new {
-            context.rule("win", narrate::needs_votes(self, &votes));
+        // could elect a leader (§5.2). Short of it, the node remains a candidate.
+        if !self.configuration().has_majority(&votes.granted) {
+            return self.report_missing_votes(&votes, gained_vote, context);
+        }
+        // Extension: with `parallel_votes`, the others' votes can arrive before its own is durable.
+        if self.is_syncing() {
+            return context.rule("win", narrate::waits_for_own_vote(self, &votes));
+        }
+        context.rule("win", narrate::wins(self, &votes));
+        self.become_leader(context);
+    }
+
+    /// Treats the candidate like any other voter: it “replies” to itself once its vote is on disk. If that
+    /// takes an fsync, `on_synced` calls this function again.
+    pub(super) fn count_own_vote_when_durable(&mut self, context: &mut Context<'_>) {
+        self.sync_pending_writes(context);
+        if !self.is_syncing() {
+            let vote_granted = true;
+            self.on_request_vote_reply(self.id, vote_granted, context);
         }
     }
 
+    // --- 5. The winner becomes the leader ---
+
     /// Takes over as the leader of the current term (figure 2, Leaders).
     fn become_leader(&mut self, context: &mut Context<'_>) {
-        let last = self.last_entry_id();
-        // The leader knows nothing about its followers' logs yet. It assumes that they match its own, and
-        // backs up when a follower rejects an AppendEntries (§5.3).
-        let progress = self.initial_follower_progress(context.monotonic_time());
-        self.role = Role::Leader(Box::new(LeaderState {
-            start: last.index.next(),
-            progress: self.peers().into_iter().map(|peer| (peer, progress)).collect(),
-            patience: context.settings().check_quorum.then(|| context.settings().election_max),
-            ..LeaderState::default()
-        }));
-        context.report_fact(Fact::Leader { term: self.term(), last });
+        // The leader knows nothing about its followers' logs, so each matchIndex starts at 0. It guesses that
+        // they match its own, and will move nextIndex back wherever that guess is wrong (§5.3).
+        let next_index = self.last_log_index().next();
+        let mut leader = LeaderState::new(next_index, context.settings());
+        for peer in self.peers() {
+            leader.progress.insert(peer, FollowerProgress::new(next_index, context.monotonic_time()));
+        }
+        self.role = Role::Leader(Box::new(leader));
+        context.report_fact(Fact::Leader { term: self.term(), last: self.last_entry_id() });
+
+        // Announce the result before another node times out and starts a new election (§5.2).
         context.cancel_timer(Timer::Election);
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
-        // Announce the result before another node times out and starts a new election (§5.2).
-        self.start_heartbeat_round(context);
+        self.send_heartbeats(context);
+
         // Inherited entries can be committed only by an entry of this term (§5.4.2). Without the no-op, they
         // and all reads would have to wait for a client's next write (§8).
         self.propose(EntryPayload::NoOp, context);
     }
 
-    // --- pre-vote (Ongaro 2014, §9.6) ---
+    // --- 6. The other nodes follow it ---
 
-    /// Asks the other voters whether this node would win an election. A single voter wins the pre-vote at once.
-    fn start_pre_vote(&mut self, context: &mut Context<'_>) {
-        // The term does not change yet. A partitioned node would otherwise raise its term at every timeout,
-        // and depose a working leader with that term when it reconnects.
-        self.role = Role::PreCandidate(VoteTally::default());
-        context.report_fact(Fact::PreCandidate { term: self.term() });
+    /// Recognises the sender of an AppendEntries as the leader of this term. Returns false, and aborts the
+    /// node, if this node leads the same term, which Election Safety rules out.
+    pub(super) fn try_follow_leader(&mut self, leader: ActorId, context: &mut Context<'_>) -> bool {
+        let term = self.term();
+        if !context.assert_or_abort(!self.is_leader(), narrate::second_leader(leader, term)) {
+            return false;
+        }
+        // Another node has won this term, so there is no point in collecting more votes (§5.2).
+        if let Role::Candidate(_) | Role::PreCandidate(_) = self.role {
+            self.become_follower(term, BecameFollowerReason::HeardLeader(leader), context);
+        }
+        // Remember the leader, in order to redirect clients to it (§8).
+        if self.known_leader() != Some(leader) {
+            self.role = Role::Follower { leader: Some(leader) };
+            context.report_fact(Fact::Follows { term, leader });
+        }
+        // The leader is alive, so no election is needed, even if its entries turn out not to fit this log.
+        self.last_heard_leader_at = Some(context.monotonic_time());
         self.reset_election_timer(context);
-        for peer in self.peers() {
-            self.send(peer, MessageBody::PreVote { last: self.last_entry_id() }, context);
-        }
-        self.on_pre_vote_reply(self.id, self.term().next(), true, context);
+        true
     }
 
-    /// Grants a pre-vote if the sender's term and log are up to date and this node has not heard from a leader recently.
-    pub(super) fn on_pre_vote_request(
-        &mut self,
-        from: ActorId,
-        term: Term,
-        last: EntryId,
-        context: &mut Context<'_>,
-    ) {
-        let (own_term, own_last) = (self.term(), self.last_entry_id());
-        let heard = self.has_recent_leader_contact(context);
-        let granted = term >= own_term && last >= own_last && !heard;
-        context.rule("pre-vote", narrate::answers_pre_vote(self, from, term, last, heard, granted));
-        // A pre-vote binds nobody, so nothing is persisted, and several nodes may be granted one.
-        self.send(from, MessageBody::PreVoteReply { about: term.next(), granted }, context);
+    // --- helpers ---
+
+    fn may_start_election(&self) -> bool {
+        !self.is_leader() && self.is_member()
     }
 
-    /// Records whether node `by` granted this node's pre-vote request for term `proposed_term`, and starts the real election once a
-    /// majority has granted it.
-    pub(super) fn on_pre_vote_reply(
-        &mut self,
-        by: ActorId,
-        proposed_term: Term,
-        granted: bool,
-        context: &mut Context<'_>,
-    ) {
-        let next = self.term().next();
-        let Role::PreCandidate(votes) = &mut self.role else {
-            return context.note_decision(narrate::late_pre_vote());
-        };
-        if proposed_term != next {
-            return;
-        }
-        votes.insert_vote(by, granted);
-        let granted = votes.granted.clone();
-        if self.configuration().has_majority(&granted) {
-            context.rule("campaign", narrate::wins_pre_vote(self, granted.len()));
-            self.campaign(false, context);
+    /// Tells the app how a candidate without a majority is doing.
+    fn report_missing_votes(&self, votes: &VoteTally, gained_vote: bool, context: &mut Context<'_>) {
+        if self.configuration().has_majority(&votes.denied) {
+            context.rule("win", narrate::cannot_win(self, votes));
+        } else if gained_vote {
+            context.rule("win", narrate::needs_votes(self, votes));
         }
     }
+}
 
-    // --- leader stickiness, leadership transfer and membership ---
+/// Why a node starts an election.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ElectionCause {
+    Timeout,
+    /// Extension: the leader has asked this node to take over (`transfer.rs`).
+    LeadershipTransfer,
+}
 
-    /// Whether to deny `from` a vote in `term`, without adopting that term, because this node has recently heard from a leader
-    /// (leader stickiness; §6, disruptive servers). The vote is denied even if a late response has already moved this node to
-    /// `term`, because the leader's lease relies on the denial.
-    pub(super) fn should_deny_vote(&self, from: ActorId, term: Term, context: &mut Context<'_>) -> bool {
-        let is_sticky = context.settings().sticky && term >= self.term();
-        let protects = is_sticky && self.has_recent_leader_contact(context);
-        if protects {
-            context.rule("vote", narrate::protects_leader(self, from));
-        }
-        protects
-    }
+/// The responses that a candidate or pre-candidate has received.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct VoteTally {
+    /// The nodes that have granted their vote.
+    pub granted: SortedSet<ActorId>,
+    /// The nodes that have denied their vote.
+    pub denied: SortedSet<ActorId>,
+    /// Whether the leader asked for this election in order to transfer its leadership.
+    pub transfer: bool,
+}
 
-    /// Starts an election at once, because the leader is transferring leadership to this node (Ongaro 2014, §3.10).
-    pub(super) fn on_timeout_now(&mut self, from: ActorId, context: &mut Context<'_>) {
-        if self.is_leader() || !self.is_voter() {
-            return context.rule("transfer", narrate::ignores_timeout_now(from));
-        }
-        context.rule("transfer", narrate::obeys_timeout_now(from));
-        self.campaign(true, context);
-    }
-
-    /// Whether the node may start an election. A voter may, and so may a node whose removal is not yet committed, because it
-    /// could be the only node whose log is up to date (Ongaro 2014, §4.2.2).
-    fn may_campaign(&self) -> bool {
-        let was_voter = |index: LogIndex| self.configuration_at(index.previous()).is_voter(self.id);
-        self.is_voter() || self.uncommitted_configuration_index().is_some_and(was_voter)
-    }
-
-    pub(super) fn peers(&self) -> Vec<ActorId> {
-        self.configuration().voters().iter().copied().filter(|voter| *voter != self.id).collect()
+impl VoteTally {
+    /// Records the response of `voter`. Returns true if it is new.
+    pub(super) fn insert_vote(&mut self, voter: ActorId, granted: bool) -> bool {
+        if granted { self.granted.insert(voter) } else { self.denied.insert(voter) }
     }
 }

@@ -1,66 +1,82 @@
-//! Raft: an elected leader replicates a log to every node, and a key-value store applies that log. Section numbers refer to the
-//! extended version of Ongaro and Ousterhout 2014, unless they name Ongaro's dissertation (2014).
+//! Raft: an elected leader replicates a log to every node, and a key-value store applies that log. Section
+//! numbers refer to the extended version of Ongaro and Ousterhout 2014. “Ongaro 2014” is the dissertation.
 //!
-//! Electing a leader is the easy part. The hard part is what a new leader may conclude about the entries that it inherits: an
-//! entry stored on a majority is not necessarily committed (figure 8). [`node::RaftNode::advance_commit`] therefore counts replicas
-//! only for entries of the leader's own term.
+//! # The idea
+//! Nodes that apply the same commands in the same order reach the same state. So the nodes need to agree
+//! only on a **log** of commands, and Raft lets one node, the **leader**, decide its order. The **followers**
+//! copy the leader's log. Once a majority has stored the leader's new entry, that entry is **committed**: it
+//! will never be lost, so the nodes may apply it and the client gets its response.
+//!
+//! When the leader goes silent, a follower becomes a **candidate** and asks the others to elect it. Each
+//! election opens a new, numbered **term**. Every message between nodes carries its sender's term, which is
+//! how a replaced leader is recognised and made to step down.
+//!
+//! ```text
+//!                times out                 wins a majority
+//!   Follower  -------------->  Candidate  ----------------->  Leader
+//!      ^                           |                            |
+//!      +---------------------------+----------------------------+
+//!         hears from the winner,          sees a newer term
+//!         or sees a newer term
+//! ```
+//!
+//! Committing takes a majority and so does winning, and any two majorities share a node. That node has the
+//! committed entry, and refuses to vote for a log that is behind its own. Every new leader therefore has all
+//! committed entries, and can safely overwrite whatever differs in a follower's log. The argument has one
+//! catch: it holds only if a leader counts replicas for entries of its own term (figure 8).
 //!
 //! # Where the paper's rules are
-//! | Rule                                                | File                | Function                |
-//! | --------------------------------------------------- | ------------------- | ----------------------- |
-//! | Adopt a newer term, reject an older one (§5.1)      | `node.rs`           | `on_message`            |
-//! | Randomise election timeouts (§5.2)                  | `election.rs`       | `reset_election_timer`  |
-//! | Start an election (§5.2)                            | `election.rs`       | `campaign`              |
-//! | One vote per term (§5.2)                            | `election.rs`       | `on_request_vote`       |
-//! | Election restriction (§5.4.1)                       | `election.rs`       | `on_request_vote`       |
-//! | Win with a majority (§5.2)                          | `election.rs`       | `on_vote_reply`         |
-//! | A candidate yields to a leader (§5.2)               | `node.rs`           | `try_follow_leader`     |
-//! | Start a term with a no-op (§8)                      | `election.rs`       | `become_leader`         |
-//! | Send heartbeats (§5.2)                              | `leader.rs`         | `on_heartbeat_timer`    |
-//! | Append a client's command (§5.3)                    | `leader.rs`         | `on_request`            |
-//! | Send entries from nextIndex (§5.3)                  | `leader.rs`         | `send_append`           |
-//! | Consistency check; follow leaderCommit (§5.3)       | `follower.rs`       | `on_append_entries`     |
-//! | Delete conflicting entries (§5.3)                   | `follower.rs`       | `try_merge_entries`     |
-//! | Advance matchIndex (figure 2)                       | `leader.rs`         | `on_append_accepted`    |
-//! | Move nextIndex back (§5.3)                          | `leader.rs`         | `on_append_rejected`    |
-//! | Count replicas for the current term only (§5.4.2)   | `leader.rs`         | `advance_commit`        |
-//! | Apply in log order (§5.3)                           | `state_machine.rs`  | `apply_committed`       |
-//! | Persist before responding (figure 2)                | `node.rs`           | `send_when_durable`     |
-//! | Take a snapshot (§7)                                | `state_machine.rs`  | `compact_log_if_due`    |
-//! | Install a snapshot (figure 13)                      | `follower.rs`       | `on_install_snapshot`   |
-//! | Execute a request only once (§8)                    | `state_machine.rs`  | `apply_command`         |
-//! | Confirm leadership before a read (§8)               | `reads.rs`          | `on_read`               |
-//! | One membership change at a time (dissertation §4.1) | `admin_commands.rs` | `check_can_reconfigure` |
+//! Read `node.rs`, `election.rs` and `log_replication.rs`, in that order. On a first reading, skip whatever
+//! is marked “Extension” or “Pothole” (a planted bug, off by default). Calls to `context.rule` and
+//! `context.report_fact` only tell the app what happened, and `narrate.rs` holds their sentences.
 //!
-//! A comment with “Pothole:” marks a planted bug, which is off by default. Calls to `context.rule` and
-//! `context.report_fact` only tell the app what happened, and `narrate.rs` holds the sentences.
+//! | Rule                                              | File                 | Function                     |
+//! | ------------------------------------------------- | -------------------- | ---------------------------- |
+//! | Adopt a newer term, reject an older one (§5.1)    | `node.rs`            | `on_message`                 |
+//! | Randomise election timeouts (§5.2)                | `election.rs`        | `reset_election_timer`       |
+//! | Start an election (§5.2)                          | `election.rs`        | `start_election`             |
+//! | One vote per term (§5.2)                          | `election.rs`        | `on_request_vote`            |
+//! | Election restriction (§5.4.1)                     | `election.rs`        | `on_request_vote`            |
+//! | Win with a majority (§5.2)                        | `election.rs`        | `on_request_vote_reply`      |
+//! | Start a term with a no-op (§8)                    | `election.rs`        | `become_leader`              |
+//! | A candidate yields to a leader (§5.2)             | `election.rs`        | `try_follow_leader`          |
+//! | Append a client's command (§5.3)                  | `log_replication.rs` | `on_client_request`          |
+//! | Send entries from nextIndex (§5.3)                | `log_replication.rs` | `send_append_entries`        |
+//! | Send heartbeats (§5.2)                            | `log_replication.rs` | `on_heartbeat_timer`         |
+//! | Consistency check; delete conflicts (§5.3)        | `log_replication.rs` | `on_append_entries`          |
+//! | Advance matchIndex (figure 2)                     | `log_replication.rs` | `on_append_entries_ok`       |
+//! | Move nextIndex back (§5.3)                        | `log_replication.rs` | `on_append_entries_rejected` |
+//! | Count replicas for the current term only (§5.4.2) | `log_replication.rs` | `advance_commit_index`       |
+//! | Apply in log order (§5.3)                         | `state_machine.rs`   | `apply_committed`            |
+//! | Persist before responding (figure 2)              | `persistence.rs`     | `send_when_durable`          |
 //!
-//! # Election (§5.2, §5.4.1)
-//! [`node::Role`] is a node's role, with the state that only that role needs. Election
-//! timeouts are randomised each time, and logs are compared as [`log::EntryId`]s. A candidate persists its own vote before it
-//! requests others, unless `parallel_votes` is on.
+//! The handlers use figure 2's names. The public types spell some of them differently:
 //!
-//! Pre-vote (dissertation §9.6), leader stickiness (§6) and the quorum check (dissertation §6.2) are settings, all on by
-//! default. Without the first two, a node that cannot reach the leader deposes one leader after another. Without the quorum
-//! check, a leader that can send but not receive is followed forever (Howard and Abraham, “Raft does not guarantee liveness in
-//! the face of network faults”, 2020).
+//! | Figure 2                  | In the handlers             | In the public types                 |
+//! | ------------------------- | --------------------------- | ----------------------------------- |
+//! | currentTerm, votedFor     | `term()`, `voted_for()`     | `Durable::{term, vote}`             |
+//! | nextIndex, matchIndex     | `next_index`, `match_index` | `FollowerProgress::{next, matched}` |
+//! | RequestVote               | `RequestVote`               | `MessageBody::Vote`                 |
+//! | lastLogIndex, lastLogTerm | `last_log.index`, `.term`   | its field `last`                    |
+//! | AppendEntries             | `AppendEntries`             | `MessageBody::Append`               |
+//! | prevLogIndex, prevLogTerm | `prev_log.index`, `.term`   | its field `previous`                |
+//! | leaderCommit              | `leader_commit`             | its field `committed`               |
+//! | success = true            | `AppendEntriesOk`           | `MessageBody::Matched`              |
+//! | success = false           | `AppendEntriesRejected`     | `MessageBody::Refused`              |
 //!
-//! # Replication (§5.3)
-//! [`node::FollowerProgress`] is the leader's record of a follower, and [`node::ReplicationMode`] is how it sends: one AppendEntries at a time
-//! until the logs are known to match, pipelined after that, and by snapshot if the entries have been compacted. A rejection
-//! names the conflicting term, so that the leader can back up a whole term at a time.
+//! # Extensions
+//! Each solves one problem that figure 2 leaves open. `extensions.rs` routes their messages.
 //!
-//! # Persistence
-//! [`durable::Durable`] holds the term, vote, log and snapshot, and is built from [`durable::DiskRecord`]s. A node syncs them before
-//! it sends a message that depends on them. The exception is the leader, which sends entries during its own fsync and may
-//! commit them on its followers' acknowledgements alone (dissertation §10.2.1). With `blocking_fsync`, its later messages wait
-//! for that fsync, as in etcd, so heartbeats stop when its disk stalls. A refusal promises nothing, so it does not wait either.
-//!
-//! # Compaction (§7), membership (dissertation ch. 4), clients (§8), reads
-//! A [`durable::Snapshot`] replaces applied entries, though the newest may be kept for slightly lagging followers. [`configuration`]
-//! and [`admin_commands`] implement single-server membership changes with the 2015 fix, catch-up for new servers, and leadership
-//! transfer. [`crate::store`] holds the sessions that deduplicate retries, [`reads`] implements linearizable reads, and
-//! [`client`] is the client.
+//! | Problem                              | Extension                                | File                |
+//! | ------------------------------------ | ---------------------------------------- | ------------------- |
+//! | Each entry costs a round trip        | Pipelining, conflict hints (§5.3)        | `progress.rs`       |
+//! | A bad link keeps deposing leaders    | Pre-vote, leader stickiness (§6)         | `pre_vote.rs`       |
+//! | A leader can send but not receive    | Quorum check (Ongaro 2014, §6.2)         | `pre_vote.rs`       |
+//! | The log grows forever                | Snapshots (§7, figure 13)                | `snapshots.rs`      |
+//! | A retried command runs twice         | Client sessions (§8)                     | `state_machine.rs`  |
+//! | A replaced leader serves stale reads | ReadIndex, leader leases (§8)            | `reads.rs`          |
+//! | Servers must be replaced             | Membership changes (Ongaro 2014, §4.1)   | `admin_commands.rs` |
+//! | The leader needs maintenance         | Leadership transfer (Ongaro 2014, §3.10) | `transfer.rs`       |
 //!
 //! # Left out
 //! `card.md` lists the differences from real implementations. Snapshots are small, single-server changes reach every
@@ -72,13 +88,14 @@ pub mod client;
 pub mod configuration;
 pub mod durable;
 mod election;
+mod extensions;
 pub mod fact;
 mod figures;
-mod follower;
 pub mod invariants;
 mod lab;
-mod leader;
+mod leader_state;
 pub mod log;
+mod log_replication;
 mod measure;
 pub mod message;
 pub mod monitor;
@@ -88,11 +105,17 @@ pub mod node;
 mod notes;
 #[cfg(test)]
 mod paper_tests;
+mod persistence;
 mod phrases;
+mod planted_bugs;
+mod pre_vote;
+mod progress;
 pub mod reads;
 mod scan;
 pub mod settings;
+mod snapshots;
 mod state_machine;
+mod transfer;
 mod view;
 mod whiteboard;
 

@@ -4,7 +4,7 @@
 //! `Blame` lines of `card.md` match these sentences literally.
 
 use super::fact::ReadConfirmation;
-use super::node::{Role, VoteTally};
+use super::node::{FollowerProgress, Role, VoteTally};
 use super::phrases::{describe_entry, describe_log_end};
 use super::{
     Configuration, Context, Entry, EntryId, EntryPayload, Fact, LogIndex, Message, MessageBody, RaftNode,
@@ -246,21 +246,24 @@ pub(super) fn accepts_entries<'a>(
     }
 }
 
-pub(super) fn deletes_committed(index: LogIndex, committed: LogIndex) -> impl FnOnce() -> String {
+pub(super) fn deletes_committed(node: &RaftNode, index: LogIndex) -> impl FnOnce() -> String {
+    let committed = node.commit_index;
     move || format!("it would have to delete entry {index}, but its log is committed up to index {committed}")
 }
 
-pub(super) fn truncates(
+pub(super) fn truncates_conflict(index: LogIndex) -> impl FnOnce() -> String {
+    move || {
+        format!("truncates its log from index {index}, because that entry's term differs from the leader's")
+    }
+}
+
+pub(super) fn truncates_match(
     index: LogIndex,
     last: EntryId,
     last_sent: LogIndex,
-    matches_leader: bool,
 ) -> impl FnOnce() -> String {
     move || {
         let truncates = format!("truncates its log from index {index}");
-        if !matches_leader {
-            return format!("{truncates}, because that entry's term differs from the leader's");
-        }
         let dropped = match last.index.0.saturating_sub(last_sent.0) {
             0 => return format!("{truncates} and appends the leader's entries again"),
             1 => last.index.to_string(),
@@ -273,14 +276,10 @@ pub(super) fn truncates(
     }
 }
 
-pub(super) fn rejects_entries(
-    previous: EntryId,
-    term: Option<Term>,
-    last: LogIndex,
-) -> impl FnOnce() -> String {
+pub(super) fn rejects_entries(node: &RaftNode, previous: EntryId) -> impl FnOnce() -> String {
     move || {
-        let index = previous.index;
-        let reason = match term {
+        let (index, last) = (previous.index, node.last_log_index());
+        let reason = match node.log().term_at(index) {
             Some(term) => format!("its entry {index} has term {term} instead of term {}", previous.term),
             None => format!("its log ends at index {last} and has no entry {index}"),
         };
@@ -298,23 +297,31 @@ pub(super) fn installs_snapshot(index: LogIndex, committed: LogIndex) -> impl Fn
 
 // --- leaders ---
 
-pub(super) fn redirects(client: ActorId, busy: bool) -> impl FnOnce() -> String {
-    move || {
-        let reason = if busy { "is transferring its leadership" } else { "is not the leader" };
-        format!("turns {client} away, because it {reason}")
-    }
+pub(super) fn redirects(client: ActorId) -> impl FnOnce() -> String {
+    move || format!("turns {client} away, because it is not the leader")
+}
+
+pub(super) fn refuses_during_transfer(client: ActorId) -> impl FnOnce() -> String {
+    move || format!("turns {client} away, because it is transferring its leadership")
 }
 
 pub(super) fn answers_from_session(client: ActorId, sequence: u64) -> impl FnOnce() -> String {
     move || format!("answers {client}'s request {sequence} from its session table")
 }
 
-pub(super) fn appends_request(client: ActorId, entry: EntryId, skips_wait: bool) -> impl FnOnce() -> String {
+pub(super) fn appends_request(client: ActorId, entry: EntryId) -> impl FnOnce() -> String {
+    move || format!("{} and waits for a majority", describe_appended_request(client, entry))
+}
+
+pub(super) fn acknowledges_early(client: ActorId, entry: EntryId) -> impl FnOnce() -> String {
     move || {
-        let EntryId { term, index } = entry;
-        let next = if skips_wait { "acknowledges it without waiting" } else { "waits" };
-        format!("appends {client}'s request at index {index} in term {term} and {next} for a majority")
+        let appends = describe_appended_request(client, entry);
+        format!("{appends} and acknowledges it without waiting for a majority")
     }
+}
+
+fn describe_appended_request(client: ActorId, EntryId { term, index }: EntryId) -> String {
+    format!("appends {client}'s request at index {index} in term {term}")
 }
 
 pub(super) fn sends_snapshot(to: ActorId, index: LogIndex) -> impl FnOnce() -> String {
@@ -339,7 +346,12 @@ pub(super) fn impossible_match(by: ActorId, index: LogIndex, last: LogIndex) -> 
     }
 }
 
-pub(super) fn lost_entries(from: ActorId, previous: LogIndex, matched: LogIndex) -> impl FnOnce() -> String {
+pub(super) fn lost_entries(
+    from: ActorId,
+    previous: LogIndex,
+    progress: &FollowerProgress,
+) -> impl FnOnce() -> String {
+    let matched = progress.match_index();
     move || {
         format!(
             "sees {from} reject the entries after index {previous}, although {from} \
@@ -385,7 +397,30 @@ fn voters_holding(node: &RaftNode, index: LogIndex, own_index: LogIndex) -> Vec<
     node.configuration().voters().iter().copied().filter(holds).collect()
 }
 
-// --- the state machine ---
+// --- the log and the state machine ---
+
+/// Reports that `entries` have been appended at index `from`, and any new configuration among them.
+pub(super) fn report_appended(node: &RaftNode, from: LogIndex, entries: &[Entry], context: &mut Context<'_>) {
+    let oldest = entries.first().map_or(node.term(), |entry| entry.term);
+    context.report_fact(Fact::Appended { from, last: node.last_entry_id(), oldest });
+    if entries.iter().any(|entry| matches!(entry.payload, EntryPayload::Members(_)))
+        && let Some((index, members)) = node.durable_state.latest_configuration()
+    {
+        context.report_fact(Fact::Members { members: members.clone(), index });
+    }
+}
+
+/// The fact that the commit index has advanced from `before`. Only a leader commits by counting replicas.
+pub(super) fn committed_fact(node: &RaftNode, before: LogIndex) -> Fact {
+    let (index, current_term, counted) = (node.commit_index, node.term(), node.is_leader());
+    let older_term = node.log().term_at(index).filter(|term| counted && *term < current_term);
+    Fact::Committed {
+        from: before.next(),
+        index,
+        counted,
+        older: older_term.map(|term| (term, current_term)),
+    }
+}
 
 /// Says what `command` does at `index`, if a session table would have skipped it.
 pub(super) fn missed_duplicate<'a>(

@@ -26,6 +26,13 @@ pub struct PendingRead {
     confirmation: Option<ReadConfirmation>,
 }
 
+/// When a starting node must assume that it last heard from a leader. With leases, a restarted node assumes
+/// that it has only just done so, because a lease that it supported before the crash may still be valid.
+pub(super) fn assumed_leader_contact(recovery: &RecoveryInfo, context: &Context<'_>) -> Option<Time> {
+    let lease_may_be_valid = context.settings().reads == ReadMode::LeaderLease && recovery.starts > 0;
+    lease_may_be_valid.then(|| context.monotonic_time())
+}
+
 impl RaftNode {
     pub(super) fn on_read(&mut self, reader: WaitingClient, key: Arc<str>, context: &mut Context<'_>) {
         let WaitingClient { client, sequence } = reader;
@@ -49,7 +56,7 @@ impl RaftNode {
             let round = leader.round + 1;
             leader.reads.push(PendingRead { heartbeat_round: round, ..read });
             context.rule("read", narrate::delays_read(self, read_index, round, context));
-            self.start_heartbeat_round(context);
+            self.send_heartbeats(context);
         }
         self.serve_ready_reads(context);
     }
@@ -68,9 +75,18 @@ impl RaftNode {
         })
     }
 
+    /// Numbers the heartbeats that are about to be sent, and notes the time. Followers echo the number, which
+    /// confirms that they still followed this leader when the round began.
+    pub(super) fn begin_heartbeat_round(&mut self, context: &Context<'_>) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        let now = ClockReadings { monotonic: context.monotonic_time(), wall: context.wall_clock() };
+        leader.round += 1;
+        leader.rounds.push_back((leader.round, now));
+    }
+
     /// Finds the latest heartbeat round that a majority has acknowledged, and confirms the reads that were waiting for it. With
     /// lease reads, it also extends the leader's lease, counting from the time at which that round was sent.
-    pub(super) fn on_heartbeat_round_acked(&mut self, context: &mut Context<'_>) {
+    pub(super) fn confirm_leadership(&mut self, context: &mut Context<'_>) {
         let Role::Leader(leader) = &self.role else { return };
         let Some(confirmed) = self.majority_value(leader.round, |it| it.round) else { return };
         let Role::Leader(leader) = &mut self.role else { return };
