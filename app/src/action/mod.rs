@@ -3,6 +3,7 @@
 //! Panels, the canvas and the timeline never change the state. They return a list of actions after painting, and `State::apply_action`
 //! carries those out.
 
+pub(crate) mod fault_controls;
 mod focus;
 mod layout;
 mod panel_actions;

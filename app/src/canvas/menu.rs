@@ -1,22 +1,17 @@
 //! The fault menu: every action available on a node, client, link or message, with default parameters.
 //!
-//! [`menu_rows`] builds the menu as data and [`show_fault_menu`] paints it. Any fault takes just two steps: open the menu and choose.
-//! Hovering over a choice previews it.
-
-use std::sync::Arc;
+//! [`menu_rows`] arranges the controls from `action::fault_controls` in rows, and [`show_fault_menu`] paints them. Any fault takes
+//! just two steps: open the menu and choose. Hovering over a choice previews it.
 
 use eframe::egui::{Align, Button, Layout, Popup, PopupCloseBehavior, Pos2, ScrollArea, Ui, vec2};
-use sim::command::{
-    ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
-    MessageSelector,
-};
+use sim::command::Command;
 use sim::kit::capitalized;
 use sim::names::{DisplayNames, NameKind};
-use sim::view::{ActorStatus, ActorView, InFlightMessageView};
-use sim::{ActorId, ClusterView, MessageId, Span};
+use sim::{ActorId, ClusterView, MessageId};
 
-use super::partition;
 use crate::action::UiAction;
+pub use crate::action::fault_controls::message_selector;
+use crate::action::fault_controls::{self, Control, LabFaults};
 use crate::icons::{self, Icon};
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
@@ -52,30 +47,6 @@ pub struct MenuRow {
     pub choices: Vec<MenuButton>,
 }
 
-impl MenuRow {
-    fn single_action(icon: Icon, label: impl Into<String>, command: Command) -> Self {
-        let label = label.into();
-        Self {
-            icon: Some(icon),
-            word: "",
-            choices: vec![MenuButton { name: label.clone(), words: label, command }],
-        }
-    }
-
-    fn with_choices(
-        icon: Icon,
-        label: &'static str,
-        choices: impl IntoIterator<Item = (String, Command)>,
-    ) -> Self {
-        let choice = |(words, command): (String, Command)| MenuButton {
-            name: format!("{label}: {words}"),
-            words,
-            command,
-        };
-        Self { icon: Some(icon), word: label, choices: choices.into_iter().map(choice).collect() }
-    }
-}
-
 /// The lab-specific choices in the fault menu: Byzantine behaviours to enable and timers to fire.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct LabMenuEntries<'a> {
@@ -87,13 +58,6 @@ pub struct LabMenuEntries<'a> {
 
 /// The maximum width of the fault menu, in points. Longer rows wrap.
 const MAX_MENU_WIDTH: f32 = 400.0;
-const NODE_PAUSE_DURATION: Span = Span::millis(300);
-const INJECTED_MESSAGE_DELAY: Span = Span::millis(50);
-const NODE_SLOWDOWN_FACTOR: u32 = 10;
-const INJECTED_CLOCK_STEP_NANOS: i64 = 200_000_000;
-const INJECTED_CLOCK_DRIFT_PPB: i64 = 200_000;
-const INJECTED_LOSS_BASIS_POINTS: u32 = 1_000;
-const INJECTED_DUPLICATION_BASIS_POINTS: u32 = 500;
 
 /// Builds the menu for `target`. It is empty if the target no longer exists.
 pub fn menu_rows(
@@ -110,17 +74,26 @@ fn menu_rows_in_lab_terms(
     lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
 ) -> Vec<MenuRow> {
-    match target {
-        FaultMenuTarget::Actor(actor) => view
-            .actor(actor)
-            .map(|actor| actor_menu_rows(actor, view, lab_entries, names))
-            .unwrap_or_default(),
-        FaultMenuTarget::Link(a, b) => link_menu_rows(a, b),
+    let lab = LabFaults { timers: lab_entries.timers, lies: lab_entries.lies, names };
+    let controls = match target {
+        FaultMenuTarget::Actor(id) => view.actor(id).map(|_| fault_controls::for_actor(id, Some(view), lab)),
+        FaultMenuTarget::Link(a, b) => Some(fault_controls::for_link(a, b)),
         FaultMenuTarget::Message(id) => {
             let flight = view.flights.iter().find(|flight| flight.id == id);
-            flight.map(|flight| message_menu_rows(flight, lab_entries, names)).unwrap_or_default()
+            flight.map(|flight| fault_controls::for_message(flight, lab))
+        }
+    };
+    let mut rows: Vec<MenuRow> = Vec::new();
+    for Control { command, menu, .. } in controls.unwrap_or_default() {
+        let Some((fault_controls::Row(icon, heading), words)) = menu else { continue };
+        let name = if heading.is_empty() { words.clone() } else { format!("{heading}: {words}") };
+        let button = MenuButton { words, name, command };
+        match rows.iter_mut().find(|row| !heading.is_empty() && row.word == heading) {
+            Some(row) => row.choices.push(button),
+            None => rows.push(MenuRow { icon: Some(icon), word: heading, choices: vec![button] }),
         }
     }
+    rows
 }
 
 /// Returns the heading of the menu for `target`.
@@ -144,220 +117,6 @@ fn menu_title_in_lab_terms(target: FaultMenuTarget, view: &ClusterView, names: D
             .map(|flight| message_title(names, flight.kind, flight.from, flight.to))
             .unwrap_or_default(),
     }
-}
-
-fn actor_menu_rows(
-    actor: &ActorView,
-    view: &ClusterView,
-    lab_entries: LabMenuEntries<'_>,
-    names: DisplayNames,
-) -> Vec<MenuRow> {
-    let who = || ActorSelector::Actor(actor.id);
-    let mut rows = Vec::new();
-    if matches!(actor.status, ActorStatus::Down | ActorStatus::NotStarted) {
-        let word = if actor.status == ActorStatus::NotStarted { "Start" } else { "Restart" };
-        rows.push(MenuRow::single_action(Icon::Restart, word, Command::Restart(who())));
-        if actor.id.is_node() && actor.status == ActorStatus::Down {
-            let wipe = Command::Disk { who: who(), change: DiskFaultOrRepair::Wipe, span: None };
-            rows.push(MenuRow::single_action(Icon::Disk, "Wipe disk", wipe));
-        }
-        return rows;
-    }
-    if actor.id.is_node() {
-        let crash = |keep, torn| Command::Crash { who: who(), keep, torn };
-        rows.push(MenuRow::single_action(Icon::Lightning, "Crash", crash(None, false)));
-        if actor.unsynced > 0 {
-            let variants = [
-                ("lose unsynced writes".to_owned(), crash(Some(0), false)),
-                ("leave a torn write".to_owned(), crash(None, true)),
-            ];
-            rows.push(MenuRow::with_choices(Icon::Lightning, "Crash", variants));
-        }
-    }
-    if actor.status == ActorStatus::Paused {
-        rows.push(MenuRow::single_action(Icon::Play, "Resume", Command::Resume(who())));
-    } else {
-        let pause = |span| Command::Pause { who: who(), span };
-        let variants = [
-            (format!("for {NODE_PAUSE_DURATION}"), pause(Some(NODE_PAUSE_DURATION))),
-            ("until resumed".to_owned(), pause(None)),
-        ];
-        rows.push(MenuRow::with_choices(Icon::Pause, "Pause", variants));
-    }
-    let slow = |factor| Command::Slow { who: who(), factor, span: None };
-    rows.push(if actor.slow > 1 {
-        MenuRow::single_action(Icon::Snail, "Restore normal speed", slow(1))
-    } else {
-        MenuRow::single_action(
-            Icon::Snail,
-            format!("Slow down {NODE_SLOWDOWN_FACTOR}×"),
-            slow(NODE_SLOWDOWN_FACTOR),
-        )
-    });
-    let all_actors: Vec<ActorId> = view.actors.iter().map(|actor| actor.id).collect();
-    if let Some(command) = partition::isolate_command(&[actor.id], &all_actors) {
-        rows.push(MenuRow::single_action(Icon::Scissors, "Isolate", command));
-    }
-    if let Some(site) = &actor.site {
-        let all = || ActorSelector::Site(Arc::clone(&site.name));
-        let variants = [
-            ("isolate".to_owned(), Command::Cut { groups: vec![vec![all()]], span: None }),
-            ("crash".to_owned(), Command::Crash { who: all(), keep: None, torn: false }),
-        ];
-        rows.push(MenuRow::with_choices(Icon::Scissors, "All nodes at this site", variants));
-    }
-    let clock = |change| Command::Clock { who: who(), change, span: None };
-    rows.push(MenuRow::with_choices(
-        Icon::Clock,
-        "Clock",
-        [
-            ("+200 ms".to_owned(), clock(ClockChange::Step(INJECTED_CLOCK_STEP_NANOS))),
-            ("−200 ms".to_owned(), clock(ClockChange::Step(-INJECTED_CLOCK_STEP_NANOS))),
-            ("runs fast".to_owned(), clock(ClockChange::Drift(INJECTED_CLOCK_DRIFT_PPB))),
-            ("runs slow".to_owned(), clock(ClockChange::Drift(-INJECTED_CLOCK_DRIFT_PPB))),
-        ],
-    ));
-    if actor.id.is_node() {
-        rows.push(disk_fault_row(actor));
-        rows.extend(lab_specific_fault_rows(actor, lab_entries, names));
-    }
-    rows
-}
-
-fn disk_fault_row(actor: &ActorView) -> MenuRow {
-    let disk = |change| Command::Disk { who: ActorSelector::Actor(actor.id), change, span: None };
-    let mut variants = vec![
-        ("slow".to_owned(), disk(DiskFaultOrRepair::Slow(NODE_SLOWDOWN_FACTOR))),
-        ("fail".to_owned(), disk(DiskFaultOrRepair::FailWritesAndSyncs)),
-        ("full".to_owned(), disk(DiskFaultOrRepair::Full)),
-        ("corrupt".to_owned(), disk(DiskFaultOrRepair::CorruptLatestDurableWrite)),
-        ("wipe".to_owned(), disk(DiskFaultOrRepair::Wipe)),
-    ];
-    if !actor.disk.is_empty() {
-        variants.insert(0, ("repair".to_owned(), disk(DiskFaultOrRepair::Healthy)));
-    }
-    MenuRow::with_choices(Icon::Disk, "Disk", variants)
-}
-
-fn lab_specific_fault_rows(
-    actor: &ActorView,
-    lab_entries: LabMenuEntries<'_>,
-    names: DisplayNames,
-) -> Vec<MenuRow> {
-    let mut rows = Vec::new();
-    if !lab_entries.timers.is_empty() {
-        let fire =
-            |timer: &&str| Command::Fire { who: ActorSelector::Actor(actor.id), timer: Arc::from(*timer) };
-        let variants = lab_entries
-            .timers
-            .iter()
-            .map(|timer| (names.title(NameKind::Timer, timer).into_owned(), fire(timer)));
-        rows.push(MenuRow::with_choices(Icon::NextEvent, "Fire timer now", variants));
-    }
-    if !lab_entries.lies.is_empty() {
-        let lie = |how: &str| Command::Lie {
-            who: ActorSelector::Actor(actor.id),
-            how: how.into(),
-            to: vec![],
-            span: None,
-        };
-        let off = (!actor.lies.is_empty()).then(|| ("off".to_owned(), lie("off")));
-        let variants = off.into_iter().chain(
-            lab_entries
-                .lies
-                .iter()
-                .map(|how| (names.title(NameKind::ByzantineBehaviour, how).into_owned(), lie(how))),
-        );
-        rows.push(MenuRow::with_choices(Icon::Question, "Byzantine", variants));
-    }
-    rows
-}
-
-fn link_menu_rows(a: ActorId, b: ActorId) -> Vec<MenuRow> {
-    let who = ActorSelector::Actor;
-    let one_way = |from, to| Command::CutOneWay { from: vec![who(from)], to: vec![who(to)], span: None };
-    let both = || LinkSelector::Both(who(a), who(b));
-    let quality = |quality| Command::Link { links: both(), quality, span: None };
-    vec![
-        MenuRow::single_action(
-            Icon::Scissors,
-            "Block both directions",
-            partition::partition_command(vec![vec![a], vec![b]]),
-        ),
-        MenuRow::single_action(Icon::Scissors, format!("Block {a}→{b} only"), one_way(a, b)),
-        MenuRow::single_action(Icon::Scissors, format!("Block {b}→{a} only"), one_way(b, a)),
-        MenuRow::with_choices(
-            Icon::Lightning,
-            "Link quality",
-            [
-                (
-                    "10 % loss".to_owned(),
-                    quality(Some(LinkQualityOverrides {
-                        loss: Some(INJECTED_LOSS_BASIS_POINTS),
-                        ..LinkQualityOverrides::default()
-                    })),
-                ),
-                (
-                    "50 ms delay".to_owned(),
-                    quality(Some(LinkQualityOverrides {
-                        delay: Some(INJECTED_MESSAGE_DELAY),
-                        ..LinkQualityOverrides::default()
-                    })),
-                ),
-                (
-                    "5 % duplicates".to_owned(),
-                    quality(Some(LinkQualityOverrides {
-                        duplicate: Some(INJECTED_DUPLICATION_BASIS_POINTS),
-                        ..LinkQualityOverrides::default()
-                    })),
-                ),
-                ("normal".to_owned(), quality(None)),
-            ],
-        ),
-        MenuRow::with_choices(
-            Icon::Hand,
-            "Messages",
-            [("hold".to_owned(), Command::Hold(both())), ("release".to_owned(), Command::Release(both()))],
-        ),
-    ]
-}
-
-/// Returns the selector that identifies this in-flight message in a command.
-pub fn message_selector(flight: &InFlightMessageView) -> MessageSelector {
-    MessageSelector {
-        from: Some(ActorSelector::Actor(flight.from)),
-        to: Some(ActorSelector::Actor(flight.to)),
-        kind: Some(flight.kind.into()),
-        number: flight.number,
-    }
-}
-
-fn message_menu_rows(
-    flight: &InFlightMessageView,
-    lab_entries: LabMenuEntries<'_>,
-    names: DisplayNames,
-) -> Vec<MenuRow> {
-    let which = || message_selector(flight);
-    let mut rows = vec![
-        MenuRow::single_action(Icon::Close, "Drop", Command::Drop(which())),
-        MenuRow::single_action(
-            Icon::Clock,
-            format!("Delay by {INJECTED_MESSAGE_DELAY}"),
-            Command::Delay { which: which(), by: INJECTED_MESSAGE_DELAY },
-        ),
-        MenuRow::single_action(Icon::NextEvent, "Deliver now", Command::Deliver(which())),
-        MenuRow::single_action(Icon::Copy, "Duplicate", Command::Duplicate(which())),
-    ];
-    if !lab_entries.lies.is_empty() {
-        let bend = |how: &&str| {
-            (
-                names.title(NameKind::ByzantineBehaviour, how).into_owned(),
-                Command::Bend { which: which(), how: Arc::from(*how) },
-            )
-        };
-        rows.push(MenuRow::with_choices(Icon::Question, "Tamper", lab_entries.lies.iter().map(bend)));
-    }
-    rows
 }
 
 /// An open fault menu: what it acts on and where it is on the screen.
@@ -560,9 +319,13 @@ mod tests {
         let link =
             menu_text(FaultMenuTarget::Link(sample::n(1), sample::n(3)), &view, LabMenuEntries::default());
         assert!(link.starts_with("Block both directions\nBlock n1→n3 only\nBlock n3→n1 only"), "{link}");
+        assert!(
+            link.ends_with("duplicates, Link quality: normal\nMessages: hold, Messages: release"),
+            "{link}"
+        );
         let message =
             menu_text(FaultMenuTarget::Message(view.flights[0].id), &view, LabMenuEntries::default());
-        assert_eq!(message, "Drop\nDelay by 50 ms\nDeliver now\nDuplicate");
+        assert_eq!(message, "Drop\nDeliver now\nDelay by 50 ms\nDuplicate");
         assert_eq!(
             menu_text(FaultMenuTarget::Message(MessageId(123_456)), &view, LabMenuEntries::default()),
             ""

@@ -11,6 +11,7 @@ use eframe::egui::{Pos2, Rect, Vec2, pos2};
 use sim::ActorId;
 use sim::command::{ActorSelector, Command};
 
+pub use crate::action::fault_controls::{isolate_command, partition_command};
 use crate::within::Within;
 
 /// The two actors at the ends of a link. The canvas normally puts the lower ID first.
@@ -96,21 +97,6 @@ pub(super) fn splits_cluster(links: &[ActorPair], crossed_links: &[ActorPair]) -
 
 fn are_in_different_groups(a: Option<usize>, b: Option<usize>) -> bool {
     matches!((a, b), (Some(a), Some(b)) if a != b)
-}
-
-/// Returns the command that isolates `actors` from all other nodes, or `None` if either side would be empty.
-pub fn isolate_command(actors: &[ActorId], all_actors: &[ActorId]) -> Option<Command> {
-    let inside: Vec<ActorId> = all_actors.iter().copied().filter(|actor| actors.contains(actor)).collect();
-    let outside: Vec<ActorId> =
-        all_actors.iter().copied().filter(|actor| actor.is_node() && !actors.contains(actor)).collect();
-    (!inside.is_empty() && !outside.is_empty()).then(|| partition_command(vec![inside, outside]))
-}
-
-/// Returns the command that partitions these groups from each other until the partition is healed.
-pub fn partition_command(groups: Vec<Vec<ActorId>>) -> Command {
-    let groups =
-        groups.into_iter().map(|group| group.into_iter().map(ActorSelector::Actor).collect()).collect();
-    Command::Cut { groups, span: None }
 }
 
 /// Formats a partition command for display, such as `n1 | n2 n3`. Any other command gives an empty string.

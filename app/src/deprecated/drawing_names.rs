@@ -89,7 +89,7 @@ macro_rules! aliases {
         use Extras => LabMenuEntries;
         fn rows(target: FaultMenuTarget, view: &ClusterView, lab_entries: LabMenuEntries<'_>) -> Vec<MenuRow> => menu_rows;
         fn title(target: FaultMenuTarget, view: &ClusterView) -> String => menu_title;
-        fn selector(flight: &InFlightMessageView) -> MessageSelector => message_selector;
+        fn selector(flight: &sim::view::InFlightMessageView) -> sim::command::MessageSelector => message_selector;
         struct Open => OpenFaultMenu;
         fn show(ui: &mut Ui, menu: OpenFaultMenu, view: &ClusterView, lab_entries: LabMenuEntries<'_>, actions: &mut Vec<UiAction>) -> bool => show_fault_menu;
     } };

@@ -100,7 +100,7 @@ macro_rules! aliases {
     } };
     (state::faults) => { sim::renamed! {
         const SLOW: u32 => DEFAULT_SLOWDOWN_FACTOR;
-        const CLOCK_STEP: Span => DEFAULT_CLOCK_JUMP;
+        const CLOCK_STEP: sim::Span => DEFAULT_CLOCK_JUMP;
         const CLOCK_DRIFT: i64 => DEFAULT_CLOCK_DRIFT_PPB;
         const NOBODY: &str => FAULT_NEEDS_SELECTION_MESSAGE;
         fn who(actor: ActorId) -> ActorSelector => actor_selector;
@@ -114,7 +114,7 @@ macro_rules! aliases {
         fn disk_choices(actor: ActorId) -> Vec<FaultMenuItem> => disk_fault_menu;
         fn more_choices(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> => advanced_actor_fault_menu;
         fn link_choices(from: ActorId, to: ActorId) -> Vec<FaultMenuItem> => link_fault_menu;
-        fn selector(flight: &InFlightMessageView) -> MessageSelector => message_selector;
+        fn selector(flight: &InFlightMessageView) -> sim::command::MessageSelector => message_selector;
         fn message_choices(flight: &InFlightMessageView, lab: &dyn Lab) -> Vec<FaultMenuItem> => message_fault_menu;
     } };
     (state::figures) => { sim::renamed! {
