@@ -6,6 +6,8 @@
 pub mod inspector;
 pub mod monitor;
 pub mod open_loop;
+#[deprecated(note = "no longer developed; copy this module into your lab")]
+#[allow(deprecated, reason = "the module uses its own items")]
 pub mod replicated_log;
 pub(crate) mod routing;
 

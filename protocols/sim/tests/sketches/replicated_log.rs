@@ -1,5 +1,7 @@
 //! A small lab that embeds the kit's replicated log, with a leader-following client and a monitor, run under chaos.
 
+#![allow(deprecated, reason = "the log is released, so it must keep working")]
+
 use crate::support::{Run, setup};
 use serde::Serialize;
 use sim::chaos::ChaosLevel;
