@@ -27,7 +27,7 @@ pub fn truncate_numbers_to_three_decimals(text: &str) -> String {
 
 /// Returns the start of `text` followed by an ellipsis, at most `max_chars` characters in all.
 pub fn truncate_with_ellipsis(text: &str, max_chars: usize) -> String {
-    text.chars().take(max_chars.saturating_sub(1)).chain(['…']).collect()
+    format!("{}…", shorten::prefix(text, max_chars.saturating_sub(1)))
 }
 
 /// Names the anomaly that violates a checked guarantee, such as `Fractured read`.

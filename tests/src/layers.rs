@@ -81,7 +81,8 @@ impl Workspace {
 
     /// The protocol families, which are the crates under `protocols` that contain labs.
     fn protocol_crates_with_labs(&self) -> BTreeSet<String> {
-        let layers = ["derive", "sim", "check", "workload", "glossary", "catalog", "run", "conformance"];
+        let layers =
+            ["derive", "shorten", "sim", "check", "workload", "glossary", "catalog", "run", "conformance"];
         let protocols = self
             .member_folders_and_manifests
             .iter()

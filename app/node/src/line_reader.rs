@@ -89,12 +89,9 @@ impl<R: BufRead> BoundedLineReader<R> {
 
 /// Converts a line to text for display. Beyond [`MAX_INVALID_LINE_EXCERPT_CHARS`] characters, it is cut off and ends in an ellipsis.
 pub(crate) fn truncate_for_display(line: &[u8]) -> String {
-    let text = String::from_utf8_lossy(&line[..line.len().min(MAX_INVALID_LINE_EXCERPT_CHARS * 4)]);
-    let mut shown: String = text.chars().take(MAX_INVALID_LINE_EXCERPT_CHARS).collect();
-    if shown.len() < line.len() {
-        shown.push('…');
-    }
-    shown
+    // A character has at most four bytes, and one more byte shows whether the line goes on.
+    let start = &line[..line.len().min(MAX_INVALID_LINE_EXCERPT_CHARS * 4 + 1)];
+    shorten::after(&String::from_utf8_lossy(start), MAX_INVALID_LINE_EXCERPT_CHARS)
 }
 
 /// Parses a line as a message.

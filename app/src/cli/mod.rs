@@ -129,7 +129,7 @@ impl CliError {
 
 /// Returns the first 40 characters of user input, for quoting in an error message.
 fn truncate_for_error_message(text: &str) -> String {
-    text.chars().take(40).collect()
+    shorten::prefix(text, 40).to_owned()
 }
 
 /// Runs the command given by the process's arguments.

@@ -58,7 +58,7 @@ pub enum ApiRequestError {
 
 /// Truncates user input so that it can be quoted in an error message.
 fn truncate_for_error(text: &str) -> String {
-    text.chars().take(60).collect()
+    shorten::prefix(text, 60).to_owned()
 }
 
 fn with_error_context<T>(
@@ -202,17 +202,7 @@ pub fn parse_request(text: &str) -> Result<RunRequest, ApiRequestError> {
 /// Formats a JSON error, cutting out the middle if the message is long. Both ends are kept because Serde quotes the whole
 /// offending value first, and puts the expected type and the position last.
 fn format_json_error(error: &serde_json::Error) -> String {
-    const MAX_ERROR_MESSAGE_CHARS: usize = 240;
-    let message = error.to_string();
-    let count = message.chars().count();
-    if count <= MAX_ERROR_MESSAGE_CHARS {
-        return message;
-    }
-    let (start, end) = (
-        message.chars().take(MAX_ERROR_MESSAGE_CHARS / 2),
-        message.chars().skip(count - MAX_ERROR_MESSAGE_CHARS / 2),
-    );
-    start.chain(['…']).chain(end).collect()
+    shorten::middle(&error.to_string(), 240, "…")
 }
 
 /// Executes a JSON request. Always returns JSON: the report that `potholes run` prints, or `{"schema":1,"error":"…"}`.

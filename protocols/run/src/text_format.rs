@@ -127,7 +127,7 @@ pub enum ParseRunErrorKind {
 
 /// Truncates user input so that it can be quoted in an error message.
 fn truncate_for_error(text: &str) -> String {
-    text.chars().take(40).collect()
+    shorten::prefix(text, 40).to_owned()
 }
 
 fn describe_first_line(first_line: &str) -> String {

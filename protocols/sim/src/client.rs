@@ -363,7 +363,7 @@ impl<M: Requests> Client<M> {
 
 /// Truncates user input, so that it can be quoted in an error message.
 pub fn excerpt(word: &str) -> String {
-    word.chars().take(20).collect()
+    shorten::prefix(word, 20).to_owned()
 }
 
 /// Parses a node ID, such as `n2`.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value};
 
-use crate::{WorkloadRequest, truncate};
+use crate::WorkloadRequest;
 
 /// The kinds of anomaly that a response in the `kafka` workload can reveal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -347,7 +347,7 @@ fn json_text(value: &Value) -> Arc<str> {
 
 /// Truncates `text` so that it can be quoted in the explanation of a violation.
 fn truncate_for_quote(text: &str) -> String {
-    truncate(text, 79)
+    shorten::after(text, 79)
 }
 
 #[cfg(test)]

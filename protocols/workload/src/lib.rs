@@ -195,7 +195,7 @@ impl FromStr for Workload {
         let found = Self::ALL.iter().find(|workload| workload.name() == name);
         found.copied().ok_or_else(|| {
             let known: Vec<&str> = Self::ALL.iter().map(|workload| workload.name()).collect();
-            format!("unknown workload “{}”. The workloads are {}", truncate(name, 40), known.join(", "))
+            format!("unknown workload “{}”. The workloads are {}", shorten::after(name, 40), known.join(", "))
         })
     }
 }
@@ -203,14 +203,6 @@ impl FromStr for Workload {
 impl Serialize for Workload {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.name())
-    }
-}
-
-/// Truncates user input to `max_chars` characters for an error message.
-fn truncate(text: &str, max_chars: u16) -> String {
-    match text.char_indices().nth(max_chars.into()) {
-        None => text.to_owned(),
-        Some((end, _)) => format!("{}…", &text[..end]),
     }
 }
 

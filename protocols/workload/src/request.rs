@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::{RequestOutcome, Workload, truncate};
+use crate::{RequestOutcome, Workload};
 
 /// The maximum number of arguments in a request that the user types.
 const MAX_USER_REQUEST_ARGUMENTS: u16 = 200;
@@ -52,7 +52,7 @@ impl WorkloadRequest {
         use Workload as W;
         let wrong = || {
             let words: Vec<&str> = std::iter::once(function).chain(arguments.iter().copied()).collect();
-            let asked = truncate(&words.join(" "), 60);
+            let asked = shorten::after(&words.join(" "), 60);
             format!(
                 "“{asked}” is not a valid request for the {workload} workload, which accepts {}",
                 usage_text(workload)

@@ -6,7 +6,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::{Workload, WorkloadRequest, truncate};
+use crate::{Workload, WorkloadRequest};
 
 /// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -22,7 +22,7 @@ pub enum RequestOutcome {
 /// The fields that any response may have.
 const RESPONSE_ENVELOPE_FIELDS: [&str; 3] = ["type", "in_reply_to", "msg_id"];
 /// The maximum number of characters quoted from a response.
-const MAX_QUOTED_CHARS: u16 = 160;
+const MAX_QUOTED_CHARS: usize = 160;
 
 /// Interprets the response `body` to `request` as a success, a definite failure or an unknown outcome. Returns an explanation as
 /// `Err` if the response is malformed or does not match the request.
@@ -32,7 +32,7 @@ pub(crate) fn interpret_response(
     body: &Value,
 ) -> Result<RequestOutcome, String> {
     let request_type = request.body["type"].as_str().unwrap_or_default();
-    let shown = || truncate(&body.to_string(), MAX_QUOTED_CHARS);
+    let shown = || shorten::after(&body.to_string(), MAX_QUOTED_CHARS);
     let Some(fields) = body.as_object() else {
         return Err(format!("a reply's body is an object, not {}", shown()));
     };
@@ -55,7 +55,7 @@ pub(crate) fn interpret_response(
     if kind.strip_suffix("_ok") != Some(request_type) {
         return Err(format!(
             "{request_type} is answered by {request_type}_ok or error, not by {}",
-            truncate(kind, 40)
+            shorten::after(kind, 40)
         ));
     }
     if request_type == "leader" {
@@ -69,7 +69,7 @@ pub(crate) fn interpret_response(
         .find(|name| !RESPONSE_ENVELOPE_FIELDS.contains(&name.as_str()) && Some(name.as_str()) != field)
     {
         let has = field.map_or_else(|| "nothing but its type".to_owned(), |field| format!("“{field}”"));
-        return Err(format!("{kind} has {has}, and no “{}”: {}", truncate(other, 40), shown()));
+        return Err(format!("{kind} has {has}, and no “{}”: {}", shorten::after(other, 40), shown()));
     }
     let Some(field) = field else { return Ok(RequestOutcome::Ok(Vec::new())) };
     let value =
@@ -77,7 +77,7 @@ pub(crate) fn interpret_response(
     let wrong = |expected: &str| {
         Err(format!(
             "“{field}” in {kind} is {expected}, not {}",
-            truncate(&value.to_string(), MAX_QUOTED_CHARS)
+            shorten::after(&value.to_string(), MAX_QUOTED_CHARS)
         ))
     };
     let output = match request_type {
@@ -85,8 +85,8 @@ pub(crate) fn interpret_response(
             let words = request.input.first().map(ToString::to_string).unwrap_or_default();
             return Err(format!(
                 "{} was to be echoed, {} came back",
-                truncate(&words, 80),
-                truncate(&value.to_string(), 80)
+                shorten::after(&words, 80),
+                shorten::after(&value.to_string(), 80)
             ));
         }
         // Some languages serialise an empty list as null, and Maelstrom accepts that.
@@ -190,5 +190,8 @@ fn describe_txn_mismatch(workload: Workload, requested: &[Value], returned: &[Va
             && if is_read { is_seen } else { requested[2] == returned[2] }
     };
     let (requested, returned) = requested.iter().zip(returned).find(|pair| !fits(pair))?;
-    Some(format!("the step {requested} is answered by {}", truncate(&returned.to_string(), MAX_QUOTED_CHARS)))
+    Some(format!(
+        "the step {requested} is answered by {}",
+        shorten::after(&returned.to_string(), MAX_QUOTED_CHARS)
+    ))
 }

@@ -14,8 +14,6 @@ use rand::{Rng, RngExt};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::truncate;
-
 /// How many of the most recent versions of the store `seq-kv` may serve a read from. This bounds how stale a read can be.
 const SEQ_KV_READABLE_VERSION_COUNT: u64 = 32;
 /// A store's default capacity, in bytes.
@@ -265,11 +263,11 @@ fn truncated_json(value: &Value) -> String {
     let mut unused = &mut buffer[..];
     let _ = serde_json::to_writer(&mut unused, value);
     let unused = unused.len();
-    truncate(&String::from_utf8_lossy(&buffer[..buffer.len() - unused]), 80)
+    shorten::after(&String::from_utf8_lossy(&buffer[..buffer.len() - unused]), 80)
 }
 
 fn request_type(body: &Value) -> String {
-    truncate(&body["type"].to_string(), 40)
+    shorten::after(&body["type"].to_string(), 40)
 }
 
 fn error_body(code: u32, text: impl Into<String>) -> Value {

@@ -79,7 +79,7 @@ impl FromStr for Topology {
                 let known = "line, grid, tree, tree2, tree3, tree4, total";
                 return Err(format!(
                     "unknown topology “{}”. The topologies are {known}",
-                    crate::truncate(other, 40)
+                    shorten::after(other, 40)
                 ));
             }
         })

@@ -97,12 +97,7 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
 /// Shortens a long operation label by replacing its middle with `…`. The ends are kept because that is where growing values, such
 /// as lists, differ.
 fn elide_label_middle(label: &str) -> String {
-    let length = label.chars().count();
-    if length <= MAX_OPERATION_LABEL_CHARS {
-        return label.to_owned();
-    }
-    let half = MAX_OPERATION_LABEL_CHARS / 2;
-    label.chars().take(half).chain([' ', '…', ' ']).chain(label.chars().skip(length - half)).collect()
+    shorten::middle(label, MAX_OPERATION_LABEL_CHARS, " … ")
 }
 
 /// Formats the line numbers at which the history file records an operation, such as `lines 3 to 7`. Returns an empty string if

@@ -118,7 +118,7 @@ pub(super) fn to_single_line(text: &str) -> String {
 
 /// Truncates text, and replaces newlines and other control characters with spaces.
 fn printable_prefix(text: &str, max_chars: usize) -> String {
-    text.chars().take(max_chars).map(|c| if c.is_control() { ' ' } else { c }).collect()
+    shorten::prefix(text, max_chars).replace(char::is_control, " ")
 }
 
 /// Says how a program ended, and quotes the part of its last output that most likely gives the cause.

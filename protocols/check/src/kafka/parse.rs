@@ -16,7 +16,7 @@
 use std::sync::Arc;
 
 use crate::history::{Operation, Outcome};
-use crate::read::error::{ReadError, ReadErrorCause, truncate_with_ellipsis};
+use crate::read::error::{ReadError, ReadErrorCause};
 use crate::read::origin::OperationFileMetadata;
 use crate::value::{Value, as_pair};
 
@@ -108,7 +108,7 @@ pub(crate) fn validate_operation(
              message]]] or [[:poll {log [[offset message]]}]]";
         return Err(ReadError::on_line(
             origin.invocation_line(),
-            ReadErrorCause::BadArguments { function, takes, found: truncate_with_ellipsis(&found, 60) },
+            ReadErrorCause::BadArguments { function, takes, found: shorten::after(&found, 60) },
         ));
     };
     let open = Operation { output: Default::default(), outcome: Outcome::Pending, ..operation.clone() };

@@ -53,12 +53,6 @@ impl fmt::Display for ReadError {
 
 impl std::error::Error for ReadError {}
 
-/// Truncates `text` to `max_chars` characters for a message, adding an ellipsis if it was longer.
-pub(crate) fn truncate_with_ellipsis(text: &str, max_chars: usize) -> String {
-    let more = text.chars().nth(max_chars).map(|_| '…');
-    text.chars().take(max_chars).chain(more).collect()
-}
-
 /// What is wrong with a file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]

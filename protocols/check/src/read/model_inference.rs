@@ -25,7 +25,7 @@ use crate::kafka;
 use crate::names::DataModelName;
 use crate::value::{Value, as_pair};
 
-use super::error::{ReadError, ReadErrorCause, truncate_with_ellipsis};
+use super::error::{ReadError, ReadErrorCause};
 use super::origin::OperationFileMetadata;
 use super::results;
 use super::values::ValueInterner;
@@ -501,6 +501,6 @@ fn check_arity(
     Err(ReadErrorCause::BadArguments {
         function: operation.function.to_string(),
         takes: expected_description,
-        found: truncate_with_ellipsis(&found, 60),
+        found: shorten::after(&found, 60),
     })
 }

@@ -7,7 +7,7 @@
 //! are ignored), `#_` and metadata (which are skipped with their value), sets, characters, ratios and symbols. Any
 //! scalar other than a string or a 64-bit integer is kept as written.
 
-use super::error::{ReadError, ReadErrorCause, truncate_with_ellipsis};
+use super::error::{ReadError, ReadErrorCause};
 use super::source::{ByteSource, LineColumn};
 use super::value_arena::{ParsedValueArena, ParsedValueKind};
 use super::{MAX_NESTING_DEPTH, MAX_TOKEN_BYTES, MAX_VALUES_PER_EVENT, unicode_spaces};
@@ -590,7 +590,7 @@ fn is_json_literal(token: &[u8]) -> bool {
 fn abbreviate_token(token: &[u8]) -> String {
     let plain = |c: char| if c.is_control() { '?' } else { c };
     let text: String = String::from_utf8_lossy(token).chars().map(plain).collect();
-    format!("`{}`", truncate_with_ellipsis(&text, 40))
+    format!("`{}`", shorten::after(&text, 40))
 }
 
 #[cfg(test)]

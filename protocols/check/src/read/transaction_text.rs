@@ -10,7 +10,7 @@ use crate::isolation::{HistoryFormatAssumptions, InitialValue, KeyDataType, Micr
 use crate::value::Value;
 
 use super::HistoryReadOptions;
-use super::error::{ReadError, ReadErrorCause, truncate_with_ellipsis};
+use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;
 use super::imported::ImportedHistory;
 use super::origin::OperationFileMetadata;
@@ -20,7 +20,7 @@ use super::values::ValueInterner;
 
 /// The error for a line that does not match the format.
 pub(super) fn bad_line_error(line: u64, expected: &'static str, found: &str) -> ReadError {
-    let found = format!("“{}”", truncate_with_ellipsis(found.trim(), 60));
+    let found = format!("“{}”", shorten::after(found.trim(), 60));
     ReadError::on_line(line, ReadErrorCause::BadLine { expected, found })
 }
 

@@ -319,7 +319,7 @@ fn describe_micro_op(step: &MicroOpInput) -> String {
         MicroOpInput::Append { key, value } => format!("`append {value} to {key}`"),
         MicroOpInput::Write { key, value } => format!("`write {value} to {key}`"),
     };
-    if said.chars().count() <= 60 { said } else { said.chars().take(59).chain("…`".chars()).collect() }
+    if said.chars().count() <= 60 { said } else { shorten::to_fit(&said, 60) + "`" }
 }
 
 /// Returns the key that pairs a transaction's invocation with its completion when the events name no process. It consists of the

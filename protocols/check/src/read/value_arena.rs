@@ -4,8 +4,6 @@
 //! parsing does not allocate per event. A [`ParsedValueRef`] is one value in it. EDN and JSON are stored the same way, so later
 //! stages handle both alike.
 
-use super::error::truncate_with_ellipsis;
-
 /// The syntactic type of a parsed EDN or JSON value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ParsedValueKind {
@@ -180,7 +178,7 @@ impl<'t> ParsedValueRef<'t> {
         const MAX_ABBREVIATED_CHARS: usize = 40;
         let mut text = String::new();
         self.write_abbreviated(&mut text, MAX_ABBREVIATED_CHARS);
-        truncate_with_ellipsis(&text, MAX_ABBREVIATED_CHARS)
+        shorten::after(&text, MAX_ABBREVIATED_CHARS)
     }
 
     fn write_abbreviated(self, text: &mut String, max_len: usize) {

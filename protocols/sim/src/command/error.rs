@@ -137,9 +137,5 @@ pub enum CommandError {
 
 /// Truncates user input to 40 characters for an error message.
 pub(super) fn excerpt(text: &str) -> String {
-    let mut shown: String = text.chars().take(40).collect();
-    if shown.len() < text.len() {
-        shown.push('…');
-    }
-    shown
+    shorten::after(text, 40)
 }

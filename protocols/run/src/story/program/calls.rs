@@ -183,7 +183,5 @@ pub(super) fn show(json: &Json) -> String {
 }
 
 pub(super) fn shorten(text: &str) -> String {
-    text.char_indices()
-        .nth(MAX_VALUE_CHARS)
-        .map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
+    shorten::after(text, MAX_VALUE_CHARS)
 }
