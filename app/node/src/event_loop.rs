@@ -23,7 +23,7 @@ use crate::config::RunConfig;
 use crate::daemons;
 use crate::faults::{FaultSchedule, InjectedFault, ScheduledFault};
 use crate::findings::{FindingList, MisbehaviourFinding};
-use crate::history_recorder::HistoryRecorder;
+use crate::history_recorder::{ClientIdentity, HistoryRecorder};
 use crate::line_reader::StdoutMessage;
 use crate::message_log::MessageLog;
 use crate::network::{Network, ParticipantIndex};
@@ -205,8 +205,17 @@ impl<'a> EventLoop<'a> {
         participant_names.extend((0..=clients).map(|client| format!("c{client}")));
         let participant_by_name = participant_names.iter().cloned().zip(0..).collect();
         let first_client = (config.nodes.len() + built_in_services.len()) as ParticipantIndex;
-        let workers =
-            (0..clients).map(|index| ClientState::new(config, index, first_client + index)).collect();
+        let workers = (0..clients)
+            .map(|index| {
+                let name = &participant_names[(first_client + index) as usize];
+                ClientState::new(
+                    config,
+                    index,
+                    first_client + index,
+                    ClientIdentity::new(name, index, clients),
+                )
+            })
+            .collect();
         let mut hub = Self {
             config,
             started_at: Instant::now(),

@@ -38,6 +38,18 @@ pub enum FaultTargets {
     Kill(Vec<u32>),
 }
 
+impl FaultTargets {
+    /// Groups the nodes of a partition with these blocked links by the nodes that they cannot reach.
+    pub fn nodes_by_unreachable(links: &BTreeSet<(u32, u32)>) -> BTreeMap<Vec<u32>, Vec<u32>> {
+        let mut groups: BTreeMap<Vec<u32>, Vec<u32>> = BTreeMap::new();
+        for node in BTreeSet::from_iter(links.iter().map(|(node, _)| *node)) {
+            let unreachable = links.range((node, 0)..=(node, u32::MAX)).map(|(_, other)| *other);
+            groups.entry(unreachable.collect()).or_default().push(node);
+        }
+        groups
+    }
+}
+
 /// One fault of a schedule. Times are in nanoseconds since the start of the run.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -139,15 +151,9 @@ fn describe_partition(
     blocked_links: &BTreeSet<(ParticipantIndex, ParticipantIndex)>,
     node_names: &[String],
 ) -> String {
-    let mut nodes_by_unreachable: BTreeMap<Vec<&str>, Vec<&str>> = BTreeMap::new();
-    for (node, name) in (0..).zip(node_names) {
-        let blocked = blocked_links.range((node, 0)..=(node, ParticipantIndex::MAX));
-        let unreachable = blocked.map(|(_, other)| node_names[*other as usize].as_str()).collect();
-        nodes_by_unreachable.entry(unreachable).or_default().push(name);
-    }
-    let groups: Vec<(String, String)> = nodes_by_unreachable
+    let groups: Vec<(String, String)> = FaultTargets::nodes_by_unreachable(blocked_links)
         .iter()
-        .map(|(unreachable, nodes)| (nodes.join(" "), unreachable.join(" ")))
+        .map(|(unreachable, nodes)| (join_names(nodes, node_names), join_names(unreachable, node_names)))
         .collect();
     match groups.as_slice() {
         [] | [_] => "partition without effect, because there is only one node".to_owned(),

@@ -29,12 +29,30 @@ pub struct RequestRecord {
 
 /// Identifies the client behind a history event. A client gets a new process ID after a request with an unknown outcome, as in
 /// Jepsen.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct ClientIdentity<'a> {
+#[derive(Debug)]
+pub(crate) struct ClientIdentity {
     pub process_id: u64,
-    pub name: &'a str,
-    /// Whether the request is one of the final reads, which check the state after all faults have healed.
-    pub is_final_read: bool,
+    name: String,
+    client_count: u64,
+    /// Whether the client has started its final reads, which check the state after all faults have healed.
+    is_final_read: bool,
+}
+
+impl ClientIdentity {
+    /// Identifies client number `index`, counting from 0, out of `count` clients.
+    pub(crate) fn new(name: &str, index: u32, count: u32) -> Self {
+        Self {
+            process_id: index.into(),
+            name: name.to_owned(),
+            client_count: count.into(),
+            is_final_read: false,
+        }
+    }
+
+    /// Continues under a process ID that no client has had.
+    pub(crate) fn restart(&mut self) {
+        self.process_id += self.client_count;
+    }
 }
 
 /// The history of a run, as EDN text and as a list of requests.
@@ -71,10 +89,16 @@ impl HistoryRecorder {
     pub(crate) fn record_invocation(
         &mut self,
         at: u64,
-        client: ClientIdentity<'_>,
+        client: &mut ClientIdentity,
         node: ParticipantIndex,
         request: &WorkloadRequest,
+        is_final_read: bool,
     ) -> usize {
+        // The final polls go back to offset 0, which only a new process may do.
+        if is_final_read && !client.is_final_read && request.function == "poll" {
+            client.restart();
+        }
+        client.is_final_read |= is_final_read;
         self.node_by_event_index.insert(self.event_count, node);
         self.write_client_event(at, client, "invoke", request, None);
         let (process, function, invoked) = (client.process_id, self.jepsen_function_name(request), at);
@@ -94,7 +118,7 @@ impl HistoryRecorder {
     pub(crate) fn record_completion(
         &mut self,
         at: u64,
-        client: ClientIdentity<'_>,
+        client: &mut ClientIdentity,
         index: usize,
         request: &WorkloadRequest,
         answer: &RequestOutcome,
@@ -105,6 +129,9 @@ impl HistoryRecorder {
             RequestOutcome::Unknown(code, _) => ("info", Some(*code)),
         };
         self.write_client_event(at, client, outcome, request, Some(answer));
+        if matches!(answer, RequestOutcome::Unknown(..)) {
+            client.restart();
+        }
         if let Some(asked) = self.requests.get_mut(index) {
             *asked = RequestRecord { completed: Some(at), outcome, error, ..asked.clone() };
         }
@@ -137,7 +164,7 @@ impl HistoryRecorder {
     fn write_client_event(
         &mut self,
         at: u64,
-        client: ClientIdentity<'_>,
+        client: &ClientIdentity,
         kind: &str,
         request: &WorkloadRequest,
         answer: Option<&RequestOutcome>,
@@ -269,4 +296,23 @@ fn write_micro_op_as_edn(parts: &[Value], out: &mut String) {
         }
     }
     out.push(']');
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_client_becomes_a_new_process_after_an_unknown_outcome_and_for_its_final_polls() {
+        let (mut history, mut client) =
+            (HistoryRecorder::new(Workload::Kafka), ClientIdentity::new("c1", 1, 3));
+        for (verb, is_final) in
+            [("poll", false), ("send", false), ("poll", false), ("poll", true), ("poll", true)]
+        {
+            let request = WorkloadRequest::parse(Workload::Kafka, verb, &["a", "0"]).unwrap();
+            let index = history.record_invocation(0, &mut client, 0, &request, is_final);
+            history.record_completion(0, &mut client, index, &request, &request.timeout_outcome());
+        }
+        assert_eq!(Vec::from_iter(history.requests.iter().map(|it| it.process)), [1, 1, 4, 7, 7]);
+    }
 }

@@ -30,12 +30,10 @@ pub struct SimulatedRun<'a> {
     nemesis_actions: Vec<(u64, &'static str, String)>,
 }
 
-#[derive(Default)]
 struct Client<'a> {
-    process_id: u64,
+    identity: ClientIdentity,
     /// The open request, and its index in the history.
     pending: Option<(&'a WorkloadRequest, usize)>,
-    has_started_final_reads: bool,
 }
 
 impl<'a> SimulatedRun<'a> {
@@ -46,11 +44,12 @@ impl<'a> SimulatedRun<'a> {
         faults: &[ScheduledFault],
         duration_ns: u64,
     ) -> Self {
-        let numbers = (config.nodes.len() as u32..).zip(0..clients.len() as u64);
+        let identities =
+            (0..).zip(&clients).map(|(index, name)| ClientIdentity::new(name, index, clients.len() as u32));
         let mut run = Self {
             config,
-            clients: numbers
-                .map(|(index, process_id)| (index, Client { process_id, ..Client::default() }))
+            clients: (config.nodes.len() as u32..)
+                .zip(identities.map(|identity| Client { identity, pending: None }))
                 .collect(),
             stderr: config.nodes.iter().map(|_| StderrLog::default()).collect(),
             warnings: FindingList::default(),
@@ -93,30 +92,17 @@ impl<'a> SimulatedRun<'a> {
         is_final: bool,
     ) {
         self.record_faults_until(at);
-        let count = self.clients.len() as u64;
         let Some(state) = self.clients.get_mut(&client) else { return };
-        // The final polls go back to offset 0, which only a new process may do.
-        if is_final
-            && !std::mem::replace(&mut state.has_started_final_reads, true)
-            && request.function == "poll"
-        {
-            state.process_id += count;
-        }
-        let identity = state.identity(&self.results.participant_names[client as usize]);
-        state.pending = Some((request, self.results.history.record_invocation(at, identity, node, request)));
+        let index = self.results.history.record_invocation(at, &mut state.identity, node, request, is_final);
+        state.pending = Some((request, index));
     }
 
     /// Records the outcome of a client's open request.
     pub fn complete(&mut self, at: u64, client: u32, outcome: &RequestOutcome) {
         self.record_faults_until(at);
-        let count = self.clients.len() as u64;
         let Some(state) = self.clients.get_mut(&client) else { return };
         let Some((request, index)) = state.pending.take() else { return };
-        let identity = state.identity(&self.results.participant_names[client as usize]);
-        self.results.history.record_completion(at, identity, index, request, outcome);
-        if matches!(outcome, RequestOutcome::Unknown(..)) {
-            state.process_id += count;
-        }
+        self.results.history.record_completion(at, &mut state.identity, index, request, outcome);
     }
 
     /// Records a message of the type `kind`.
@@ -167,11 +153,5 @@ impl<'a> SimulatedRun<'a> {
             ..self.results
         };
         FinishedRun::new(self.config, results, &AtomicBool::new(false), &mut |_| {})
-    }
-}
-
-impl Client<'_> {
-    fn identity<'n>(&self, name: &'n str) -> ClientIdentity<'n> {
-        ClientIdentity { process_id: self.process_id, name, is_final_read: self.has_started_final_reads }
     }
 }

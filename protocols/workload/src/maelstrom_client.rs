@@ -80,14 +80,9 @@ impl MaelstromClient {
         }
     }
 
-    /// Whether the next final read restarts the client, because it goes back to offset 0 of every log.
-    pub fn will_rewind(&self) -> bool {
-        self.workload == Workload::Kafka && !self.has_started_final_polls
-    }
-
     /// Returns the next final read, or `None` when there are no more.
     pub fn next_final_read(&mut self, logs: &KafkaGenerator) -> Option<WorkloadRequest> {
-        if self.will_rewind() {
+        if self.workload == Workload::Kafka && !self.has_started_final_polls {
             (self.consumer, self.has_started_final_polls) = (logs.consumer_for_final_polls(), true);
         }
         match self.workload {
@@ -139,6 +134,11 @@ impl MaelstromClient {
             }
         }
         Ok((outcome, flaw))
+    }
+
+    /// The outcome of a request whose response [`Self::interpret`] rejects.
+    pub fn malformed_outcome() -> RequestOutcome {
+        RequestOutcome::Unknown(0, "malformed response".to_owned())
     }
 
     /// Records how a request ended. Returns the request that must follow at once, which is the commit after a poll.

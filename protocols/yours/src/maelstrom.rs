@@ -59,14 +59,10 @@ pub fn reported_outcome(fact: &Fact, request: &WorkloadRequest) -> Option<Reques
             let (text, code) = why.strip_suffix(')')?.rsplit_once(" (code ")?;
             request.error_outcome(code.parse().ok()?, text.to_owned())
         }
-        Fact::Nonsense { .. } => malformed(),
+        Fact::Nonsense { .. } => MaelstromClient::malformed_outcome(),
         Fact::GaveUp { .. } => request.timeout_outcome(),
         _ => return None,
     })
-}
-
-fn malformed() -> RequestOutcome {
-    RequestOutcome::Unknown(0, "malformed response".to_owned())
 }
 
 /// A [`MaelstromClient`], and the time at which it sends next.
@@ -154,7 +150,7 @@ impl TimedClient {
             }
             outcome
         });
-        self.complete(request, outcome.as_ref().unwrap_or(&malformed()));
+        self.complete(request, outcome.as_ref().unwrap_or(&MaelstromClient::malformed_outcome()));
         if let Ok(RequestOutcome::Failed(code, text) | RequestOutcome::Unknown(code, text)) = &mut outcome {
             *text = format!("{text} (code {code})");
         }

@@ -9,22 +9,12 @@ use super::own_invariants::OwnInvariants;
 use super::requirements::Requirement;
 use super::settings::{Settings, WorkloadKind};
 use super::{Actor, UserProgramProtocol, errors, names, value_conversion};
+use check::consistency::CounterAdditions;
 use serde_json::Value as Json;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use std::collections::BTreeMap;
 use workload::{KafkaLogChecker, LeaderByTerm, LogAnomaly, SuccessfulResponse};
-
-/// The outcome of an `add` request.
-#[derive(Clone, Copy, Debug)]
-enum AddRequestOutcome {
-    /// Requested but not acknowledged: it may have taken effect, or may do so later.
-    Pending,
-    /// Acknowledged at this time.
-    Acknowledged(Time),
-    /// Definitely failed, so it did not take effect.
-    Failed,
-}
 
 /// An element in a set workload. Integers are stored directly instead of as JSON text, because checking one read compares
 /// hundreds of them.
@@ -70,10 +60,9 @@ pub struct Monitor {
     health: ClusterHealth,
     /// Each client's pending request, and when it was sent.
     pending_requests: SortedMap<ActorId, (SharedRequest, Time)>,
-    /// The elements that clients have tried to add to the set, with their outcomes.
-    set_adds: BTreeMap<SetElement, AddRequestOutcome>,
-    /// The amount, client and outcome of each addition to the counter, in request order.
-    counter_adds: Vec<(i64, ActorId, AddRequestOutcome)>,
+    /// The elements that clients have tried to add to the set, and when each was acknowledged.
+    set_adds: BTreeMap<SetElement, Option<Time>>,
+    counter_adds: CounterAdditions,
     client_by_issued_id: BTreeMap<Arc<str>, ActorId>,
     lock_holder: Option<ActorId>,
     /// The clients that were granted the lock, or may have been, and have not been told that it is released.
@@ -99,7 +88,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             health: ClusterHealth::default(),
             pending_requests: SortedMap::new(),
             set_adds: BTreeMap::new(),
-            counter_adds: Vec::new(),
+            counter_adds: CounterAdditions::default(),
             client_by_issued_id: BTreeMap::new(),
             lock_holder: None,
             possible_lock_holders: SortedSet::new(),
@@ -219,8 +208,9 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
         match fact {
             Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::SometimesNodeRestarts),
             Fact::Fails { line, text } => {
-                let (location, error) =
-                    (errors::at_program_line_phrase(*line), errors::reword_error_with_hint(text));
+                let location = state.and_then(|actor| actor.node()?.panic_location());
+                let location = location.unwrap_or_else(|| errors::at_program_line_phrase(*line));
+                let error = errors::reword_error_with_hint(text);
                 report.violation(Invariant::NoProgramError, format!("{actor} stopped{location}: {error}"));
             }
             Fact::Asked { question, .. } => self.on_request(at, actor, question),
@@ -299,6 +289,11 @@ impl Convergence {
     }
 }
 
+/// The amount that an `add` request adds to a counter.
+fn delta(request: &SharedRequest) -> i64 {
+    request.input.first().and_then(Json::as_i64).unwrap_or_default()
+}
+
 /// Serialises a JSON value to text, so that it can be used as a key in a map or a set.
 fn to_json_text(value: &Json) -> Arc<str> {
     value.to_string().into()
@@ -314,12 +309,9 @@ impl Monitor {
         self.pending_requests.insert(client, (Arc::clone(request), at));
         match (self.workload, request.function, request.input.first()) {
             (task, "add", Some(value)) if task.is_set_workload() => {
-                self.set_adds.entry(SetElement::from_json(value)).or_insert(AddRequestOutcome::Pending);
+                self.set_adds.entry(SetElement::from_json(value)).or_default();
             }
-            (task, "add", Some(value)) if task.is_counter_workload() => {
-                let amount = value.as_i64().unwrap_or_default();
-                self.counter_adds.push((amount, client, AddRequestOutcome::Pending));
-            }
+            (task, "add", _) if task.is_counter_workload() => self.counter_adds.invoke(delta(request)),
             (WorkloadKind::Kafka, ..) => self.log_checker.record_invocation(request),
             (WorkloadKind::Lock, "release", _) if self.lock_holder == Some(client) => self.lock_holder = None,
             _ => {}
@@ -327,9 +319,9 @@ impl Monitor {
     }
 
     fn on_definite_failure(&mut self, client: ActorId) {
-        let Some((request, _)) = &self.pending_requests.get(&client).cloned() else { return };
-        if request.function == "add" {
-            self.record_add_outcome(client, request, AddRequestOutcome::Failed);
+        let Some((request, _)) = self.pending_requests.get(&client) else { return };
+        if request.function == "add" && self.workload.is_counter_workload() {
+            self.counter_adds.fail(delta(request));
         } else if self.workload == WorkloadKind::Kafka {
             self.log_checker.record_rejection(request);
         }
@@ -375,19 +367,6 @@ impl Monitor {
         }
     }
 
-    /// Records the outcome of a client's latest `add` request.
-    fn record_add_outcome(&mut self, client: ActorId, request: &SharedRequest, outcome: AddRequestOutcome) {
-        if self.workload.is_counter_workload() {
-            if let Some(last) = self.counter_adds.iter_mut().rev().find(|(_, sender, _)| *sender == client) {
-                last.2 = outcome;
-            }
-        } else if let Some(value) = request.input.first()
-            && matches!(outcome, AddRequestOutcome::Acknowledged(_))
-        {
-            self.set_adds.insert(SetElement::from_json(value), outcome);
-        }
-    }
-
     fn convergence(&self, client: ActorId) -> Convergence {
         let (lost_node, lost_at) = self.majority.lost_node(client).unzip();
         Convergence {
@@ -405,11 +384,14 @@ impl Monitor {
         output: &[Json],
         report: &mut MonitorReport,
     ) {
-        let client = completed.client;
+        let CompletedRequest { client, response_received_at: now, .. } = completed;
         match (self.workload, request.function, output.first()) {
-            (task, "add", _) if task.is_set_workload() || task.is_counter_workload() => {
-                let outcome = AddRequestOutcome::Acknowledged(completed.response_received_at);
-                self.record_add_outcome(client, request, outcome);
+            (task, "add", _) if task.is_set_workload() => {
+                self.set_adds
+                    .extend(request.input.first().map(|value| (SetElement::from_json(value), Some(now))));
+            }
+            (task, "add", _) if task.is_counter_workload() => {
+                self.counter_adds.acknowledge(delta(request), now.0)
             }
             (task, "read", Some(Json::Array(seen))) if task.is_set_workload() => {
                 self.check_returned_set_elements(completed, seen, report);
@@ -469,8 +451,8 @@ impl Monitor {
             report.violation(Invariant::NoFabricatedValues, sentence);
         }
         let convergence = self.convergence(client);
-        let lost = self.set_adds.iter().find(|(value, added)| {
-            matches!(added, AddRequestOutcome::Acknowledged(at) if convergence.must_see(*at, sent_at))
+        let lost = self.set_adds.iter().find(|(value, acknowledged_at)| {
+            acknowledged_at.is_some_and(|at| convergence.must_see(at, sent_at))
                 && returned.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
@@ -517,21 +499,8 @@ impl Monitor {
         if !convergence.must_see(Time::ZERO, sent_at) {
             return;
         }
-        let (mut min_sum, mut max_sum) = (0, 0);
-        for (value, _, added) in &self.counter_adds {
-            match added {
-                AddRequestOutcome::Acknowledged(at) if convergence.must_see(*at, sent_at) => {
-                    min_sum += value;
-                    max_sum += value;
-                }
-                AddRequestOutcome::Acknowledged(_) | AddRequestOutcome::Pending => {
-                    min_sum += value.min(&0);
-                    max_sum += value.max(&0);
-                }
-                AddRequestOutcome::Failed => {}
-            }
-        }
-        if !(min_sum..=max_sum).contains(&sum) {
+        let (min_sum, max_sum) = self.counter_adds.bounds(|at| convergence.must_see(Time(at), sent_at));
+        if !(min_sum..=max_sum).contains(&i128::from(sum)) {
             let expected = if min_sum == max_sum {
                 min_sum.to_string()
             } else {

@@ -401,6 +401,11 @@ impl Node {
         self.external.as_ref().map(|external| &external.reported)
     }
 
+    /// Where an external program has just panicked, as a phrase such as " at line 12 of raft.go".
+    pub(crate) fn panic_location(&self) -> Option<String> {
+        self.external.as_ref()?.panic_location()
+    }
+
     /// The program's in-memory state as a map, in any language.
     pub(crate) fn fields(&self) -> Value {
         if let Some(reported) = self.reported() {

@@ -15,7 +15,8 @@ use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 use yours::LAB;
 use yours::external::{self, Launcher, Process, ProcessInput, ProcessOutput, ProgramDescription};
 
-/// A node, the millisecond at which it prints, and the line. `exit` ends the process, and `send BODY` sends a message to n2.
+/// A node, the millisecond at which it prints, and the line. `exit` ends the process, `!TEXT` ends it with TEXT as the cause,
+/// and `send BODY` sends a message to n2.
 type Line<'a> = (u16, u64, &'a str);
 /// The time of a line that is printed after each restart.
 const ON_RESTART: u64 = u64::MAX;
@@ -57,6 +58,9 @@ impl Process for Script {
                     output.stdout_lines.push(format!(r#"{{"src":{},"dest":"n2","body":{body}}}"#, self.id))
                 }
                 None if line == "exit" => output.failure = Some("The program exited".to_owned()),
+                None if line.starts_with('!') => {
+                    output.failure = Some(format!("The program exited after writing “{}”", &line[1..]));
+                }
                 None => output.stderr.push(line),
             }
         }
@@ -167,6 +171,34 @@ fn a_violation_is_the_only_alarm_even_if_the_program_exits() {
     assert_eq!(json!(execution.report_document())["titles"]["guarantees"]["own-invariants"], "One vote");
     let (execution, count) = alarms("0 violation reports: good");
     assert!(count > 1 && execution.harm().unwrap().name == "Program error");
+}
+
+#[test]
+fn a_panic_is_located_in_the_programs_own_code() {
+    let go = "panic: boom\ngoroutine 7 [running]:\nlog.Panicf({0x1, 0x2})\n /go/src/log/log.go:439 +0x65\n\
+              6.5840/raft1.(*Raft).apply(...)\n C:/my labs/raft.go:12 +0x1d\nmain.main()\n /a/main.go:3\n!panic: boom";
+    let rust =
+        "thread 'main' panicked at src/log.rs:8:5:\nboom\n!thread 'main' panicked at src/log.rs:8:5: boom";
+    let python = "Traceback (most recent call last):\n  File \"/a/node.py\", line 9, in <module>\n    f()\n  \
+                  File \"/a/node.py\", line 4, in f\n  File \"/usr/lib/python3.11/os.py\", line 679, in get\nKeyError: 'x'";
+    for (stderr, start) in [
+        (go, "n1 stopped at line 12 of raft.go: "),
+        (rust, "n1 stopped at line 8 of log.rs: "),
+        (&format!("{python}\n!KeyError: 'x'"), "n1 stopped at line 4 of node.py: "),
+        (&format!("{python}\ngiving up\n!giving up"), "n1 stopped: "),
+    ] {
+        let run = scripted(&Vec::from_iter(stderr.lines().map(|line| (1, 500, line))), &[]);
+        let sentence = execute(&run).harm().unwrap().sentence.clone();
+        assert!(sentence.starts_with(start), "{sentence}");
+    }
+}
+
+#[test]
+fn a_story_does_not_blame_a_panic_on_an_unsynced_write() {
+    let run = scripted(&[(1, ON_RESTART, "exit")], &["100ms disk n1 wipe", "500ms restart n1"]);
+    let story = Story::tell(&run, execute(&run).harm().unwrap());
+    let text: String = story.steps.iter().map(|step| &*step.text).collect();
+    assert!(text.contains("n1 crashes, because the program exited"), "{text}");
 }
 
 #[test]

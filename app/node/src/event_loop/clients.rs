@@ -24,7 +24,7 @@ const MIN_ACHIEVED_RATE_FRACTION: f64 = 0.75;
 /// The state of one client.
 pub(super) struct ClientState {
     participant_index: ParticipantIndex,
-    process_id: u64,
+    identity: ClientIdentity,
     workload_client: MaelstromClient,
     pending_request: Option<PendingRequest>,
     /// The number of requests that the client has sent, which is also the `msg_id` of the latest one.
@@ -46,13 +46,18 @@ pub(super) struct PendingRequest {
 }
 
 impl ClientState {
-    pub(super) fn new(config: &RunConfig, client_index: u32, participant_index: ParticipantIndex) -> Self {
+    pub(super) fn new(
+        config: &RunConfig,
+        client_index: u32,
+        participant_index: ParticipantIndex,
+        identity: ClientIdentity,
+    ) -> Self {
         let short = |number: u32| u16::try_from(number).unwrap_or(u16::MAX);
         let workload_client =
             MaelstromClient::new(config.workload, short(client_index), short(config.clients), config.asked);
         Self {
             participant_index,
-            process_id: client_index.into(),
+            identity,
             workload_client,
             pending_request: None,
             sent_message_count: 0,
@@ -120,9 +125,8 @@ impl EventLoop<'_> {
     /// Gives a client a new process ID in the history, as Jepsen does after a crash. A Kafka client also forgets its assigned
     /// logs and offsets, unless it has started its final polls.
     pub(super) fn restart_client(&mut self, client_index: usize) {
-        let client_count = self.clients.len() as u64;
         let client = &mut self.clients[client_index];
-        client.process_id += client_count;
+        client.identity.restart();
         client.workload_client.restart();
     }
 
@@ -131,9 +135,6 @@ impl EventLoop<'_> {
     pub(super) fn send_final_read(&mut self, client_index: usize) {
         if self.clients[client_index].pending_request.is_some() {
             return;
-        }
-        if self.clients[client_index].workload_client.will_rewind() {
-            self.restart_client(client_index);
         }
         if let Some(request) =
             self.clients[client_index].workload_client.next_final_read(&self.kafka_generator)
@@ -148,14 +149,10 @@ impl EventLoop<'_> {
         worker.sent_message_count += 1;
         let (message_id, name) = (worker.sent_message_count, worker.participant_index);
         // A client's process changes after an unknown outcome, but final reads must still cover every node.
-        let node = (if is_final_read { client_index as u64 } else { worker.process_id }
+        let node = (if is_final_read { client_index as u64 } else { worker.identity.process_id }
             % self.nodes.len() as u64) as ParticipantIndex;
-        let asker = ClientIdentity {
-            process_id: worker.process_id,
-            name: &self.participant_names[name as usize],
-            is_final_read,
-        };
-        let request_record_index = self.history.record_invocation(now, asker, node, &request);
+        let request_record_index =
+            self.history.record_invocation(now, &mut worker.identity, node, &request, is_final_read);
         let mut body = request.body.clone();
         body["msg_id"] = message_id.into();
         self.kafka_log_checker.record_invocation(&request);
@@ -211,7 +208,7 @@ impl EventLoop<'_> {
                 let error = workload::stable_error_to_display_text(&error);
                 let sentence = format!("sent a client an invalid response: {error}");
                 self.record_finding("answer", Some(from), sentence, Some(truncated_body(body)));
-                (RequestOutcome::Unknown(0, "malformed response".to_owned()), None)
+                (MaelstromClient::malformed_outcome(), None)
             });
         if let Some(flaw) = flaw {
             let line = (flaw == ToleratedFlaw::DuplicateElement).then(|| truncated_body(body));
@@ -257,19 +254,17 @@ impl EventLoop<'_> {
     fn complete_request(&mut self, client_index: usize, pending: &PendingRequest, answer: &RequestOutcome) {
         let now = self.elapsed_ns();
         let worker = &mut self.clients[client_index];
-        let asker = ClientIdentity {
-            process_id: worker.process_id,
-            name: &self.participant_names[worker.participant_index as usize],
-            is_final_read: pending.is_final_read,
-        };
-        self.history.record_completion(now, asker, pending.request_record_index, &pending.request, answer);
+        self.history.record_completion(
+            now,
+            &mut worker.identity,
+            pending.request_record_index,
+            &pending.request,
+            answer,
+        );
         if let Some(commit) =
             worker.workload_client.complete(&mut self.kafka_generator, &pending.request, answer)
         {
             return self.send_request(client_index, commit, pending.is_final_read);
-        }
-        if matches!(answer, RequestOutcome::Unknown(..)) {
-            self.restart_client(client_index);
         }
         match self.phase {
             RunPhase::RunningWorkload if self.all_clients_busy_since.is_some() => self.send_next_request(now),

@@ -31,7 +31,7 @@
 //!
 //! Reading a value that was never written, or whose write failed, violates every guarantee in the table. Reading a
 //! value whose write is invoked only later violates the real-time guarantees (regular, bounded staleness, no lost
-//! write). The others ignore real time, so [`reorder`] reorders such a history for them. An [`IncrementalConsistencyChecker`] cannot see the
+//! write). The others ignore real time, so `reorder` reorders such a history for them. An [`IncrementalConsistencyChecker`] cannot see the
 //! future and treats the value as never written.
 
 mod appends;
@@ -58,6 +58,8 @@ pub use full_check::{ConsistencyCheck, ConsistencyResult, ConsistencyWitness, su
 pub use incremental::{GuaranteeStatus, IncrementalConsistencyChecker};
 pub use proof::CounterexampleSearch;
 pub use recency::Staleness;
+#[doc(hidden)]
+pub use sums::CounterAdditions;
 
 use crate::names::Guarantee;
 use crate::proof::ViolationProof;

@@ -44,17 +44,54 @@ struct CounterRead {
     allowed_range: SumBounds,
 }
 
+/// The additions to a counter, which bound what a read may return. The `yours` lab's monitor uses it too.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct CounterAdditions {
+    /// Running totals of the acknowledged additions, one entry per addition in completion order. Each is (when it was
+    /// acknowledged, exact sum so far, range of that sum if any of those additions may be left out).
+    prefix_sums: Vec<(u64, SumBounds, SumBounds)>,
+    /// The least and the most that the additions which have not failed can contribute, if each may or may not take effect.
+    possible: SumBounds,
+}
+
+impl CounterAdditions {
+    /// Records that a client has requested an addition.
+    pub fn invoke(&mut self, delta: i64) {
+        self.possible = self.possible.plus(SumBounds::of_uncertain_addition(delta.into()));
+    }
+
+    /// Records that a requested addition definitely took no effect.
+    pub fn fail(&mut self, delta: i64) {
+        self.possible = self.possible.minus(SumBounds::of_uncertain_addition(delta.into()));
+    }
+
+    /// Records that a requested addition was acknowledged. `at` is a time or a history position, and must not decrease.
+    pub fn acknowledge(&mut self, delta: i64, at: u64) {
+        let (_, certain, possible) = self.prefix_sums.last().copied().unwrap_or_default();
+        self.prefix_sums.push((
+            at,
+            certain.plus(SumBounds::of_certain_addition(delta.into())),
+            possible.plus(SumBounds::of_uncertain_addition(delta.into())),
+        ));
+    }
+
+    /// The least and the most that a read may return. `must_see` says whether the read must count an addition that was
+    /// acknowledged at a given moment. If so, it must count all earlier ones too.
+    pub fn bounds(&self, must_see: impl Fn(u64) -> bool) -> (i128, i128) {
+        let due = self.prefix_sums.partition_point(|(at, ..)| must_see(*at));
+        let (_, certain, possible) = self.prefix_sums[..due].last().copied().unwrap_or_default();
+        let SumBounds { min, max } = certain.plus(self.possible.minus(possible));
+        (min, max)
+    }
+}
+
 /// Checks that each counter read is within its bounds. Additions acknowledged before the read began must count.
 /// Pending, indeterminate and concurrent ones may or may not. This is Jepsen's counter checker, extended to additions
 /// of either sign.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CounterBoundsChecker {
-    /// Running totals of the acknowledged additions, one entry per addition in completion order. Each is (completion position,
-    /// exact sum so far, range of that sum if any of those additions may be left out).
-    addition_prefix_sums: Vec<(u64, SumBounds, SumBounds)>,
-    /// The least and the most that the pending and indeterminate additions can contribute to the counter, given that each may or
-    /// may not take effect.
-    pending_addition_bounds: SumBounds,
+    additions: CounterAdditions,
     reads: Vec<CounterRead>,
 }
 
@@ -64,8 +101,7 @@ impl CounterBoundsChecker {
         if let Some(CounterCall::Add(delta)) =
             to_call_ignoring_outcome(&CounterModel, &history.operations()[op_index as usize])
         {
-            self.pending_addition_bounds =
-                self.pending_addition_bounds.plus(SumBounds::of_uncertain_addition(delta.into()));
+            self.additions.invoke(delta);
         }
     }
 
@@ -84,21 +120,11 @@ impl CounterBoundsChecker {
             to_call_ignoring_outcome(&CounterModel, operation),
             to_call_unless_failed(&CounterModel, operation),
         ) {
-            (Some(CounterCall::Add(delta)), Some(_)) => {
-                let delta = i128::from(delta);
-                self.pending_addition_bounds =
-                    self.pending_addition_bounds.minus(SumBounds::of_uncertain_addition(delta));
-                let (_, certain, possible) = self.addition_prefix_sums.last().copied().unwrap_or_default();
-                let (certain, possible) = (
-                    certain.plus(SumBounds::of_certain_addition(delta)),
-                    possible.plus(SumBounds::of_uncertain_addition(delta)),
-                );
-                self.addition_prefix_sums.push((position, certain, possible));
-            }
+            (Some(CounterCall::Add(delta)), Some(_)) => self.additions.acknowledge(delta, position),
             (Some(CounterCall::Add(delta)), None) => {
                 // The addition failed, so tighten the bounds of the reads that overlapped it.
                 let allowed_range = SumBounds::of_uncertain_addition(delta.into());
-                self.pending_addition_bounds = self.pending_addition_bounds.minus(allowed_range);
+                self.additions.fail(delta);
                 for read in
                     self.reads.iter_mut().rev().take_while(|read| read.completed_at > operation.invoked)
                 {
@@ -107,18 +133,12 @@ impl CounterBoundsChecker {
                 }
             }
             (_, Some(CounterCall::Read(Some(seen)))) => {
-                let before =
-                    self.addition_prefix_sums.partition_point(|(answered, ..)| *answered < operation.invoked);
-                let at_most = self.addition_prefix_sums.last().copied().unwrap_or_default().2;
-                let (_, certain, possible) = before
-                    .checked_sub(1)
-                    .map_or_else(Default::default, |last| self.addition_prefix_sums[last]);
-                let allowed_range = certain.plus(at_most.minus(possible)).plus(self.pending_addition_bounds);
+                let (min, max) = self.additions.bounds(|acknowledged| acknowledged < operation.invoked);
                 let read = CounterRead {
                     op_index,
                     completed_at: position,
                     returned_value: seen.into(),
-                    allowed_range,
+                    allowed_range: SumBounds { min, max },
                 };
                 read.check_bounds(position, violations);
                 self.reads.push(read);

@@ -381,15 +381,17 @@ pub(super) async fn add_crashes(
     let aborts: Vec<Beat> = aborts
         .take(MAX_FAULTS_IN_DETAIL)
         .map(|it| {
-            Beat::new(
-                it.event,
-                Purpose::Fault,
-                it.sentence.to_string().replacen(
-                    " aborts: ",
-                    " crashes before its latest write is durable, because ",
+            // A node with a faulty disk can also stop for another reason, such as a panic, which need not lose a write.
+            let text = it
+                .sentence
+                .to_string()
+                .replacen(
+                    " aborts: its disk",
+                    " crashes before its latest write is durable, because its disk",
                     1,
-                ),
-            )
+                )
+                .replacen(" aborts: ", " crashes, because ", 1);
+            Beat::new(it.event, Purpose::Fault, text)
         })
         .collect();
     beats.extend(aborts);

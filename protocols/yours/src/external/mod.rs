@@ -17,6 +17,7 @@
 //! | `node` | the actor: Maelstrom's protocol, alarms and the `disk` service |
 //! | `report`, `state` | the lines on standard error that have a meaning, and the state that they build up |
 //! | `monitor`, `raft` | named violations, and Raft's checks across nodes |
+//! | `stack_trace` | the file and line of a panic |
 //! | `label` | the labels of messages |
 
 mod description;
@@ -29,6 +30,7 @@ mod process;
 mod raft;
 mod recording;
 pub(crate) mod report;
+mod stack_trace;
 pub(crate) mod state;
 
 pub use description::ProgramDescription;

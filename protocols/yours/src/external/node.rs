@@ -214,14 +214,26 @@ impl ExternalNode {
             }
             Err(NodeHaltReason::Failure(sentence)) => {
                 let sentence = sentence.trim_end_matches('.');
-                context.rule("error", || "stops, because its program failed".to_owned());
-                context.assert_or_abort(false, || sentence.to_owned());
-context.report_fact(Fact::Fails { line: 0, text: sentence.into() });
-}
+                let location = self.panic_location().unwrap_or_default();
+                context.rule("error", || format!("stops, because its program failed{location}"));
+                // A story quotes this reason after "because".
+                context.assert_or_abort(false, || {
+                    sentence.strip_prefix("The ").map_or_else(|| sentence.to_owned(), |rest| format!("the {rest}"))
+                });
+                // The fact is hashed, so it cannot gain the location.
+                context.report_fact(Fact::Fails { line: 0, text: sentence.into() });
+            }
             Err(NodeHaltReason::OutputUnavailable(reason)) => context.halt_run(&format!(
                 "the program is needed to continue, because {reason}. Open the run with “potholes FILE --bin PROGRAM”"
             )),
         }
+    }
+
+    /// Where the program panicked in its latest step, as a phrase such as " at line 12 of raft.go".
+    pub fn panic_location(&self) -> Option<String> {
+        let output = &self.history.latest()?.output;
+        let (file, line) = super::stack_trace::locate(&output.stderr, output.failure.as_ref()?)?;
+        Some(format!(" at line {line} of {file}"))
     }
 
     fn run_program_step(

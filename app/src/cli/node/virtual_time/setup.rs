@@ -1,6 +1,6 @@
 //! Translates the options of `potholes node` into a run of the `yours` lab.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ::node::{FaultKind, FaultSchedule, FaultTargets, LatencyDistributionKind, RunConfig, ScheduledFault};
@@ -169,12 +169,7 @@ fn fault_commands(fault: &ScheduledFault) -> Vec<String> {
 
 /// Returns the two-sided partitions that together block these links. Only a ring needs more than one.
 fn sides(links: &BTreeSet<(u32, u32)>) -> BTreeSet<[Vec<u32>; 2]> {
-    let mut by_unreachable: BTreeMap<Vec<u32>, Vec<u32>> = BTreeMap::new();
-    for node in BTreeSet::from_iter(links.iter().map(|(node, _)| *node)) {
-        let unreachable = links.range((node, 0)..=(node, u32::MAX)).map(|(_, other)| *other);
-        by_unreachable.entry(unreachable.collect()).or_default().push(node);
-    }
-    by_unreachable
+    FaultTargets::nodes_by_unreachable(links)
         .into_iter()
         .map(|(one, other)| if one < other { [one, other] } else { [other, one] })
         .collect()
