@@ -47,7 +47,7 @@ fn why_highlights_the_causes() {
     let steps = state.playback.explain_event(event);
     let told: Vec<&str> = steps.iter().map(|step| step.sentence.as_str()).collect();
     assert!(told[0].contains("becomes the leader"), "{told:?}");
-    assert!(told.iter().any(|sentence| sentence.contains("each send a vote response")), "{told:?}");
+    assert!(told.iter().any(|sentence| sentence.contains("each send a RequestVote reply")), "{told:?}");
     assert!(told.iter().any(|sentence| sentence.contains("starts an election")), "{told:?}");
     assert!(told.iter().any(|sentence| sentence.contains("crash")), "{told:?}");
     window.get_by_label_contains("happened before this event");

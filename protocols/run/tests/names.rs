@@ -52,6 +52,56 @@ fn a_run_file_with_aliases_equals_the_one_with_ids() {
 }
 
 #[test]
+fn a_message_is_shown_and_dropped_by_its_name_in_the_paper() {
+    for (lab, paper_name, released_names) in [
+        ("raft", "RequestVote", &["vote", "request-vote"][..]),
+        ("raft", "AppendEntries", &["append", "append-entries"]),
+        ("paxos", "Promise", &["promise"]),
+        ("2pc", "PREPARE", &["prepare"]),
+        ("log", "Produce", &["send"]),
+        ("log", "Fetch", &["fetch"]),
+    ] {
+        let lab = catalog::lab(lab).unwrap();
+        let dropping = |name: &str| {
+            let (id, revision) = (lab.about().id, lab.about().revision);
+            let text =
+                format!("potholes 1\nlab {id} {revision}\nfor 2s\nat 0s drop next 1 *->* {name}\nshown 0s\n");
+            Run::parse(&text, catalog::LABS).unwrap_or_else(|wrong| panic!("{wrong}")).run
+        };
+        let run = dropping(paper_name);
+        for name in released_names {
+            assert_eq!(dropping(name), run, "{name}");
+        }
+        let command = &run.commands[0].command;
+        assert!(command.to_string().ends_with(released_names[0]), "files are written with IDs");
+        assert!(lab.names().format_with_aliases(command).ends_with(paper_name));
+
+        let mut execution = RunExecution::new(&run);
+        while !execution.poll_run_ended(10_000) {}
+        let trace = execution.trace();
+        let lost = trace.story.arrows.iter().find(|arrow| arrow.end.is_lost()).expect(paper_name);
+        let title = lab.names().title(NameKind::Message, trace.story.kinds[usize::from(lost.kind)]);
+        assert_eq!(title.split(' ').next(), Some(paper_name));
+    }
+}
+
+#[test]
+fn every_spelling_of_a_message_selects_that_message() {
+    let kind = NameKind::Message;
+    for lab in catalog::LABS {
+        let names = lab.names();
+        for name in names.lab_specific_names().iter().filter(|name| name.kind() == kind) {
+            let id = name.id();
+            for word in [id, names.alias_or_id(kind, id)].into_iter().chain(name.user_facing_alias()) {
+                let mut command = parse_timed_command(&format!("1s drop n1->n2 {word}")).expect(word).command;
+                names.resolve_aliases(&mut command);
+                assert_eq!(command.to_string(), format!("drop n1→n2 {id}"), "{}: {word}", lab.about().id);
+            }
+        }
+    }
+}
+
+#[test]
 fn an_edited_command_list_is_stored_with_ids() {
     let mut playback = Playback::new(lock(""));
     playback.set_commands(vec![parse_timed_command("1s set no_fencing=on").unwrap()]);

@@ -11,7 +11,7 @@ pub type SlotVotes = Arc<[(Slot, AcceptedValue)]>;
 #[bytes(48)]
 pub enum Message {
     /// Phase 1a: asks an acceptor to reject lower ballots and to report its votes from slot `from` on.
-    #[says("prepare {ballot}")]
+    #[says("Prepare {ballot}")]
     #[detail("prepare request for ballot {ballot}, covering all slots from {from} onwards")]
     #[asks]
     Prepare { ballot: Ballot, from: Slot },
@@ -21,13 +21,13 @@ pub enum Message {
     #[bytes(wire_size_bytes(votes))]
     Promise { ballot: Ballot, votes: SlotVotes },
     /// Phase 2a: asks an acceptor to accept a value for a slot.
-    #[says("accept {}", payload.short_label())]
+    #[says("Accept {}", payload.short_label())]
     #[detail("accept request for “{}” in slot {slot}, ballot {ballot}", payload.short_label())]
     #[asks]
     #[bytes(112)]
     Accept { ballot: Ballot, slot: Slot, payload: SlotValue },
     /// Phase 2b: confirms that the acceptor has durably accepted the value.
-    #[says("accepted")]
+    #[says("Accepted")]
     #[detail("accepted the proposal for slot {slot} in ballot {ballot}")]
     Accepted { ballot: Ballot, slot: Slot },
     /// The response to a message whose ballot is below the acceptor's promise.
@@ -70,14 +70,14 @@ fn wire_size_bytes(votes: &SlotVotes) -> u32 {
     u32::try_from(48 + 64 * votes.len()).unwrap_or(u32::MAX)
 }
 
-/// Returns the short label of a `Promise` message: `promise`, `promise: milk` or `promise: 3 values`. The label leaves out the
+/// Returns the short label of a `Promise` message: `Promise`, `Promise: milk` or `Promise: 3 values`. The label leaves out the
 /// values in `votes` that are already known to be chosen.
 fn promise_message_label(votes: &SlotVotes) -> String {
     let open: Vec<_> = votes.iter().filter(|(_, vote)| !vote.chosen).collect();
     match open[..] {
-        [] => "promise".to_owned(),
-        [(_, vote)] => format!("promise: {}", vote.payload.short_label()),
-        _ => format!("promise: {} values", open.len()),
+        [] => "Promise".to_owned(),
+        [(_, vote)] => format!("Promise: {}", vote.payload.short_label()),
+        _ => format!("Promise: {} values", open.len()),
     }
 }
 

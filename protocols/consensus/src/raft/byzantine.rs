@@ -82,7 +82,7 @@ mod tests {
         use sim::Message as _;
         let n3 = ActorId::node(3);
         let bent = tamper_with_message(&append(), "equivocate", n3).unwrap();
-        assert_eq!((bent.term, bent.label()), (Term(1), "append no-milk".to_owned()));
+        assert_eq!((bent.term, bent.label()), (Term(1), "AppendEntries no-milk".to_owned()));
         assert!(tamper_with_message(&append(), "equivocate", ActorId::node(2)).is_none());
         assert!(tamper_with_message(&append(), "swap", ActorId::node(2)).is_some());
         let denied = Message { term: Term(4), body: MessageBody::VoteReply { granted: false } };

@@ -46,8 +46,8 @@ pub enum MessageBody {
     #[named(if entries.is_empty() { "heartbeat" } else { "append" })]
     #[says("{}", match &entries[..] {
         [] => "heartbeat".to_owned(),
-        [one] => format!("append {}", one.payload.short_label()),
-        many => format!("{} entries", many.len()),
+        [one] => format!("AppendEntries {}", one.payload.short_label()),
+        many => format!("AppendEntries ({})", many.len()),
     })]
     #[detail("{}; commit index {committed}", describe_append(*previous, entries))]
     #[asks]
@@ -94,7 +94,7 @@ pub enum MessageBody {
         round: u64,
     },
     /// InstallSnapshot (§7), sent as a single message.
-    #[says("snapshot {}", snapshot.last.index)]
+    #[says("InstallSnapshot {}", snapshot.last.index)]
     #[detail("InstallSnapshot up to {}", describe_entry(snapshot.last))]
     #[asks]
     #[bytes(wire_size_bytes(128, snapshot.store.values().count()))]
@@ -242,7 +242,7 @@ mod tests {
             append.detail(),
             "AppendEntries with entry 2 of term 1, following entry 1 of term 1; commit index 1"
         );
-        assert_eq!((append.label(), append.kind()), ("append no-op".to_owned(), "append"));
+        assert_eq!((append.label(), append.kind()), ("AppendEntries no-op".to_owned(), "append"));
         let vote =
             Message { term: Term(2), body: MessageBody::Vote { last: EntryId::ZERO, transfer: false } };
         assert_eq!(vote.label(), "RequestVote 2");

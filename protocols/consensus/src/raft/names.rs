@@ -138,18 +138,26 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::field("transfer", "Leadership transfer target"),
     Name::field("joining", "Node catching up"),
     Name::field("believes", "Last known leader").with_alias("known-leader"),
-    Name::message("prevote", "pre-vote request"),
-    Name::message("prevoted", "pre-vote response").with_alias("prevote-response"),
-    Name::message("vote", "vote request").with_alias("request-vote"),
-    Name::message("voted", "vote response").with_alias("vote-response"),
-    Name::message("append", "AppendEntries request").with_alias("append-entries"),
+    Name::message("prevote", "PreVote request").with_paper_name("PreVote"),
+    Name::message("prevoted", "PreVote reply").with_alias("prevote-response").with_paper_name("PreVoteReply"),
+    Name::message("vote", "RequestVote message").with_alias("request-vote").with_paper_name("RequestVote"),
+    Name::message("voted", "RequestVote reply")
+        .with_alias("vote-response")
+        .with_paper_name("RequestVoteReply"),
+    Name::message("append", "AppendEntries request")
+        .with_alias("append-entries")
+        .with_paper_name("AppendEntries"),
     Name::message("heartbeat", "heartbeat"),
-    Name::message("matched", "AppendEntries acknowledgement").with_alias("append-ok"),
-    Name::message("refused", "AppendEntries rejection").with_alias("append-rejected"),
-    Name::message("snapshot", "InstallSnapshot request"),
-    Name::message("timeout-now", "TimeoutNow request"),
-    Name::message("add", "request to add a node"),
-    Name::message("remove", "request to remove a node"),
+    Name::message("matched", "AppendEntries acknowledgement")
+        .with_alias("append-ok")
+        .with_paper_name("AppendEntriesOk"),
+    Name::message("refused", "AppendEntries rejection")
+        .with_alias("append-rejected")
+        .with_paper_name("AppendEntriesRejected"),
+    Name::message("snapshot", "InstallSnapshot request").with_paper_name("InstallSnapshot"),
+    Name::message("timeout-now", "TimeoutNow request").with_paper_name("TimeoutNow"),
+    Name::message("add", "AddServer request").with_paper_name("AddServer"),
+    Name::message("remove", "RemoveServer request").with_paper_name("RemoveServer"),
     Name::message("transfer", "leadership transfer request"),
     Name::role("leader", "leader"),
     Name::role("follower", "follower"),

@@ -151,8 +151,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::field("coordinates", "Coordinating"),
     Name::field("knows", "Causal context").with_alias("context"),
     // Messages
-    Name::message("get", "read request"),
-    Name::message("put", "write request"),
+    Name::message("get", "get request"),
+    Name::message("put", "put request"),
     Name::message("del", "delete request"),
     Name::message("forward", "forwarded request"),
     Name::message("reply", "response"),

@@ -94,6 +94,17 @@ pub enum BrokerResponse {
 }
 
 impl BrokerRequest {
+    /// Returns the text that the cluster diagram shows for this request. `label` names the client's call instead, as in
+    /// `send milk`, and is part of the trace hash.
+    fn short_label(&self) -> String {
+        match self {
+            Self::Send { value, .. } => format!("Produce {value}"),
+            Self::Commit { partition, offset, .. } => format!("OffsetCommit {offset} (p{partition})"),
+            Self::End { .. } => format!("EndTxn {}", self.label()),
+            _ => self.label(),
+        }
+    }
+
     /// Describes the request in full, for the inspector.
     fn describe(&self, partition: u16) -> String {
         match self {
@@ -168,7 +179,7 @@ impl BrokerResponse {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 pub enum Message {
     #[named(ask.kind())]
-    #[says("{}", ask.label())]
+    #[says("{}", ask.short_label())]
     #[detail("request {}: {}", strip_incarnation_bits(*number), ask.describe(*partition))]
     #[asks]
     #[routine(ask.routine())]
@@ -206,14 +217,14 @@ pub enum Message {
     )]
     Differs { partition: u16, epoch: u64, number: u64, last: u64, end: u64 },
     /// A broker's heartbeat, with its incarnation (`life`) and the version of its metadata.
-    #[says("heartbeat")]
+    #[says("BrokerHeartbeat")]
     #[detail("broker heartbeat (incarnation {life}, metadata version {version})")]
     #[asks]
     #[routine]
     Heartbeat { life: u32, version: u64 },
     /// A leader asks the controller to make `in_sync` the partition's in-sync replicas (ISR), giving each member's incarnation
     /// number. `version` is the version of the partition's metadata on which the proposal is based.
-    #[says("ISR {}", join_node_ids(in_sync.keys()))]
+    #[says("AlterPartition {}", join_node_ids(in_sync.keys()))]
     #[detail("asks to set the in-sync replicas of partition p{partition} to {}, based on version {version}", sim::kit::join_as_prose_list(in_sync.keys()))]
     #[asks]
     Propose { partition: u16, version: u64, in_sync: Arc<SortedMap<ActorId, u32>> },

@@ -147,20 +147,26 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::field("transaction", "Open transaction"),
     Name::field("record", "Current record"),
     // Messages
-    Name::message("send", "produce request"),
+    Name::message("send", "Produce request").with_paper_name("Produce"),
     Name::message("poll", "poll request"),
-    Name::message("join", "JoinGroup request"),
-    Name::message("alive", "consumer heartbeat").with_alias("consumer-heartbeat"),
-    Name::message("commit", "offset commit"),
+    Name::message("join", "JoinGroup request").with_paper_name("JoinGroup"),
+    Name::message("alive", "consumer Heartbeat")
+        .with_alias("consumer-heartbeat")
+        .with_paper_name("Heartbeat"),
+    Name::message("commit", "OffsetCommit request").with_paper_name("OffsetCommit"),
     Name::message("begin", "request to begin a transaction"),
-    Name::message("end", "request to end a transaction"),
-    Name::message("mark", "transaction marker").with_alias("marker"),
+    Name::message("end", "EndTxn request").with_paper_name("EndTxn"),
+    Name::message("mark", "WriteTxnMarkers request").with_alias("marker").with_paper_name("WriteTxnMarkers"),
     Name::message("reply", "response"),
-    Name::message("fetch", "fetch request"),
-    Name::message("records", "fetch response"),
-    Name::message("differs", "truncation notice").with_alias("truncate"),
-    Name::message("heartbeat", "broker heartbeat"),
-    Name::message("propose", "ISR change request").with_alias("alter-isr"),
+    Name::message("fetch", "Fetch request").with_paper_name("Fetch"),
+    Name::message("records", "Fetch response").with_paper_name("FetchResponse"),
+    Name::message("differs", "DivergingEpoch response")
+        .with_alias("truncate")
+        .with_paper_name("DivergingEpoch"),
+    Name::message("heartbeat", "BrokerHeartbeat request").with_paper_name("BrokerHeartbeat"),
+    Name::message("propose", "AlterPartition request")
+        .with_alias("alter-isr")
+        .with_paper_name("AlterPartition"),
     Name::message("map", "metadata update").with_alias("metadata"),
     // Roles
     Name::role("leader", "leader"),

@@ -92,16 +92,17 @@ impl DisplayNames {
         }
     }
 
-    /// Returns the ID's alias, or the ID if it has none. Use this wherever a user may have to type the name.
+    /// Returns the ID's alias, or the ID if it has none. Use this wherever a user may have to type the name. For a message
+    /// that has a name from its paper, such as `RequestVote`, returns that name.
     pub fn alias_or_id(self, kind: NameKind, id: &str) -> &str {
-        self.get(kind, id).and_then(Name::user_facing_alias).unwrap_or(id)
+        self.get(kind, id).and_then(|name| name.paper_name().or(name.user_facing_alias())).unwrap_or(id)
     }
 
-    /// The ID that a typed word stands for. Any word that is not an alias is returned unchanged.
+    /// The ID that a typed word stands for. Any word that is neither an alias nor a paper's name is returned unchanged.
     pub fn id_for_alias(self, kind: NameKind, word: &str) -> &str {
-        let is_in_force = |name: &&Name| self.alias_or_id(kind, name.id) == word;
+        let is_in_force = |name: &&Name| self.get(kind, name.id) == Some(*name);
         self.entries_of_kind(kind)
-            .filter(|name| name.alias == word)
+            .filter(|name| name.user_facing_alias() == Some(word) || name.paper_name() == Some(word))
             .find(is_in_force)
             .map_or(word, |name| name.id)
     }

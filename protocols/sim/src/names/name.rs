@@ -60,6 +60,9 @@ enum NameDetails {
     LabCommand {
         sentence_template: &'static str,
     },
+    Message {
+        paper_name: &'static str,
+    },
     HigherIsBetter,
 }
 
@@ -184,6 +187,25 @@ impl Name {
     /// Adds an alias that users see and may type, for an ID that is not the standard term.
     pub const fn with_alias(self, alias: &'static str) -> Self {
         Self { alias, ..self }
+    }
+
+    /// Gives a message the one-word name that its paper or real system uses, such as `RequestVote`. Commands are displayed with
+    /// this name, and accept it as well as the ID and the alias.
+    ///
+    /// # Panics
+    /// At compile time, if this is not a message.
+    #[doc(hidden)]
+    pub const fn with_paper_name(self, paper_name: &'static str) -> Self {
+        assert!(matches!(self.kind, NameKind::Message), "only a message has a paper name");
+        Self { detail: NameDetails::Message { paper_name }, ..self }
+    }
+
+    /// The name that [`Name::with_paper_name`] set, if any.
+    pub(super) fn paper_name(&self) -> Option<&'static str> {
+        match self.detail {
+            NameDetails::Message { paper_name } => Some(paper_name),
+            _ => None,
+        }
     }
 
     /// Names the corresponding setting of a real system or paper: "Kafka: min.insync.replicas".

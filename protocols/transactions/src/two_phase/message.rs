@@ -84,7 +84,7 @@ pub enum Message {
     #[asks]
     Prepare { id: TransactionId, ticket: u64, writers: Arc<[ActorId]> },
     #[named("vote")]
-    #[says("vote {vote}")]
+    #[says("VOTE {vote}")]
     #[detail("vote {vote} on transaction {id}")]
     Voted { id: TransactionId, vote: Vote },
     /// Tells a participant the outcome of transaction `id`: COMMIT if `commit` is true, and otherwise ABORT.
