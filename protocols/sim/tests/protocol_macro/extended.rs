@@ -65,7 +65,7 @@ impl Actor {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         let (op, output) = match message {
             Message::Write { op, value } => {
-                context.rule("write", || format!("{PRIMARY} acknowledges {value}"));
+                context.rule("write", || format!("acknowledges {value}"));
                 if !context.settings().potholes.discard_writes {
                     self.value = self.value.max(Some(value));
                 }
@@ -99,7 +99,7 @@ fn read(context: &mut Context<'_>) -> OperationId {
     } else {
         (PRIMARY, "the primary")
     };
-    context.rule("read", || format!("c1 reads from {role}"));
+    context.rule("read", || format!("reads from {role}"));
     let op = context.invoke_operation("read", "", [], "read".into());
     context.send(replica, Message::Read { op });
     op
