@@ -29,6 +29,7 @@ mod instruments;
 mod notes;
 mod pages;
 mod pasted;
+mod recording;
 mod released;
 mod runaways;
 mod saved;
