@@ -1,4 +1,4 @@
-//! Services, read-only clients, and the Kafka rules that apply only without faults.
+//! Services, read-only clients, the checks of sets, counters and IDs, and the Kafka rules that apply only without faults.
 
 use sim::chaos::ChaosLevel;
 use sim::code::ProgramSource;
@@ -128,4 +128,39 @@ fn a_duplicate_in_a_log_is_a_violation_only_without_faults() {
     assert!(violation(&run(code, 2, &settings, &requests)).contains("already at offset 0"));
     let commands = [&["100ms link all duplicate 100% for 1s"][..], &requests].concat();
     assert_eq!(violation(&run(code, 2, &settings, &commands)), "");
+}
+
+/// The first violation when every node acknowledges writes, and answers other requests with the fields in `result`.
+fn violation_with_fixed_result(workload: &str, result: &str, requests: &[&str]) -> String {
+    let code = format!(
+        r#"fn request(r) {{ if r.type == "add" {{ reply(r, #{{}}); }} else {{ reply(r, #{{ {result} }}); }} }}"#
+    );
+    // The last command keeps the run from going quiet.
+    let commands = [requests, &["6s redraw 1"]].concat();
+    violation(&run(&code, 5, &[&format!("workload={workload}"), "load=off", "settle=2s"], &commands))
+}
+
+#[test]
+fn a_read_must_include_old_additions_and_may_include_recent_ones() {
+    let requests = ["100ms add c1 5", "3s add c2 2", "4s read c3"];
+    for (workload, value, expected) in [
+        ("g-set", "[5]", ""),
+        ("g-set", "[2, 5]", ""),
+        ("g-set", "[2]", "the value 5 was acknowledged, but it is missing from n3's response to c3's read"),
+        ("g-set", "[5, 9]", "n3 returned the value 9 to c3, but no client ever added that value"),
+        ("g-counter", "5", ""),
+        ("g-counter", "7", ""),
+        ("g-counter", "4", "c3 read 4 from n3, but the counter should be between 5 and 7"),
+        ("g-counter", "8", "c3 read 8 from n3, but the counter should be between 5 and 7"),
+    ] {
+        assert_eq!(violation_with_fixed_result(workload, &format!("value: {value}"), &requests), expected);
+    }
+}
+
+#[test]
+fn an_id_may_be_issued_only_once() {
+    assert_eq!(
+        violation_with_fixed_result("unique-ids", "id: 7", &["1s generate c1", "2s generate c2"]),
+        "c2 received the ID 7, which had already been given to c1"
+    );
 }
