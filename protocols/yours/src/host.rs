@@ -5,7 +5,7 @@ use super::lang::{
     EvalResult, Host, Map, ResourceMeter, Value, format_bytes, limit_exceeded_error, throw_text,
 };
 use super::storage::{WriteKind, WriteRecord};
-use super::value_conversion::{SerializableValue, describe_value, to_json, truncate_chars};
+use super::value_conversion::{SerializableValue, describe_value, to_json};
 use rhai::Position;
 use serde_json::Value as Json;
 use sim::prelude::*;
@@ -201,7 +201,7 @@ impl Host for NodeHost<'_> {
             ("log", [value]) => meter.charge_steps(50).map(|()| HostEffect::Log(describe_value(value))),
             ("print", [_]) if self.event_context.is_none() => return Some(Ok(Value::Unit)),
             ("print", [Str(text)]) => {
-                meter.charge_steps(200).map(|()| HostEffect::Print(truncate_chars(text, MAX_PRINTED_CHARS)))
+                meter.charge_steps(200).map(|()| HostEffect::Print(shorten::to_fit(text, MAX_PRINTED_CHARS)))
             }
             ("sleep", [Int(_)]) => throw_text(
                 "a node does not sleep: call set_timer(\"again\", 100), and continue in fn timer(name)",
@@ -296,7 +296,7 @@ impl<'a> NodeHost<'a> {
         }
         let exists = |id: &ActorId| id.is_client() || id.number() <= count;
         let Some(to) = to.parse::<ActorId>().ok().filter(exists) else {
-            let to = truncate_chars(to, 40);
+            let to = shorten::to_fit(to, 40);
             return throw_text(&format!("there is no “{to}”: nodes are n1 to n{count}"));
         };
         let cached_value = to.is_node().then(|| message.clone());

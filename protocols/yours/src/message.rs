@@ -2,7 +2,7 @@
 
 use super::lang::{self, Value};
 use super::program::Program;
-use super::value_conversion::{summarize_json_for_display, truncate_chars};
+use super::value_conversion::summarize_json_for_display;
 use serde_json::{Map, Value as Json};
 use sim::prelude::*;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -126,7 +126,7 @@ impl sim::Message for Message {
     /// values names the most telling: `vote term=3 granted=true`.
     fn label(&self) -> String {
         let kind = self.body_type();
-        let kind = truncate_chars(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
+        let kind = shorten::to_fit(if kind.ends_with("_ok") { "ok" } else { kind }, 40);
         if let Some(label) = self.label_with_fields(&kind, MAX_LABEL_CHARS) {
             return label;
         }
@@ -137,7 +137,7 @@ impl sim::Message for Message {
     }
 
     fn detail(&self) -> String {
-        truncate_chars(&serde_json::to_string(&*self.body).unwrap_or_default(), 1_500)
+        shorten::to_fit(&serde_json::to_string(&*self.body).unwrap_or_default(), 1_500)
     }
 
     fn bytes(&self) -> u32 {

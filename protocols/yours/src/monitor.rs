@@ -8,7 +8,7 @@ use super::majority_monitor::{Attempt, MajorityMonitor};
 use super::own_invariants::OwnInvariants;
 use super::requirements::Requirement;
 use super::settings::{Settings, WorkloadKind};
-use super::{Actor, UserProgramProtocol, errors, names, value_conversion};
+use super::{Actor, UserProgramProtocol, errors, names};
 use check::consistency::CounterAdditions;
 use serde_json::Value as Json;
 use sim::kit::monitor::ClusterHealth;
@@ -301,7 +301,7 @@ fn to_json_text(value: &Json) -> Arc<str> {
 
 /// Truncates part of a reply so that it can be quoted in a violation's description.
 fn truncate_for_violation_message(text: &str) -> String {
-    value_conversion::truncate_chars(text, 80)
+    shorten::to_fit(text, 80)
 }
 
 impl Monitor {

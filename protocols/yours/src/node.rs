@@ -12,7 +12,7 @@ use super::message::Message;
 use super::program::Program;
 use super::python_node::{ALARM_TIMER, Environment, MIN_RPC_ID, PythonNode};
 use super::storage::{Storage, WriteRecord};
-use super::value_conversion::{SerializableValue, truncate_chars};
+use super::value_conversion::SerializableValue;
 use super::{Context, Event, Timer};
 use sim::code::ProgramError;
 use sim::prelude::*;
@@ -160,7 +160,7 @@ impl Node {
                 } else {
                     let rule = context.settings().algorithm().and_then(|it| it.rule_named(name));
                     context.rule(rule.unwrap_or("timer"), || {
-                        format!("calls timer(“{}”)", truncate_chars(name, 40))
+                        format!("calls timer(“{}”)", shorten::to_fit(name, 40))
                     });
                     Input::Timer(name.into())
                 };

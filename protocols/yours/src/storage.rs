@@ -1,7 +1,7 @@
 //! A node's disk. It holds the program's values themselves, so writing a long log shares it instead of copying it.
 
 use super::lang::{Map, Value};
-use super::value_conversion::{SerializableValue, to_json, truncate_chars};
+use super::value_conversion::{SerializableValue, to_json};
 use sim::prelude::*;
 
 /// One node's simulated disk: the values that the learner's program has written, by key.
@@ -78,7 +78,7 @@ impl Storage {
             Some(stored) if record.kind != WriteKind::Replace && !matches!(stored, Value::Array(_)) => {
                 Err(format!(
                     "disk_append and disk_truncate need an array, but the key “{}” holds a value of type {}",
-                    truncate_chars(&record.key, 40),
+                    shorten::to_fit(&record.key, 40),
                     stored.type_name()
                 ))
             }

@@ -80,20 +80,12 @@ pub fn fits_in_label(list: &[Json]) -> bool {
     list.len() <= 3 && !list.iter().any(|item| item.is_array() || item.is_object())
 }
 
-/// Cuts a text to at most this many characters, ending with an ellipsis if anything was cut.
-pub fn truncate_chars(text: &str, max_chars: usize) -> String {
-    match text.chars().nth(max_chars) {
-        Some(_) => text.chars().take(max_chars - 1).chain(['…']).collect(),
-        None => text.to_owned(),
-    }
-}
-
 /// Formats a value from the learner's program as one line of text, truncated if it is long. The time that this takes does not
 /// depend on the value's size.
 pub fn describe_value(value: &Value) -> String {
     let mut text = String::new();
     append_description(value, true, &mut text);
-    truncate_chars(&text, MAX_DESCRIPTION_CHARS)
+    shorten::to_fit(&text, MAX_DESCRIPTION_CHARS)
 }
 
 /// Appends a one-line description of `value` to `text`, stopping early once `text` is too long to show. If `is_outermost` is

@@ -2,7 +2,7 @@
 
 use super::client::{PlannedRequest, request_label};
 use super::node::Node;
-use super::value_conversion::{describe_value, summarize_json_for_display, truncate_chars};
+use super::value_conversion::{describe_value, summarize_json_for_display};
 use super::{Actor, ServiceActor, Storage, UserProgramProtocol, names::trace_text_for_display};
 use sim::code::Language;
 use sim::prelude::*;
@@ -50,7 +50,7 @@ fn describe_service(ServiceActor(service, ..): &ServiceActor, view: &mut ActorVi
 /// Adds a named value to the inspector, the panel that shows one actor's state. `name` comes from the learner's program, so it is
 /// truncated, and then interned because the inspector needs a `'static` name.
 fn add_inspector_field(view: &mut ActorView, name: &str, value: String) {
-    let name = super::program::intern_static(&truncate_chars(name, MAX_CELL_CHARS));
+    let name = super::program::intern_static(&shorten::to_fit(name, MAX_CELL_CHARS));
     view.fields.push(sim::view::InspectorField { id: name, name, value, since: "" });
 }
 
@@ -64,7 +64,7 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
     if let Some(own) =
         fields.as_map().and_then(|it| it.get("role")?.as_str()).filter(|_| role.label == "node")
     {
-        view.badge = truncate_chars(own, MAX_BADGE_CHARS).replace(char::is_control, " ");
+        view.badge = shorten::to_fit(own, MAX_BADGE_CHARS).replace(char::is_control, " ");
     }
     if let Some(reported) = node.reported() {
         view.subline = match &reported.problem {
@@ -102,7 +102,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, UserProgramProtocol>) -> Vec<St
         };
         TableRow::for_actor(id, columns.iter().map(|name| entry(name).unwrap_or_default()))
     });
-    let headings = columns.iter().map(|name| truncate_chars(name, MAX_CELL_CHARS));
+    let headings = columns.iter().map(|name| shorten::to_fit(name, MAX_CELL_CHARS));
     let legend = match cluster.settings.program.language() {
         _ if cluster.settings.program.external.is_some() => {
             "Each column shows one field of the node's “state” lines."

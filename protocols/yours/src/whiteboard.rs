@@ -12,7 +12,7 @@ use self::drawing::{Shape, Spec};
 use self::items::DrawnNode;
 use super::lang::Value;
 use super::settings::WorkloadKind;
-use super::value_conversion::{describe_value, truncate_chars};
+use super::value_conversion::describe_value;
 use super::{Actor, UserProgramProtocol};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineActorState;
@@ -83,7 +83,7 @@ fn own_panel(spec: &Spec, nodes: &[DrawnNode], violation: Option<&str>) -> Panel
             "Each node's {}",
             join_as_prose_list(subjects.iter().take(3).map(|it| items::in_words(it)))
         ),
-        title => truncate_chars(title, 2 * MAX_LABEL_CHARS),
+        title => shorten::to_fit(title, 2 * MAX_LABEL_CHARS),
     };
     let is_missing = |name: &&str| nodes.iter().all(|node| node.field(name).is_none());
     let note = match spec.text("note") {
@@ -193,7 +193,7 @@ fn displayed_fields<'a>(state: &'a Value, prefix: &str) -> Vec<(String, &'a Valu
 
 /// Truncates text from the learner's program to [`MAX_LABEL_CHARS`] and replaces its line breaks with spaces.
 fn one_line_label(text: &str) -> String {
-    truncate_chars(text, MAX_LABEL_CHARS).replace('\n', " ")
+    shorten::to_fit(text, MAX_LABEL_CHARS).replace('\n', " ")
 }
 
 fn requests_panel(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Panel {
@@ -227,7 +227,7 @@ fn describe_violation(past: &TraceSoFar<'_>) -> Option<String> {
     let violation = past.violation()?;
     let mut recorded = past.trace().violations.iter();
     let text = match recorded.find(|it| it.at == violation.at && it.event < past.next_event_id()) {
-        Some(invariant) => truncate_chars(&invariant.sentence, 800),
+        Some(invariant) => shorten::to_fit(&invariant.sentence, 800),
         None if violation.id == "progress" => "a client had waited too long for a response".to_owned(),
         None => "the results of the marked requests contradicted each other".to_owned(),
     };

@@ -1,7 +1,7 @@
 //! Labels an external program's message with the fields that matter.
 
 use crate::message::ENVELOPE_FIELDS;
-use crate::value_conversion::{summarize_json_for_display, truncate_chars};
+use crate::value_conversion::summarize_json_for_display;
 use serde_json::{Map, Value as Json};
 
 /// A longer string is taken to be encoded data, which tells a reader nothing.
@@ -42,7 +42,7 @@ pub(crate) fn label(kind: &str, body: &Map<String, Json>, max_chars: usize) -> O
 }
 
 fn join_fitting(mut parts: impl Iterator<Item = String>, separator: &str, max_chars: usize) -> String {
-    let mut text = truncate_chars(&parts.next().unwrap_or_default(), max_chars);
+    let mut text = shorten::to_fit(&parts.next().unwrap_or_default(), max_chars);
     for part in parts {
         if text.chars().count() + separator.len() + part.chars().count() > max_chars {
             break;

@@ -4,7 +4,6 @@
 use super::history::{HistoryStep, ProcessHistory};
 use super::lock_ignoring_poison;
 use super::process::{Launcher, Process, ProcessInput, ProcessOutput};
-use crate::value_conversion::truncate_chars;
 use sim::Time;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
@@ -153,12 +152,12 @@ fn describe_replay_divergence(step: &HistoryStep, replayed: &ProcessOutput) -> S
     let mut pairs = actions(&step.output).into_iter().zip(actions(replayed));
     let (first, second) = pairs.find(|(first, second)| first != second).unwrap_or_default();
     let line = step.input.stdin_line.as_ref();
-    let cause = line.map_or("a timer".to_owned(), |line| format!("the input {}", truncate_chars(line, 160)));
+    let cause = line.map_or("a timer".to_owned(), |line| format!("the input {}", shorten::to_fit(line, 160)));
     format!(
         "The program is not deterministic. After {cause} at {}, it first {}, but in a replay it {}. Check whether it was \
          rebuilt, or depends on files or hardware random numbers.",
         Time(step.input.monotonic_ns),
-        truncate_chars(&first, 200),
-        truncate_chars(&second, 200),
+        shorten::to_fit(&first, 200),
+        shorten::to_fit(&second, 200),
     )
 }

@@ -8,7 +8,6 @@ use super::report::{Report, Reported};
 use crate::budgets::RunBudgets;
 use crate::message::Message;
 use crate::settings::WorkloadKind;
-use crate::value_conversion::truncate_chars;
 use crate::{Context, Event, Fact, Timer, WriteRecord};
 use serde_json::{Map, Value as Json, json};
 use sim::prelude::*;
@@ -301,7 +300,7 @@ impl ExternalNode {
         let (source, destination, body) = parse_envelope(line).ok_or_else(|| {
             format!(
                 "The program printed “{}”, which is not a JSON message with “src”, “dest” and “body”. Write logs to standard error",
-                truncate_chars(line, 120)
+                shorten::to_fit(line, 120)
             )
         })?;
         budgets.charge_message(line.len() as u64, context)?;
@@ -318,7 +317,7 @@ impl ExternalNode {
                 "n0" => "If it expects IDs from n0, add --zero-based-ids",
                 _ => "Use the IDs in “init”",
             };
-            let name = truncate_chars(&destination, 40);
+            let name = shorten::to_fit(&destination, 40);
             format!("The program sent a message to “{name}”, which does not exist. {advice}")
         })?;
         let kind = self.intern_message_kind(&body);
@@ -358,7 +357,7 @@ impl ExternalNode {
         };
         let name = request.message_type();
         if body.get("type").and_then(Json::as_str) != Some(&format!("{name}_ok")) {
-            let reply = truncate_chars(&Json::Object(body.clone()).to_string(), 160);
+            let reply = shorten::to_fit(&Json::Object(body.clone()).to_string(), 160);
             return Err(format!("The program answered “{name}” with {reply} instead of “{name}_ok”"));
         }
         if request == SetupRequest::Init && context.settings().workload == WorkloadKind::Broadcast {

@@ -1,7 +1,6 @@
 //! The lines on standard error with which a program reports its state and its own checks.
 
 use super::state::ReportedState;
-use crate::value_conversion::truncate_chars;
 use crate::whiteboard::Drawing;
 use std::sync::Arc;
 
@@ -56,13 +55,13 @@ impl Reported {
         match report {
             Report::State(json) => {
                 let reason = self.state.apply(json).err()?;
-                let line = format!("state {} (ignored: {reason})", truncate_chars(json, MAX_LOGGED_CHARS));
+                let line = format!("state {} (ignored: {reason})", shorten::to_fit(json, MAX_LOGGED_CHARS));
                 self.problem = Some(reason.into());
                 return Some(line.replace(char::is_control, " "));
             }
             Report::Violation { name, text } => {
                 self.has_violation = true;
-                let text = truncate_chars(text, MAX_LOGGED_CHARS);
+                let text = shorten::to_fit(text, MAX_LOGGED_CHARS);
                 return Some(format!("violation {name}: {text}").replace(char::is_control, " "));
             }
             Report::Draw(json) => self.drawing = Some(Arc::new(Drawing::parse(json))),

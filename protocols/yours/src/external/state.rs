@@ -1,7 +1,7 @@
 //! The state that a program reports. Each `state` line is a patch, and copies of the state share what it leaves unchanged.
 
 use crate::lang::{Map, Value};
-use crate::value_conversion::{to_json, truncate_chars};
+use crate::value_conversion::to_json;
 use serde_json::Value as Json;
 use sim::kit::pluralize;
 use sim::timeline_data::Role;
@@ -30,7 +30,7 @@ impl ReportedState {
         for (key, json) in &patch {
             let (name, value) = match split_slice(key) {
                 Some((name, kept)) => {
-                    let in_key = |reason| format!("“{}” {reason}", truncate_chars(key, 40));
+                    let in_key = |reason| format!("“{}” {reason}", shorten::to_fit(key, 40));
                     (name, splice(fields.get(name), kept, json).map_err(in_key)?)
                 }
                 None => (key.as_str(), convert(json)),
@@ -64,7 +64,7 @@ impl ReportedState {
     }
 
     pub fn role(&self) -> Option<Role> {
-        let name = truncate_chars(find_field(&self.0, "role|state")?.as_str()?, 16).to_ascii_lowercase();
+        let name = shorten::to_fit(find_field(&self.0, "role|state")?.as_str()?, 16).to_ascii_lowercase();
         Some(crate::fact::role_from_name(&name, find_count(&self.0, "term|current_term").unwrap_or(0)))
     }
 }

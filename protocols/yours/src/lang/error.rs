@@ -27,7 +27,7 @@ pub enum EvalInterrupt {
 
 /// Truncates an identifier so that an error message can quote it.
 pub fn truncate_name(name: &str) -> String {
-    name.chars().take(100).collect()
+    shorten::prefix(name, 100).to_owned()
 }
 
 /// Fails with one of Rhai's runtime errors.

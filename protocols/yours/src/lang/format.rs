@@ -82,7 +82,7 @@ pub fn abbreviated_text(value: &Value) -> String {
     let limits = PerEventLimits { max_steps: 2_000, max_allocated_bytes: 1 << 20, max_value_bytes: 1 << 20 };
     let is_written = write_display(value, &mut text, &mut ResourceMeter::new(limits)).is_ok();
     let is_whole = is_written && text.chars().count() <= MAX_THROWN_VALUE_CHARS;
-    if is_whole { text } else { text.chars().take(MAX_THROWN_VALUE_CHARS - 1).chain(['…']).collect() }
+    if is_whole { text } else { format!("{}…", shorten::prefix(&text, MAX_THROWN_VALUE_CHARS - 1)) }
 }
 
 impl EvalInterrupt {

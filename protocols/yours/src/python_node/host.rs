@@ -9,7 +9,7 @@ use crate::host::{
 use crate::host_api::HandlerContext;
 use crate::lang::{self, format_bytes};
 use crate::storage::{Storage, WriteKind, WriteRecord};
-use crate::value_conversion::{SerializableValue, truncate_chars};
+use crate::value_conversion::SerializableValue;
 use python::{Error, Host, Location, Machine, Value, View};
 use serde_json::{Map, Value as Json};
 use sim::prelude::*;
@@ -43,7 +43,7 @@ pub(super) struct PythonHost<'a> {
 
 impl Host for PythonHost<'_> {
     fn print(&mut self, text: &str, at: Location<'_>) -> Result<(), Error> {
-        let line = truncate_chars(text.trim_end(), MAX_LOGGED_CHARS).replace('\n', " ");
+        let line = shorten::to_fit(text.trim_end(), MAX_LOGGED_CHARS).replace('\n', " ");
         self.record(HostEffect::Log(line), at.line)
     }
 
@@ -198,7 +198,7 @@ impl<'a> PythonHost<'a> {
             }
             _ => Err(value_error(format!(
                 "cannot send to “{}”, because the nodes are n1 to n{count}",
-                truncate_chars(to, 40)
+                shorten::to_fit(to, 40)
             ))),
         }
     }
@@ -287,7 +287,7 @@ pub(super) fn read_setting(
         machine.charge_steps(STEPS_PER_FAILED_CALL)?;
         return Err(value_error(format!(
             "this lab gives programs no setting or pothole named “{}”. Run a textbook algorithm in its own lab",
-            truncate_chars(&id, 40)
+            shorten::to_fit(&id, 40)
         )));
     };
     decode(machine, &value)

@@ -7,7 +7,6 @@ use super::{
 };
 use crate::lang::PerEventLimits;
 use crate::own_invariants::Failure;
-use crate::value_conversion::truncate_chars;
 use python::{Error, Machine, Value, View};
 use sim::ActorId;
 use sim::code::ProgramError;
@@ -116,7 +115,7 @@ impl PythonChecker {
             let violated = |line, reason: &str| Failure::Violated {
                 name: name.clone(),
                 line,
-                reason: truncate_chars(reason, MAX_ERROR_CHARS),
+                reason: shorten::to_fit(reason, MAX_ERROR_CHARS),
             };
             match self.machine.call(&mut self.host, *function, &[cluster]) {
                 Ok(Value::None | Value::Bool(true)) => {}

@@ -17,7 +17,7 @@ use crate::lang::{self, PerEventLimits};
 use crate::node::Input;
 use crate::program::HandlerResult;
 use crate::storage::Storage;
-use crate::value_conversion::{SerializableValue, to_json, truncate_chars};
+use crate::value_conversion::{SerializableValue, to_json};
 use host::{PythonHost, Syncs};
 pub(crate) use invariants::PythonChecker;
 pub(crate) use program::PythonProgram;
@@ -112,7 +112,7 @@ impl PythonNode {
         let is_text = |value: &Value| !matches!(self.machine.type_name(*value), "dict" | "set");
         let role = match self.machine.view(["role", "state"].into_iter().find_map(attribute).filter(is_text)?)
         {
-            View::Str(name) | View::Enum { name, .. } => truncate_chars(name, 16).to_ascii_lowercase(),
+            View::Str(name) | View::Enum { name, .. } => shorten::to_fit(name, 16).to_ascii_lowercase(),
             _ => return None,
         };
         match ["term", "current_term", "currentTerm"].into_iter().find_map(attribute) {
@@ -196,7 +196,7 @@ fn python_limits(limits: PerEventLimits) -> Limits {
 
 /// Converts an error, with its traceback, to one line of text. `default_line` is used if none of the learner's code was running.
 fn program_error(error: &Error, default_line: u32) -> ProgramError {
-    let mut text = truncate_chars(&error.summary(), MAX_ERROR_CHARS);
+    let mut text = shorten::to_fit(&error.summary(), MAX_ERROR_CHARS);
     if error.kind == python::ErrorKind::Unsupported && text.contains("'asyncio") {
         text.push_str(". Use sleep(), rpc(), spawn() and gather(), which need no import");
     }

@@ -4,7 +4,7 @@
 
 use super::PythonNode;
 use crate::lang::{self, Map};
-use crate::value_conversion::{describe_value, truncate_chars};
+use crate::value_conversion::describe_value;
 use python::{Machine, Value, View};
 
 const MAX_ATTRIBUTES: usize = 200;
@@ -55,7 +55,7 @@ fn as_list(machine: &Machine, value: Value) -> Option<&[Value]> {
 }
 
 fn shorten(text: &str) -> &str {
-    text.char_indices().nth(MAX_STRING_CHARS).map_or(text, |(end, _)| &text[..end])
+    shorten::prefix(text, MAX_STRING_CHARS)
 }
 
 struct Walk<'a> {
@@ -104,7 +104,7 @@ impl Walk<'_> {
             View::Int(number) => lang::Value::Int(number),
             View::BigInt(digits) => {
                 self.spend(digits.len());
-                truncate_chars(&digits, MAX_STRING_CHARS).as_str().into()
+                shorten::to_fit(&digits, MAX_STRING_CHARS).as_str().into()
             }
             View::List(items) | View::Tuple(items) => self.list(items).into(),
             View::Deque(items) => self.list(&items).into(),
