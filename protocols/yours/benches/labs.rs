@@ -2,26 +2,13 @@
 
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
+use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::code::ProgramSource;
-use sim::{Lab, Time};
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 fn main() {
     divan::main();
-}
-
-fn run(lab: &'static dyn Lab, set: &[&str], chaos: ChaosLevel) -> u64 {
-    let played = run_to_end(lab, build_run_setup(lab, 1, chaos, Time::millis(60_000), set, &[]));
-    black_box(&played.trace);
-    played.simulation.events().0
-}
-
-#[divan::bench(args = [ChaosLevel::None, ChaosLevel::High])]
-fn five_nodes_gossip(bencher: Bencher<'_, '_>, chaos: ChaosLevel) {
-    let set = &["nodes=5", "clients=10", "think=20ms"];
-    let events = run(&yours::LAB, set, chaos);
-    bencher.counter(ItemsCount::new(events)).bench(|| run(&yours::LAB, set, chaos));
 }
 
 /// The same Raft in both languages. The Python version should handle at least two thirds as many events per second.
