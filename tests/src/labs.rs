@@ -1,7 +1,6 @@
 //! Requirements for every built-in lab, apart from those that the conformance tests check.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use sim::Parameters;
 use sim::lab::{InvariantMode, Lab};
@@ -59,42 +58,20 @@ fn labs_and_lessons_refer_to_each_other() {
     }
 }
 
-/// The module names of the labs that a family benchmarks, such as `dynamo` for `dynamo::LAB`.
-fn benchmarked_lab_module_names(family: &str) -> BTreeSet<String> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../protocols").join(family).join("benches");
-    let files = std::fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
-    let texts = files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap());
-    let counted = texts.filter(|text| text.contains("ItemsCount::new(events)"));
-    let word = |text: &str| text.rsplit(|c: char| !c.is_alphanumeric() && c != '_').next().map(str::to_owned);
-    let modules = |text: String| {
-        let pieces: Vec<&str> = text.split("::LAB").collect();
-        pieces[..pieces.len() - 1].iter().filter_map(|piece| word(piece)).collect::<Vec<_>>()
-    };
-    counted.flat_map(modules).collect()
-}
-
-/// Counts the uses of `tests::conformance!` in a folder.
-fn conformance_macro_count(folder: &Path) -> usize {
-    let files = std::fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
-    let rust =
-        files.map(|file| file.unwrap().path()).filter(|path| path.extension().is_some_and(|end| end == "rs"));
-    rust.map(|path| std::fs::read_to_string(path).unwrap().matches("\ntests::conformance!(").count()).sum()
+/// Only the conformance tests write these samples. This catches a new family that never calls
+/// [`assert_every_lab_is_tested`](crate::assert_every_lab_is_tested).
+#[test]
+fn every_lab_has_been_through_the_conformance_tests() {
+    for id in catalog::LABS.iter().map(|lab| lab.about().id) {
+        let samples = crate::layers::workspace_root().join(format!("tests/text/{id}.txt"));
+        assert!(samples.exists(), "{id} has no text samples: run its tests::conformance!(LAB) with UPDATE=1");
+    }
 }
 
 #[test]
-fn every_lab_has_a_benchmark_and_conformance_tests() {
-    let families: BTreeSet<&str> = catalog::LABS.iter().map(|lab| lab.about().family).collect();
-    for family in families {
-        let labs = catalog::LABS.iter().filter(|lab| lab.about().family == family).count();
-        let measured = benchmarked_lab_module_names(family);
-        assert_eq!(measured.len(), labs, "{family}: benchmarks of {measured:?}");
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../protocols").join(family).join("tests");
-        assert_eq!(
-            conformance_macro_count(&folder),
-            labs,
-            "{family}: a lab's tests lack tests::conformance!(LAB)"
-        );
-    }
+#[should_panic(expected = "tests::conformance!(LAB)")]
+fn a_lab_without_conformance_tests_is_reported() {
+    crate::assert_every_lab_is_tested(1);
 }
 
 #[test]

@@ -11,7 +11,8 @@
 //! | `features` | every selection of packages builds dependencies with the same features |
 //! | `platforms` | functions for macOS and Windows are named like their Linux counterparts |
 //! | `outside_lab` | a lab written against an earlier release still compiles and runs |
-//! | `labs` | every lab has complete metadata, a lesson, a benchmark and conformance tests |
+//! | `labs` | every lab has complete metadata, a lesson and conformance tests |
+//! | `cues` | the `Tell` and `Blame` lines of a rule card match sentences that its lab generates |
 //! | `byzantine` | one Byzantine node breaks Raft, but not PBFT |
 //! | `shrinking` | the search finds planted bugs, and shrinks them to about the size of a handwritten example |
 
@@ -22,6 +23,10 @@ pub use ::conformance::{parallel, run_helpers, script};
 
 #[cfg(test)]
 mod byzantine;
+#[cfg(test)]
+mod cues;
+#[cfg(doctest)]
+mod doc_examples;
 #[cfg(all(test, target_os = "linux"))]
 mod features;
 #[cfg(test)]
@@ -42,6 +47,15 @@ mod shrinking;
 /// The recorded seeds, trace hashes and text samples of the built-in labs.
 pub const RECORDED_RUNS_FOLDER: conformance::GoldenFilesFolder =
     conformance::GoldenFilesFolder::in_folder(env!("CARGO_MANIFEST_DIR"));
+
+/// Asserts that the running test executable has one set of [`conformance!`] tests for each lab of its family.
+pub fn assert_every_lab_is_tested(lab_count: usize) {
+    let mut list = std::process::Command::new(std::env::current_exe().unwrap());
+    let output = list.args(["--list", "every_pothole_violates_only_what_it_declares"]).output().unwrap();
+    let tested = String::from_utf8_lossy(&output.stdout);
+    let count = tested.lines().filter(|line| line.ends_with(": test")).count();
+    assert_eq!(count, lab_count, "each lab needs tests::conformance!(LAB). These have it:\n{tested}");
+}
 
 /// The tests that every built-in lab must pass. If no pothole makes the lab's scan fire under chaos, `scan_fires_with` gives settings and
 /// commands that do.

@@ -33,6 +33,20 @@ fn a_node_is_isolated_and_written_to_from_its_card() {
 }
 
 #[test]
+fn less_common_faults_are_under_more() {
+    let mut window = harness(DESK, lab());
+    window.run();
+    window.get_by_label_contains("Node n3").click();
+    window.run();
+    click(&mut window, "More …");
+    window.get_by_label("Fire the election timer");
+    assert!(window.query_by_label("Fill the disk").is_none());
+    window.get_by_label("Pause for 300 ms").click();
+    window.run();
+    assert_eq!(last_command(&window), "pause n3 for 300ms");
+}
+
+#[test]
 fn a_link_is_cut_and_a_message_dropped_from_their_cards() {
     let mut state = lab();
     while state.playback.view().flights.is_empty() {

@@ -7,3 +7,8 @@ mod lock;
 mod notes;
 mod scripts;
 mod snapshot;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(clocks::SOURCE_FILES.len());
+}

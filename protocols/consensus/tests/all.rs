@@ -14,3 +14,8 @@ mod scripts;
 mod suites;
 mod votes;
 mod whiteboards;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(consensus::SOURCE_FILES.len());
+}

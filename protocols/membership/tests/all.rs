@@ -4,3 +4,8 @@
 
 mod scripts;
 mod swim;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(membership::SOURCE_FILES.len());
+}

@@ -14,3 +14,8 @@ mod regions;
 mod scripts;
 mod support;
 mod told;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(replication::SOURCE_FILES.len());
+}

@@ -10,3 +10,8 @@ mod scale;
 mod scripts;
 mod stories;
 mod whiteboards;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(resilience::SOURCE_FILES.len());
+}

@@ -141,36 +141,6 @@ fn every_built_in_pothole_says_how_it_does_harm() {
 }
 
 #[test]
-fn every_tell_line_quotes_its_lab() {
-    let mut count = 0;
-    for lab in catalog::LABS {
-        let (id, card) = (lab.about().id, RuleCard::parse(lab.card()).unwrap());
-        let files = catalog::source_files(id).unwrap();
-        for cue in card.cues() {
-            let setting = cue.pothole_id.split('=').next().unwrap();
-            assert!(lab.parameters().iter().any(|it| it.id == setting), "{id} has no setting {setting}");
-            for part in cue.parts.iter().filter(|it| {
-                ![
-                    "{culprit}",
-                    "{other}",
-                    "{named}",
-                    "{crashed}",
-                    "{server}",
-                    "{healed}",
-                    "{stalled}",
-                    "{value}",
-                ]
-                .contains(&it.as_str())
-            }) {
-                assert!(files.iter().any(|it| it.text.contains(part)), "{id}, {}: “{part}”", cue.pothole_id);
-                count += 1;
-            }
-        }
-    }
-    assert!(count > 0);
-}
-
-#[test]
 fn a_tell_line_adds_the_event_that_it_names() {
     let run = parse(
         "potholes 1\nlab log\nset clients=2\nset load=off\nset one_epoch=on\nseed 29\nfor 3s\n\

@@ -30,3 +30,8 @@ mod first_release {
     use sharding::index::{fact as _, invariants as _, message::Ordered, monitor as _, settings as _};
     use sharding::store::{fact::Named, invariants as _, message::Order, monitor::Watch, settings::Load};
 }
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(sharding::SOURCE_FILES.len());
+}

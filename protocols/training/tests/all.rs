@@ -6,3 +6,8 @@ mod bandwidth;
 mod descent;
 mod scripts;
 mod whiteboard;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(training::SOURCE_FILES.len());
+}

@@ -9,3 +9,8 @@ mod scripts;
 mod spanner;
 mod two_phase;
 mod whiteboards;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(transactions::SOURCE_FILES.len());
+}

@@ -16,3 +16,8 @@ mod python;
 mod reports;
 mod requirements;
 mod workloads;
+
+#[test]
+fn every_lab_has_conformance_tests() {
+    tests::assert_every_lab_is_tested(yours::SOURCE_FILES.len());
+}
