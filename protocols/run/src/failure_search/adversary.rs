@@ -180,33 +180,9 @@ impl Adversary {
         self.next_untriggered_fault_at =
             self.fault_cooldown_ends_at + Span::millis(self.rng.random_between(idle / 4, idle));
         if self.rng.chance_in_basis_points(self.request_with_fault_basis_points) {
-            commands.extend(self.force_new_request_from_client(target, execution, at));
+            commands.extend(force_new_request_from_client(target, execution, at));
         }
         execution.add_commands(commands);
-    }
-
-    /// Makes the client that last talked to `node` send a new request now, giving up on any that is still open. A node that has
-    /// just been isolated then gets a request that the other nodes do not see.
-    fn force_new_request_from_client(
-        &self,
-        node: ActorId,
-        execution: &RunExecution,
-        at: RunPosition,
-    ) -> Vec<TimedCommand> {
-        let ([give_up, think], story) = (CLIENT_TIMERS_FORCING_NEW_REQUEST, &execution.trace().story);
-        let mut recent = story.arrows.range(story.arrows.len().saturating_sub(1_000)..).rev();
-        let Some(client) =
-            recent.find(|arrow| arrow.to == node && arrow.from.is_client()).map(|arrow| arrow.from)
-        else {
-            return Vec::new();
-        };
-        let last = story.operations.iter().rev().find(|operation| operation.client == client);
-        let is_waiting = last.is_some_and(|operation| operation.completed.is_none());
-        let fire = |at, timer: &str| {
-            TimedCommand::new(at, Command::Fire { who: ActorSelector::Actor(client), timer: timer.into() })
-        };
-        let soon = RunPosition::at(Time::millis(at.at.0 / 1_000_000 + 1));
-        is_waiting.then(|| fire(at, give_up)).into_iter().chain([fire(soon, think)]).collect()
     }
 
     /// Decides whether the adversary reacts to `trigger`. If so, returns `(fault to inject, target node, Some(trigger))`.
@@ -384,6 +360,29 @@ impl Adversary {
             TimedCommand::new(RunPosition::at(restart), Command::Restart(target)),
         ]
     }
+}
+
+/// Makes the client that last talked to `node` send a new request now, giving up on any that is still open. A node that has
+/// just been isolated then gets a request that the other nodes do not see.
+pub(super) fn force_new_request_from_client(
+    node: ActorId,
+    execution: &RunExecution,
+    at: RunPosition,
+) -> Vec<TimedCommand> {
+    let ([give_up, think], story) = (CLIENT_TIMERS_FORCING_NEW_REQUEST, &execution.trace().story);
+    let mut recent = story.arrows.range(story.arrows.len().saturating_sub(1_000)..).rev();
+    let Some(client) =
+        recent.find(|arrow| arrow.to == node && arrow.from.is_client()).map(|arrow| arrow.from)
+    else {
+        return Vec::new();
+    };
+    let last = story.operations.iter().rev().find(|operation| operation.client == client);
+    let is_waiting = last.is_some_and(|operation| operation.completed.is_none());
+    let fire = |at, timer: &str| {
+        TimedCommand::new(at, Command::Fire { who: ActorSelector::Actor(client), timer: timer.into() })
+    };
+    let soon = RunPosition::at(Time::millis(at.at.0 / 1_000_000 + 1));
+    is_waiting.then(|| fire(at, give_up)).into_iter().chain([fire(soon, think)]).collect()
 }
 
 /// Picks one item uniformly at random. `items` must not be empty.

@@ -259,7 +259,7 @@ impl FailureSearch {
             }
         }
         self.current_shrinker =
-            self.failures_to_shrink.pop().map(|(run, broken)| Shrinker::without_reseeding(&run, broken));
+            self.failures_to_shrink.pop().map(|(run, broken)| Shrinker::first_pass(&run, broken));
         let commands_left = self.smallest_failure.as_ref().map_or(usize::MAX, |(.., made)| made.after);
         if self.current_shrinker.is_none()
             && commands_left > 1

@@ -4,7 +4,8 @@
 //!
 //! - *Candidates* ([`CandidateRunGenerator::candidate_run`]) are independent runs, each determined by a number alone. After the lab's own
 //!   [fault scripts](sim::Protocol::fault_scripts), half use random faults
-//!   ([`sim::chaos`]), and half have up to three faults just after facts that the lab reports.
+//!   ([`sim::chaos`]), and half have up to three faults just after facts that the lab reports. For an external program that
+//!   has a leader, most of the second half use `leader_churn` instead.
 //! - *Exploration* runs the cluster under an `adversary` that reacts to `trigger`s such as a role change or an acknowledgement.
 //!   Runs that reach a new kind of state (`novelty`) are kept in a `corpus`, and later runs fork from their keyframes (`origin`).
 //! - If the base run is short, every `single_faults` fault is tried once.
@@ -14,7 +15,9 @@
 mod adversary;
 mod corpus;
 mod driver;
+mod edits;
 mod job;
+mod leader_churn;
 mod novelty;
 mod origin;
 mod planner;
@@ -198,7 +201,9 @@ impl CandidateRunGenerator {
             run.chaos = self.base_run.chaos.max(chaos);
             return run;
         }
-        targeted_faults::with_targeted_faults(&run, number)
+        let churns = run.has_external_program() && !number.is_multiple_of(8);
+        let churned = churns.then(|| leader_churn::with_leader_churn(&run)).flatten();
+        churned.unwrap_or_else(|| targeted_faults::with_targeted_faults(&run, number))
     }
 
     /// Executes the candidate with this number.

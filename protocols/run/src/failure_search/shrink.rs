@@ -10,22 +10,21 @@
 //! fast. When nothing more can be removed, other seeds are tried, because another seed may reach directly a state that needed
 //! a long prelude.
 //!
+//! An external program is different: its runs are slow, and any change shifts the timing of everything after it. The shrinker
+//! therefore first looks for a short run with only the last few faults, and skips the steps that seldom repay their cost.
+//!
 //! Each attempt is one run, and [`Shrinker::advance_by_attempts`] makes a given number of attempts.
 
-use super::{ExecutionUntilViolation, FoundViolation, moment_before_event};
+use super::edits::{
+    convert_workload_to_commands, expand_random_faults_to_commands, keep_last_commands, node_count,
+    replace_random_loss_with_drops, reset_or_decrement_parameter, resolve_role_selectors,
+    shift_commands_earlier, simplify_command, truncate_after_violation, without_node,
+};
+use super::{ExecutionUntilViolation, FoundViolation};
 use crate::guarantee_status::ViolationCause;
-use crate::loss_cause;
-use crate::report::RunExecution;
 use crate::run::{MAX_COMMANDS, Run};
-use sim::chaos::ChaosLevel;
-use sim::command::{self, ActorSelector, Command, LinkQualityOverrides, MessageSelector, TimedCommand};
-use sim::ids::EventId;
-use sim::parameter::ParameterValue;
-use sim::time::{RunPosition, Span, Time};
-use sim::timeline_data::{MessageOutcome, OperationRecord};
-use sim::trace::TraceRecorder;
-use std::cmp::Ordering;
-use std::ops::Range;
+use sim::command::Command;
+use sim::time::{Span, Time};
 
 /// How far a failing run has been shrunk: its number of commands before and after, and the attempts made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,6 +55,18 @@ pub struct Shrinker {
     has_shrunk_this_round: bool,
     shrink_round_count: u32,
     current_attempt: Option<ExecutionUntilViolation>,
+    /// Whether [`keep_last_commands`] has yet to be tried.
+    skips_prelude: bool,
+    requests: Requests,
+}
+
+/// Whether an external program's background load has been replaced with explicit requests.
+enum Requests {
+    Background,
+    /// Holds the failure from before the replacement.
+    Explicit(Box<(Run, FoundViolation)>),
+    /// The replacement was undone, because the failure needs most of the requests.
+    Needed,
 }
 
 /// The transformation that the shrinker will try next on the smallest failing run.
@@ -65,6 +76,8 @@ enum ShrinkStage {
     ExpandRandomFaultsToCommands,
     /// Truncate the run after the violation.
     TruncateAfterViolation,
+    /// Make this attempt at [`keep_last_commands`].
+    KeepLastCommands(u64),
     /// Replace the lossy link command at this index with explicit drops.
     ReplaceLossyLinkWithDrops(usize),
     /// Replace the background load with explicit requests, each this many nanoseconds late. A request that is a command makes
@@ -91,8 +104,6 @@ enum ShrinkStage {
     Done,
 }
 
-/// How long a truncated run continues after the violation.
-const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
 /// The maximum number of times that the shrinker repeats its sequence of [`ShrinkStage`]s on one run.
 const MAX_SHRINK_ROUNDS: u32 = 12;
 /// The times to which the shrinker tries to move a run's first command, earliest first. None is zero, because a cluster needs
@@ -117,6 +128,10 @@ const MAX_SHRINK_ATTEMPTS: u64 = 6_000;
 const WORKLOAD_RETRIES: u64 = 16;
 /// The number of simplifications to try per command; see [`simplify_command`].
 const SIMPLIFICATION_ATTEMPTS_PER_COMMAND: u8 = 9;
+/// How many lengths and seeds to try with [`keep_last_commands`].
+const ATTEMPTS_TO_SKIP_PRELUDE: u64 = 40;
+/// After simulating this many events of an external program, the shrinker only truncates the run and removes chunks of commands.
+const MAX_EXTERNAL_EVENTS_FOR_POLISHING: u64 = 40_000;
 
 impl Shrinker {
     /// Creates a shrinker for a run with this violation.
@@ -136,11 +151,18 @@ impl Shrinker {
             has_shrunk_this_round: false,
             shrink_round_count: 0,
             current_attempt: None,
+            skips_prelude: run.has_external_program(),
+            requests: Requests::Background,
         }
     }
 
     /// Like [`Shrinker::new`], but never tries other seeds. This is faster, but the result is often larger.
     pub fn without_reseeding(run: &Run, violation: FoundViolation) -> Self {
+        Self { skips_prelude: false, ..Self::first_pass(run, violation) }
+    }
+
+    /// Like [`Shrinker::without_reseeding`], except that it may change the seed to shorten an external program's run.
+    pub(super) fn first_pass(run: &Run, violation: FoundViolation) -> Self {
         Self { tries_other_seeds: false, ..Self::new(run, violation) }
     }
 
@@ -229,6 +251,7 @@ impl Shrinker {
             }
         };
         self.stage = self.next_stage(kept);
+        self.restore_load_if_needed();
         let more = self.has_shrunk_this_round && self.shrink_round_count < MAX_SHRINK_ROUNDS;
         if self.stage == ShrinkStage::Done && more && self.attempt_count < MAX_SHRINK_ATTEMPTS {
             // The simplifications may allow more removals.
@@ -240,7 +263,41 @@ impl Shrinker {
     }
 
     fn is_eligible_candidate(&self, run: &Run) -> bool {
-        *run != self.smallest_run && run.commands.len() <= MAX_COMMANDS
+        *run != self.smallest_run
+            && run.commands.len() <= MAX_COMMANDS
+            && (!run.has_external_program() || self.is_worth_a_slow_run())
+    }
+
+    fn is_worth_a_slow_run(&self) -> bool {
+        let has_budget = self.simulated_event_count <= MAX_EXTERNAL_EVENTS_FOR_POLISHING;
+        match self.stage {
+            ShrinkStage::TruncateAfterViolation | ShrinkStage::RemoveCommandChunk { .. } => true,
+            ShrinkStage::ExpandWorkloadToCommands(_) => {
+                has_budget && !matches!(self.requests, Requests::Needed)
+            }
+            ShrinkStage::RemoveCommandPair { first_index, second_index } => {
+                let commands = &self.smallest_run.commands;
+                has_budget
+                    && match (&commands[first_index].command, &commands[second_index].command) {
+                        (Command::Crash { who, .. }, Command::Restart(restarted)) => who == restarted,
+                        _ => second_index == first_index + 1,
+                    }
+            }
+            _ => has_budget,
+        }
+    }
+
+    /// Goes back to the background load if no large chunk of the explicit requests could be removed. Trying them one by one
+    /// would take hundreds of runs, and leave a longer list of steps than before.
+    fn restore_load_if_needed(&mut self) {
+        let commands = self.smallest_run.commands.len();
+        if let ShrinkStage::RemoveCommandChunk { chunk_size, .. } = self.stage
+            && let Requests::Explicit(earlier) = &self.requests
+            && commands > (chunk_size * MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING).max(earlier.0.commands.len())
+        {
+            (self.smallest_run, self.violation) = (**earlier).clone();
+            (self.requests, self.stage) = (Requests::Needed, ShrinkStage::ShiftCommandsEarlier(0));
+        }
     }
 
     /// Makes `run` the smallest failing run if `found`, its violation, has the same guarantee and cause as the current one.
@@ -257,6 +314,9 @@ impl Shrinker {
             return false;
         }
         self.initial_command_count = self.initial_command_count.max(run.commands.len());
+        if matches!(self.stage, ShrinkStage::ExpandWorkloadToCommands(_)) && run.has_external_program() {
+            self.requests = Requests::Explicit(Box::new((self.smallest_run.clone(), self.violation.clone())));
+        }
         self.smallest_run = run;
         self.violation = violation;
         true
@@ -301,7 +361,10 @@ impl Shrinker {
                 convert_workload_to_commands(&self.smallest_run, Span(delay))
             }
             ShrinkStage::ResolveRoleSelectors => resolve_role_selectors(&self.smallest_run),
-            ShrinkStage::ShiftCommandsEarlier(which) => shift_commands_earlier(&self.smallest_run, which),
+            ShrinkStage::ShiftCommandsEarlier(which) => {
+                shift_commands_earlier(&self.smallest_run, *TARGET_TIMES_FOR_FIRST_COMMAND.get(which)?)
+            }
+            ShrinkStage::KeepLastCommands(attempt) => keep_last_commands(&self.smallest_run, attempt),
             ShrinkStage::RemoveCommandChunk { chunk_size, start_index } => {
                 let mut run = self.smallest_run.clone();
                 let to = (start_index + chunk_size).min(run.commands.len());
@@ -350,7 +413,15 @@ impl Shrinker {
         };
         match self.stage {
             ShrinkStage::ExpandRandomFaultsToCommands => ShrinkStage::TruncateAfterViolation,
-            ShrinkStage::TruncateAfterViolation => ShrinkStage::ResolveRoleSelectors,
+            ShrinkStage::TruncateAfterViolation if self.skips_prelude => ShrinkStage::KeepLastCommands(0),
+            ShrinkStage::KeepLastCommands(_) if was_adopted => ShrinkStage::TruncateAfterViolation,
+            ShrinkStage::KeepLastCommands(attempt) if attempt + 1 < ATTEMPTS_TO_SKIP_PRELUDE => {
+                ShrinkStage::KeepLastCommands(attempt + 1)
+            }
+            ShrinkStage::TruncateAfterViolation | ShrinkStage::KeepLastCommands(_) => {
+                self.skips_prelude = false;
+                ShrinkStage::ResolveRoleSelectors
+            }
             ShrinkStage::ResolveRoleSelectors => ShrinkStage::ReplaceLossyLinkWithDrops(0),
             ShrinkStage::ReplaceLossyLinkWithDrops(command_index) if command_index < commands => {
                 self.has_shrunk_this_round |= was_adopted;
@@ -495,324 +566,4 @@ impl Shrinker {
     }
 }
 
-/// Replaces the random faults that the run's chaos level generates with the equivalent explicit commands. Returns `None` if chaos
-/// is off.
-fn expand_random_faults_to_commands(run: &Run) -> Option<Run> {
-    if run.chaos == ChaosLevel::None {
-        return None;
-    }
-    let drawn = run.lab().start(run.simulator_setup()).chaos().to_vec();
-    let mut explicit = run.clone();
-    explicit.chaos = ChaosLevel::None;
-    explicit.commands.extend(drawn);
-    explicit.sort_commands();
-    Some(explicit)
-}
-
-/// Removes the commands after the violation, and ends the run shortly after it.
-fn truncate_after_violation(run: &Run, violation: &FoundViolation) -> Run {
-    let mut short = run.clone();
-    short.commands.retain(|timed| timed.at.at <= violation.at);
-    // Round up to whole milliseconds for readability.
-    let end = (violation.at + RUN_TIME_KEPT_AFTER_VIOLATION).0.div_ceil(1_000_000) * 1_000_000;
-    short.end = Time(end).min(run.end);
-    short
-}
-
-/// Shifts all commands and the end of the run earlier, so that the first command is at
-/// `TARGET_TIMES_FOR_FIRST_COMMAND[start_time_index]`. Returns `None` if there is no command or the first is already that early.
-fn shift_commands_earlier(run: &Run, start_time_index: usize) -> Option<Run> {
-    let (first, wanted) =
-        (run.commands.first()?.at.at, *TARGET_TIMES_FOR_FIRST_COMMAND.get(start_time_index)?);
-    if first <= wanted {
-        return None;
-    }
-    let sooner = first.since(wanted);
-    let mut early = run.clone();
-    for timed in &mut early.commands {
-        timed.at = RunPosition::at(Time(timed.at.at.0.saturating_sub(sooner.0)));
-    }
-    early.end = Time(run.end.0.saturating_sub(sooner.0));
-    Some(early)
-}
-
-/// Executes a run to its end, or to the event limit, with a full trace.
-fn execute_with_trace(run: &Run) -> RunExecution {
-    let mut execution = RunExecution::new(run);
-    execution.set_max_events(super::MAX_EVENTS_PER_CANDIDATE);
-    execution.poll_run_ended(u64::MAX);
-    execution
-}
-
-/// Makes the random message loss set by the command at `command_index` explicit. The loss rate is removed, and each message that
-/// it lost gets its own `drop next 1` command. Returns `None` if the command sets no loss rate or the conversion fails, for
-/// example with too many commands.
-fn replace_random_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
-    let timed = run.commands.get(command_index)?;
-    let Command::Link { links, quality: Some(quality), span } = &timed.command else { return None };
-    if quality.loss.unwrap_or(0) == 0 {
-        return None;
-    }
-    let mut explicit = run.clone();
-    let rest = LinkQualityOverrides { loss: None, ..quality.clone() };
-    if rest == LinkQualityOverrides::default() {
-        explicit.commands.remove(command_index);
-    } else {
-        explicit.commands[command_index].command =
-            Command::Link { links: links.clone(), quality: Some(rest), span: *span };
-    }
-    let execution = execute_with_trace(run);
-    let trace = execution.trace();
-    let until = span.map_or(Time::MAX, |span| timed.at.at + span);
-    for arrow in trace.story.arrows.iter().filter(|arrow| arrow.end == MessageOutcome::LostOnLink) {
-        let (from, to) = (ActorSelector::Actor(arrow.from), ActorSelector::Actor(arrow.to));
-        if arrow.sent < timed.at.at
-            || arrow.sent > until
-            || !loss_cause::may_include_link(links, arrow.from, arrow.to)
-        {
-            continue;
-        }
-        let kind = trace.story.kinds.get(usize::from(arrow.kind))?;
-        let which = MessageSelector { from: Some(from), to: Some(to), kind: Some((*kind).into()), number: 1 };
-        let command_index = moment_before_event(trace, arrow.sent_by)?;
-        explicit.commands.push(TimedCommand::new(command_index, Command::DropNext { count: 1, which }));
-        if explicit.commands.len() > MAX_COMMANDS {
-            return None;
-        }
-    }
-    explicit.sort_commands();
-    Some(explicit)
-}
-
-/// Replaces the automatic client workload with one explicit command per request, so that the shrinker can remove requests
-/// individually. Returns `None` if there is no such workload or it cannot be converted.
-fn convert_workload_to_commands(run: &Run, delay: Span) -> Option<Run> {
-    let lab = run.lab();
-    let quiet = lab.quiet();
-    if quiet.is_empty() || !quiet.iter().any(|set| would_change_parameters(run, set)) {
-        return None;
-    }
-    let execution = execute_with_trace(run);
-    let trace = execution.trace();
-    let mut explicit = run.clone();
-    for set in quiet {
-        explicit.parameters.assign(set).ok()?;
-    }
-    // Manual requests are already commands.
-    let by_hand: Vec<EventId> =
-        trace.story.marks.iter().filter(|mark| mark.is_client_request()).map(|mark| mark.event).collect();
-    let asked_by_hand = |operation: &OperationRecord| {
-        let record = trace.event(operation.invoked_by);
-        record.is_some_and(|record| by_hand.contains(&record.trigger))
-            || by_hand.contains(&operation.invoked_by)
-    };
-    for operation in trace.story.operations.iter().filter(|operation| !asked_by_hand(operation)) {
-        let command = command::parse_command(&lab.by_hand(operation)?).ok()?;
-        let at = moment_before_event(trace, operation.invoked_by)?;
-        let at = if delay == Span::ZERO { at } else { RunPosition::at(at.at + delay) };
-        explicit.commands.push(TimedCommand::new(at, command));
-        if explicit.commands.len() > MAX_COMMANDS {
-            return None;
-        }
-    }
-    explicit.sort_commands();
-    Some(explicit)
-}
-
-/// Replaces each role in the commands, such as `@leader`, with the ID of the actor that had the role at the time. Returns `None`
-/// if no command names a role.
-fn resolve_role_selectors(run: &Run) -> Option<Run> {
-    let named = |timed: &TimedCommand| timed.command.to_string().contains('@');
-    if !run.commands.iter().any(named) {
-        return None;
-    }
-    let mut explicit = run.clone();
-    let mut world = run.lab().start(run.simulator_setup());
-    for (at, timed) in run.commands.iter().enumerate().filter(|(_, timed)| named(timed)) {
-        let before = match timed.at.after {
-            0 => RunPosition::end_of(Time(timed.at.at.0.saturating_sub(1))),
-            after => RunPosition { at: timed.at.at, after: after - 1 },
-        };
-        world.advance(before, super::MAX_EVENTS_PER_CANDIDATE, &mut TraceRecorder::discarding());
-        let mut text = timed.command.to_string();
-        for role in run.lab().roles() {
-            if let Some(actor) = world.who(role) {
-                text = text.replace(&format!("@{role}"), &actor.to_string());
-            }
-        }
-        explicit.commands[at].command = command::parse_command(&text).ok()?;
-    }
-    Some(explicit)
-}
-
-fn would_change_parameters(run: &Run, assignment: &str) -> bool {
-    let mut set = run.parameters.clone();
-    set.assign(assignment).is_ok() && set != run.parameters
-}
-
-/// Applies simplification number `simplification` to a command: removing options or randomness, keeping one side of a partition,
-/// removing duplicate names, or rounding its time.
-fn simplify_command(run: &Run, command_index: usize, simplification: u8) -> Option<Run> {
-    let timed = run.commands.get(command_index)?;
-    let mut simple = run.clone();
-    let slot = &mut simple.commands[command_index];
-    match (simplification, &timed.command) {
-        (0, Command::Crash { who, keep, torn }) if *torn || *keep != Some(0) => {
-            slot.command = Command::Crash { who: who.clone(), keep: Some(0), torn: false };
-        }
-        // Make the random number of surviving writes, and any torn write, explicit.
-        (4..=6, Command::Crash { who, keep: None, .. }) => {
-            slot.command =
-                Command::Crash { who: who.clone(), keep: Some(u32::from(simplification - 3)), torn: false };
-        }
-        (7 | 8, Command::Crash { who, keep: None, .. }) => {
-            slot.command =
-                Command::Crash { who: who.clone(), keep: Some(u32::from(simplification - 7)), torn: true };
-        }
-        (4, Command::Cut { groups, span }) => {
-            let mut once = groups.clone();
-            for group in &mut once {
-                let named = std::mem::take(group);
-                named.into_iter().for_each(|who| {
-                    if !group.contains(&who) {
-                        group.push(who)
-                    }
-                });
-            }
-            if once == *groups {
-                return None;
-            }
-            slot.command = Command::Cut { groups: once, span: *span };
-        }
-        (0, Command::Cut { groups, span }) if groups.len() == 2 => {
-            // One side is enough if the other side is all remaining nodes.
-            let smaller = groups.iter().min_by_key(|group| group.len())?;
-            slot.command = Command::Cut { groups: vec![smaller.clone()], span: *span };
-        }
-        (1, Command::Cut { groups, span: Some(_) }) => {
-            slot.command = Command::Cut { groups: groups.clone(), span: None };
-        }
-        (1, Command::Pause { who, span: Some(_) }) => {
-            slot.command = Command::Pause { who: who.clone(), span: None };
-        }
-        (2 | 3, _) => {
-            let grain = if simplification == 2 { 100_000_000 } else { 1_000_000 };
-            let rounded = RunPosition::at(Time(timed.at.at.0 / grain * grain));
-            let room = command_index.checked_sub(1).is_none_or(|before| run.commands[before].at <= rounded);
-            if !room || rounded == timed.at {
-                return None;
-            }
-            slot.at = rounded;
-        }
-        _ => return None,
-    }
-    Some(simple)
-}
-
-/// Resets a parameter to its default if `simplification` is 0, or decrements a count if `simplification` is 1.
-fn reset_or_decrement_parameter(run: &Run, parameter_index: usize, simplification: u8) -> Option<Run> {
-    let spec = run.parameters.specs().get(parameter_index)?;
-    let value = run.parameters.value_at(parameter_index)?;
-    // Leave the settings that turn the load off or speed the run up: they are either essential or harmless.
-    let fixed = run.lab().quiet().iter().chain(run.lab().quick());
-    if fixed.into_iter().any(|set| set.split('=').next() == Some(spec.id)) {
-        return None;
-    }
-    let mut plain = run.clone();
-    match (simplification, value) {
-        // A program is written for one workload. Under another, even a correct program fails.
-        (_, ParameterValue::Choice(_)) if run.lab().code(&run.parameters).is_some() => return None,
-        // These describe an external program: which services it uses, and how long it may take to recover.
-        _ if run.has_external_program() && matches!(spec.id, "services" | "settle") => return None,
-        (0, _) if value != spec.default => {
-            plain.parameters.set(spec.id, &spec.format_value(spec.default)).ok()?;
-        }
-        (1, ParameterValue::Count(count))
-            if count > 1 && matches!(spec.unit, "nodes" | "clients" | "keys") =>
-        {
-            plain.parameters.set(spec.id, &(count - 1).to_string()).ok()?;
-        }
-        _ => return None,
-    }
-    commands_are_valid(&plain).then_some(plain)
-}
-
-/// Whether all commands are valid for the run's parameters. Otherwise the run could not be saved as a link or a file.
-fn commands_are_valid(run: &Run) -> bool {
-    run.commands.iter().all(|timed| run.lab().check(&timed.command, &run.parameters).is_ok())
-}
-
-/// The ID of the parameter for the number of nodes.
-const NODE_COUNT_PARAMETER: &str = "nodes";
-
-fn node_count(run: &Run) -> Option<u32> {
-    let at = run.parameters.specs().iter().position(|spec| spec.id == NODE_COUNT_PARAMETER)?;
-    match run.parameters.value_at(at)? {
-        ParameterValue::Count(count) => u32::try_from(count).ok(),
-        _ => None,
-    }
-}
-
-/// Removes a node and the commands that name it, renumbers the later nodes, and adds `seed_offset` to the run's seed.
-fn without_node(run: &Run, node: u32, seed_offset: u64) -> Option<Run> {
-    let count = node_count(run).filter(|count| *count > 1 && node <= *count)?;
-    let mut fewer = run.with_seed((run.seed + seed_offset) % crate::run::SEED_UPPER_BOUND);
-    fewer.parameters.set(NODE_COUNT_PARAMETER, &(count - 1).to_string()).ok()?;
-    let texts =
-        run.commands.iter().map(|timed| renumber_nodes_after_removal(&timed.command.to_string(), node));
-    let kept = run.commands.iter().zip(texts).filter_map(|(timed, text)| Some((timed, text?)));
-    let parsed =
-        kept.map(|(timed, text)| Some(TimedCommand::new(timed.at, command::parse_command(&text).ok()?)));
-    fewer.commands = parsed.collect::<Option<_>>()?;
-    commands_are_valid(&fewer).then_some(fewer)
-}
-
-/// Renumbers the nodes after `removed_node` in a command's text. Returns `None` if the command names that node.
-fn renumber_nodes_after_removal(command_text: &str, removed_node: u32) -> Option<String> {
-    let (mut new, mut from) = (String::new(), 0);
-    for (range, number) in find_node_ids(command_text) {
-        new.push_str(&command_text[from..range.start]);
-        match number.cmp(&removed_node) {
-            Ordering::Less => new.push_str(&command_text[range.clone()]),
-            Ordering::Equal => return None,
-            Ordering::Greater => new.push_str(&format!("n{}", number - 1)),
-        }
-        from = range.end;
-    }
-    Some(new + &command_text[from..])
-}
-
-/// Finds the node IDs in a command's text, as whole words. Yields each one's byte range and number.
-fn find_node_ids(text: &str) -> impl Iterator<Item = (Range<usize>, u32)> {
-    text.match_indices('n').filter_map(|(at, _)| {
-        let rest = &text[at + 1..];
-        let digits = rest.find(|next: char| !next.is_ascii_digit()).unwrap_or(rest.len());
-        let beside =
-            text[..at].ends_with(char::is_alphanumeric) || rest[digits..].starts_with(char::is_alphanumeric);
-        let number = rest[..digits].parse().ok().filter(|_| !beside)?;
-        Some((at..at + 1 + digits, number))
-    })
-}
-
 crate::deprecated::aliases!(failure_search::shrink);
-
-#[cfg(test)]
-mod tests {
-    use super::renumber_nodes_after_removal;
-
-    #[test]
-    fn removing_a_node_renumbers_only_node_ids() {
-        let renamed = |text| renumber_nodes_after_removal(text, 3);
-        for gone in ["crash n3", "cut n7 n3 | n5", "drop next 1 n5→n3 append"] {
-            assert_eq!(renamed(gone), None, "{gone}");
-        }
-        for (old, new) in [
-            ("cut n7 n2 | n4", "cut n6 n2 | n3"),
-            ("put c5 list=nuts5 to n30", "put c5 list=nuts5 to n29"),
-            ("drop next 1 n5→c3 n4th", "drop next 1 n4→c3 n4th"),
-            ("crash @leader", "crash @leader"),
-        ] {
-            assert_eq!(renamed(old).as_deref(), Some(new));
-        }
-    }
-}

@@ -1,0 +1,366 @@
+//! The changes to a failing run that the shrinker tries.
+
+use super::{FoundViolation, moment_before_event};
+use crate::loss_cause;
+use crate::report::RunExecution;
+use crate::run::{MAX_COMMANDS, Run};
+use sim::chaos::ChaosLevel;
+use sim::command::{self, ActorSelector, Command, LinkQualityOverrides, MessageSelector, TimedCommand};
+use sim::ids::EventId;
+use sim::parameter::ParameterValue;
+use sim::time::{RunPosition, Span, Time};
+use sim::timeline_data::{MessageOutcome, OperationRecord};
+use sim::trace::TraceRecorder;
+use std::cmp::Ordering;
+use std::ops::Range;
+
+/// How long a truncated run continues after the violation.
+const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
+
+/// Replaces the random faults that the run's chaos level generates with the equivalent explicit commands. Returns `None` if chaos
+/// is off.
+pub(super) fn expand_random_faults_to_commands(run: &Run) -> Option<Run> {
+    if run.chaos == ChaosLevel::None {
+        return None;
+    }
+    let drawn = run.lab().start(run.simulator_setup()).chaos().to_vec();
+    let mut explicit = run.clone();
+    explicit.chaos = ChaosLevel::None;
+    explicit.commands.extend(drawn);
+    explicit.sort_commands();
+    Some(explicit)
+}
+
+/// Removes the commands after the violation, and ends the run shortly after it.
+pub(super) fn truncate_after_violation(run: &Run, violation: &FoundViolation) -> Run {
+    let mut short = run.clone();
+    short.commands.retain(|timed| timed.at.at <= violation.at);
+    // Round up to whole milliseconds for readability.
+    let end = (violation.at + RUN_TIME_KEPT_AFTER_VIOLATION).0.div_ceil(1_000_000) * 1_000_000;
+    short.end = Time(end).min(run.end);
+    short
+}
+
+/// Shifts all commands and the end of the run earlier, so that the first command is at `wanted`. Returns `None` if there is no
+/// command or the first is already that early.
+pub(super) fn shift_commands_earlier(run: &Run, wanted: Time) -> Option<Run> {
+    let first = run.commands.first()?.at.at;
+    if first <= wanted {
+        return None;
+    }
+    let sooner = first.since(wanted);
+    let mut early = run.clone();
+    for timed in &mut early.commands {
+        timed.at = RunPosition::at(Time(timed.at.at.0.saturating_sub(sooner.0)));
+    }
+    early.end = Time(run.end.0.saturating_sub(sooner.0));
+    Some(early)
+}
+
+/// Keeps only the commands of the run's last few seconds, moves them to its start, and changes the seed. Each `attempt` tries
+/// another length and seed. Returns `None` if the run would not be much shorter.
+pub(super) fn keep_last_commands(run: &Run, attempt: u64) -> Option<Run> {
+    let length = Span::millis(1_500 + 700 * (attempt % 6));
+    let start = Time::millis(600 + 200 * (attempt % 5));
+    let mut short = run.with_seed((run.seed + attempt) % crate::run::SEED_UPPER_BOUND);
+    short.commands.retain(|timed| timed.at.at + length >= run.end);
+    // With another seed, the violation may come a little later.
+    short.end = run.end + Span::millis(500);
+    shift_commands_earlier(&short, start).filter(|short| short.end.0 < run.end.0 / 3 * 2)
+}
+
+/// Executes a run to its end, or to the event limit, with a full trace.
+fn execute_with_trace(run: &Run) -> RunExecution {
+    let mut execution = RunExecution::new(run);
+    execution.set_max_events(super::MAX_EVENTS_PER_CANDIDATE);
+    execution.poll_run_ended(u64::MAX);
+    execution
+}
+
+/// Makes the random message loss set by the command at `command_index` explicit. The loss rate is removed, and each message that
+/// it lost gets its own `drop next 1` command. Returns `None` if the command sets no loss rate or the conversion fails, for
+/// example with too many commands.
+pub(super) fn replace_random_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
+    let timed = run.commands.get(command_index)?;
+    let Command::Link { links, quality: Some(quality), span } = &timed.command else { return None };
+    if quality.loss.unwrap_or(0) == 0 {
+        return None;
+    }
+    let mut explicit = run.clone();
+    let rest = LinkQualityOverrides { loss: None, ..quality.clone() };
+    if rest == LinkQualityOverrides::default() {
+        explicit.commands.remove(command_index);
+    } else {
+        explicit.commands[command_index].command =
+            Command::Link { links: links.clone(), quality: Some(rest), span: *span };
+    }
+    let execution = execute_with_trace(run);
+    let trace = execution.trace();
+    let until = span.map_or(Time::MAX, |span| timed.at.at + span);
+    for arrow in trace.story.arrows.iter().filter(|arrow| arrow.end == MessageOutcome::LostOnLink) {
+        let (from, to) = (ActorSelector::Actor(arrow.from), ActorSelector::Actor(arrow.to));
+        if arrow.sent < timed.at.at
+            || arrow.sent > until
+            || !loss_cause::may_include_link(links, arrow.from, arrow.to)
+        {
+            continue;
+        }
+        let kind = trace.story.kinds.get(usize::from(arrow.kind))?;
+        let which = MessageSelector { from: Some(from), to: Some(to), kind: Some((*kind).into()), number: 1 };
+        let command_index = moment_before_event(trace, arrow.sent_by)?;
+        explicit.commands.push(TimedCommand::new(command_index, Command::DropNext { count: 1, which }));
+        if explicit.commands.len() > MAX_COMMANDS {
+            return None;
+        }
+    }
+    explicit.sort_commands();
+    Some(explicit)
+}
+
+/// Replaces the automatic client workload with one explicit command per request, so that the shrinker can remove requests
+/// individually. Returns `None` if there is no such workload or it cannot be converted.
+pub(super) fn convert_workload_to_commands(run: &Run, delay: Span) -> Option<Run> {
+    let lab = run.lab();
+    let quiet = lab.quiet();
+    if quiet.is_empty() || !quiet.iter().any(|set| would_change_parameters(run, set)) {
+        return None;
+    }
+    let execution = execute_with_trace(run);
+    let trace = execution.trace();
+    let mut explicit = run.clone();
+    for set in quiet {
+        explicit.parameters.assign(set).ok()?;
+    }
+    // Manual requests are already commands.
+    let by_hand: Vec<EventId> =
+        trace.story.marks.iter().filter(|mark| mark.is_client_request()).map(|mark| mark.event).collect();
+    let asked_by_hand = |operation: &OperationRecord| {
+        let record = trace.event(operation.invoked_by);
+        record.is_some_and(|record| by_hand.contains(&record.trigger))
+            || by_hand.contains(&operation.invoked_by)
+    };
+    for operation in trace.story.operations.iter().filter(|operation| !asked_by_hand(operation)) {
+        let command = command::parse_command(&lab.by_hand(operation)?).ok()?;
+        let at = moment_before_event(trace, operation.invoked_by)?;
+        let at = if delay == Span::ZERO { at } else { RunPosition::at(at.at + delay) };
+        explicit.commands.push(TimedCommand::new(at, command));
+        if explicit.commands.len() > MAX_COMMANDS {
+            return None;
+        }
+    }
+    explicit.sort_commands();
+    Some(explicit)
+}
+
+/// Replaces each role in the commands, such as `@leader`, with the ID of the actor that had the role at the time. Returns `None`
+/// if no command names a role.
+pub(super) fn resolve_role_selectors(run: &Run) -> Option<Run> {
+    let named = |timed: &TimedCommand| timed.command.to_string().contains('@');
+    if !run.commands.iter().any(named) {
+        return None;
+    }
+    let mut explicit = run.clone();
+    let mut world = run.lab().start(run.simulator_setup());
+    for (at, timed) in run.commands.iter().enumerate().filter(|(_, timed)| named(timed)) {
+        let before = match timed.at.after {
+            0 => RunPosition::end_of(Time(timed.at.at.0.saturating_sub(1))),
+            after => RunPosition { at: timed.at.at, after: after - 1 },
+        };
+        world.advance(before, super::MAX_EVENTS_PER_CANDIDATE, &mut TraceRecorder::discarding());
+        let mut text = timed.command.to_string();
+        for role in run.lab().roles() {
+            if let Some(actor) = world.who(role) {
+                text = text.replace(&format!("@{role}"), &actor.to_string());
+            }
+        }
+        explicit.commands[at].command = command::parse_command(&text).ok()?;
+    }
+    Some(explicit)
+}
+
+fn would_change_parameters(run: &Run, assignment: &str) -> bool {
+    let mut set = run.parameters.clone();
+    set.assign(assignment).is_ok() && set != run.parameters
+}
+
+/// Applies simplification number `simplification` to a command: removing options or randomness, keeping one side of a partition,
+/// removing duplicate names, or rounding its time.
+pub(super) fn simplify_command(run: &Run, command_index: usize, simplification: u8) -> Option<Run> {
+    let timed = run.commands.get(command_index)?;
+    let mut simple = run.clone();
+    let slot = &mut simple.commands[command_index];
+    match (simplification, &timed.command) {
+        (0, Command::Crash { who, keep, torn }) if *torn || *keep != Some(0) => {
+            slot.command = Command::Crash { who: who.clone(), keep: Some(0), torn: false };
+        }
+        // Make the random number of surviving writes, and any torn write, explicit.
+        (4..=6, Command::Crash { who, keep: None, .. }) => {
+            slot.command =
+                Command::Crash { who: who.clone(), keep: Some(u32::from(simplification - 3)), torn: false };
+        }
+        (7 | 8, Command::Crash { who, keep: None, .. }) => {
+            slot.command =
+                Command::Crash { who: who.clone(), keep: Some(u32::from(simplification - 7)), torn: true };
+        }
+        (4, Command::Cut { groups, span }) => {
+            let mut once = groups.clone();
+            for group in &mut once {
+                let named = std::mem::take(group);
+                named.into_iter().for_each(|who| {
+                    if !group.contains(&who) {
+                        group.push(who)
+                    }
+                });
+            }
+            if once == *groups {
+                return None;
+            }
+            slot.command = Command::Cut { groups: once, span: *span };
+        }
+        (0, Command::Cut { groups, span }) if groups.len() == 2 => {
+            // One side is enough if the other side is all remaining nodes.
+            let smaller = groups.iter().min_by_key(|group| group.len())?;
+            slot.command = Command::Cut { groups: vec![smaller.clone()], span: *span };
+        }
+        (1, Command::Cut { groups, span: Some(_) }) => {
+            slot.command = Command::Cut { groups: groups.clone(), span: None };
+        }
+        (1, Command::Pause { who, span: Some(_) }) => {
+            slot.command = Command::Pause { who: who.clone(), span: None };
+        }
+        (2 | 3, _) => {
+            let grain = if simplification == 2 { 100_000_000 } else { 1_000_000 };
+            let rounded = RunPosition::at(Time(timed.at.at.0 / grain * grain));
+            let room = command_index.checked_sub(1).is_none_or(|before| run.commands[before].at <= rounded);
+            if !room || rounded == timed.at {
+                return None;
+            }
+            slot.at = rounded;
+        }
+        _ => return None,
+    }
+    Some(simple)
+}
+
+/// Resets a parameter to its default if `simplification` is 0, or decrements a count if `simplification` is 1.
+pub(super) fn reset_or_decrement_parameter(
+    run: &Run,
+    parameter_index: usize,
+    simplification: u8,
+) -> Option<Run> {
+    let spec = run.parameters.specs().get(parameter_index)?;
+    let value = run.parameters.value_at(parameter_index)?;
+    // Leave the settings that turn the load off or speed the run up: they are either essential or harmless.
+    let fixed = run.lab().quiet().iter().chain(run.lab().quick());
+    if fixed.into_iter().any(|set| set.split('=').next() == Some(spec.id)) {
+        return None;
+    }
+    let mut plain = run.clone();
+    match (simplification, value) {
+        // A program is written for one workload. Under another, even a correct program fails.
+        (_, ParameterValue::Choice(_)) if run.lab().code(&run.parameters).is_some() => return None,
+        // These describe an external program: which services it uses, and how long it may take to recover.
+        _ if run.has_external_program() && matches!(spec.id, "services" | "settle") => return None,
+        (0, _) if value != spec.default => {
+            plain.parameters.set(spec.id, &spec.format_value(spec.default)).ok()?;
+        }
+        (1, ParameterValue::Count(count))
+            if count > 1 && matches!(spec.unit, "nodes" | "clients" | "keys") =>
+        {
+            plain.parameters.set(spec.id, &(count - 1).to_string()).ok()?;
+        }
+        _ => return None,
+    }
+    commands_are_valid(&plain).then_some(plain)
+}
+
+/// Whether all commands are valid for the run's parameters. Otherwise the run could not be saved as a link or a file.
+fn commands_are_valid(run: &Run) -> bool {
+    run.commands.iter().all(|timed| run.lab().check(&timed.command, &run.parameters).is_ok())
+}
+
+/// The ID of the parameter for the number of nodes.
+const NODE_COUNT_PARAMETER: &str = "nodes";
+
+pub(super) fn node_count(run: &Run) -> Option<u32> {
+    let at = run.parameters.specs().iter().position(|spec| spec.id == NODE_COUNT_PARAMETER)?;
+    match run.parameters.value_at(at)? {
+        ParameterValue::Count(count) => u32::try_from(count).ok(),
+        _ => None,
+    }
+}
+
+/// Removes a node and the commands that name it, renumbers the later nodes, and adds `seed_offset` to the run's seed.
+pub(super) fn without_node(run: &Run, node: u32, seed_offset: u64) -> Option<Run> {
+    let count = node_count(run).filter(|count| *count > 1 && node <= *count)?;
+    let mut fewer = run.with_seed((run.seed + seed_offset) % crate::run::SEED_UPPER_BOUND);
+    fewer.parameters.set(NODE_COUNT_PARAMETER, &(count - 1).to_string()).ok()?;
+    let texts =
+        run.commands.iter().map(|timed| renumber_nodes_after_removal(&timed.command.to_string(), node));
+    let kept = run.commands.iter().zip(texts).filter_map(|(timed, text)| Some((timed, text?)));
+    let parsed =
+        kept.map(|(timed, text)| Some(TimedCommand::new(timed.at, command::parse_command(&text).ok()?)));
+    fewer.commands = parsed.collect::<Option<_>>()?;
+    commands_are_valid(&fewer).then_some(fewer)
+}
+
+/// Renumbers the nodes after `removed_node` in a command's text. Returns `None` if the command names that node.
+fn renumber_nodes_after_removal(command_text: &str, removed_node: u32) -> Option<String> {
+    let (mut new, mut from) = (String::new(), 0);
+    for (range, number) in find_node_ids(command_text) {
+        new.push_str(&command_text[from..range.start]);
+        match number.cmp(&removed_node) {
+            Ordering::Less => new.push_str(&command_text[range.clone()]),
+            Ordering::Equal => return None,
+            Ordering::Greater => new.push_str(&format!("n{}", number - 1)),
+        }
+        from = range.end;
+    }
+    Some(new + &command_text[from..])
+}
+
+/// Finds the node IDs in a command's text, as whole words. Yields each one's byte range and number.
+fn find_node_ids(text: &str) -> impl Iterator<Item = (Range<usize>, u32)> {
+    text.match_indices('n').filter_map(|(at, _)| {
+        let rest = &text[at + 1..];
+        let digits = rest.find(|next: char| !next.is_ascii_digit()).unwrap_or(rest.len());
+        let beside =
+            text[..at].ends_with(char::is_alphanumeric) || rest[digits..].starts_with(char::is_alphanumeric);
+        let number = rest[..digits].parse().ok().filter(|_| !beside)?;
+        Some((at..at + 1 + digits, number))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_commands_move_to_the_start_with_their_spacing() {
+        let parse = |lines: &[&str]| {
+            Vec::from_iter(lines.iter().map(|line| command::parse_timed_command(line).unwrap()))
+        };
+        let mut run = Run::new(catalog::lab("raft").unwrap());
+        (run.commands, run.end) =
+            (parse(&["2s pause n2", "11s crash n1", "11.5s restart n1"]), Time::millis(12_000));
+        let short = keep_last_commands(&run, 0).unwrap();
+        assert_eq!(short.commands, parse(&["600ms crash n1", "1.1s restart n1"]));
+        assert!(keep_last_commands(&short, 0).is_none());
+    }
+
+    #[test]
+    fn removing_a_node_renumbers_only_node_ids() {
+        let renamed = |text| renumber_nodes_after_removal(text, 3);
+        for gone in ["crash n3", "cut n7 n3 | n5", "drop next 1 n5→n3 append"] {
+            assert_eq!(renamed(gone), None, "{gone}");
+        }
+        for (old, new) in [
+            ("cut n7 n2 | n4", "cut n6 n2 | n3"),
+            ("put c5 list=nuts5 to n30", "put c5 list=nuts5 to n29"),
+            ("drop next 1 n5→c3 n4th", "drop next 1 n4→c3 n4th"),
+            ("crash @leader", "crash @leader"),
+        ] {
+            assert_eq!(renamed(old).as_deref(), Some(new));
+        }
+    }
+}
