@@ -28,6 +28,29 @@ fn promise<'a>(playback: &'a Playback, name: &str) -> &'a GuaranteeStatus {
 }
 
 #[test]
+fn a_reelected_raft_leader_confirms_no_read_with_a_heartbeat_from_its_earlier_term() {
+    let mut run = raft(
+        20_000,
+        &[
+            "10ms fire n1 election",
+            "1s put c1 list=milk",
+            "10s fire n1 heartbeat",
+            "10.005s delay n1->n2 by 3s",
+            "10.5s transfer n3",
+            "11.5s transfer n1",
+            "14s partition n1 c1 | n2 n3 c2",
+            "15.5s put c2 list=tea",
+            "18s get c1 list",
+        ],
+    );
+    for setting in ["nodes=3", "load=off", "check_quorum=off"] {
+        run.parameters.assign(setting).unwrap();
+    }
+    assert!(execute_run(&run).nothing_to_do.is_empty());
+    assert_eq!(promise(&at(&run, 20_000), "linearizable").holds, Some(true));
+}
+
+#[test]
 fn a_wiped_disk_is_outside_the_fault_model() {
     let mut run = Run::new(&support::LAB);
     run.end = Time::millis(3_000);

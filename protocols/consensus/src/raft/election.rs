@@ -55,7 +55,7 @@ impl RaftNode {
             return;
         }
         context.rule("election-timeout", narrate::times_out(self, context));
-        // Extension: a trial run, which calls `start_election` if this node could win.
+        // Extension: a trial run, on by default, which calls `start_election` if this node could win.
         if context.settings().prevote {
             return self.start_pre_vote(context);
         }

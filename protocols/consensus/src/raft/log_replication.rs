@@ -107,7 +107,7 @@ impl RaftNode {
             return self.send_snapshot(follower, context);
         };
         let entries = log.entries_from(next_index, progress.batch_limit(context.settings()));
-        progress.record_sent(&entries);
+        progress.record_sent(&entries); // Extension: pipelining may advance nextIndex before the reply.
 
         // Raft has no separate commit message. Followers learn what they may apply from the next request.
         let request =
@@ -225,8 +225,8 @@ impl RaftNode {
         context: &mut Context<'_>,
     ) {
         let last = self.last_log_index();
+        self.record_reply(follower, round, context); // Extension: reads.
         let Some(progress) = self.progress_mut(follower) else { return };
-        progress.record_contact(round, context.monotonic_time());
         if !context.assert_or_abort(index <= last, narrate::impossible_match(follower, index, last)) {
             return;
         }
@@ -255,8 +255,8 @@ impl RaftNode {
         // so the follower's hint may take it further back, by up to a whole term (end of §5.3).
         let next_index = prev_log_index.min(hint.next_index(prev_log_index, self.log()));
 
+        self.record_reply(follower, round, context); // Extension: reads.
         let Some(progress) = self.progress_mut(follower) else { return };
-        progress.record_contact(round, context.monotonic_time());
         // A late or duplicated rejection concerns a guess that has already been corrected, and is ignored.
         if progress.is_awaiting_reply(prev_log_index) {
             if next_index > progress.match_index() {

@@ -84,6 +84,16 @@ impl RaftNode {
         leader.rounds.push_back((leader.round, now));
     }
 
+    /// Records that `follower` has answered heartbeat round `round`.
+    pub(super) fn record_reply(&mut self, follower: ActorId, round: u64, context: &Context<'_>) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        let Some(progress) = leader.progress.get_mut(&follower) else { return };
+        // A follower that refuses a request from an earlier term echoes that term's round. If the number is
+        // ahead of this term's, counting it would confirm reads that have not even arrived yet.
+        let round = if round <= leader.round { round } else { 0 };
+        progress.record_contact(round, context.monotonic_time());
+    }
+
     /// Finds the latest heartbeat round that a majority has acknowledged, and confirms the reads that were waiting for it. With
     /// lease reads, it also extends the leader's lease, counting from the time at which that round was sent.
     pub(super) fn confirm_leadership(&mut self, context: &mut Context<'_>) {
