@@ -297,7 +297,7 @@ fn a_fault_is_told_with_the_message_that_it_cost_and_the_event_that_it_prevented
         "set load=off; set presume_while_deciding=on; seed 13; for 442ms; at 161ms transfer c2 books→food 36; \
          at 219ms drop next 1 *→n2",
     );
-    assert!(says(&story, "It is the vote that"), "{story:#?}");
+    assert!(says(&story, "It is the VOTE message that"), "{story:#?}");
     assert!(says(&story, "n2 decides to commit transaction n2.1 (at 0.277 s)"), "{story:#?}");
 }
 
