@@ -6,6 +6,8 @@
 //! | module | checks that |
 //! |-|-|
 //! | `guide` | the guide to writing a lab shows tested code |
+//! | `doc_examples` | the examples on the libraries' front pages run |
+//! | `doc_links` | relative links in the Markdown files lead to a file or a heading |
 //! | `hashes` | every lab has recorded trace hashes |
 //! | `layers` | dependencies follow the tables in ARCHITECTURE.md |
 //! | `features` | every selection of packages builds dependencies with the same features |
@@ -25,8 +27,10 @@ pub use ::conformance::{parallel, run_helpers, script};
 mod byzantine;
 #[cfg(test)]
 mod cues;
-#[cfg(doctest)]
+#[cfg(any(test, doctest))]
 mod doc_examples;
+#[cfg(test)]
+mod doc_links;
 #[cfg(all(test, target_os = "linux"))]
 mod features;
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Gets rustdoc's JSON description of each published library in a workspace.
+//! Gets rustdoc's JSON description, or its HTML pages, of each published library in a workspace.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,15 @@ use crate::Result;
 
 /// Set while Cargo runs this program in place of rustdoc.
 const WRAPPING: &str = "POTHOLES_API_WRAPS_RUSTDOC";
-pub const FLAGS: &str = "-Z unstable-options --output-format json --document-private-items --document-hidden-items --cap-lints allow";
+/// The folders of the crates whose pages are being written. Rustdoc links to another crate only if that crate's folder exists,
+/// but with `--no-deps`, Cargo documents crates in any order, and deletes each folder first.
+const PAGE_FOLDERS: &str = "POTHOLES_API_PAGE_FOLDERS";
+pub const FLAGS: &str =
+    "-Z unstable-options --output-format json --document-private-items --document-hidden-items";
+/// Fails the build if a doc comment has a broken link, or if a public item links to a private one.
+pub const CHECK_LINKS: &str = "-D rustdoc::broken_intra_doc_links -D rustdoc::private_intra_doc_links";
+/// For a release, whose comments can no longer be corrected.
+pub const NO_LINTS: &str = "--cap-lints allow";
 
 pub fn is_wrapping_rustdoc() -> bool {
     std::env::var_os(WRAPPING).is_some()
@@ -20,6 +28,9 @@ pub fn is_wrapping_rustdoc() -> bool {
 /// Runs rustdoc with its unstable JSON output allowed. Setting `RUSTC_BOOTSTRAP` for all of Cargo would rebuild the dependencies,
 /// because their build scripts watch it.
 pub fn run_rustdoc(args: &[String]) -> Result<bool> {
+    if let Some(folders) = std::env::var_os(PAGE_FOLDERS) {
+        std::env::split_paths(&folders).try_for_each(std::fs::create_dir_all)?;
+    }
     Ok(Command::new("rustdoc").args(args).env("RUSTC_BOOTSTRAP", "1").status()?.success())
 }
 
@@ -29,24 +40,49 @@ pub fn output(command: &mut Command) -> Result<Vec<u8>> {
     if done.status.success() { Ok(done.stdout) } else { Err(format!("{command:?} failed").into()) }
 }
 
-/// Documents the workspace at `root`, and returns the JSON file of each published library by the library's name.
-pub fn build(root: &Path) -> Result<BTreeMap<String, PathBuf>> {
-    let cargo = |args: &str| {
-        let mut command = Command::new("cargo");
-        // Two checkouts must not share build artefacts.
-        command.args(args.split(' ')).current_dir(root).env("CARGO_TARGET_DIR", "target");
-        command
-    };
-    let mut doc = cargo("doc --quiet --workspace --lib --no-deps");
-    output(doc.env("RUSTDOC", std::env::current_exe()?).env(WRAPPING, "1").env("RUSTDOCFLAGS", FLAGS))?;
+fn cargo(root: &Path, args: &str) -> Command {
+    let mut command = Command::new("cargo");
+    // Two checkouts must not share build artefacts.
+    command.args(args.split(' ')).current_dir(root).env("CARGO_TARGET_DIR", "target");
+    command
+}
+
+/// `cargo doc` for libraries only, with this program in place of rustdoc.
+fn cargo_doc(root: &Path) -> Result<Command> {
+    let mut command = cargo(root, "doc --lib --no-deps --keep-going");
+    command.env("RUSTDOC", std::env::current_exe()?).env(WRAPPING, "1");
+    Ok(command)
+}
+
+/// The package of each published library, by the library's name.
+fn published_libraries(root: &Path) -> Result<BTreeMap<String, String>> {
     let metadata: Value =
-        serde_json::from_slice(&output(&mut cargo("metadata --no-deps --format-version 1"))?)?;
+        serde_json::from_slice(&output(&mut cargo(root, "metadata --no-deps --format-version 1"))?)?;
     let published = items(&metadata["packages"]).filter(|package| package["publish"].is_null());
-    let libraries = published
-        .flat_map(|package| items(&package["targets"]))
-        .filter(|target| items(&target["kind"]).any(|kind| kind == "lib" || kind == "proc-macro"));
-    let names = libraries.filter_map(|target| target["name"].as_str());
-    Ok(names.map(|name| (name.to_owned(), root.join(format!("target/doc/{name}.json")))).collect())
+    let libraries = published.filter_map(|package| {
+        let library = items(&package["targets"])
+            .find(|target| items(&target["kind"]).any(|kind| kind == "lib" || kind == "proc-macro"))?;
+        Some((library["name"].as_str()?.to_owned(), package["name"].as_str()?.to_owned()))
+    });
+    Ok(libraries.collect())
+}
+
+/// Documents the workspace at `root`, and returns the JSON file of each published library by the library's name.
+pub fn build(root: &Path, lints: &str) -> Result<BTreeMap<String, PathBuf>> {
+    output(
+        cargo_doc(root)?.args(["--quiet", "--workspace"]).env("RUSTDOCFLAGS", format!("{FLAGS} {lints}")),
+    )?;
+    let names = published_libraries(root)?.into_keys();
+    Ok(names.map(|name| (name.clone(), root.join(format!("target/doc/{name}.json")))).collect())
+}
+
+/// Writes the HTML pages of the published libraries, with links between them, and returns whether that succeeded.
+pub fn build_pages(root: &Path) -> Result<bool> {
+    let libraries = published_libraries(root)?;
+    let folders = libraries.keys().map(|name| root.join("target/doc").join(name));
+    let mut doc = cargo_doc(root)?;
+    doc.args(libraries.values().map(|package| format!("--package={package}")));
+    Ok(doc.env(PAGE_FOLDERS, std::env::join_paths(folders)?).status()?.success())
 }
 
 fn items(list: &Value) -> impl Iterator<Item = &Value> {

@@ -1,7 +1,8 @@
 //! `cargo api`: compares the library crates' public API with the listings in `tests/api/listings`.
 //!
-//! - `cargo api` fails if the API and the listings differ.
+//! - `cargo api` fails if the API and the listings differ, or if a doc comment has a broken link.
 //! - `cargo api update` adds new items to the listings. It never removes an entry.
+//! - `cargo api doc` runs `cargo doc` on the published libraries, so that their pages link to each other.
 //! - `cargo api semver REVISION` runs `cargo-semver-checks` against a release.
 
 mod docs;
@@ -22,8 +23,11 @@ fn main() -> ExitCode {
         _ if docs::is_wrapping_rustdoc() => docs::run_rustdoc(&args),
         [] => compare(false),
         ["update"] => compare(true),
+        ["doc"] => docs::build_pages(&root()),
         ["semver", revision] => check_semver(revision),
-        _ => Err("use “cargo api”, “cargo api update” or “cargo api semver REVISION”".into()),
+        _ => {
+            Err("use “cargo api”, “cargo api update”, “cargo api doc” or “cargo api semver REVISION”".into())
+        }
     };
     match passed {
         Ok(passed) => ExitCode::from(u8::from(!passed)),
@@ -41,7 +45,7 @@ fn root() -> PathBuf {
 /// Prints how each crate differs from its listing, and returns whether none does. With `update`, additions are recorded instead.
 fn compare(update: bool) -> Result<bool> {
     let folder = root().join("tests/api/listings");
-    let crates = docs::build(&root())?;
+    let crates = docs::build(&root(), docs::CHECK_LINKS)?;
     let mut problems = Vec::new();
     for (name, json) in &crates {
         let file = folder.join(format!("{name}.txt"));
@@ -84,8 +88,8 @@ fn check_semver(revision: &str) -> Result<bool> {
         )?;
         docs::output(Command::new("tar").args(["-xf", "source.tar"]).current_dir(&release))?;
     }
-    let current = docs::build(&root())?;
-    let released = docs::build(&release)?;
+    let current = docs::build(&root(), docs::CHECK_LINKS)?;
+    let released = docs::build(&release, docs::NO_LINTS)?;
     if released.is_empty() {
         return Err(format!("{revision} has no published library").into());
     }

@@ -1,7 +1,7 @@
 //! Lists a small crate before and after each kind of change.
 
 use std::io::Write;
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use super::*;
 
@@ -19,13 +19,20 @@ const RELEASED: &str = "
     #[doc(hidden)] #[deprecated] pub fn alias() {}
 ";
 
-fn listing_of(source: &str, earlier: &Listing) -> Listing {
+fn document(source: &str) -> Output {
     let mut rustdoc = Command::new("rustdoc");
     rustdoc.args(["-", "--crate-name=lab", "--crate-type=lib", "--edition=2024", "-o", "-"]);
     rustdoc.args(crate::docs::FLAGS.split(' ')).env("RUSTC_BOOTSTRAP", "1");
+    rustdoc.args(crate::docs::CHECK_LINKS.split(' ')).stderr(Stdio::piped());
     let mut rustdoc = rustdoc.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     rustdoc.stdin.take().unwrap().write_all(source.as_bytes()).unwrap();
-    list("lab", &serde_json::from_slice(&rustdoc.wait_with_output().unwrap().stdout).unwrap(), earlier)
+    rustdoc.wait_with_output().unwrap()
+}
+
+fn listing_of(source: &str, earlier: &Listing) -> Listing {
+    let output = document(source);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    list("lab", &serde_json::from_slice(&output.stdout).unwrap(), earlier)
 }
 
 /// What breaks if each piece of the released source is replaced.
@@ -56,6 +63,15 @@ fn each_breaking_change_is_reported() {
     for (_, expected) in cases {
         assert!(reported.contains(expected), "no {expected} in\n{reported}");
     }
+}
+
+#[test]
+fn broken_links_are_errors() {
+    let output = document("/// [`private`]\npub fn start() {}\n/// [`gone`]\nfn private() {}");
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success());
+    assert!(errors.contains("error: unresolved link to `gone`"), "{errors}");
+    assert!(errors.contains("error: public documentation for `start` links to private item"), "{errors}");
 }
 
 #[test]
