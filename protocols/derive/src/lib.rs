@@ -1,7 +1,11 @@
-//! Derive macros that generate the simulation kernel's trait implementations and tables from a lab's plain types.
-//! They are used through `sim`, whose `kit` module has an example of each.
+//! Macros that generate a lab's trait implementations and tables from its plain types. Use them through `sim`, which re-exports
+//! them.
 //!
-//! Doc comments on the input become the descriptions that users see. Errors point at the offending field or variant.
+//! Every lab needs [`macro@protocol`] and [`Message`]. Most also use [`Settings`], [`Potholes`], [`Timer`], [`Fact`] and
+//! [`Invariants`]. Doc comments on the input become the descriptions that users see. Errors point at the offending field or
+//! variant.
+//!
+#![doc = include_str!("example.md")]
 
 mod actors;
 mod display;
@@ -29,6 +33,20 @@ fn expand_derive(
 
 /// Derives a lab's parameter list from a struct's fields, and a `read` function that fills them in.
 ///
+/// A field's name is the setting's ID, and its doc comment is the description that users see.
+///
+/// | attribute on a field | meaning |
+/// |-|-|
+/// | `#[count(3, 1..=7, "nodes")]` | an integer, with its default, range and optional unit |
+/// | `#[span(100ms, 1ms..=10s)]` | a `Span`, with its default and range |
+/// | `#[switch(on)]` | a `bool` that is `on` or `off` by default |
+/// | `#[choice]` | an enum that derives `Choice` |
+/// | `#[common]`, `#[common(10ms)]` | the setting of the same name in `sim::kit::common`, optionally with another default |
+/// | `#[potholes]` | a struct that derives `Potholes` |
+/// | `#[derived]` | not a setting; `read` gives the field its `Default` value |
+/// | `#[live]` | the setting can change during a run |
+/// | `#[once(&[(2, ParameterValue::Count(0))])]` | the default was 0 before revision 2 of the lab |
+///
 /// A released struct cannot gain a field. Put further settings in a new struct, and name it in `#[more(NewSettings)]` on this one.
 #[proc_macro_derive(
     Settings,
@@ -50,6 +68,8 @@ pub fn potholes(input: TokenStream) -> TokenStream {
 
 /// Lets an enum be the type of a multiple-choice setting. It derives the list of choice names from the variants, and a parser for
 /// those names.
+///
+/// The first choice is the default. `#[named("id")]` replaces a variant's kebab-case name, and `#[hidden]` leaves a variant out.
 #[proc_macro_derive(Choice, attributes(named, hidden))]
 pub fn choice(input: TokenStream) -> TokenStream {
     expand_derive(input, syntax_helpers::derive_choice_setting)
@@ -57,6 +77,14 @@ pub fn choice(input: TokenStream) -> TokenStream {
 
 /// Derives `sim::Fact` for an enum of the events that nodes and clients report. Each variant gets a name, a list of values and a
 /// sentence that describes it. A `#[transparent]` variant delegates to the fact that it wraps.
+///
+/// | attribute on a variant | meaning |
+/// |-|-|
+/// | `#[says("{me} stores {value}")]` | the sentence (required), as arguments of `format!` with the fields and `me` in scope |
+/// | `#[named("id")]` | the fact's name; by default, the variant's name in kebab case |
+/// | `#[values(term, index)]` | the values that lessons can match; by default, all the fields |
+/// | `#[role(LEADER)]` | the `Role` that the actor has from now on |
+/// | `#[matters]`, `#[minor]` | stepping by significant events stops here, or does not; by default, it stops at a new role |
 #[proc_macro_derive(Fact, attributes(says, values, role, named, matters, minor, transparent))]
 pub fn fact(input: TokenStream) -> TokenStream {
     expand_derive(input, facts::derive_fact)
@@ -64,6 +92,15 @@ pub fn fact(input: TokenStream) -> TokenStream {
 
 /// Derives `sim::Message` for an enum of network messages. Each variant gets a kind (an ID based on its name), a display label
 /// from `#[says(..)]`, and a longer description from `#[detail(..)]`.
+///
+/// | attribute on a variant | meaning |
+/// |-|-|
+/// | `#[says("write {value}")]` | the label, as arguments of `format!` with the fields in scope; by default, the kind |
+/// | `#[detail("write {value} in term {term}")]` | the description; by default, the label |
+/// | `#[named("id")]` | the kind; by default, the variant's name in kebab case |
+/// | `#[asks]` | a request, which is drawn filled |
+/// | `#[routine]` | background traffic, which is drawn fainter |
+/// | `#[bytes(20)]` | the size on the wire; by default, the enum's own `#[bytes(..)]`, or else 100 |
 #[proc_macro_derive(Message, attributes(says, detail, asks, routine, named, bytes))]
 pub fn message(input: TokenStream) -> TokenStream {
     expand_derive(input, messages::derive_message)
@@ -71,12 +108,22 @@ pub fn message(input: TokenStream) -> TokenStream {
 
 /// Derives `Timer` for an enum, packing each value into a `u64`. The variant's index goes in the high bits, and its numeric
 /// field, if it has one, in the low bits. With `#[kind_below(4)]` on the enum, the index takes the low 4 bits instead.
+///
+/// `#[shown]` on a variant draws the remaining time as an arc around the node. `#[named("id")]` replaces its kebab-case name.
 #[proc_macro_derive(Timer, attributes(named, shown, kind_below))]
 pub fn timer(input: TokenStream) -> TokenStream {
     expand_derive(input, timers::derive_timer)
 }
 
 /// Derives the list of a lab's guarantees (`always`) and coverage goals (`sometimes`) from an enum.
+///
+/// | attribute on a variant | meaning |
+/// |-|-|
+/// | `#[always("id")]` | a guarantee, whose violations the lab's monitor reports |
+/// | `#[always("id", once_mended)]` | a guarantee that must hold only after all faults have healed |
+/// | `#[always("id", only_claimed)]` | a guarantee that is checked only if the lab claims it |
+/// | `#[sometimes("id")]` | a coverage goal: a situation that some run of a sweep should reach |
+/// | `#[sometimes("id", when = Fact::GaveUp { .. })]` | a goal that this fact reaches, if the monitor passes it to `report_coverage` |
 ///
 /// A released enum cannot gain a variant. Put further invariants in a new enum with `#[continues(Invariant)]`, whose lists then
 /// cover both, and give that one to `#[sim::protocol]`.
@@ -86,6 +133,8 @@ pub fn invariants(input: TokenStream) -> TokenStream {
 }
 
 /// Derives the list of a run's metrics from a struct's fields.
+///
+/// Each field is an `f64` with a doc comment and an optional `#[unit("ms")]`.
 #[proc_macro_derive(Measures, attributes(unit))]
 pub fn measures(input: TokenStream) -> TokenStream {
     expand_derive(input, measures::derive_measures)

@@ -11,7 +11,7 @@ const SPACE_SEPARATED_ROLE_NOUNS: &str = "node client server replica leader foll
 
 impl Roster {
     /// Puts the name of each actor's kind before the first mention of its ID: "n5 skips offset 3" becomes "consumer n5 skips
-    /// offset 3". Use [`capitalized`](crate::kit::capitalized) to start the result with a capital letter.
+    /// offset 3". Use [`capitalized`] to start the result with a capital letter.
     ///
     /// An ID stays as it is if its kind is the plain "node", if a kind or role is already next to it ("the leader, n1"), or
     /// if it is in a list, a range, quotation marks or the notation of a command (`n1→n2`, `n1@3`).
