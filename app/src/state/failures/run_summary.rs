@@ -1,4 +1,4 @@
-//! The summary that a shared link opens with: the [`Story`] of its failure, the caption that its author wrote, and the changes
+//! The summary that a shared link opens with: the `Story` of its failure, the caption that its author wrote, and the changes
 //! that a reader can try.
 
 use run::story::{Harm, HarmKind, Story, StoryBuilder};

@@ -1,4 +1,4 @@
-//! Builds the [`Story`] of the open run's failure between frames, and highlights the step that the playhead is on.
+//! Builds the `Story` of the open run's failure between frames, and highlights the step that the playhead is on.
 
 use run::Run;
 use run::story::{Harm, Step, Story, StoryBuilder};
