@@ -65,7 +65,7 @@ macro_rules! count_facts {
     };
 }
 
-/// Collects a number from each fact that matches a pattern, as [`Samples`](crate::kit::Samples):
+/// Collects a number from each fact that matches a pattern, as [`crate::kit::Samples`]:
 /// `sample_facts!(trace, Fact::Cut { lost, .. } => *lost as f64).sum()`.
 #[macro_export]
 macro_rules! sample_facts {

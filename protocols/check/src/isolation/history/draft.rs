@@ -1,4 +1,4 @@
-//! The input types of a [`super::TransactionHistoryBuilder`](super::TransactionHistoryBuilder): transactions as they appear in a file, format conventions, and
+//! The input types of a [`super::TransactionHistoryBuilder`]: transactions as they appear in a file, format conventions, and
 //! errors.
 
 use serde::{Deserialize, Serialize};
