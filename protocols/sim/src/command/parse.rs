@@ -285,20 +285,19 @@ fn parse_set_command(rest: &str) -> Result<Command, CommandError> {
 
 /// Parses a lab-specific command of the form `NAME TARGET ARGS...`, such as `put c1 x=1`. `rest` is the text after the name.
 fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
-    let (word, near) = (
-        excerpt(name),
+    let suggestion = || {
         closest_spelling(
             name,
             super::kernel_command_display_names().chain(KERNEL_COMMAND_IDS.iter().copied()),
-        ),
-    );
+        )
+    };
     if !is_valid_name(name) {
-        return Err(CommandError::Unknown { word, near });
+        return Err(CommandError::Unknown { word: excerpt(name), near: suggestion() });
     }
     let words: Vec<&str> = rest.split_whitespace().take(MAX_LAB_COMMAND_ARGS + 4).collect();
     let who = words.first().and_then(|word| ActorSelector::parse_actor_or_role(word)).map(|who| (who, 1));
     let Some((who, read)) = ActorSelector::parse_role_prefix(&words).or(who) else {
-        return Err(CommandError::Whom { word, near });
+        return Err(CommandError::Whom { word: excerpt(name), near: suggestion() });
     };
     let mut kept = Vec::new();
     for (place, word) in (2..).zip(words).skip(read) {
