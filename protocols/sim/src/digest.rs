@@ -44,7 +44,6 @@ impl HashingSerializer {
         self.hash = mix_u64(self.hash, word);
     }
 
-    #[inline]
     fn mix_bytes(&mut self, bytes: &[u8]) {
         self.mix_word(bytes.len() as u64);
         let mut words = bytes.chunks_exact(8);

@@ -125,13 +125,11 @@ impl KeyedRng {
     }
 
     /// Returns a number in `0..bound`, or 0 if `bound` is 0. It advances the generator in either case.
-    #[inline]
     pub fn random_below(&mut self, bound: u64) -> u64 {
         self.random_range(0..bound.max(1))
     }
 
     /// Returns a number in `low..high`, or `low` if the range is empty.
-    #[inline]
     pub fn random_between(&mut self, low: u64, high: u64) -> u64 {
         low + self.random_below(high.saturating_sub(low))
     }

@@ -286,12 +286,10 @@ impl Kernel {
         }
     }
 
-    #[inline]
     pub(crate) fn monotonic_time(&self, actor_index: ActorIndex) -> Time {
         self.actor(actor_index).clock.monotonic_time(self.now)
     }
 
-    #[inline]
     pub(crate) fn wall_clock(&self, actor_index: ActorIndex) -> Time {
         self.actor(actor_index).clock.wall_clock(self.now)
     }
@@ -315,7 +313,6 @@ impl Kernel {
         actor.sequence_number_this_instant
     }
 
-    #[inline]
     pub(crate) fn actor_rng(&mut self, actor_index: ActorIndex, purpose: RandomPurpose) -> KeyedRng {
         let (now, who) = (self.now.0, u64::from(self.actor_id(actor_index).raw()));
         let actor = self.actor_mut(actor_index);

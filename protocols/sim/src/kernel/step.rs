@@ -300,7 +300,6 @@ impl Kernel {
 
     /// Adds `input` to the actor's queue unless the actor is idle. The result says whether the caller must handle the input now,
     /// it was queued, or the queue was full.
-    #[inline]
     pub(crate) fn queue_input_unless_idle(
         &mut self,
         actor_index: ActorIndex,
@@ -398,7 +397,6 @@ impl Kernel {
     }
 
     /// Marks an actor as busy for the processing time of the handler that just returned.
-    #[inline]
     pub(crate) fn finish_handler(&mut self, actor_index: ActorIndex, processing_time: Span) {
         if processing_time > Span::ZERO {
             let until = self.now + processing_time;

@@ -417,7 +417,6 @@ impl Kernel {
     }
 
     /// Frees a delivered message's handle. Returns its ID, its sender and the event that sent it.
-    #[inline]
     pub(crate) fn remove_delivered_message(&mut self, handle: u32) -> (MessageId, ActorIndex, EventId) {
         let flight = self.in_flight_messages.get(handle);
         let landed = (flight.id, flight.from, flight.send_event);

@@ -408,7 +408,7 @@ impl<P: Protocol> World<P> {
         event: EventId,
         recorder: &mut TraceRecorder<'_>,
     ) {
-        self.record_monitor_report_at(self.kernel.now(), report, event, recorder);
+        record_monitor_report_at(&mut self.invariant_statuses, self.kernel.now(), report, event, recorder);
     }
 
     /// Lets the monitor check the deadlines that have passed since the run's last event. Without this, a cluster that has
@@ -422,34 +422,8 @@ impl<P: Protocol> World<P> {
         {
             let mut report = MonitorReport::with_clocks(due, None);
             self.monitor.on_due(due, &mut report);
-            self.record_monitor_report_at(due, report, last_event, recorder);
+            record_monitor_report_at(&mut self.invariant_statuses, due, report, last_event, recorder);
             checked = Some(due);
-        }
-    }
-
-    fn record_monitor_report_at(
-        &mut self,
-        now: Time,
-        report: MonitorReport,
-        event: EventId,
-        recorder: &mut TraceRecorder<'_>,
-    ) {
-        for invariant in report.reached_goals {
-            if let Some(standing) = self.invariant_statuses.get_mut(usize::from(invariant)) {
-                standing.reached.get_or_insert((event, now));
-            }
-        }
-        for (invariant, sentence) in report.violations {
-            let Some(standing) = self.invariant_statuses.get_mut(usize::from(invariant)) else { continue };
-            if standing.broken.is_some() {
-                continue;
-            }
-            let sentence: Arc<str> = sentence.into();
-            standing.broken = Some((event, now, Arc::clone(&sentence)));
-            if let Some(trace) = recorder.trace.as_deref_mut() {
-                let invariant = usize::from(invariant);
-                trace.violations.push(Violation { invariant, at: now, event, sentence });
-            }
         }
     }
 
@@ -655,6 +629,33 @@ impl<P: Protocol> Running for World<P> {
             + messages * (size_of::<P::Message>() as u64 + 120)
             + heap
             + self.kernel.in_flight_messages.heap_bytes()
+    }
+}
+
+/// This is not a method, so that it is compiled once for all labs, and with the kernel's optimisation level.
+fn record_monitor_report_at(
+    statuses: &mut [InvariantStatus],
+    now: Time,
+    report: MonitorReport,
+    event: EventId,
+    recorder: &mut TraceRecorder<'_>,
+) {
+    for invariant in report.reached_goals {
+        if let Some(standing) = statuses.get_mut(usize::from(invariant)) {
+            standing.reached.get_or_insert((event, now));
+        }
+    }
+    for (invariant, sentence) in report.violations {
+        let Some(standing) = statuses.get_mut(usize::from(invariant)) else { continue };
+        if standing.broken.is_some() {
+            continue;
+        }
+        let sentence: Arc<str> = sentence.into();
+        standing.broken = Some((event, now, Arc::clone(&sentence)));
+        if let Some(trace) = recorder.trace.as_deref_mut() {
+            let invariant = usize::from(invariant);
+            trace.violations.push(Violation { invariant, at: now, event, sentence });
+        }
     }
 }
 
