@@ -97,7 +97,7 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
             checked.wrong.push(error(wrong));
             break;
         }
-        checked.events = checked.events.max(playback.view().events.0);
+        checked.events = checked.events.max(playback.shown_event_count().0);
         checked.wrong.extend(check_requested_panel_exists(step, &playback));
         match session.advance_to_next_step(&mut playback) {
             Ok(true) => {}
@@ -113,7 +113,7 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
         checked.wrong.push(LessonProblem { line: left.line, reason });
     }
     checked.wrong.extend(crate::proof::check_proofs(&lesson));
-    if let events @ 1.. = playback.view().events.0 {
+    if let events @ 1.. = playback.shown_event_count().0 {
         checked.events = events;
     }
     checked

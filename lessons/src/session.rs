@@ -256,7 +256,7 @@ impl LessonSession {
             run: playback.run().clone(),
             parameters: playback.parameters().clone(),
             playback_position: playback.shown_moment(),
-            first_event_visible_to_conditions: playback.view().events,
+            first_event_visible_to_conditions: playback.shown_event_count(),
         });
         self.queued_actions.clear();
         self.wait_action_ends_at = None;
@@ -779,7 +779,7 @@ impl LessonSession {
     /// been rewound to an earlier step.
     fn hide_past_events_from_conditions(&mut self, playback: &Playback) {
         if let Some(checkpoint) = self.checkpoints.get_mut(self.step_index) {
-            checkpoint.first_event_visible_to_conditions = playback.view().events;
+            checkpoint.first_event_visible_to_conditions = playback.shown_event_count();
         }
     }
 

@@ -352,15 +352,16 @@ impl FunctionCall<'_> {
     /// The nodes and clients that the argument at `index` refers to. `*` stands for all of them, and `@leader` for the current
     /// leader.
     fn actors_named_by_argument(&self, index: usize) -> Vec<ActorId> {
-        let view = self.playback.view();
+        // A condition is evaluated after every event, and the view is costly, so it is built only if an argument needs it.
+        let all = || self.playback.view().actors.iter();
         let mut actors = Vec::new();
         for word in self.argument_words(index) {
             if word == "*" {
-                actors.extend(view.actors.iter().map(|a| a.id));
+                actors.extend(all().map(|a| a.id));
             } else if word == "@leader" {
                 let leads =
                     |a: &&ActorView| a.role.is_some_and(|r| r.rank == RoleCategory::Leader) && !a.stale;
-                actors.extend(view.actors.iter().find(leads).map(|a| a.id));
+                actors.extend(all().find(leads).map(|a| a.id));
             } else if let Ok(id) = word.parse() {
                 actors.push(id);
             }
@@ -444,7 +445,7 @@ impl FunctionCall<'_> {
     fn matching_trace_fact_times(&self) -> impl Iterator<Item = Time> {
         let (name, anybody) =
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
-        let actors = self.actors_named_by_argument(1);
+        let actors = if anybody { Vec::new() } else { self.actors_named_by_argument(1) };
         let wanted: Vec<Vec<String>> =
             (2..self.evaluated_arguments.len()).map(|at| self.argument_text_with_aliases(at)).collect();
         self.playback.trace().facts.iter().filter_map(move |fact| {
@@ -558,8 +559,9 @@ impl FunctionCall<'_> {
                 .filter(|event| self.is_event_visible_to_condition(*event))
                 .and(operation.completed);
             let asked = self.is_event_visible_to_condition(operation.invoked_by).then_some(operation.invoked);
-            let in_view = operation.invoked_by < self.playback.view().events;
-            let still_open = operation.completed_by.is_none_or(|event| event >= self.playback.view().events);
+            let in_view = operation.invoked_by < self.playback.shown_event_count();
+            let still_open =
+                operation.completed_by.is_none_or(|event| event >= self.playback.shown_event_count());
             let at = match (function_name, operation.outcome) {
                 ("asked", _) => asked,
                 ("pending", _) if in_view && still_open => Some(operation.invoked),

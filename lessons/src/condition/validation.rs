@@ -302,9 +302,12 @@ impl<'a> ConditionValidator<'a> {
         select_names: fn(&ObservedProtocolNames) -> &SortedSet<&'static str>,
     ) -> Result<(), String> {
         let Some(run) = self.run else { return Ok(()) };
-        let known = select_names(self.sampled_names.get_or_init(|| collect_names_from_sample_runs(run)));
         let names = run.lab().names();
-        if known.contains(word) || names.get(kind, names.id_for_alias(kind, word)).is_some() {
+        if names.get(kind, names.id_for_alias(kind, word)).is_some() {
+            return Ok(());
+        }
+        let known = select_names(self.sampled_names.get_or_init(|| collect_names_from_sample_runs(run)));
+        if known.contains(word) {
             return Ok(());
         }
         // The samples can miss rare names, so reject only a name that is one edit away from a known one.
