@@ -55,15 +55,22 @@ fn each_is_short_and_does_real_work() {
     for algorithm in algorithms() {
         let (id, files) = (algorithm.about().id, algorithm.files());
         assert_eq!(algorithm.compile(), Ok(()), "{id}");
-        assert!(files.program.lines().count() <= 120 && files.program.contains("\nDRAW"), "{id}");
-        assert!(files.definition.contains("\nliveness:") && !algorithm.potholes().is_empty(), "{id}");
-        assert!(!RuleCard::parse(algorithm.card()).unwrap().differences_from_real_system.is_empty(), "{id}");
+        assert!(files.program.lines().count() <= 120, "{id}.py has more than 120 lines");
+        assert!(files.program.contains("\nDRAW"), "{id}.py does not define DRAW");
+        assert!(files.definition.contains("\nliveness:"), "{id}.md has no “liveness:” line");
+        assert!(!algorithm.potholes().is_empty(), "{id}.md has no “pothole:” line");
+        let card = RuleCard::parse(algorithm.card()).unwrap();
+        assert!(!card.differences_from_real_system.is_empty(), "{id}.md has no “Differences” section");
         let played = play(algorithm, &[], &[]);
         assert!(played.violations().is_empty(), "{id}: {:?}", played.violations());
         assert_eq!(algorithm.setting_warnings(played.simulation.parameters()), [""; 0], "{id}");
         let story = &played.trace.story;
-        assert!(story.operations.iter().filter(|it| it.outcome == OperationOutcome::Ok).count() >= 3, "{id}");
-        assert!(story.arrows.iter().any(|arrow| arrow.from.is_node() && arrow.to.is_node()), "{id}");
+        let successes = story.operations.iter().filter(|it| it.outcome == OperationOutcome::Ok).count();
+        assert!(successes >= 3, "{id}: a default run needs 3 successful requests, but has {successes}");
+        assert!(
+            story.arrows.iter().any(|arrow| arrow.from.is_node() && arrow.to.is_node()),
+            "{id}: in a default run, no node sends a message to another"
+        );
         for operation in story.operations.iter() {
             let command = sim::command::parse_command(&algorithm.by_hand(operation).unwrap()).unwrap();
             assert!(algorithm.check(&command, played.simulation.parameters()).is_ok(), "{id}: {command}");
