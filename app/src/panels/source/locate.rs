@@ -24,7 +24,7 @@ pub struct SourcePosition {
 /// Finds the source line that recorded `firing`. Returns `None` if that line is not in `files` or is not a `rule` call. The
 /// latter can happen when the site is updated during a visit, so that `files` come from another version of the web app.
 pub fn find_rule_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Option<SourcePosition> {
-    let file_index = files.iter().position(|file_index| file_index.contains(firing.source_location))?;
+    let file_index = files.iter().position(|file| file.contains(firing.source_location))?;
     let line_index = (firing.source_location.line() as usize).checked_sub(1)?;
     files[file_index]
         .text
@@ -98,10 +98,9 @@ fn find_protocol_implementation_lines(
             continue;
         }
         let lines = syntax::tokenize_lines(source.text);
-        let code =
-            lines.iter().take_while(|line_index| !line_index.text.ends_with("mod tests {")).enumerate();
+        let code = lines.iter().take_while(|line| !line.text.ends_with("mod tests {")).enumerate();
         found.extend(
-            code.filter(|(_, line_index)| matches(line_index))
+            code.filter(|(_, line)| matches(line))
                 .map(|(line_index, _)| SourcePosition { file_index, line_index }),
         );
     }
