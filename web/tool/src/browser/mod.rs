@@ -26,7 +26,7 @@ use page::Page;
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Flags for software rendering, because test machines have no GPU, and for disabling background network traffic.
-const CHROMIUM_FLAGS: [&str; 20] = [
+const CHROMIUM_FLAGS: [&str; 21] = [
     "--headless=new",
     "--no-sandbox",
     "--use-angle=swiftshader",
@@ -34,6 +34,8 @@ const CHROMIUM_FLAGS: [&str; 20] = [
     "--ignore-gpu-blocklist",
     // Only the canvas needs the emulated GPU. Compositing the page on it too makes a frame a third slower.
     "--disable-gpu-compositing",
+    // Even without a screen, each window preloads the address bar's pop-ups, which doubles the CPU time of a short scenario.
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-default-apps",
