@@ -75,6 +75,9 @@ def answer(body):
         log.append(None if forgets else body["msg"])
         return {"offset": len(log) - 1}
     elif kind == "poll":
+        if mistake == "rewind" and count > 2000:
+            # The final polls never catch up. At full speed, they would fill the history until their deadline.
+            time.sleep(0.02)
         found = {}
         for name, offset in body["offsets"].items():
             pairs = [[at, one] for at, one in enumerate(logs.get(name, [])) if (at >= offset or mistake == "rewind") and one is not None]
