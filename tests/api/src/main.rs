@@ -56,7 +56,10 @@ fn compare(update: bool) -> Result<bool> {
         if !breaks.is_empty() {
             problems.extend(breaks);
         } else if update {
-            std::fs::write(file, current.to_string())?;
+            // An internal crate hides all its items, and needs no listing.
+            if current.without(&listed).next().is_some() || file.exists() {
+                std::fs::write(file, current.to_string())?;
+            }
         } else {
             let advice = "Make it private or, if an outside lab needs it, run “cargo api update”";
             problems.extend(
