@@ -81,8 +81,18 @@ impl Workspace {
 
     /// The protocol families, which are the crates under `protocols` that contain labs.
     fn protocol_crates_with_labs(&self) -> BTreeSet<String> {
-        let layers =
-            ["derive", "shorten", "sim", "check", "workload", "glossary", "catalog", "run", "conformance"];
+        let layers = [
+            "derive",
+            "shorten",
+            "signatures",
+            "sim",
+            "check",
+            "workload",
+            "glossary",
+            "catalog",
+            "run",
+            "conformance",
+        ];
         let protocols = self
             .member_folders_and_manifests
             .iter()

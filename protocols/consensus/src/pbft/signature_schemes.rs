@@ -15,9 +15,9 @@ use super::keys::{DigestBuilder, bytes_to_u64s};
 use super::{Digest, SignedStatement};
 use ed25519_dalek::hazmat::{ExpandedSecretKey, raw_sign};
 use ed25519_dalek::{Signature as Ed25519, Signer, SigningKey};
-use ml_dsa::{Keypair, MlDsa44};
 use serde::Serializer;
 use sha2::{Digest as _, Sha512};
+use signatures::MlDsaKeyPair;
 use sim::prelude::*;
 use sim::random::{finalize_hash, mix_u64};
 
@@ -137,7 +137,7 @@ fn simulated_signature(
 /// An actor's key pair for one scheme.
 pub(super) enum KeyPair {
     Ed25519(SigningKey),
-    MlDsa44(ml_dsa::SigningKey<MlDsa44>),
+    MlDsa44(MlDsaKeyPair),
     Simulated(ActorId, SignatureScheme),
 }
 
@@ -150,7 +150,7 @@ impl KeyPair {
         let mut seed = [0; 32];
         seed.copy_from_slice(&text.finalize()[..32]);
         match scheme {
-            SignatureScheme::MlDsa44 => KeyPair::MlDsa44(ml_dsa::SigningKey::from_seed(&seed.into())),
+            SignatureScheme::MlDsa44 => KeyPair::MlDsa44(MlDsaKeyPair::from_seed(seed)),
             _ => KeyPair::Ed25519(SigningKey::from_bytes(&seed)),
         }
     }
@@ -172,9 +172,7 @@ impl KeyPair {
             KeyPair::MlDsa44(key) => {
                 let mut randomness = [0; 32];
                 randomness[..8].copy_from_slice(&salt.to_le_bytes());
-                // The two zero bytes mean no pre-hashing and an empty context (FIPS 204, algorithm 2).
-                let signature = key.expanded_key().sign_internal(&[&[0, 0], &bytes], &randomness.into());
-                Signature::MlDsa44(SignatureBytesWithDigest::new(&signature.encode()))
+                Signature::MlDsa44(SignatureBytesWithDigest::new(&key.sign(&bytes, randomness)))
             }
             KeyPair::Simulated(owner, scheme) => simulated_signature(*owner, *scheme, statement, salt),
         }
@@ -188,9 +186,7 @@ impl KeyPair {
                 key.verifying_key().verify_strict(&statement.to_bytes(), &signature).is_ok()
             }
             (KeyPair::MlDsa44(key), Signature::MlDsa44(long)) => {
-                let signature = ml_dsa::Signature::<MlDsa44>::try_from(&*long.bytes);
-                signature
-                    .is_ok_and(|it| key.verifying_key().verify_with_context(&statement.to_bytes(), &[], &it))
+                key.verify(&statement.to_bytes(), &long.bytes)
             }
             (KeyPair::Simulated(owner, scheme), Signature::Tag(word)) => {
                 *scheme == SignatureScheme::SimulatedEd25519 && *word == keyed_hash(*owner, statement)
