@@ -17,10 +17,6 @@ fn chosen() -> Option<String> {
     std::env::var("LESSON").ok()
 }
 
-fn checks_in_full() -> bool {
-    is_deep_test_run() || chosen().is_some()
-}
-
 /// The chosen lesson, or else all lessons, followed by their Rhai editions.
 fn asked_for() -> Vec<&'static Lesson> {
     let lessons = match chosen() {
@@ -65,7 +61,8 @@ fn with_short_searches(lesson: &Lesson) -> Lesson {
 #[test]
 fn every_lesson_holds() {
     assert_no_problems(&asked_for(), |lesson| {
-        let checked = if checks_in_full() {
+        let in_full = is_deep_test_run() || chosen().is_some();
+        let checked = if in_full {
             check::check_lesson(lesson)
         } else {
             check::check_lesson_allowing_redundant_actions(with_short_searches(lesson))
@@ -98,7 +95,6 @@ fn follow(lesson: &'static Lesson) -> Result<(), String> {
 fn a_lesson_without_any_one_of_its_actions_fails() {
     let sample: Vec<_> = asked_for().into_iter().step_by(pick_by_test_depth(80, 8)).collect();
     assert_no_problems(&sample, |lesson| {
-        let lesson = if checks_in_full() { lesson } else { keep(with_short_searches(lesson)) };
         let mut wrong = Vec::new();
         for (step, at) in
             lesson.steps.iter().enumerate().flat_map(|(n, s)| (0..s.solution.len()).map(move |at| (n, at)))
