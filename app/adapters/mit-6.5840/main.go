@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"math/rand"
+	randv2 "math/rand/v2"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -77,6 +79,8 @@ func start(node *maelstrom.Node) func(maelstrom.Message) {
 	solution := startSolution(transport.Peers(), me, persister)
 	// Some Rafts finish starting in a goroutine.
 	watch.Yield()
+	// A Raft that was built by hand uses the real math/rand, and Make may have given it the same seed on every node.
+	rand.Seed(randv2.Int64())
 	watcher.Attach(solution.layout)
 	close(transport.Ready)
 	go watcher.Run(solution.raft.GetState)
@@ -96,7 +100,7 @@ func start(node *maelstrom.Node) func(maelstrom.Message) {
 			service.HandleForward(message)
 		default:
 			service.ObserveRPC(message.Src)
-			transport.Dispatch(solution.raft, message)
+			transport.Dispatch(solution.peer, message)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"6.5840/internal/fatal"
+	"6.5840/internal/inspect"
 	"6.5840/internal/watch"
 )
 
@@ -30,6 +31,9 @@ var (
 
 // builtInArguments precede those of the command line. The setup program generates a file that sets them.
 var builtInArguments []string
+
+// constants is set by that file too. It is empty in a node that was built by hand.
+var constants inspect.Constants
 
 func parseOptions() {
 	options.Func("field", "say which field holds a variable, as `VARIABLE=FIELD`; can be repeated", func(text string) error {

@@ -25,6 +25,8 @@ var persisterFor = func(persister *tester.Persister) any { return persister }
 
 // solution is a running Raft.
 type solution struct {
+	// peer is what Make returned, and raft holds the methods that the service calls.
+	peer    any
 	raft    kv.Raft
 	layout  *inspect.Layout
 	applyCh reflect.Value
@@ -33,7 +35,7 @@ type solution struct {
 func startSolution(peers []*labrpc.ClientEnd, me int, persister *tester.Persister) solution {
 	const signature = "Make must take the peers, the node's index, the persister and applyCh, and return a Raft with Start and GetState."
 	makeRaft := reflect.ValueOf(raft.Make)
-	if t := makeRaft.Type(); t.NumIn() != 4 || t.NumOut() != 1 || t.In(3).Kind() != reflect.Chan {
+	if t := makeRaft.Type(); requiredParameters(t) != 4 || t.NumOut() != 1 || t.In(3).Kind() != reflect.Chan {
 		fatal.Exitf(signature)
 	}
 	message := makeRaft.Type().In(3).Elem()
@@ -42,15 +44,48 @@ func startSolution(peers []*labrpc.ClientEnd, me int, persister *tester.Persiste
 	}
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, message), 0)
 	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), reflect.ValueOf(persisterFor(persister)), applyCh}
-	peer, ok := makeRaft.Call(arguments)[0].Interface().(kv.Raft)
-	if !ok {
+	s := solution{peer: makeRaft.Call(arguments)[0].Interface(), applyCh: applyCh}
+	if !bind(&s.raft.Start, s.peer, "Start") || !bind(&s.raft.GetState, s.peer, "GetState") {
 		fatal.Exitf(signature)
 	}
-	layout, err := inspect.NewLayout(peer, corrections)
-	if err != nil {
+	bind(&s.raft.Snapshot, s.peer, "Snapshot")
+	bind(&s.raft.CondInstallSnapshot, s.peer, "CondInstallSnapshot")
+	var err error
+	if s.layout, err = inspect.NewLayout(s.peer, corrections, constants); err != nil {
 		fatal.Exitf("%v.", err)
 	}
-	return solution{peer, layout, applyCh}
+	return s
+}
+
+// requiredParameters leaves out a variadic parameter. Students add one for later labs, because the course's tests still compile.
+func requiredParameters(function reflect.Type) int {
+	if function.IsVariadic() {
+		return function.NumIn() - 1
+	}
+	return function.NumIn()
+}
+
+// bind sets target to the peer's method with this name. It returns false if there is none that can be called as an F.
+func bind[F any](target *F, peer any, name string) bool {
+	if peer == nil {
+		return false
+	}
+	method, want := reflect.ValueOf(peer).MethodByName(name), reflect.TypeFor[F]()
+	if !method.IsValid() {
+		return false
+	}
+	var in, out []reflect.Type
+	for i := range requiredParameters(method.Type()) {
+		in = append(in, method.Type().In(i))
+	}
+	for i := range method.Type().NumOut() {
+		out = append(out, method.Type().Out(i))
+	}
+	if reflect.FuncOf(in, out, false) != want {
+		return false
+	}
+	*target = reflect.MakeFunc(want, method.Call).Interface().(F)
+	return true
 }
 
 // receive waits for the next message on applyCh. It returns false if the channel is closed.
@@ -82,12 +117,15 @@ func describeSolution(output io.Writer) {
 		if match.Field != nil {
 			path = match.Field.Path
 		}
+		if match.Value != "" {
+			path += " == " + match.Value
+		}
 		fmt.Fprintf(output, "  %-22s %s\n", match.Name, path)
 	}
 	for _, limit := range watch.Limits(s.layout) {
 		fmt.Fprintln(output, limit)
 	}
-	if _, ok := s.raft.(kv.Snapshotter); !ok {
+	if s.raft.Snapshot == nil {
 		fmt.Fprintln(output, "This Raft has no method Snapshot(index, snapshot), so snapshots are not tested.")
 	}
 }

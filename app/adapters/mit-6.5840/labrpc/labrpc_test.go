@@ -37,7 +37,7 @@ func connectToSelf(t *testing.T, timeout time.Duration) *ClientEnd {
 	watcher := watch.New(watch.Config{
 		IDs: node.IDs, Output: io.Discard, Remember: func(watch.Memory) {}, ParseSnapshot: func([]byte) (int, int) { return 0, 0 },
 	})
-	layout, err := inspect.NewLayout(&handlers{}, nil)
+	layout, err := inspect.NewLayout(&handlers{}, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"6.5840/internal/inspect"
 )
 
 // adapterVersion is the oldest Go that builds the adapter. It is also the first with a new loop variable in each iteration.
@@ -37,10 +39,13 @@ type port struct {
 	hasOwnPersister bool
 	// needsOwnPersister is set if a file refers to a Persister in its own package.
 	needsOwnPersister bool
+	positions         *token.FileSet
+	constants         inspect.Constants
 }
 
 func newPort(source, target string) *port {
-	p := &port{source: source, target: target, root: filepath.Dir(source), copied: map[string]string{}}
+	p := &port{source: source, target: target, root: filepath.Dir(source), copied: map[string]string{},
+		positions: token.NewFileSet(), constants: inspect.Constants{}}
 	for folder := source; folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
 		if text, err := os.ReadFile(filepath.Join(folder, "go.mod")); err == nil {
 			p.root, p.goMod = folder, strings.TrimPrefix(string(text), "\ufeff")
@@ -66,9 +71,10 @@ func (p *port) run(arguments []string) error {
 			return err
 		}
 	}
-	imports, statements := "", fmt.Sprintf("builtInArguments = %#v\n", arguments)
+	imports := "import \"6.5840/internal/inspect\"\n"
+	statements := fmt.Sprintf("builtInArguments = %#v\nconstants = %#v\n", arguments, p.constants)
 	if p.hasOwnPersister {
-		imports, statements = `import raft "6.5840/raft1"`, statements+"persisterFor = raft.PotholesPersister\n"
+		imports, statements = imports+`import raft "6.5840/raft1"`, statements+"persisterFor = raft.PotholesPersister\n"
 	}
 	goVersion := slices.MaxFunc([]string{adapterVersion, p.goVersion}, version.Compare)
 	// The course itself requires a module, which Go would download although the node does not use it.
@@ -99,26 +105,31 @@ func (p *port) copyPackage(source, target string) error {
 	if err := os.RemoveAll(filepath.Join(p.target, target)); err != nil {
 		return err
 	}
+	var files []*ast.File
 	for _, entry := range entries {
-		if !entry.IsDir() && isSource(entry.Name()) {
-			if err := p.copyFile(source, target, entry.Name()); err != nil {
-				return err
-			}
+		if entry.IsDir() || !isSource(entry.Name()) {
+			continue
 		}
+		name := filepath.Join(source, entry.Name())
+		contents, err := os.ReadFile(name)
+		if err != nil {
+			return err
+		}
+		text := strings.TrimPrefix(string(contents), "\ufeff")
+		file, err := parser.ParseFile(p.positions, name, text, 0)
+		if err != nil {
+			return err
+		}
+		if err := p.copyFile(source, target, entry.Name(), text, file); err != nil {
+			return err
+		}
+		files = append(files, file)
 	}
+	addConstants(p.constants, p.positions, files)
 	return nil
 }
 
-func (p *port) copyFile(source, target, name string) error {
-	contents, err := os.ReadFile(filepath.Join(source, name))
-	if err != nil {
-		return err
-	}
-	text := strings.TrimPrefix(string(contents), "\ufeff")
-	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(source, name), text, 0)
-	if err != nil {
-		return err
-	}
+func (p *port) copyFile(source, target, name, text string, file *ast.File) error {
 	if source == p.source && isHarness(file) {
 		return p.write(path.Join(target, name), literalConstants(file))
 	}
@@ -158,6 +169,9 @@ func (p *port) copyFile(source, target, name string) error {
 
 // portImport returns an import's path in the adapter's module. It copies a package that belongs to the checkout.
 func (p *port) portImport(importer, imported string) (string, error) {
+	if imported == "math/rand" {
+		return "6.5840/mathrand", nil
+	}
 	name := path.Base(imported)
 	if replacement, exists := replacedPackages[name]; exists {
 		return "6.5840/" + replacement, nil

@@ -84,7 +84,7 @@ func TestEachYearsLayoutBuilds(t *testing.T) {
 			"raft1/test.go":      "package raft\nimport \"testing\"\ntype Test struct{ *tester.Config }",
 			"raft1/raft.go": `package raft
 import ("6.5840/labrpc"; "6.5840/raftapi"; "6.5840/tester1")
-func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyCh chan raftapi.ApplyMsg) raftapi.Raft { return &Raft{} }`,
+func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyCh chan raftapi.ApplyMsg, gid ...int) raftapi.Raft { return &Raft{} }`,
 		},
 	} {
 		command := exec.Command("go", "run", "-trimpath", "./setup", writeFiles(t, files), "node")
@@ -92,6 +92,23 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 		if output, err := command.CombinedOutput(); err != nil || !strings.Contains(string(output), "currentTerm") {
 			t.Errorf("%d: %v\n%s", year, err, output)
 		}
+	}
+}
+
+func TestConstantsAreListedByTypeAndByField(t *testing.T) {
+	p := newPort(filepath.Join(writeFiles(t, map[string]string{"raft/raft.go": `package raft
+import "time"
+type Code int
+const ( Stale Code = iota; Stored )
+const ( Yes, No = 1, 2; timeout = 3 * time.Second )
+func f(reply *Reply) {
+	reply.Vote, reply.Err = Yes, "OK"
+	switch reply.Vote { case No: }
+	switch { case reply.Err != "stale": }
+}`}), "src", "raft"), t.TempDir())
+	const want = "map[.Err:[{OK OK} {stale stale}] .Vote:[{No 2} {Yes 1}] Code:[{Stale 0} {Stored 1}]]"
+	if err := p.run(nil); err != nil || fmt.Sprint(p.constants) != want {
+		t.Errorf("got %v, %v", p.constants, err)
 	}
 }
 

@@ -18,6 +18,8 @@ type Field struct {
 	indexes []int
 	// valueType is the field's type without any pointers.
 	valueType reflect.Type
+	// isInApplyMsg is set for the fields of an ApplyMsg, at any depth.
+	isInApplyMsg bool
 }
 
 // fieldsOf lists the fields of a struct and of the student's structs inside it, shallowest first.
@@ -33,7 +35,8 @@ func fieldsOf(root reflect.Type) []*Field {
 		for i := range t.NumField() {
 			field := t.Field(i)
 			path := strings.TrimPrefix(parent.Path+"."+field.Name, ".")
-			fields = append(fields, &Field{path, append(slices.Clone(parent.indexes), i), withoutPointers(field.Type)})
+			fields = append(fields, &Field{path, append(slices.Clone(parent.indexes), i), withoutPointers(field.Type),
+				parent.isInApplyMsg || t.Name() == "ApplyMsg"})
 		}
 	}
 	return fields[1:]
@@ -48,7 +51,7 @@ func withoutPointers(t reflect.Type) reflect.Type {
 
 func isLibraryType(t reflect.Type) bool {
 	return t.PkgPath() != "" && !strings.HasPrefix(t.PkgPath(), "6.5840/") ||
-		slices.Contains([]string{"Persister", "ClientEnd", "ApplyMsg"}, t.Name())
+		slices.Contains([]string{"Persister", "ClientEnd"}, t.Name())
 }
 
 // find returns the shallowest field of a suitable type that matches the earliest possible pattern, or nil if there is a tie.
@@ -149,6 +152,8 @@ func isBytes(t reflect.Type) bool {
 func isList(t reflect.Type) bool {
 	return t.Kind() == reflect.Slice || t.Kind() == reflect.Array || t.Kind() == reflect.Map && isInt(t.Key())
 }
+
+func itemType(list reflect.Type) reflect.Type { return withoutPointers(list.Elem()) }
 
 // forEach visits a list's items in the order of their indexes.
 func forEach(list reflect.Value, visit func(index int, item reflect.Value)) {

@@ -4,6 +4,7 @@ package inspect
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -24,6 +25,7 @@ type Layout struct {
 	entry               entryLayout
 	nextItem, matchItem *Field
 	corrections         map[string]string
+	constants           Constants
 	err                 error
 }
 
@@ -31,6 +33,10 @@ type Layout struct {
 type Match struct {
 	Name  string
 	Field *Field
+	// Value is the value of a reply's field that means success, unless that is simply true.
+	Value string
+	// Choices lists the fields that have a suitable type.
+	Choices []string
 }
 
 type tryLocker interface {
@@ -43,10 +49,13 @@ func isLock(t reflect.Type) bool {
 }
 
 // NewLayout inspects a Raft. The corrections map a variable's name to a field's path, or to "none".
-func NewLayout(raft any, corrections map[string]string) (*Layout, error) {
-	l := &Layout{raft: reflect.ValueOf(raft), corrections: corrections, RPCs: map[string]*RPC{}}
+func NewLayout(raft any, corrections map[string]string, constants Constants) (*Layout, error) {
+	l := &Layout{raft: reflect.ValueOf(raft), corrections: maps.Clone(corrections), constants: constants, RPCs: map[string]*RPC{}}
 	all := fieldsOf(l.raft.Type())
-	current := without(all, "pending", "waiting", "args", "time")
+	// An ApplyMsg, or a list of them, is usually on its way to applyCh. The list can be the log only if an RPC carries its items.
+	current := slices.DeleteFunc(without(all, "pending", "waiting", "args", "time"), func(f *Field) bool {
+		return f.isInApplyMsg || holdsApplyMsgs(f.valueType) && !l.isReplicated(itemType(f.valueType))
+	})
 	choose := func(name string, likely []*Field, suits func(reflect.Type) bool, patterns ...string) *Field {
 		return l.correct(name, find(likely, suits, patterns...), all, suits)
 	}
@@ -68,7 +77,7 @@ func NewLayout(raft any, corrections map[string]string) (*Layout, error) {
 	l.SnapshotTerm = choose("snapshot-term", current, isInt, `\w*include\w*term`, `\w*(snap|base|offset).*`+termWords)
 	l.Next, l.nextItem = l.findPerPeer("next", all, `sendfrom|nexttosend`)
 	l.Match, l.matchItem = l.findPerPeer("match", all, `acked|acknowledged|replicated|confirmed`)
-	l.findRPCs()
+	l.forEachHandler(func(name string, args, reply reflect.Type) { l.RPCs[name] = l.newRPC(name, args, reply) })
 
 	var names []string
 	for _, match := range l.Matches {
@@ -84,23 +93,51 @@ func NewLayout(raft any, corrections map[string]string) (*Layout, error) {
 
 // correct returns the field that the user chose for a variable, or else the guess, and records the match.
 func (l *Layout) correct(name string, guess *Field, fields []*Field, suits func(reflect.Type) bool) *Field {
-	if path, isCorrected := l.corrections[name]; isCorrected {
+	path, isCorrected := l.corrections[name]
+	if isCorrected {
 		guess = nil
-		choices := []string{"none"}
-		for _, field := range fields {
-			if suits(field.valueType) {
-				choices = append(choices, field.Path)
-				if field.Path == strings.TrimPrefix(path, "rf.") {
-					guess = field
-				}
+	}
+	var choices []string
+	for _, field := range fields {
+		if suits(field.valueType) {
+			choices = append(choices, field.Path)
+			if isCorrected && field.Path == strings.TrimPrefix(path, "rf.") {
+				guess = field
 			}
 		}
-		if guess == nil && path != "none" {
-			l.err = fmt.Errorf("-field %s=%s names no field of a suitable type. Use one of %s", name, path, strings.Join(choices, ", "))
-		}
 	}
-	l.Matches = append(l.Matches, Match{name, guess})
+	match := Match{Name: name, Field: guess, Choices: choices}
+	if isCorrected && guess == nil && path != "none" {
+		l.err = fmt.Errorf("-field %s=%s names no field of a suitable type. %s", name, path, match.Advice())
+	}
+	l.Matches = append(l.Matches, match)
 	return guess
+}
+
+// Advice says how to match the variable, in a sentence without its full stop.
+func (m Match) Advice() string {
+	variable := m.Name[strings.LastIndex(m.Name, ".")+1:]
+	if len(m.Choices) > 0 {
+		syntax := "FIELD"
+		if variable == "ok" {
+			syntax = "FIELD=VALUE, where VALUE means success"
+		}
+		return fmt.Sprintf("Use -field %s=%s. The suitable fields are: %s", m.Name, syntax, strings.Join(m.Choices, ", "))
+	}
+	kind := "an integer"
+	switch variable {
+	case "lock":
+		kind = "a mutex"
+	case "role", "vote":
+		kind = "an integer or a string"
+	case "log":
+		kind = "a slice or map of structs with an integer term and an interface{} command"
+	case "next", "match":
+		kind = "a slice or map with an integer for each peer"
+	case "ok":
+		kind = "a bool, an integer or a string"
+	}
+	return "The adapter needs " + kind + ", and found no such field"
 }
 
 // findPerPeer finds a list of numbers such as nextIndex, or else a list of structs and the field in each.
@@ -111,13 +148,13 @@ func (l *Layout) findPerPeer(name string, fields []*Field, synonyms string) (lis
 		if !isList(field.valueType) || isBytes(field.valueType) || isEntryList(field.valueType) {
 			continue
 		}
-		element := withoutPointers(field.valueType.Elem())
+		element := itemType(field.valueType)
 		candidates := []*Field{{valueType: element}}
 		if !isLibraryType(element) {
 			candidates = append(candidates, fieldsOf(element)...)
 		}
 		for _, candidate := range candidates {
-			column := &Field{strings.TrimSuffix(field.Path+"."+candidate.Path, "."), field.indexes, candidate.valueType}
+			column := &Field{Path: strings.TrimSuffix(field.Path+"."+candidate.Path, "."), indexes: field.indexes, valueType: candidate.valueType}
 			columns, items[column] = append(columns, column), candidate
 		}
 	}
@@ -134,15 +171,22 @@ type Entry struct {
 type entryLayout struct{ term, command *Field }
 
 func entryLayoutOf(fields []*Field) entryLayout {
-	return entryLayout{
-		term:    find(without(fields, "index", "idx"), isInt, termWords, `\w*term\w*`, `.*`),
-		command: find(fields, isAny, `.*`),
+	numbers := without(fields, "index", "idx")
+	term := find(without(numbers, "snap"), isInt, termWords, `\w*term\w*`, `.*`)
+	if !slices.ContainsFunc(without(numbers, "snap"), func(f *Field) bool { return isInt(f.valueType) }) {
+		// SnapshotTerm is the only place for a term in the course's own ApplyMsg.
+		term = find(numbers, isInt, `snapshotterm`)
 	}
+	return entryLayout{term, find(fields, isAny, `command|cmd`, `.*`)}
 }
 
 func isEntryList(t reflect.Type) bool {
-	return isList(t) && !isLibraryType(withoutPointers(t.Elem())) &&
-		slices.ContainsFunc(fieldsOf(t.Elem()), func(f *Field) bool { return isAny(f.valueType) })
+	return isList(t) && !isLibraryType(itemType(t)) && slices.ContainsFunc(fieldsOf(t.Elem()), func(f *Field) bool { return isAny(f.valueType) })
+}
+
+// holdsApplyMsgs reports whether a type is a list of entries whose commands are all inside an ApplyMsg.
+func holdsApplyMsgs(t reflect.Type) bool {
+	return isEntryList(t) && !slices.ContainsFunc(fieldsOf(t.Elem()), func(f *Field) bool { return isAny(f.valueType) && !f.isInApplyMsg })
 }
 
 func (e entryLayout) read(list reflect.Value) []Entry {

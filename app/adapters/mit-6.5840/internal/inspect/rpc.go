@@ -5,6 +5,7 @@ package inspect
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -22,19 +23,29 @@ const (
 
 // RPC says where one RPC keeps its arguments and results. A nil RPC is unrecognised.
 type RPC struct {
-	kind                                                   Kind
-	args, reply                                            reflect.Type
-	term, prev, entries, data, snapshotTerm, isPreVote, ok *Field
-	entry                                                  entryLayout
+	kind                                               Kind
+	args, reply                                        reflect.Type
+	term, prev, entries, data, snapshotTerm, isPreVote *Field
+	ok                                                 outcome
+	entry                                              entryLayout
 }
 
-func (l *Layout) findRPCs() {
+// forEachHandler visits the Raft's RPC handlers in the order of their names.
+func (l *Layout) forEachHandler(visit func(name string, args, reply reflect.Type)) {
 	for i := range l.raft.NumMethod() {
 		name, t := l.raft.Type().Method(i).Name, l.raft.Method(i).Type()
 		if t.NumIn() == 2 && t.NumOut() == 0 && t.In(1).Kind() == reflect.Pointer && withoutPointers(t.In(0)).Kind() == reflect.Struct {
-			l.RPCs[name] = l.newRPC(name, withoutPointers(t.In(0)), withoutPointers(t.In(1)))
+			visit(name, withoutPointers(t.In(0)), withoutPointers(t.In(1)))
 		}
 	}
+}
+
+// isReplicated reports whether some RPC carries a list of this type of entry.
+func (l *Layout) isReplicated(entry reflect.Type) (found bool) {
+	l.forEachHandler(func(_ string, args, _ reflect.Type) {
+		found = found || slices.ContainsFunc(fieldsOf(args), func(f *Field) bool { return isList(f.valueType) && itemType(f.valueType) == entry })
+	})
+	return found
 }
 
 func (l *Layout) newRPC(name string, argsType, replyType reflect.Type) *RPC {
@@ -58,7 +69,7 @@ func (l *Layout) newRPC(name string, argsType, replyType reflect.Type) *RPC {
 		return nil
 	}
 	if r.entries != nil {
-		if r.entry = l.entry; l.Log == nil || withoutPointers(l.Log.valueType.Elem()) != withoutPointers(r.entries.valueType.Elem()) {
+		if r.entry = l.entry; l.Log == nil || itemType(l.Log.valueType) != itemType(r.entries.valueType) {
 			r.entry = entryLayoutOf(fieldsOf(r.entries.valueType.Elem()))
 		}
 	}
@@ -66,8 +77,7 @@ func (l *Layout) newRPC(name string, argsType, replyType reflect.Type) *RPC {
 		r.prev = l.correct(name+".prev", find(args, isInt, `pre.*(index|idx|id|pos)|prev`, `(after|prior|lastlog)(index|idx)`), args, isInt)
 	}
 	if r.kind != InstallSnapshot {
-		ok := find(without(reply, "not", "mis", "un"), isBool, `\w*grant\w*`, `\w*suc\w*`, `(is)?(ok|yes|accept|agree|vote|match|ack)\w*`)
-		r.ok = l.correct(name+".ok", ok, reply, isBool)
+		r.ok = l.findOutcome(name+".ok", reply)
 	}
 	return r
 }
@@ -94,16 +104,6 @@ func (r *RPC) ReadRequest(args any) Request {
 		request.Kind = PreVote
 	}
 	return request
-}
-
-// ReadOutcome reports whether a reply certainly accepts or certainly refuses its request. It may do neither.
-func (r *RPC) ReadOutcome(reply any) (accepts, refuses bool) {
-	value := indirect(reflect.ValueOf(reply))
-	if r == nil || !value.IsValid() || value.Type() != r.reply {
-		return false, false
-	}
-	ok := r.ok.in(value)
-	return ok.IsValid() && ok.Bool(), ok.IsValid() && !ok.Bool()
 }
 
 // Format writes arguments or a reply with the student's own field names, and each list as its length.

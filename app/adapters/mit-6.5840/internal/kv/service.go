@@ -27,20 +27,14 @@ const (
 	maxRetries = 2
 )
 
-// Raft is the part of a Raft's interface that is the same in every year of the course.
-type Raft interface {
-	Start(command any) (index int, term int, isLeader bool)
-	GetState() (term int, isLeader bool)
-}
-
-// Snapshotter is a Raft from 2021 or later.
-type Snapshotter interface {
-	Snapshot(index int, snapshot []byte)
-}
-
-// conditionalInstaller is a Raft from 2021 or 2022, which must agree before the service installs a snapshot.
-type conditionalInstaller interface {
-	CondInstallSnapshot(term int, index int, snapshot []byte) bool
+// Raft holds the methods of a Raft that the service calls.
+type Raft struct {
+	Start    func(command any) (index int, term int, isLeader bool)
+	GetState func() (term int, isLeader bool)
+	// Snapshot is nil before 2021.
+	Snapshot func(index int, snapshot []byte)
+	// CondInstallSnapshot is nil except in 2021 and 2022, when the Raft had to agree before the service installed a snapshot.
+	CondInstallSnapshot func(term int, index int, snapshot []byte) bool
 }
 
 // Service is one node's replica of the key-value store.
@@ -93,14 +87,17 @@ func (s *Service) Run(saved []byte, receive func() (raftapi.ApplyMsg, bool), sna
 		}
 		context = fmt.Sprintf("The node had just restarted from its snapshot of entries 1 to %d.", index)
 	}
+	// Each node takes its snapshots at different indexes, as a service that goes by the log's size does. Otherwise a follower's
+	// snapshot would never be ahead of the leader's, and the code for that case would not run.
+	phase := slices.Index(s.node.IDs, s.node.ID) * snapshotInterval / len(s.node.IDs)
 	installed := s.store.Applied.Index
 	for message, ok := receive(); ok; message, ok = receive() {
-		if raft, ok := s.raft.(conditionalInstaller); ok && message.SnapshotValid {
-			if !raft.CondInstallSnapshot(message.SnapshotTerm, message.SnapshotIndex, message.Snapshot) {
+		if isConditional := s.raft.CondInstallSnapshot != nil; isConditional && message.SnapshotValid {
+			if !s.raft.CondInstallSnapshot(message.SnapshotTerm, message.SnapshotIndex, message.Snapshot) {
 				continue
 			}
 			installed = message.SnapshotIndex
-		} else if ok && installed > 0 && message.CommandIndex <= installed {
+		} else if isConditional && installed > 0 && message.CommandIndex <= installed {
 			// In 2021, the service had to skip the entries that a snapshot had overtaken.
 			continue
 		}
@@ -112,15 +109,19 @@ func (s *Service) Run(saved []byte, receive func() (raftapi.ApplyMsg, bool), sna
 			return rule, err
 		}
 		index := s.store.Applied.Index
-		s.watcher.Applied(index)
+		command, _ := message.Command.(string)
+		if !message.CommandValid || message.SnapshotValid {
+			command = ""
+		}
+		s.watcher.Applied(index, command)
 		onApplied()
 		if message.SnapshotValid {
 			context = fmt.Sprintf("The previous message was a snapshot, which took the service from index %d to index %d.", previous, index)
 		} else if index > previous {
 			context = "Send each committed entry once, in log order, from a single goroutine."
-			if raft, ok := s.raft.(Snapshotter); ok && snapshotInterval > 0 && index%snapshotInterval == 0 {
+			if s.raft.Snapshot != nil && snapshotInterval > 0 && index%snapshotInterval == phase {
 				s.store.Term = s.watcher.Snapshotting(index)
-				raft.Snapshot(index, s.store.snapshot())
+				s.raft.Snapshot(index, s.store.snapshot())
 			}
 		}
 	}

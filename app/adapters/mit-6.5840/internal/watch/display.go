@@ -59,7 +59,7 @@ func (w *Watcher) show() {
 	}
 	if now.log == nil {
 		// A leader's outdated log would look like a violation of Leader Completeness.
-		if w.shownLog != nil && (w.leaderTerm == term || w.unreadableSteps >= maxUnreadableSteps) {
+		if w.shownLog != nil && (w.leaderTerm == term || w.unreadableSteps >= maxUnreadableSteps || w.hasLostPositions()) {
 			changes, w.shownLog = append(changes, `"log":null`), nil
 		}
 		return
@@ -184,7 +184,7 @@ func Limits(layout *inspect.Layout) (sentences []string) {
 		default:
 			continue
 		}
-		sentences = append(sentences, fmt.Sprintf("No field was matched for %q, so %s off. Name it with -field %[1]s=FIELD.", match.Name, checks))
+		sentences = append(sentences, fmt.Sprintf("No field was matched for %q, so %s off. %s.", match.Name, checks, match.Advice()))
 	}
 	return sentences
 }

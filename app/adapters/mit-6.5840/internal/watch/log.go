@@ -63,6 +63,8 @@ func (l *raftLog) describe(index int) string {
 type logLocator struct {
 	// indexes holds the index that a leader gave to each command.
 	indexes map[string]int
+	// started holds the index that Start returned for each command, until the command is applied.
+	started map[string]int
 	// snapshot is the end of the saved snapshot.
 	snapshot position
 	// highestSaved and offered are the indexes of the latest snapshots that the Raft has saved and has been given.
@@ -73,8 +75,17 @@ type logLocator struct {
 // isCommand tells the service's commands from dummy entries and no-ops.
 func isCommand(entry inspect.Entry) bool { return strings.Contains(entry.Command, " #") }
 
+// isSame reports whether the entry at some index of a log is the one that was sent for that index. A Raft may send its
+// entries in another type, without their terms.
+func isSame(stored, sent inspect.Entry) bool {
+	return stored.Term != unknown && stored.Command == sent.Command && (isCommand(sent) || sent.Term <= 0 || stored.Term == sent.Term)
+}
+
 // locate returns the log that the slots hold, or nil if that is uncertain.
 func (w *Watcher) locate(slots []inspect.Entry) *raftLog {
+	if w.detectHiddenNoOps(slots); w.hasLostPositions() {
+		return nil
+	}
 	first := w.firstSlot(slots)
 	if first < 0 || first > len(slots) || slices.ContainsFunc(slots[first:], func(e inspect.Entry) bool { return e.Term <= 0 }) {
 		return nil
@@ -122,8 +133,42 @@ func (w *Watcher) firstSlot(slots []inspect.Entry) int {
 	return unknown
 }
 
+// detectHiddenNoOps looks for a command whose index leaves no room for the no-ops that precede it in the log.
+func (w *Watcher) detectHiddenNoOps(slots []inspect.Entry) {
+	previous, noOps := "", 0
+	for slot, entry := range slots {
+		if isCommand(entry) {
+			if noOps > 0 {
+				if room := w.indexes[entry.Command] - max(w.indexes[previous], w.snapshot.Index) - 1; room >= 0 && room < noOps {
+					w.noteHiddenNoOps()
+				}
+			}
+			previous, noOps = entry.Command, 0
+		} else if slot >= w.memory.Dummies && entry.Term > w.snapshot.Term {
+			noOps++
+		}
+	}
+}
+
+// noteHiddenNoOps stops taking the service's indexes for positions in the log.
+func (w *Watcher) noteHiddenNoOps() {
+	if !w.memory.HidesNoOps {
+		w.memory.HidesNoOps, w.memory.HasNoOps = true, true
+		clear(w.indexes)
+		w.rememberAnchor()
+	}
+}
+
+// hasLostPositions reports whether the log follows a snapshot whose index is not a position in the log.
+func (w *Watcher) hasLostPositions() bool {
+	return w.memory.HidesNoOps && max(w.offered, w.highestSaved) > 0
+}
+
 func (w *Watcher) noteUnreadableLog() {
-	if w.now.log != nil || w.layout.Log == nil {
+	if w.hasLostPositions() {
+		w.notice("Your Raft's indexes on applyCh leave out its no-ops, so the adapter cannot tell where a snapshot ends in the log. " +
+			"The checks that need the log are off from the first snapshot. To keep them on, also run with -snapshot-every=0.")
+	} else if w.now.log != nil || w.layout.Log == nil {
 		w.unreadableSteps = 0
 	} else if w.unreadableSteps++; w.unreadableSteps == maxUnreadableSteps {
 		w.notice("%s does not continue where the saved snapshot ends, so the checks that need the log are off until it does.", w.layout.Log.Path)

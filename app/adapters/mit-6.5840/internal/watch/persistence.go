@@ -20,6 +20,8 @@ type Memory struct {
 	// CommitAdvances records that the commit index has been seen to match what was applied.
 	CommitAdvances bool
 	HasNoOps       bool
+	// HidesNoOps records that the indexes in Start, Snapshot and applyCh count only the service's commands.
+	HidesNoOps bool
 
 	// GrantedTo got the node's latest vote, in GrantedTerm.
 	GrantedTerm int
@@ -68,7 +70,7 @@ func (w *Watcher) Saved(snapshot []byte, isNewSnapshot bool) {
 
 func (w *Watcher) rememberAnchor() {
 	w.memory.Anchor, w.memory.AnchorIndex = "", 0
-	for slot := len(w.saved.Slots) - 1; slot >= 0 && w.memory.Anchor == ""; slot-- {
+	for slot := len(w.saved.Slots) - 1; slot >= 0 && w.memory.Anchor == "" && !w.hasLostPositions(); slot-- {
 		if command := w.saved.Slots[slot].Command; w.indexes[command] > w.snapshot.Index {
 			w.memory.Anchor, w.memory.AnchorIndex = command, w.indexes[command]
 		}
@@ -90,7 +92,7 @@ func (w *Watcher) checkRecovery(before Memory) {
 	switch now := w.now; {
 	case !before.HasSaved:
 		if now.Term != unknown && now.Term < before.GrantedTerm {
-			w.violate(Persistence, "It has never called Save.", "voted in term %d, but restarted in term %d", before.GrantedTerm, now.Term)
+			w.violate(Persistence, "It has never called Save, so only the adapter has written to its disk.", "voted in term %d, but restarted in term %d", before.GrantedTerm, now.Term)
 		}
 	case now.Term != unknown && now.Term < before.Term:
 		w.violate(Persistence, advice, "had %s = %d at its last Save, but restarted with %d", w.layout.Term.Path, before.Term, now.Term)
@@ -111,8 +113,9 @@ func (w *Watcher) checkRecovery(before Memory) {
 // part of the lab, and fails only if it crashes.
 func (w *Watcher) unsaved(action string, field *inspect.Field, savedValue string) {
 	if w.memory.HasSaved {
-		advice := fmt.Sprintf("Its saved bytes last changed%s when %s %s. Encode that field, and persist after changing it.", w.savedAt, field.Path, savedValue)
-		w.violate(Persistence, advice, "%s without saving %s", action, field.Path)
+		// The Raft may have saved earlier in the same handler, so it would be misleading to say that it did not save.
+		advice := fmt.Sprintf("Its saved bytes have not changed since that Save%s. Encode %s, and persist after changing it.", w.savedAt, field.Path)
+		w.violate(Persistence, advice, "%s, but it last saved to disk while %s %s", action, field.Path, savedValue)
 	}
 }
 

@@ -3,6 +3,7 @@
 package watch
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,15 +15,31 @@ import (
 // Note travels with a message from one watcher to another, so that the receiver need not trust the Raft's own arithmetic.
 // In RequestVote it is the end of the candidate's log, and in AppendEntries the entry before the new ones. In a reply, it is
 // the follower's term and how much of that term's leader's log it is known to hold.
-type Note position
+type Note struct {
+	Index, Term int
+	// SkippedEntries is set in a reply that accepts a request although the follower did not store all of its entries.
+	SkippedEntries bool
+	// HidesNoOps passes on Memory.HidesNoOps, which a node must know before it receives a snapshot.
+	HidesNoOps bool
+}
+
+func (n *Note) position() position { return position{n.Index, n.Term} }
 
 // MarshalText keeps a note short, and out of the message's label.
 func (n Note) MarshalText() ([]byte, error) {
-	return fmt.Appendf(nil, "%d/%d", n.Index, max(n.Term, -1)), nil
+	text := fmt.Appendf(nil, "%d/%d", max(n.Index, -1), max(n.Term, -1))
+	if n.SkippedEntries {
+		text = append(text, " skipped"...)
+	}
+	if n.HidesNoOps {
+		text = append(text, " no-ops"...)
+	}
+	return text, nil
 }
 
 // UnmarshalText is the inverse of MarshalText.
 func (n *Note) UnmarshalText(text []byte) error {
+	n.SkippedEntries, n.HidesNoOps = bytes.Contains(text, []byte("skipped")), bytes.Contains(text, []byte("no-ops"))
 	_, err := fmt.Sscanf(string(text), "%d/%d", &n.Index, &n.Term)
 	return err
 }
@@ -40,7 +57,9 @@ type Call struct {
 	end int
 	// before is the receiver's state before the handler ran.
 	before state
-	site   callSite
+	// skippedEntries records that the handler accepted the request without storing all of its entries.
+	skippedEntries bool
+	site           callSite
 }
 
 func (c *Call) String() string {
@@ -53,7 +72,7 @@ func (c *Call) Label() string {
 	if c.Term != unknown {
 		summary += fmt.Sprint(" term ", c.Term)
 	}
-	if c.Note != nil && len(c.Entries) > 0 {
+	if c.Note != nil && c.end != unknown && len(c.Entries) > 0 {
 		summary += ", " + entryRange(c.Note.Index+1, c.end)
 	}
 	return summary + ", " + strings.TrimPrefix(fields(c.args), fmt.Sprintf("Term: %d, ", c.Term))
@@ -101,6 +120,8 @@ type termEvidence struct {
 	voters                        []string
 	// acknowledged holds the highest index that each peer has confirmed.
 	acknowledged map[string]int
+	// skipped holds the latest request that each peer accepted without storing all of its entries.
+	skipped map[string]*Call
 	// newerReplies counts the prompt refusals by peers that were in a later term.
 	newerReplies int
 	// voteReset says when the node forgot its vote.
@@ -109,7 +130,7 @@ type termEvidence struct {
 
 func (e *evidence) in(term int) *termEvidence {
 	if e.terms[term] == nil {
-		e.terms[term] = &termEvidence{acknowledged: map[string]int{}}
+		e.terms[term] = &termEvidence{acknowledged: map[string]int{}, skipped: map[string]*Call{}}
 	}
 	return e.terms[term]
 }
@@ -144,18 +165,25 @@ func (w *Watcher) Sending(peer, method string, args any) *Call {
 	case inspect.RequestVote:
 		w.in(c.Term).hasCampaigned = true
 		if log != nil && log.last().Term != unknown {
-			c.Note = &Note{log.last().Index, log.last().Term}
+			c.Note = &Note{Index: log.last().Index, Term: log.last().Term}
 		}
 		if w.saved.Term == c.Term && w.memory.GrantedTerm < c.Term {
-			w.rememberVote(c.Term, w.config.IDs[w.config.Me])
+			w.noteVote(c.Term, w.config.IDs[w.config.Me])
+			w.config.Remember(w.memory)
 		}
 	case inspect.AppendEntries:
-		if prev := w.previousIndex(c); prev >= 0 {
-			c.Note, c.end = &Note{prev, log.termAt(prev)}, prev+len(c.Entries)
+		if prev := w.previousIndex(c); prev >= 0 && !w.hasLostPositions() {
+			c.Note, c.end = &Note{Index: prev, Term: log.termAt(prev)}, prev+len(c.Entries)
 		}
 		w.checkLeaderRequest(c)
 	case inspect.InstallSnapshot:
 		w.checkLeaderRequest(c)
+	}
+	if w.memory.HidesNoOps && c.isFromLeader() {
+		if c.Note == nil {
+			c.Note = &Note{Index: unknown}
+		}
+		c.Note.HidesNoOps = true
 	}
 	return c
 }
@@ -181,6 +209,11 @@ func (w *Watcher) learnWireShift(c *Call, prev int) {
 func (w *Watcher) Handling(peer, method string, args any, note *Note) *Call {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if note != nil && note.HidesNoOps {
+		if w.noteHiddenNoOps(); note.Index < 0 {
+			note = nil
+		}
+	}
 	c := w.newCall(peer, method, args)
 	isFresh := w.begin(c)
 	if c.Note, c.before = note, w.now; !isFresh {
@@ -222,9 +255,15 @@ func (w *Watcher) Handled(c *Call, reply any) *Note {
 	if !c.isFromLeader() || !isFresh || w.now.Term == unknown {
 		return nil
 	}
-	note := &Note{max(w.now.commit, w.snapshot.Index), w.now.Term}
+	note := &Note{Index: max(w.now.commit, w.snapshot.Index), Term: w.now.Term, SkippedEntries: c.skippedEntries}
 	if log := w.now.log; log != nil && log.last().Term == w.now.Term {
 		note.Index = log.last().Index
+	} else if c.skippedEntries {
+		for offset, sent := range c.Entries {
+			if entry, _ := log.at(c.Note.Index + 1 + offset); isSame(entry, sent) {
+				note.Index = max(note.Index, c.Note.Index+1+offset)
+			}
+		}
 	}
 	return note
 }
@@ -249,6 +288,8 @@ func (w *Watcher) Returning(c *Call, reply any, note *Note) {
 		if len(term.voters)+1 >= w.majority() {
 			w.memory.WonTerm = max(w.memory.WonTerm, c.Term)
 		}
+	case note != nil && note.SkippedEntries:
+		term.skipped[c.peer] = c
 	case c.isFromLeader():
 		end := c.end
 		if end == unknown && (c.Prev == unknown || len(c.Entries) > 0) {

@@ -85,6 +85,12 @@ func (w *Watcher) checkMatchIndexes(before state) {
 		if peer == w.config.Me || now.Match[peer] <= max(before.Match[peer], 0) || match <= acknowledged {
 			continue
 		}
+		if c := w.in(now.Term).skipped[id]; c != nil && c.end == match {
+			w.violate(ConsistencyCheck, "A follower that accepts a request from before its snapshot or its commit index must still append "+
+				"the entries that it lacks, or else tell the leader how far it got.",
+				"raised %s for %s to %d, but %s had accepted the request with %s without storing anything after index %d",
+				w.layout.Match.Path, id, now.Match[peer], id, entryRange(c.end-len(c.Entries)+1, c.end), acknowledged)
+		}
 		advice := "Set it only after a success, from the arguments that were sent."
 		if r, ok := w.cause.(response); ok && r.call.peer == id && r.call.Term < now.Term && r.call.end == match {
 			advice = fmt.Sprintf("That request is from term %d, and both logs may have changed since, so its reply must be ignored.", r.call.Term)
@@ -114,6 +120,9 @@ func (w *Watcher) checkLeaderCommit(before state) {
 	for peer, id := range w.config.IDs {
 		if index := w.in(now.Term).acknowledged[id]; peer != w.config.Me {
 			replicated, peers = append(replicated, min(index, replicated[0])), append(peers, id+" has acknowledged "+upTo(index))
+			if c := w.in(now.Term).skipped[id]; c != nil && c.end > index {
+				peers[len(peers)-1] += " (it accepted later entries without storing them)"
+			}
 		}
 	}
 	slices.Sort(replicated)
@@ -161,7 +170,7 @@ func (w *Watcher) checkLeaderRequest(c *Call) {
 }
 
 func (w *Watcher) checkStart(command string, index, term int) {
-	if log := w.now.log; log != nil && w.now.Term == term {
+	if log := w.now.log; log != nil && w.now.Term == term && !w.memory.HidesNoOps {
 		offset := slices.IndexFunc(log.entries, func(entry inspect.Entry) bool { return entry.Command == command })
 		if actual := log.snapshot.Index + 1 + offset; offset >= 0 && actual != index {
 			w.violate(LeaderAppendOnly, "Start must return the new entry's index.", "appended entry %d, but Start returned index %d", actual, index)
@@ -186,7 +195,9 @@ func (w *Watcher) checkHandler(c *Call, accepts, isFresh bool) {
 	w.highestHandledTerm = max(w.highestHandledTerm, c.Term)
 	switch {
 	case c.Term < c.before.Term:
-		w.violate(CurrentTerm, "A request from an earlier term must be refused.", "accepted a request from term %d while in term %d", c.Term, c.before.Term)
+		if !w.layout.RPCs[c.method].AcceptsByDefault() {
+			w.violate(CurrentTerm, "A request from an earlier term must be refused.", "accepted a request from term %d while in term %d", c.Term, c.before.Term)
+		}
 	case c.Kind == inspect.RequestVote:
 		w.checkVote(c, isFresh)
 	case isFresh && w.now.Term == c.Term && w.now.log != nil && c.Note != nil:
@@ -211,12 +222,18 @@ func (w *Watcher) checkVote(c *Call, isFresh bool) {
 		}
 		w.violate(OneVotePerTerm, advice, "voted for %s in term %d, in which it had already voted for %s", c.peer, c.Term, earlier)
 	}
-	w.rememberVote(c.Term, c.peer)
+	w.noteVote(c.Term, c.peer)
+	defer func() {
+		// In the story of a violation, the adapter's own write would look like a save by the Raft.
+		if !w.hasViolation {
+			w.config.Remember(w.memory)
+		}
+	}()
 	if !isFresh {
 		return
 	}
 	if before, now := c.before.log, w.now.log; c.Note != nil && before != nil && now != nil {
-		if candidate := position(*c.Note); before.last().isAheadOf(candidate) && now.last().isAheadOf(candidate) {
+		if candidate := c.Note.position(); before.last().isAheadOf(candidate) && now.last().isAheadOf(candidate) {
 			w.violate(ElectionRestriction, "The candidate's log must be at least as up-to-date: compare the last terms, and the indexes only if those are equal.",
 				"voted for %s, whose log ends at %s, although its own log ends at %s", c.peer, candidate, now.last())
 		}
@@ -226,15 +243,14 @@ func (w *Watcher) checkVote(c *Call, isFresh bool) {
 	}
 }
 
-func (w *Watcher) rememberVote(term int, candidate string) {
+func (w *Watcher) noteVote(term int, candidate string) {
 	if term >= w.memory.GrantedTerm {
 		w.memory.GrantedTerm, w.memory.GrantedTo = term, candidate
-		w.config.Remember(w.memory)
 	}
 }
 
 func (w *Watcher) checkAppend(c *Call) {
-	log, prev := w.now.log, position(*c.Note)
+	log, prev := w.now.log, c.Note.position()
 	// Some Rafts accept every heartbeat, which is harmless until they commit because of it.
 	commitsPrev := w.now.commit > c.before.commit && w.now.commit >= prev.Index
 	if len(c.Entries) == 0 && !commitsPrev {
@@ -244,8 +260,16 @@ func (w *Watcher) checkAppend(c *Call) {
 		w.violate(ConsistencyCheck, "Refuse a request unless the log has its previous entry, with the same term.",
 			"accepted a request that continues from %s, but %s", prev, log.describe(prev.Index))
 	}
-	// Some Rafts answer a request from before their commit index with that index, and append nothing.
-	if len(c.Entries) == 0 || prev.Index < max(c.before.commit, log.snapshot.Index) && !holds(log.entries, c.Entries[len(c.Entries)-1].Command) {
+	if len(c.Entries) == 0 {
+		return
+	}
+	// Some Rafts accept a request from before their commit index, append nothing, and reply with that index. That is
+	// correct unless the leader credits them with the whole request, so the leader's watcher decides.
+	stored, _ := log.at(c.end)
+	last := c.Entries[len(c.Entries)-1]
+	hasAppended := isSame(stored, last) || isCommand(last) && holds(log.entries, last.Command)
+	if prev.Index < max(c.before.commit, log.snapshot.Index, w.applied) && !hasAppended {
+		c.skippedEntries = c.end > max(w.now.commit, w.applied, w.offered, log.snapshot.Index)
 		return
 	}
 	for offset, sent := range c.Entries {

@@ -73,7 +73,7 @@ type state struct {
 // New returns a watcher, which only notes calls to Save until it is attached to a Raft.
 func New(config Config) *Watcher {
 	w := &Watcher{config: config, wake: make(chan struct{}, 1), memory: config.Memory}
-	w.indexes = map[string]int{}
+	w.indexes, w.started = map[string]int{}, map[string]int{}
 	if anchor := w.memory.Anchor; anchor != "" {
 		w.indexes[anchor] = w.memory.AnchorIndex
 	}
@@ -211,9 +211,13 @@ func (w *Watcher) Start(command string, start func(any) (int, int, bool)) (isLea
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if _, isPlaced := w.indexes[command]; !isPlaced {
+	w.started[command] = index
+	if _, isPlaced := w.indexes[command]; !isPlaced && !w.memory.HidesNoOps {
 		w.indexes[command] = index
+		// The next reading may have to wait for the Raft's lock, and no request may use a wrong position until then.
+		w.detectHiddenNoOps(w.saved.Slots)
 	}
+	w.compareWithPosition(command, index)
 	if w.cause == nil {
 		w.cause = serviceCall("Start")
 	}
@@ -229,14 +233,29 @@ func (w *Watcher) Snapshotting(index int) (term int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.begin(serviceCall(fmt.Sprintf("Snapshot(%d)", index)))
-	w.offered = max(w.offered, index)
+	if w.offered = max(w.offered, index); w.hasLostPositions() {
+		return 0
+	}
 	return max(w.now.log.termAt(index), 0)
 }
 
-// Applied notes that the service has applied the log up to index.
-func (w *Watcher) Applied(index int) {
+// Applied notes that the service has applied the log up to index. The command is empty for a snapshot or a no-op.
+func (w *Watcher) Applied(index int, command string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.applied = index
+	w.compareWithPosition(command, index)
+	if started, exists := w.started[command]; exists && started != index {
+		w.violate(LeaderAppendOnly, "Start must return the index at which the command will be applied.",
+			"applied a command at index %d, for which Start had returned index %d", index, started)
+	}
+	delete(w.started, command)
 	w.schedule()
+}
+
+// compareWithPosition detects hidden no-ops from the service's index for a command that has already been seen in the log.
+func (w *Watcher) compareWithPosition(command string, index int) {
+	if w.memory.HasNoOps && index < w.indexes[command] {
+		w.noteHiddenNoOps()
+	}
 }

@@ -47,6 +47,8 @@ type node struct {
 	raft
 	w      *Watcher
 	output strings.Builder
+	// writes counts the times that the watcher asked for its memory to be saved.
+	writes int
 }
 
 func newNode() *node {
@@ -58,10 +60,11 @@ func newNode() *node {
 
 func (n *node) restart() {
 	n.w = New(Config{
-		IDs: []string{"n1", "n2", "n3"}, Output: &n.output, Memory: n.w.memory, Remember: func(Memory) {}, OnViolation: func() {},
+		IDs: []string{"n1", "n2", "n3"}, Output: &n.output, Memory: n.w.memory, Snapshot: make([]byte, n.w.snapshot.Index),
+		Remember: func(Memory) { n.writes++ }, OnViolation: func() {},
 		ParseSnapshot: func(snapshot []byte) (int, int) { return len(snapshot), min(len(snapshot), 1) },
 	})
-	layout, _ := inspect.NewLayout(&n.raft, nil)
+	layout, _ := inspect.NewLayout(&n.raft, nil, nil)
 	n.w.Attach(layout)
 }
 
@@ -98,6 +101,44 @@ func (n *node) lead() {
 	n.send("AppendEntries", 0)
 }
 
+// start appends a command and saves it, in a call to Start that returns index.
+func (n *node) start(index int) (command string) {
+	command = entryAt(len(n.log), n.term).Command.(string)
+	n.w.Start(command, func(any) (int, int, bool) {
+		n.log = append(n.log, entry{n.term, command})
+		n.save()
+		return index, n.term, true
+	})
+	return command
+}
+
+// leadWithNoOp wins the next term, and appends a no-op at index 3.
+func (n *node) leadWithNoOp() {
+	n.term++
+	n.log = append(n.log, entry{Term: n.term})
+	n.save()
+	n.succeed(n.send("RequestVote", 0))
+	n.send("AppendEntries", 0)
+}
+
+// replicateToSkipper leads, and sends entries 2 and 3 to a follower that has a snapshot up to index 2 and appends nothing.
+func (n *node) replicateToSkipper() {
+	n.lead()
+	n.save()
+	args := &request{n.term, 1, n.log[2:]}
+	call := n.w.Sending("n2", "AppendEntries", args)
+	follower := newNode()
+	follower.term, follower.commitIndex, follower.log = n.term, 2, []entry{{Term: 1}}
+	follower.saveSnapshot(2)
+	note := follower.w.Handled(follower.w.Handling("n3", "AppendEntries", args, call.Note), &reply{true})
+	text, _ := note.MarshalText()
+	received := new(Note)
+	if err := received.UnmarshalText(text); err != nil || follower.w.hasViolation {
+		panic(fmt.Sprint(err, &follower.output))
+	}
+	n.w.Returning(call, &reply{true}, received)
+}
+
 func TestRules(t *testing.T) {
 	nothing := func() {}
 	for want, act := range map[string]func(*node){
@@ -109,15 +150,18 @@ func TestRules(t *testing.T) {
 			for range maxIgnoredReplies + 1 {
 				call := n.send("AppendEntries", 0)
 				call.SentAt = call.SentAt.Add(time.Hour)
-				n.w.Returning(call, &reply{}, &Note{0, 9})
+				n.w.Returning(call, &reply{}, &Note{Index: 0, Term: 9})
 			}
 		},
-		"One Vote per Term":                      func(n *node) { n.vote(1, Note{2, 1}); n.restart(); n.vote(2, Note{2, 1}) },
-		"Election Restriction":                   func(n *node) { n.vote(1, Note{1, 1}) },
+		"One Vote per Term":                      func(n *node) { n.vote(1, Note{Index: 2, Term: 1}); n.restart(); n.vote(2, Note{Index: 2, Term: 1}) },
+		"Election Restriction":                   func(n *node) { n.vote(1, Note{Index: 1, Term: 1}) },
 		"Majority Vote: n1 sent":                 func(n *node) { n.send("RequestVote", 0); n.send("AppendEntries", 0) },
 		"Majority Vote":                          func(n *node) { n.lead(); n.term++; n.send("AppendEntries", 0) },
-		"Log Consistency Check: n1 accepted":     func(n *node) { n.term = 2; n.append(2, Note{2, 2}, nothing, entryAt(3, 2)) },
-		"Log Consistency Check: n1 acknowledged": func(n *node) { n.term = 2; n.append(2, Note{1, 1}, nothing, entryAt(2, 2)) },
+		"Log Consistency Check: n1 accepted":     func(n *node) { n.term = 2; n.append(2, Note{Index: 2, Term: 2}, nothing, entryAt(3, 2)) },
+		"Log Consistency Check: n1 acknowledged": func(n *node) { n.term = 2; n.append(2, Note{Index: 1, Term: 1}, nothing, entryAt(2, 2)) },
+		"Log Consistency Check: n1 raised":       func(n *node) { n.replicateToSkipper(); n.matchIndex[1] = 3 },
+		"Majority Commit: n1 committed index 3":  func(n *node) { n.replicateToSkipper(); n.commitIndex = 3 },
+		"Leader Append-Only: n1 applied":         func(n *node) { n.leadWithNoOp(); n.w.Applied(4, n.start(3)) },
 		"Truncate Only on Conflict":              func(n *node) { n.log = n.log[:2] },
 		"Leader Append-Only: n1 deleted":         func(n *node) { n.lead(); n.log = n.log[:3] },
 		"Leader Append-Only: n1 appended": func(n *node) {
@@ -135,12 +179,18 @@ func TestRules(t *testing.T) {
 		"Current-Term Commit": func(n *node) { n.lead(); n.succeed(n.send("AppendEntries", 2)); n.commitIndex = 2 },
 		"Follower Commit":     func(n *node) { n.commitIndex = 3 },
 
-		"Persistent State: n1 committed":             func(n *node) { n.lead(); n.succeed(n.send("AppendEntries", 3)); n.commitIndex = 3 },
-		"Persistent State: n1 voted for n2":          func(n *node) { n.accept("n2", "RequestVote", &request{Term: 1}, Note{2, 1}, func() { n.votedFor = 1 }) },
-		"Persistent State: n1 voted for n3":          func(n *node) { n.accept("n3", "RequestVote", &request{Term: 2}, Note{2, 1}, func() { n.term = 2 }) },
-		"Persistent State: n1 acknowledged":          func(n *node) { n.append(1, Note{2, 1}, func() { n.log = append(n.log, entryAt(3, 1)) }, entryAt(3, 1)) },
+		"Persistent State: n1 committed": func(n *node) { n.lead(); n.succeed(n.send("AppendEntries", 3)); n.commitIndex = 3 },
+		"Persistent State: n1 voted for n2": func(n *node) {
+			n.accept("n2", "RequestVote", &request{Term: 1}, Note{Index: 2, Term: 1}, func() { n.votedFor = 1 })
+		},
+		"Persistent State: n1 voted for n3": func(n *node) {
+			n.accept("n3", "RequestVote", &request{Term: 2}, Note{Index: 2, Term: 1}, func() { n.term = 2 })
+		},
+		"Persistent State: n1 acknowledged": func(n *node) {
+			n.append(1, Note{Index: 2, Term: 1}, func() { n.log = append(n.log, entryAt(3, 1)) }, entryAt(3, 1))
+		},
 		"Persistent State: n1 had term":              func(n *node) { n.term = 0; n.restart() },
-		"Persistent State: n1 had votedFor = 1 (n2)": func(n *node) { n.vote(1, Note{2, 1}); n.votedFor = -1; n.restart() },
+		"Persistent State: n1 had votedFor = 1 (n2)": func(n *node) { n.vote(1, Note{Index: 2, Term: 1}); n.votedFor = -1; n.restart() },
 		"Persistent State: n1 had entry 2":           func(n *node) { n.log = n.log[:1]; n.restart() },
 		"Persistent State: n1 voted in":              func(n *node) { n.w.memory = Memory{GrantedTerm: 2}; n.restart() },
 		"Snapshot Integrity: n1 erased":              func(n *node) { n.saveSnapshot(2); n.saveSnapshot(0) },
@@ -157,8 +207,9 @@ func TestRules(t *testing.T) {
 
 func TestHarmlessHabits(t *testing.T) {
 	for habit, act := range map[string]func(*node){
-		"accepting any heartbeat":            func(n *node) { n.append(1, Note{7, 1}, func() {}) },
-		"repeating a vote":                   func(n *node) { n.vote(1, Note{2, 1}); n.vote(1, Note{2, 1}) },
+		"accepting any heartbeat":            func(n *node) { n.append(1, Note{Index: 7, Term: 1}, func() {}) },
+		"crediting only what was stored":     func(n *node) { n.replicateToSkipper(); n.matchIndex[1] = 2 },
+		"repeating a vote":                   func(n *node) { n.vote(1, Note{Index: 2, Term: 1}); n.vote(1, Note{Index: 2, Term: 1}) },
 		"overestimating an old term's match": func(n *node) { n.lead(); n.matchIndex[1] = 2 },
 		"committing one entry at a time":     func(n *node) { n.lead(); n.succeed(n.send("AppendEntries", 3)); n.commitIndex = 1 },
 		"trimming the log before saving":     func(n *node) { n.w.Snapshotting(2); n.log = n.log[:1] },
@@ -193,9 +244,61 @@ func TestARestartedNodeMayLeadOnlyATermThatItWon(t *testing.T) {
 	}
 }
 
+func TestHiddenNoOpsTurnTheLogChecksOffAtTheFirstSnapshot(t *testing.T) {
+	n := newNode()
+	n.leadWithNoOp()
+	command := n.start(3)
+	call := n.w.Sending("n2", "AppendEntries", &request{2, 3, n.log[4:]})
+	if n.settle(); n.w.now.log.last().Index != 4 || *call.Note != (Note{Index: 3, Term: 2, HidesNoOps: true}) {
+		t.Fatalf("sent the note %+v:\n%s", call.Note, &n.output)
+	}
+	n.succeed(call)
+	n.commitIndex = 4
+	n.w.Applied(3, command)
+	n.w.Snapshotting(3)
+	n.log = []entry{{Term: 2}}
+	n.saveSnapshot(3)
+	n.settle()
+
+	follower := newNode()
+	args := &snapshotRequest{2, 1, make([]byte, 3)}
+	follower.w.Handling("n2", "InstallSnapshot", args, n.w.Sending("n2", "InstallSnapshot", args).Note)
+	follower.term, follower.log = 2, []entry{{Term: 2}}
+	follower.saveSnapshot(3)
+	follower.restart()
+	follower.commitIndex = 4
+	follower.settle()
+	for _, n := range []*node{n, follower} {
+		if output := n.output.String(); strings.Contains(output, "violation") || !strings.Contains(output, "-snapshot-every=0") {
+			t.Error(output)
+		}
+	}
+}
+
+func TestCountedNoOpsKeepTheLogChecksOn(t *testing.T) {
+	n := newNode()
+	n.leadWithNoOp()
+	n.start(4)
+	n.log = n.log[2:]
+	n.saveSnapshot(2)
+	n.commitIndex = 4
+	if n.settle(); !strings.Contains(n.output.String(), "violation Majority Commit") {
+		t.Error(&n.output)
+	}
+}
+
+func TestAnUnsavedVoteCausesNoWrite(t *testing.T) {
+	n := newNode()
+	before := n.writes
+	n.accept("n2", "RequestVote", &request{Term: 1}, Note{Index: 2, Term: 1}, func() { n.votedFor = 1 })
+	if n.writes != before || !strings.Contains(n.output.String(), "but it last saved to disk while votedFor was -1 (nobody).") {
+		t.Errorf("%d writes:\n%s", n.writes-before, &n.output)
+	}
+}
+
 func TestAWrongMatchTurnsItsChecksOff(t *testing.T) {
 	n := newNode()
-	n.w.Applied(1)
+	n.w.Applied(1, "")
 	n.w.settle(func() (int, bool) { return 5, false })
 	n.term, n.commitIndex = 0, 9
 	if n.settle(); n.w.hasViolation || strings.Count(n.output.String(), "are off. Use -field") != 2 {
@@ -209,7 +312,7 @@ func TestTheLogIsFoundWhateverPrecedesIt(t *testing.T) {
 		n.log = prefix
 		n.saveSnapshot(2)
 		n.settle()
-		n.append(1, Note{2, 1}, func() { n.log = append(n.log, entryAt(3, 1)); n.save() }, entryAt(3, 1))
+		n.append(1, Note{Index: 2, Term: 1}, func() { n.log = append(n.log, entryAt(3, 1)); n.save() }, entryAt(3, 1))
 		want := `"snapshot_index":2,"snapshot_term":1,"log":[]}` + "\n\n" + `state {"log":[{"term":1,"command":"read 0"}]}` + "\n"
 		if n.settle(); !strings.HasSuffix(n.output.String(), want) {
 			t.Errorf("after %v:\n%s", prefix, &n.output)
