@@ -1,17 +1,13 @@
-// Package raft is a test fixture for the MIT 6.5840 adapter: a small Raft with snapshots, in the layout of 2025.
-package raft
+// Package flat is a small Raft with snapshots. Its state is in flat fields, and its log starts with a dummy entry.
+package flat
 
 import (
-	"bytes"
 	"math/rand"
 	"slices"
 	"sync"
 	"time"
 
-	"6.5840/labgob"
-	"6.5840/labrpc"
-	"6.5840/raftapi"
-	tester "6.5840/tester1"
+	"fixtures/host"
 )
 
 const (
@@ -65,11 +61,10 @@ type persistentState struct {
 	Log                           []Entry
 }
 
-// Raft is one peer.
-type Raft struct {
-	peers     []*labrpc.ClientEnd
-	me        int
-	persister *tester.Persister
+// Replica is one member of a cluster.
+type Replica struct {
+	host     host.Host
+	me, size int
 
 	mu             sync.Mutex
 	commitAdvanced *sync.Cond
@@ -88,37 +83,38 @@ type Raft struct {
 	matchIndex       []int
 }
 
-// Make restores a peer from the persister and starts it.
-func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyCh chan raftapi.ApplyMsg) raftapi.Raft {
-	r := &Raft{peers: peers, me: me, persister: persister, votedFor: nobody, log: []Entry{{}}}
+// Launch restores a replica from its host's disk and starts it.
+func Launch(h host.Host) *Replica {
+	r := &Replica{host: h, votedFor: nobody, log: []Entry{{}}}
+	r.me, r.size = h.Membership()
 	r.commitAdvanced = sync.NewCond(&r.mu)
 	r.restore()
 	r.resetElectionTimer()
 	go r.runElectionTimer()
-	go r.deliverCommitted(applyCh)
+	go r.deliverCommitted()
 	return r
 }
 
-func (r *Raft) Start(command any) (int, int, bool) {
+func (r *Replica) Propose(command string) *host.Position {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.role != leader {
-		return 0, r.term, false
+		return nil
 	}
 	r.log = append(r.log, Entry{r.term, command})
 	r.persist()
 	r.advanceCommitIndex()
 	r.replicateToAll()
-	return r.lastIndex(), r.term, true
+	return &host.Position{Index: r.lastIndex(), Term: r.term}
 }
 
-func (r *Raft) GetState() (int, bool) {
+func (r *Replica) Status() host.Status {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.term, r.role == leader
+	return host.Status{Term: r.term, Leads: r.role == leader}
 }
 
-func (r *Raft) Snapshot(index int, snapshot []byte) {
+func (r *Replica) Compact(index int, snapshot []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if index > r.snapshotIndex {
@@ -126,9 +122,7 @@ func (r *Raft) Snapshot(index int, snapshot []byte) {
 	}
 }
 
-func (r *Raft) PersistBytes() int { return r.persister.RaftStateSize() }
-
-func (r *Raft) RequestVote(request *VoteRequest, response *VoteResponse) {
+func (r *Replica) RequestVote(request *VoteRequest, response *VoteResponse) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.observeTerm(request.Term)
@@ -143,7 +137,7 @@ func (r *Raft) RequestVote(request *VoteRequest, response *VoteResponse) {
 	}
 }
 
-func (r *Raft) AppendEntries(request *AppendRequest, response *AppendResponse) {
+func (r *Replica) AppendEntries(request *AppendRequest, response *AppendResponse) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.observeTerm(request.Term)
@@ -168,7 +162,7 @@ func (r *Raft) AppendEntries(request *AppendRequest, response *AppendResponse) {
 	response.Success = true
 }
 
-func (r *Raft) InstallSnapshot(request *SnapshotRequest, response *SnapshotResponse) {
+func (r *Replica) InstallSnapshot(request *SnapshotRequest, response *SnapshotResponse) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.observeTerm(request.Term)
@@ -184,7 +178,7 @@ func (r *Raft) InstallSnapshot(request *SnapshotRequest, response *SnapshotRespo
 	}
 }
 
-func (r *Raft) runElectionTimer() {
+func (r *Replica) runElectionTimer() {
 	for {
 		r.mu.Lock()
 		if !time.Now().Before(r.electionDeadline) {
@@ -199,7 +193,7 @@ func (r *Raft) runElectionTimer() {
 	}
 }
 
-func (r *Raft) sendHeartbeats(term int) {
+func (r *Replica) sendHeartbeats(term int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.role == leader && r.term == term {
@@ -208,22 +202,22 @@ func (r *Raft) sendHeartbeats(term int) {
 	}
 }
 
-func (r *Raft) deliverCommitted(applyCh chan<- raftapi.ApplyMsg) {
+func (r *Replica) deliverCommitted() {
 	for {
 		r.mu.Lock()
 		for r.lastApplied >= min(r.commitIndex, r.lastIndex()) {
 			r.commitAdvanced.Wait()
 		}
-		message := r.nextMessage()
+		deliver := r.nextDelivery()
 		r.mu.Unlock()
-		applyCh <- message
+		deliver()
 	}
 }
 
 // call sends an RPC in the background, and runs onResponse with the lock held if a response arrives.
-func (r *Raft) call(peer int, method string, request, response any, onResponse func()) {
+func (r *Replica) call(peer int, method string, request, response any, onResponse func()) {
 	go func() {
-		if r.peers[peer].Call("Raft."+method, request, response) {
+		if r.host.Exchange(peer, method, request, response) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			onResponse()
@@ -233,26 +227,30 @@ func (r *Raft) call(peer int, method string, request, response any, onResponse f
 
 // The caller of each of the following methods holds mu.
 
-func (r *Raft) nextMessage() raftapi.ApplyMsg {
+func (r *Replica) nextDelivery() func() {
 	if r.lastApplied < r.snapshotIndex {
 		r.lastApplied = r.snapshotIndex
-		return raftapi.ApplyMsg{SnapshotValid: true, Snapshot: r.snapshot, SnapshotIndex: r.snapshotIndex, SnapshotTerm: r.log[0].Term}
+		snapshot := host.Snapshot{Position: host.Position{Index: r.snapshotIndex, Term: r.termAt(r.snapshotIndex)}, Data: r.snapshot}
+		return func() { r.host.Install(snapshot) }
 	}
 	r.lastApplied++
-	return raftapi.ApplyMsg{CommandValid: true, Command: r.log[r.lastApplied-r.snapshotIndex].Command, CommandIndex: r.lastApplied}
+	index, command := r.lastApplied, r.log[r.lastApplied-r.snapshotIndex].Command
+	return func() { r.host.Execute(index, command) }
 }
 
-func (r *Raft) lastIndex() int { return r.snapshotIndex + len(r.log) - 1 }
+func (r *Replica) lastIndex() int { return r.snapshotIndex + len(r.log) - 1 }
 
-func (r *Raft) termAt(index int) int { return r.log[index-r.snapshotIndex].Term }
+func (r *Replica) termAt(index int) int { return r.log[index-r.snapshotIndex].Term }
 
-func (r *Raft) hasEntry(index, term int) bool {
+func (r *Replica) hasEntry(index, term int) bool {
 	return index >= r.snapshotIndex && index <= r.lastIndex() && r.termAt(index) == term
 }
 
-func (r *Raft) entriesAfter(index int) []Entry { return slices.Clone(r.log[index-r.snapshotIndex+1:]) }
+func (r *Replica) entriesAfter(index int) []Entry {
+	return slices.Clone(r.log[index-r.snapshotIndex+1:])
+}
 
-func (r *Raft) compact(index, term int, snapshot []byte) {
+func (r *Replica) compact(index, term int, snapshot []byte) {
 	log := []Entry{{Term: term}}
 	if r.hasEntry(index, term) {
 		log = append(log, r.entriesAfter(index)...)
@@ -261,48 +259,42 @@ func (r *Raft) compact(index, term int, snapshot []byte) {
 	r.persist()
 }
 
-func (r *Raft) majority() int { return len(r.peers)/2 + 1 }
+func (r *Replica) majority() int { return r.size/2 + 1 }
 
-func (r *Raft) resetElectionTimer() {
+func (r *Replica) resetElectionTimer() {
 	r.electionDeadline = time.Now().Add(minElectionTimeout + time.Duration(rand.Int63n(int64(minElectionTimeout))))
 }
 
-func (r *Raft) persist() {
+func (r *Replica) persist() {
 	state := persistentState{Term: r.term, VotedFor: r.votedFor, SnapshotIndex: r.snapshotIndex, Log: r.log}
-	var encoded bytes.Buffer
-	if err := labgob.NewEncoder(&encoded).Encode(state); err != nil {
-		panic(err)
-	}
-	r.persister.Save(encoded.Bytes(), r.snapshot)
+	r.host.Store(state, r.snapshot)
 }
 
-func (r *Raft) restore() {
-	if r.persister.RaftStateSize() == 0 {
+func (r *Replica) restore() {
+	var state persistentState
+	snapshot, found := r.host.Load(&state)
+	if !found {
 		return
 	}
-	var state persistentState
-	if err := labgob.NewDecoder(bytes.NewReader(r.persister.ReadRaftState())).Decode(&state); err != nil {
-		panic(err)
-	}
 	r.term, r.votedFor, r.log = state.Term, state.VotedFor, state.Log
-	r.snapshotIndex, r.snapshot = state.SnapshotIndex, r.persister.ReadSnapshot()
+	r.snapshotIndex, r.snapshot = state.SnapshotIndex, snapshot
 	r.commitIndex, r.lastApplied = r.snapshotIndex, r.snapshotIndex
 }
 
-func (r *Raft) observeTerm(term int) {
+func (r *Replica) observeTerm(term int) {
 	if term > r.term {
 		r.term, r.votedFor, r.role = term, nobody, follower
 		r.persist()
 	}
 }
 
-func (r *Raft) startElection() {
+func (r *Replica) startElection() {
 	r.term, r.votedFor, r.role = r.term+1, r.me, candidate
 	r.persist()
 	request := VoteRequest{r.term, r.me, r.lastIndex(), r.termAt(r.lastIndex())}
 	r.votes = 0
 	r.countVote()
-	for peer := range r.peers {
+	for peer := range r.size {
 		if peer == r.me {
 			continue
 		}
@@ -316,30 +308,30 @@ func (r *Raft) startElection() {
 	}
 }
 
-func (r *Raft) countVote() {
+func (r *Replica) countVote() {
 	if r.votes++; r.votes == r.majority() {
 		r.becomeLeader()
 	}
 }
 
-func (r *Raft) becomeLeader() {
+func (r *Replica) becomeLeader() {
 	r.role = leader
-	r.nextIndex, r.matchIndex = make([]int, len(r.peers)), make([]int, len(r.peers))
-	for peer := range r.peers {
+	r.nextIndex, r.matchIndex = make([]int, r.size), make([]int, r.size)
+	for peer := range r.size {
 		r.nextIndex[peer] = r.lastIndex() + 1
 	}
 	go r.sendHeartbeats(r.term)
 }
 
-func (r *Raft) replicateToAll() {
-	for peer := range r.peers {
+func (r *Replica) replicateToAll() {
+	for peer := range r.size {
 		if peer != r.me {
 			r.replicateTo(peer)
 		}
 	}
 }
 
-func (r *Raft) replicateTo(peer int) {
+func (r *Replica) replicateTo(peer int) {
 	previous := r.nextIndex[peer] - 1
 	if previous < r.snapshotIndex {
 		r.sendSnapshot(peer)
@@ -360,7 +352,7 @@ func (r *Raft) replicateTo(peer int) {
 	})
 }
 
-func (r *Raft) sendSnapshot(peer int) {
+func (r *Replica) sendSnapshot(peer int) {
 	request := SnapshotRequest{r.term, r.snapshotIndex, r.log[0].Term, r.snapshot}
 	var response SnapshotResponse
 	r.call(peer, "InstallSnapshot", &request, &response, func() {
@@ -371,13 +363,13 @@ func (r *Raft) sendSnapshot(peer int) {
 	})
 }
 
-func (r *Raft) recordMatch(peer, index int) {
+func (r *Replica) recordMatch(peer, index int) {
 	r.matchIndex[peer] = max(r.matchIndex[peer], index)
 	r.nextIndex[peer] = r.matchIndex[peer] + 1
 	r.advanceCommitIndex()
 }
 
-func (r *Raft) advanceCommitIndex() {
+func (r *Replica) advanceCommitIndex() {
 	r.matchIndex[r.me] = r.lastIndex()
 	sorted := slices.Clone(r.matchIndex)
 	slices.Sort(sorted)
@@ -387,7 +379,7 @@ func (r *Raft) advanceCommitIndex() {
 	}
 }
 
-func (r *Raft) commitUpTo(index int) {
+func (r *Replica) commitUpTo(index int) {
 	if index > r.commitIndex {
 		r.commitIndex = index
 		r.commitAdvanced.Signal()

@@ -1,12 +1,6 @@
-package raft
+package nestedstate
 
-import (
-	"bytes"
-	"fmt"
-	"sort"
-
-	"6.5840/labgob"
-)
+import "sort"
 
 // stableState must be persisted before any message that depends on it is sent.
 type stableState struct {
@@ -57,22 +51,12 @@ func (l entryLog) compact(index, term int) entryLog {
 	return compacted
 }
 
-func (rf *Raft) persist() {
-	var buf bytes.Buffer
-	if err := labgob.NewEncoder(&buf).Encode(rf.stable); err != nil {
-		panic(fmt.Sprintf("raft %d: cannot encode state: %v", rf.me, err))
-	}
-	rf.persister.Save(buf.Bytes(), rf.snapshot)
-}
+func (n *Replica) persist() { n.host.Store(n.stable, n.snapshot) }
 
-func (rf *Raft) readPersist(data []byte) {
-	if len(data) == 0 {
-		return
-	}
+func (n *Replica) restore() {
 	// Gob omits zero fields, so decoding in place would lose a vote for server 0.
 	var saved stableState
-	if err := labgob.NewDecoder(bytes.NewBuffer(data)).Decode(&saved); err != nil {
-		panic(fmt.Sprintf("raft %d: cannot decode state: %v", rf.me, err))
+	if snapshot, found := n.host.Load(&saved); found {
+		n.stable, n.snapshot = saved, snapshot
 	}
-	rf.stable = saved
 }

@@ -1,4 +1,4 @@
-package raft
+package offsetlog
 
 import (
 	"sort"
@@ -37,27 +37,27 @@ func (p *progress) schedule() {
 }
 
 // AppendEntries stores the leader's entries if both logs agree on the preceding entry.
-func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply) {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	current := rf.acceptLeader(args.Term)
-	reply.Term = rf.term
+func (n *Replica) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	current := n.acceptLeader(args.Term)
+	reply.Term = n.term
 	if !current {
 		return
 	}
 
-	if args.AfterIndex > rf.log.lastIndex() {
-		reply.HintIndex = rf.log.lastIndex() + 1
+	if args.AfterIndex > n.log.lastIndex() {
+		reply.HintIndex = n.log.lastIndex() + 1
 		return
 	}
 	// Entries in the snapshot are committed, so they always match the leader's.
-	if args.AfterIndex >= rf.log.offset && !rf.log.matches(args.AfterIndex, args.AfterTerm) {
-		reply.HintTerm = rf.log.termAt(args.AfterIndex)
-		reply.HintIndex = rf.log.searchTerm(reply.HintTerm)
+	if args.AfterIndex >= n.log.offset && !n.log.matches(args.AfterIndex, args.AfterTerm) {
+		reply.HintTerm = n.log.termAt(args.AfterIndex)
+		reply.HintIndex = n.log.searchTerm(reply.HintTerm)
 		return
 	}
-	if rf.log.merge(args.AfterIndex+1, args.Batch) {
-		rf.persist()
+	if n.log.merge(args.AfterIndex+1, args.Batch) {
+		n.persist()
 	}
 	reply.Accepted = true
 
@@ -66,11 +66,11 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	if args.Committed < index {
 		index = args.Committed
 	}
-	rf.commitTo(index)
+	n.commitTo(index)
 }
 
-func (rf *Raft) wakeReplicators() {
-	for _, p := range rf.progress {
+func (n *Replica) wakeReplicators() {
+	for _, p := range n.progress {
 		if p != nil {
 			p.schedule()
 		}
@@ -79,69 +79,69 @@ func (rf *Raft) wakeReplicators() {
 
 // heartbeatTimer runs while this server is the leader of term. Heartbeats carry
 // all unacknowledged entries, so they also retry lost requests.
-func (rf *Raft) heartbeatTimer(term int) {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	for rf.still(leader, term) {
-		rf.wakeReplicators()
-		rf.mu.Unlock()
+func (n *Replica) heartbeatTimer(term int) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for n.still(leader, term) {
+		n.wakeReplicators()
+		n.mu.Unlock()
 		time.Sleep(heartbeatInterval)
-		rf.mu.Lock()
+		n.mu.Lock()
 	}
 }
 
 // replicator builds the leader's requests to peer, combining pending wake-ups
 // into one request. It does not wait for replies, because a call can take seconds.
-func (rf *Raft) replicator(peer int) {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	p := rf.progress[peer]
-	for !rf.stopped {
-		if rf.role != leader || !p.due {
+func (n *Replica) replicator(peer int) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	p := n.progress[peer]
+	for {
+		if n.role != leader || !p.due {
 			p.wake.Wait()
 			continue
 		}
 		p.due = false
-		if p.sendFrom < rf.log.offset {
-			go rf.sendSnapshot(peer, &InstallSnapshotArgs{
-				Term:      rf.term,
-				BaseIndex: rf.log.baseIndex(),
-				BaseTerm:  rf.log.baseTerm,
-				State:     rf.snapshot,
+		if p.sendFrom < n.log.offset {
+			go n.sendSnapshot(peer, &InstallSnapshotArgs{
+				Term:      n.term,
+				BaseIndex: n.log.baseIndex(),
+				BaseTerm:  n.log.baseTerm,
+				State:     n.snapshot,
 			})
 			continue
 		}
-		go rf.sendEntries(peer, &AppendEntriesArgs{
-			Term:       rf.term,
+		go n.sendEntries(peer, &AppendEntriesArgs{
+			Term:       n.term,
 			AfterIndex: p.sendFrom - 1,
-			AfterTerm:  rf.log.termAt(p.sendFrom - 1),
-			Batch:      rf.log.tail(p.sendFrom),
-			Committed:  rf.committed,
+			AfterTerm:  n.log.termAt(p.sendFrom - 1),
+			Batch:      n.log.tail(p.sendFrom),
+			Committed:  n.committed,
 		})
 	}
 }
 
-func (rf *Raft) sendEntries(peer int, args *AppendEntriesArgs) {
+func (n *Replica) sendEntries(peer int, args *AppendEntriesArgs) {
 	var reply AppendEntriesReply
-	if !rf.peers[peer].Call("Raft.AppendEntries", args, &reply) {
+	if !n.host.Exchange(peer, "AppendEntries", args, &reply) {
 		return
 	}
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	rf.observeTerm(reply.Term)
-	if !rf.still(leader, args.Term) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.observeTerm(reply.Term)
+	if !n.still(leader, args.Term) {
 		return
 	}
 
-	p := rf.progress[peer]
+	p := n.progress[peer]
 	if reply.Accepted {
 		if end := args.AfterIndex + len(args.Batch); end > p.acked {
 			p.acked = end
-			rf.advanceCommit()
+			n.advanceCommit()
 		}
 	} else if args.AfterIndex == p.sendFrom-1 && args.AfterIndex > p.acked {
 		// Any other rejection is stale: another reply has superseded it.
-		p.sendFrom = rf.backupIndex(&reply)
+		p.sendFrom = n.backupIndex(&reply)
 		p.schedule()
 	}
 	if p.sendFrom <= p.acked {
@@ -151,9 +151,9 @@ func (rf *Raft) sendEntries(peer int, args *AppendEntriesArgs) {
 
 // backupIndex returns where to resume after a rejection: after the leader's
 // last entry of the conflicting term if it has one, otherwise at the hinted index.
-func (rf *Raft) backupIndex(reply *AppendEntriesReply) int {
+func (n *Replica) backupIndex(reply *AppendEntriesReply) int {
 	if reply.HintTerm != 0 {
-		if next := rf.log.searchTerm(reply.HintTerm + 1); rf.log.matches(next-1, reply.HintTerm) {
+		if next := n.log.searchTerm(reply.HintTerm + 1); n.log.matches(next-1, reply.HintTerm) {
 			return next
 		}
 	}
@@ -162,15 +162,15 @@ func (rf *Raft) backupIndex(reply *AppendEntriesReply) int {
 
 // advanceCommit commits the highest entry that a majority stores, provided
 // that the entry is from the current term (figure 8).
-func (rf *Raft) advanceCommit() {
-	stored := []int{rf.log.lastIndex()}
-	for _, p := range rf.progress {
+func (n *Replica) advanceCommit() {
+	stored := []int{n.log.lastIndex()}
+	for _, p := range n.progress {
 		if p != nil {
 			stored = append(stored, p.acked)
 		}
 	}
 	sort.Ints(stored)
-	if index := stored[len(stored)-rf.majority()]; rf.log.matches(index, rf.term) {
-		rf.commitTo(index)
+	if index := stored[len(stored)-n.majority()]; n.log.matches(index, n.term) {
+		n.commitTo(index)
 	}
 }

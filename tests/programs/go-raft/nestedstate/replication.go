@@ -1,4 +1,4 @@
-package raft
+package nestedstate
 
 import "sort"
 
@@ -26,16 +26,16 @@ type AppendEntriesReply struct {
 
 // AppendEntries stores the leader's entries if the log matches up to the first
 // of them. Otherwise it replies with a hint for fast backup.
-func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply) {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	current := rf.acceptLeader(args.Term)
-	reply.Term = rf.stable.Term
+func (n *Replica) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	current := n.acceptLeader(args.Term)
+	reply.Term = n.stable.Term
 	if !current {
 		return
 	}
 
-	log := rf.stable.Entries
+	log := n.stable.Entries
 	if args.AfterIndex > log.last().Index {
 		reply.HintIndex = log.last().Index + 1
 		return
@@ -49,103 +49,103 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	// Truncate only at a conflict: a delayed request must not remove newer entries.
 	for i, entry := range args.Batch {
 		if entry.Index > log.base().Index && !log.contains(entry.Index, entry.Term) {
-			rf.stable.Entries = append(log.before(entry.Index), args.Batch[i:]...)
-			rf.persist()
+			n.stable.Entries = append(log.before(entry.Index), args.Batch[i:]...)
+			n.persist()
 			break
 		}
 	}
 	// Entries beyond the batch may still differ from the leader's.
-	rf.commitThrough(min(args.Committed, args.AfterIndex+len(args.Batch)))
+	n.commitThrough(min(args.Committed, args.AfterIndex+len(args.Batch)))
 	reply.Accepted = true
 }
 
 // broadcast replicates to every follower if this server is the leader.
-func (rf *Raft) broadcast() {
-	if rf.role != leader {
+func (n *Replica) broadcast() {
+	if n.role != leader {
 		return
 	}
-	for peer := range rf.peers {
-		if peer != rf.me {
-			rf.replicate(peer)
+	for peer := 0; peer < n.size; peer++ {
+		if peer != n.me {
+			n.replicate(peer)
 		}
 	}
-	rf.heartbeatTimer.Reset(heartbeatInterval)
+	n.heartbeatTimer.Reset(heartbeatInterval)
 }
 
 // replicate sends peer its missing entries, or the snapshot if they were compacted.
-func (rf *Raft) replicate(peer int) {
-	log := rf.stable.Entries
-	after := rf.progress[peer].sendFrom - 1
+func (n *Replica) replicate(peer int) {
+	log := n.stable.Entries
+	after := n.progress[peer].sendFrom - 1
 	if after < log.base().Index {
-		go rf.sendInstallSnapshot(peer, &InstallSnapshotArgs{
-			Term:      rf.stable.Term,
-			From:      rf.me,
+		go n.sendInstallSnapshot(peer, &InstallSnapshotArgs{
+			Term:      n.stable.Term,
+			From:      n.me,
 			BaseIndex: log.base().Index,
 			BaseTerm:  log.base().Term,
-			Image:     rf.snapshot,
+			Image:     n.snapshot,
 		})
 		return
 	}
-	go rf.sendAppendEntries(peer, &AppendEntriesArgs{
-		Term:       rf.stable.Term,
-		From:       rf.me,
+	go n.sendAppendEntries(peer, &AppendEntriesArgs{
+		Term:       n.stable.Term,
+		From:       n.me,
 		AfterIndex: after,
 		AfterTerm:  log.at(after).Term,
 		Batch:      log.after(after),
-		Committed:  rf.committed,
+		Committed:  n.committed,
 	})
 }
 
-func (rf *Raft) sendAppendEntries(peer int, args *AppendEntriesArgs) {
+func (n *Replica) sendAppendEntries(peer int, args *AppendEntriesArgs) {
 	var reply AppendEntriesReply
-	if !rf.peers[peer].Call("Raft.AppendEntries", args, &reply) {
+	if !n.host.Exchange(peer, "AppendEntries", args, &reply) {
 		return
 	}
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	rf.observeTerm(reply.Term)
-	if !rf.stillIn(leader, args.Term) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.observeTerm(reply.Term)
+	if !n.stillIn(leader, args.Term) {
 		return
 	}
 	if reply.Accepted {
-		rf.recordAck(peer, args.AfterIndex+len(args.Batch))
+		n.recordAck(peer, args.AfterIndex+len(args.Batch))
 		return
 	}
 
-	p := &rf.progress[peer]
+	p := &n.progress[peer]
 	if args.AfterIndex != p.sendFrom-1 || args.AfterIndex <= p.acked {
 		return // Another reply has overtaken this rejection.
 	}
 	next := reply.HintIndex
 	if reply.HintTerm != 0 {
 		// If the leader has entries of the conflicting term, the follower has them too.
-		log := rf.stable.Entries
+		log := n.stable.Entries
 		if end := log.termStart(reply.HintTerm + 1); log.contains(end-1, reply.HintTerm) {
 			next = end
 		}
 	}
 	p.sendFrom = max(next, p.acked+1)
-	rf.replicate(peer)
+	n.replicate(peer)
 }
 
 // recordAck notes that peer matches through index. Replies may arrive out of order.
-func (rf *Raft) recordAck(peer, index int) {
-	p := &rf.progress[peer]
+func (n *Replica) recordAck(peer, index int) {
+	p := &n.progress[peer]
 	p.acked = max(p.acked, index)
 	p.sendFrom = max(p.sendFrom, index+1)
-	rf.advanceCommit()
+	n.advanceCommit()
 }
 
 // advanceCommit commits the highest entry that a majority holds, provided that
 // it is from the current term (figure 8 of the paper).
-func (rf *Raft) advanceCommit() {
-	held := make([]int, len(rf.peers))
-	for peer, p := range rf.progress {
+func (n *Replica) advanceCommit() {
+	held := make([]int, n.size)
+	for peer, p := range n.progress {
 		held[peer] = p.acked
 	}
-	held[rf.me] = rf.stable.Entries.last().Index
+	held[n.me] = n.stable.Entries.last().Index
 	sort.Ints(held)
-	if index := held[(len(held)-1)/2]; rf.stable.Entries.contains(index, rf.stable.Term) {
-		rf.commitThrough(index)
+	if index := held[(len(held)-1)/2]; n.stable.Entries.contains(index, n.stable.Term) {
+		n.commitThrough(index)
 	}
 }
