@@ -1,5 +1,7 @@
 //! The cases from Elle's own tests (`list_append_test.clj` and `rw_register_test.clj` in jepsen-io/elle). Each is
 //! given in a compact notation, converted to Jepsen's EDN and checked like a file.
+//!
+//! Adapted from Elle, copyright Jepsen, LLC. This file is under the Eclipse Public License 2.0; see `LICENSE-EPL`.
 
 #![allow(clippy::unwrap_used)]
 

@@ -13,6 +13,9 @@ use crate::workspace;
 /// The file name prefixes of licence files.
 const LICENCE_FILE_PREFIXES: [&str; 6] = ["licen", "copying", "copyright", "notice", "unlicense", "authors"];
 
+const ELLE_NOTICE: &str = "\nIts tables of consistency models and anomalies are adapted from Elle (github.com/jepsen-io/elle), copyright \
+    Jepsen, LLC, under EPL-2.0. Their source is in protocols/check/src/isolation/lattice of the Potholes repository.\n";
+
 /// Returns the output of `cargo metadata` for this machine's Linux target.
 pub fn cargo_metadata(root: &Path) -> Result<Value> {
     let failed = |how: String| Error::SubprocessFailed { program: "cargo metadata".to_owned(), how };
@@ -53,6 +56,8 @@ pub fn format_third_party_notices(metadata: &Value) -> Result<String> {
     if count == 0 {
         return Err(Error::InvalidInvocation("cargo metadata lists no dependencies for the app".to_owned()));
     }
+    list.push_str(ELLE_NOTICE);
+    texts.entry(include_str!("../../../../LICENSE-EPL").to_owned()).or_default().push("Elle".to_owned());
     for (text, names) in texts {
         list.push_str(&format!("\n\n---- {}\n\n{text}\n", names.join(", ")));
     }

@@ -5,6 +5,8 @@
 //! additions to Elle's table: reads of unwritten values, non-repeatable reads, the violations of monotonic atomic
 //! view, read atomic and causal consistency as defined by Biswas and Enea (OOPSLA 2019), and [`Anomaly::NoOrder`],
 //! which Elle calls `X-cycle-exists`.
+//!
+//! Adapted from Elle, copyright Jepsen, LLC. This file is under the Eclipse Public License 2.0; see `LICENSE-EPL`.
 
 use std::fmt;
 

@@ -7,6 +7,8 @@
 //! of causal consistency (Bouajjani, Enea, Guerraoui and Hamza 2017), and the recency guarantees (Lamport 1986;
 //! Bailis et al. 2012). Anomalies that the papers forbid but Elle does not are listed separately in
 //! [`Model::forbidden_anomalies_elle_omits`].
+//!
+//! Adapted from Elle, copyright Jepsen, LLC. This file is under the Eclipse Public License 2.0; see `LICENSE-EPL`.
 
 use std::sync::LazyLock;
 
