@@ -192,3 +192,44 @@ fn an_initial_value_is_assumed_whether_or_not_the_model_is_named() {
     std::fs::write(&file, lines.map(|line| format!("{{:process 0 :type :{line}}}\n")).concat()).unwrap();
     assert_eq!([run(&file, &[]).code, run(&file, &["--model", "multi-register"]).code], [0, 0]);
 }
+
+#[test]
+fn a_proof_shows_a_response_that_came_after_the_violation() {
+    let report = report(&path("flicker.edn"), &[], 1);
+    let operations = claim(&report, "monotonic-reads")["evidence"]["operations"].as_array().unwrap();
+    assert!(operations.iter().all(|operation| operation["completed_line"].is_u64()), "{report}");
+    assert!(
+        say_if(&["check", &path("flicker.edn")], false).out.starts_with("Violation: Read went back in time")
+    );
+}
+
+#[test]
+fn a_long_fork_is_called_that() {
+    assert!(
+        sentence(&report(&path("two-readers.log"), &[], 1), "snapshot-isolation").starts_with("Long fork")
+    );
+    assert!(say_if(&["check", &path("two-readers.log")], false).out.starts_with("Violation: Long fork"));
+}
+
+#[test]
+fn balances_can_be_a_list_and_a_bad_one_is_reported_at_its_response() {
+    assert_eq!(holds(&report(&path("bank-list.edn"), &[], 1), "conservation"), Some(false));
+    let folder = Folder::new();
+    let text = std::fs::read_to_string(path("bank-list.edn")).unwrap();
+    std::fs::write(folder.file("bad.edn"), text.replace("[10 10]", "[10 :ten]")).unwrap();
+    let said = run(&folder.file("bad.edn"), &[]);
+    assert!(format!("{}{}", said.out, said.err).contains("line 2:"), "{}", said.err);
+}
+
+#[test]
+fn a_queue_may_deliver_twice_but_must_deliver() {
+    let text = std::fs::read_to_string(path("redelivered.edn")).unwrap();
+    let folder = Folder::new();
+    let undrained: String = text.split_inclusive('\n').take(6).collect();
+    let lossy = text.replace("[1 2]", "[1]");
+    let unknown = format!("{{:process 9, :type :invoke, :f :dequeue, :value nil}}\n{lossy}");
+    for (history, code) in [(text, 0), (lossy, 1), (undrained, 3), (unknown, 3)] {
+        std::fs::write(folder.file("queue.edn"), history).unwrap();
+        report(&folder.file("queue.edn"), &["--guarantee", "no-lost-write"], code);
+    }
+}

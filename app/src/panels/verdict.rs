@@ -331,7 +331,9 @@ fn show_counterexample_operation_box(
     );
     let when = match operation.answered {
         Some(at) => format!("Sent by {} at {}, completed at {at}", operation.client, operation.invoked),
-        None => format!("Sent by {} at {}, no response", operation.client, operation.invoked),
+        None => {
+            format!("Sent by {} at {}, no response before the violation", operation.client, operation.invoked)
+        }
     };
     response.on_hover_text(when)
 }

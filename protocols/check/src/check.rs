@@ -31,7 +31,7 @@
 //! |-|-|
 //! | whether the history could have revealed a violation at all | `vacuity` |
 //! | linearizability | `real_time_order` |
-//! | unique IDs, overdrawn accounts, the final reads of a counter | `single_pass`, `counters` |
+//! | unique IDs, overdrawn accounts, the final reads of a counter, a queue's losses | `single_pass`, `counters`, `queues` |
 //! | all other single-object guarantees | `objects` |
 //! | Kafka guarantees | `kafka` |
 //! | all isolation levels at once | `transactions`, then `real_time_order` if repeated values leave some undecided |
@@ -44,6 +44,7 @@ mod drains;
 mod kafka;
 pub mod model_map;
 mod objects;
+mod queues;
 mod real_time_order;
 mod single_pass;
 mod transactions;
@@ -305,10 +306,6 @@ fn counterexample_from_explanation(
         (shown.name, shown.source) = (part.name, part.source);
         if let HistoryContents::Objects(_) = imported.subject {
             shown.label = part.label;
-            if part.answered.is_none() {
-                // It was still pending at the time of the violation.
-                (shown.answered, shown.completed_line) = (None, None);
-            }
         }
         Some(shown)
     };
@@ -686,6 +683,12 @@ fn default_guarantees(imported: &ImportedHistory) -> Vec<Guarantee> {
         }
         HistoryContents::Objects(history) => {
             let mut all = single_object_guarantees(imported.model, history, false);
+            // Without a final drain, a queue's losses cannot be decided.
+            all.retain(|one| {
+                *one != Guarantee::NoLostWrite
+                    || !objects::is_queue(imported.model)
+                    || queues::is_drained(history)
+            });
             // By default, one variant of causal consistency is enough.
             all.retain(|one| !matches!(one, Guarantee::WeakCausal | Guarantee::CausalConvergence));
             all

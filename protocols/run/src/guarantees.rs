@@ -102,7 +102,8 @@ pub fn basic_anomaly(sentence: &str) -> Option<&str> {
         NonRepeatableRead,
     ];
     let (name, _) = sentence.split_once(": ")?;
-    basic.iter().any(|anomaly| anomaly.description().starts_with(&format!("{name}: "))).then_some(name)
+    let is_basic = basic.iter().any(|anomaly| anomaly.description().starts_with(&format!("{name}: ")));
+    (is_basic || name == "Long fork").then_some(name)
 }
 
 /// The display text of each standard guarantee, as `(ID, title, violation name, definition)`.

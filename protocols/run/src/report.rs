@@ -366,7 +366,7 @@ impl RunExecution {
             event: broken.event.0,
             because: proof.as_ref().map(|proof| proof.lines.clone()).unwrap_or_default(),
             operations: match proof {
-                Some(proof) => proof.proof,
+                Some(proof) => proof.proof.into_iter().map(|it| self.with_later_response(it)).collect(),
                 None => {
                     broken.operations.iter().filter_map(|id| self.counterexample_operation(*id)).collect()
                 }
@@ -376,6 +376,12 @@ impl RunExecution {
         let undecided =
             judged.filter(|_| holds.is_none()).and_then(|guarantee| self.checker.undecided_reason(guarantee));
         GuaranteeVerdictReport { guarantee, holds, promised, why_not, undecided, evidence, blame, counts }
+    }
+
+    /// A proof covers the history only up to the violation. This adds the time of a response that arrived after it.
+    fn with_later_response(&self, operation: CounterexampleOperation) -> CounterexampleOperation {
+        let later = || self.counterexample_operation(operation.operation)?.answered;
+        CounterexampleOperation { answered: operation.answered.or_else(later), ..operation }
     }
 
     fn counterexample_operation(&self, id: sim::OperationId) -> Option<CounterexampleOperation> {

@@ -2,6 +2,7 @@
 
 use crate::text_format::violation_name;
 use ::check::check::{Counterexample, CounterexampleOperation, GuaranteeResult};
+use ::check::names::Guarantee;
 use ::run::guarantees;
 use sim::kit::{join_as_prose_list, pluralize};
 
@@ -22,7 +23,13 @@ pub(in crate::cli) fn guarantee_title(claim: &GuaranteeResult) -> String {
 /// Formats a one-line verdict for the checked guarantees. If several are violated, it reports the weakest, which names the most
 /// specific anomaly. `claims` must be ordered from strongest to weakest.
 pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
-    if let Some(claim) = claims.iter().rfind(|claim| claim.holds == Some(false)) {
+    let violated = || claims.iter().filter(|claim| claim.holds == Some(false));
+    let find = |guarantee| violated().find(|claim| claim.guarantee == guarantee);
+    if let Some(mut claim) = violated().next_back() {
+        // A reader that goes back in time also sees writes out of order, although no write was reordered.
+        if matches!(claim.guarantee, Guarantee::MonotonicWrites | Guarantee::WritesFollowReads) {
+            claim = find(Guarantee::MonotonicReads).unwrap_or(claim);
+        }
         return format!("Violation: {}", violation_name(claim));
     }
     let undecided: Vec<String> =

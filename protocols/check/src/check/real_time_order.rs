@@ -99,9 +99,16 @@ impl RealTimeOrderCheckJob {
             let origin = || {
                 imported.origins.get(history.index_of(operation.id / drain_expansion_id_multiplier)? as usize)
             };
-            let wrong = |error| HistoryCheckError::Model {
-                line: origin().map(OperationFileMetadata::invocation_line),
-                error,
+            let wrong = |error| {
+                // The fault is in the response if the request alone is valid.
+                let request = operation.as_of_position(operation.invoked);
+                let is_in_response = request.is_some_and(|request| checker.check(&request).is_ok());
+                let response_line =
+                    origin().and_then(OperationFileMetadata::completion_line).filter(|_| is_in_response);
+                HistoryCheckError::Model {
+                    line: response_line.or(origin().map(OperationFileMetadata::invocation_line)),
+                    error,
+                }
             };
             checker.check(operation).map_err(wrong)?;
         }

@@ -8,7 +8,9 @@ use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
-use super::{CheckJob, Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, counters};
+use super::{
+    CheckJob, Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, counters, queues,
+};
 
 /// The guarantees that one pass over a history of this data model can decide, without a search.
 pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static [Guarantee] {
@@ -16,6 +18,7 @@ pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static
         DataModelName::Bank => &[Guarantee::NoNegativeBalance],
         DataModelName::Counter => &[Guarantee::Convergent],
         DataModelName::UniqueIds => &[Guarantee::Linearizable, Guarantee::Sequential],
+        DataModelName::Queue | DataModelName::UnorderedQueue => &[Guarantee::NoLostWrite],
         _ => &[],
     }
 }
@@ -40,6 +43,9 @@ impl CheckJob for SinglePassCheckJob {
                 let claim = check_unique_ids(imported, history);
                 // Any order of the operations will do, so real time adds no constraint.
                 vec![GuaranteeResult { guarantee: Guarantee::Sequential, ..claim.clone() }, claim]
+            }
+            DataModelName::Queue | DataModelName::UnorderedQueue => {
+                vec![queues::check_at_least_once(imported, history)]
             }
             _ => Vec::new(),
         };

@@ -50,7 +50,16 @@ pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -
 }
 
 const LOST_UPDATE_HEADLINE: &str = "Lost update: a transaction read a key and then overwrote it, missing another transaction's update in between.";
+const LONG_FORK_HEADLINE: &str = "Long fork: two transactions saw two independent writes in opposite orders.";
 const WRITE_SKEW_HEADLINE: &str = "Write skew: two transactions each missed the other's write.";
+
+/// Whether `links` is a cycle in which each of two readers saw one writer and missed the other.
+fn is_long_fork(links: &[Dependency]) -> bool {
+    let is_saw = |index: usize| matches!(links[index % 4].because, DependencyReason::Saw { .. });
+    let is_missed = |index: usize| matches!(links[index % 4].because, DependencyReason::Missed { .. });
+    links.len() == 4
+        && (0..2).any(|at| is_saw(at) && is_missed(at + 1) && is_saw(at + 2) && is_missed(at + 3))
+}
 
 struct AnomalyNarrator<'a> {
     history: &'a TransactionHistory,
@@ -153,10 +162,15 @@ impl AnomalyNarrator<'_> {
             .collect()
     }
 
-    /// Returns the "Lost update" or "Write skew" headline if `proof` shows that two-transaction pattern, whichever model it
+    /// Returns the "Lost update", "Write skew" or "Long fork" headline if `proof` shows that pattern, whichever model it
     /// violates. Otherwise returns `None`.
     fn well_known_anomaly_headline(&self, proof: &AnomalyProof) -> Option<&'static str> {
         match proof {
+            AnomalyProof::Cycle(links) | AnomalyProof::Cases(VersionOrderCaseAnalysis::Circle(links))
+                if is_long_fork(links) =>
+            {
+                Some(LONG_FORK_HEADLINE)
+            }
             AnomalyProof::Cycle(links) => {
                 let [one, other] = links.as_slice() else { return None };
                 match (&one.because, &other.because) {

@@ -42,7 +42,7 @@ impl BankModel {
     /// Parses a value as balances sorted by account. A nil balance counts as zero.
     ///
     /// # Errors
-    /// If the value is neither a map of integers nor a list of (account, integer) pairs.
+    /// Unless the value is a map of integers, a list of (account, integer) pairs, or a list of integers for the accounts from 0.
     pub(crate) fn parse_balances(
         operation: &Operation,
         value: &Value,
@@ -53,6 +53,9 @@ impl BankModel {
         };
         let pairs = match value {
             Value::Map(pairs) => Some(pairs.to_vec()),
+            Value::List(items) if !items.iter().any(|item| matches!(item, Value::List(_))) => {
+                Some((0..).map(Value::Int).zip(items.iter().cloned()).collect())
+            }
             Value::List(items) => items.iter().map(pair).collect::<Option<Vec<_>>>().map(|mut pairs| {
                 pairs.sort();
                 pairs
@@ -61,7 +64,7 @@ impl BankModel {
         };
         let once = |pairs: &Vec<(Value, Value)>| pairs.windows(2).all(|two| two[0].0 != two[1].0);
         let Some(pairs) = pairs.filter(once) else {
-            return Err(ModelError::wrong_type(operation, value, "a map of balances"));
+            return Err(ModelError::wrong_type(operation, value, "a map or a list of balances"));
         };
         let balance = |(account, value): &(Value, Value)| match value {
             Value::Int(balance) => Ok((account.clone(), *balance)),
