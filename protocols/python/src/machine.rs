@@ -32,6 +32,11 @@ pub trait Host {
     /// Supplies the `random` module, unless the program has seeded it.
     fn random(&mut self) -> u64;
 
+    /// Supplies the time of a log record, in milliseconds since 1970.
+    fn wall_clock_ms(&self) -> i64 {
+        0
+    }
+
     /// Handles `_host(name, *args)` in one of the embedder's modules. It must not run code on `machine` or end the event.
     fn call(
         &mut self,

@@ -16,7 +16,7 @@ const FIRST_WELL_KNOWN: usize = FIRST_CHARACTER + 128;
 #[rustfmt::skip]
 const WELL_KNOWN: &[&str] = &[
     "", "<temporary>", "_AsyncGenerator", "_Code", "_Traceback", "__abs__", "__abstractmethods__", "__add__",
-    "__and__", "__annotations__", "__await__", "__bool__", "__call__", "__class__", "__contains__",
+    "__and__", "__annotations__", "__await__", "__bool__", "__bytes__", "__call__", "__class__", "__contains__",
     "__delattr__", "__delete__", "__delitem__", "__dict__", "__eq__", "__float__", "__floordiv__",
     "__format__", "__func__", "__ge__", "__get__", "__getattr__", "__getattribute__", "__getitem__", "__gt__",
     "__hash__", "__iadd__", "__iand__", "__ifloordiv__", "__ilshift__", "__imatmul__", "__imod__", "__imul__",

@@ -37,3 +37,16 @@ fn a_file_means_the_same_however_it_was_saved() {
     );
     assert_eq!(run("if 1:\n\tx = 1\n        y = 2", NODE_LIMITS).unwrap_err().type_name, "TabError");
 }
+
+#[test]
+fn a_missing_name_from_a_star_import_is_refused() {
+    let error = run("from math import *\nprint(gamma(4))", NODE_LIMITS).unwrap_err();
+    assert!(error.kind == python::ErrorKind::Unsupported && error.message.contains("math.gamma"), "{error}");
+    assert_eq!(run("from math import *\nprint(gama(4))", NODE_LIMITS).unwrap_err().type_name, "NameError");
+}
+
+#[test]
+fn a_long_log_survives_a_json_round_trip_within_one_event() {
+    let limits = python::Limits { max_steps: 200_000, ..NODE_LIMITS };
+    assert_eq!(run(include_str!("probes/json_of_a_log.py"), limits).unwrap(), "1000\n");
+}

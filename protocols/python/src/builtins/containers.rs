@@ -36,7 +36,9 @@ const CLEAR: Native = native("clear()", clear);
 fn clear(vm: &mut Vm, args: &Args) -> Outcome {
     match vm.heap.get_mut(args.this) {
         Some(Object::List(items)) => *items = Vec::new(),
-        Some(Object::Deque(deque)) => deque.items = Default::default(),
+        Some(Object::Deque(deque)) => {
+            deque.changes = deque.changes.wrapping_add(std::mem::take(&mut deque.items).len());
+        }
         Some(Object::Dict(dict)) => *dict = Dict::default(),
         Some(Object::Set(set)) => set.take_table(Set::new(false)),
         _ => unreachable!("the receiver has been checked"),
@@ -170,7 +172,9 @@ pub const DEQUE: &[Native] = &[
         if max_length.is_some_and(i64::is_negative) {
             return value_error("maxlen must be non-negative");
         }
-        *vm.heap.deque_mut(args.this) = Deque { max_length, ..Deque::default() };
+        let deque = vm.heap.deque_mut(args.this);
+        (deque.max_length, deque.changes) = (max_length, deque.changes.wrapping_add(1));
+        deque.items = Default::default();
         push_all(vm, args, End::Right)
     }),
     native("maxlen", |vm, args| Ok(vm.heap.deque(args.this).max_length.map_or(Value::None, Value::Int))),
@@ -189,6 +193,7 @@ fn push_all(vm: &mut Vm, args: &Args, end: End) -> Outcome {
 fn push(vm: &mut Vm, deque: Value, items: &[Value], end: End) -> Outcome {
     vm.heap.meter.record_bytes(items.len() as u64 * ITEM_BYTES);
     let deque = vm.heap.deque_mut(deque);
+    deque.changes = deque.changes.wrapping_add(items.len());
     for &item in items {
         let is_full = deque.max_length == Some(deque.items.len() as i64);
         match end {

@@ -19,6 +19,12 @@ pub const FUNCTIONS: &[Native] = &[
         Ok(vm.host.print(&text, vm.location()).map(none)?)
     }),
     native("_random_word()", |vm, _| Ok(Value::Int((vm.host.random() >> 32) as i64))),
+    native("_wall_clock_ms()", |vm, _| Ok(Value::Int(vm.host.wall_clock_ms()))),
+    native("_location()", |vm, _| {
+        let at = vm.location();
+        let function = vm.heap.new_str(at.function)?;
+        Ok(vm.heap.new_tuple(vec![function, Value::Int(at.line.into())]))
+    }),
     native("_unsupported(feature)", |vm, args| unsupported(&vm.expect_str(args[0])?)),
     native("_modules()", |vm, _| Ok(vm.machine.modules)),
     native("_user_module()", |vm, _| {

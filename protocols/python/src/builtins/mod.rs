@@ -6,6 +6,7 @@ mod containers;
 pub mod elementary;
 mod functions;
 mod internals;
+mod json;
 mod native;
 mod objects;
 mod protocols;
@@ -31,6 +32,7 @@ static TABLES: &[(Home, &[Native])] = &[
     (Home::Builtins, functions::FUNCTIONS),
     (Home::Builtins, internals::FUNCTIONS),
     (Home::Builtins, binary::FUNCTIONS),
+    (Home::Builtins, json::FUNCTIONS),
     (Home::Constructors, constructors::CONSTRUCTORS),
     (Home::Methods(&[OBJECT]), objects::OBJECT),
     (Home::Methods(&[TYPE]), objects::TYPE),

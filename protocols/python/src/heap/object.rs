@@ -155,11 +155,14 @@ impl Text {
 pub struct Deque {
     pub items: VecDeque<Value>,
     pub max_length: Option<i64>,
+    /// Counts insertions and removals, so that an iterator notices them.
+    pub changes: usize,
 }
 
 impl Deque {
     /// Removes an item, and gives back spare capacity, which is not metered.
     pub fn remove(&mut self, index: usize) -> Option<Value> {
+        self.changes = self.changes.wrapping_add(1);
         if self.items.capacity() > 4 * self.items.len() + 16 {
             self.items.shrink_to_fit();
         }
@@ -272,7 +275,7 @@ pub enum IterKind {
         step: i64,
     },
     Deque {
-        length: usize,
+        changes: usize,
     },
     Set {
         length: usize,

@@ -28,6 +28,8 @@ class JSONEncoder:
         raise TypeError(f"Object of type {type(o).__name__} is not JSON serializable")
 
     def encode(self, o) -> str:
+        if self.indent is None and (text := _write_plain_json(o, self.item_separator, self.key_separator, self.sort_keys)):
+            return text
         return self._value(o, "" if self.indent is None else "\n", ())
 
     def _value(self, value, margin: str, enclosing: tuple) -> str:
@@ -178,6 +180,18 @@ class _Reader:
         return int(digits, 16)
 
 
+class decoder:
+    """Stands in for the submodule."""
+
+    JSONDecodeError = JSONDecodeError
+
+
+class encoder:
+    """Stands in for the submodule."""
+
+    JSONEncoder = JSONEncoder
+
+
 def dumps(obj, *, cls: type | None = None, **options) -> str:
     return (cls or JSONEncoder)(**options).encode(obj)
 
@@ -190,6 +204,8 @@ def loads(s, *, object_hook=None, object_pairs_hook=None, parse_float=None, pars
     if not isinstance(s, (str, bytes, bytearray)):
         raise TypeError(f"the JSON object must be str, bytes or bytearray, not {type(s).__name__}")
     text = s if isinstance(s, str) else s.decode()
+    if not (object_hook or object_pairs_hook or parse_float or parse_int) and (plain := _read_plain_json(text)):
+        return plain[0]
     make_object = object_pairs_hook or (dict if object_hook is None else lambda pairs: object_hook(dict(pairs)))
     reader = _Reader(text, make_object, parse_float or float, parse_int or int, parse_constant or float)
     value = reader.value()

@@ -1,9 +1,12 @@
-"""Loggers that write to streams. Records have no time or source position."""
+"""Loggers that write to streams. A record's time comes from the host's clock."""
 
 import sys as _sys
+from datetime import datetime as _datetime
+from datetime import timedelta as _timedelta
 
 _LEVELS = {"NOTSET": 0, "DEBUG": 10, "INFO": 20, "WARNING": 30, "ERROR": 40, "CRITICAL": 50}
 NOTSET, DEBUG, INFO, WARNING, ERROR, CRITICAL = _LEVELS.values()
+WARN, FATAL = WARNING, CRITICAL
 
 
 def getLevelName(level: int | str):
@@ -11,7 +14,11 @@ def getLevelName(level: int | str):
 
 
 class LogRecord:
-    def __init__(self, name: str, level: int, msg, args: tuple) -> None:
+    def __init__(self, name: str, level: int, msg, args: tuple, exc_info: tuple | None = None) -> None:
+        now = self.relativeCreated = _wall_clock_ms()
+        self.created, self.msecs, self.exc_info = now / 1000, float(now % 1000), exc_info
+        self.funcName, self.lineno = _location()
+        self.module, self.filename, self.threadName = _user_module(), f"{_user_module()}.py", "MainThread"
         self.name, self.levelno, self.levelname, self.msg = name, level, getLevelName(level), msg
         self.args = args[0] if len(args) == 1 and isinstance(args[0], dict) and args[0] else args
 
@@ -29,10 +36,21 @@ class _Fields(dict):
 class Formatter:
     def __init__(self, fmt: str | None = None, datefmt: str | None = None, style: str = "%") -> None:
         self._fill = (fmt or "{message}").format_map if style == "{" else (fmt or "%(message)s").__mod__
+        self.datefmt, self._uses_time = datefmt, "asctime" in (fmt or "")
+
+    def formatTime(self, record: LogRecord, datefmt: str | None = None) -> str:
+        moment = _datetime(1970, 1, 1) + _timedelta(seconds=record.created // 1)
+        return moment.strftime(datefmt) if datefmt else f"{moment.isoformat(' ')},{int(record.msecs):03}"
+
+    def formatException(self, exc_info: tuple) -> str:
+        return f"{type(exc_info[1]).__name__}: {exc_info[1]}"
 
     def format(self, record: LogRecord) -> str:
         record.message = record.getMessage()
-        return self._fill(_Fields(vars(record)))
+        if self._uses_time:
+            record.asctime = self.formatTime(record, self.datefmt)
+        text = self._fill(_Fields(vars(record)))
+        return f"{text}\n{self.formatException(record.exc_info)}" if record.exc_info else text
 
 
 class Handler:
@@ -58,7 +76,12 @@ class StreamHandler(Handler):
         self.stream = _sys.stderr if stream is None else stream
 
     def emit(self, record: LogRecord) -> None:
-        self.stream.write(self.format(record) + self.terminator)
+        try:
+            self.stream.write(self.format(record) + self.terminator)
+        except Exception as error:
+            # As in CPython, a faulty call is reported and the program continues.
+            problem = f"{type(error).__name__}: {error}\nMessage: {record.msg!r}\nArguments: {record.args}"
+            _sys.stderr.write(f"--- Logging error ---\n{problem}\n")
 
 
 def _at_level(level: int):
@@ -67,7 +90,7 @@ def _at_level(level: int):
 
 class Logger:
     debug, info, warning, error, critical = map(_at_level, (DEBUG, INFO, WARNING, ERROR, CRITICAL))
-    setLevel = Handler.setLevel
+    warn, fatal, setLevel = warning, critical, Handler.setLevel
 
     def __init__(self, name: str, level: int = NOTSET) -> None:
         self.name, self.level, self.parent, self.handlers = name, level, None, []
@@ -89,9 +112,14 @@ class Logger:
     def _all_handlers(self) -> list:
         return self.handlers + (self.parent._all_handlers() if self.propagate and self.parent else [])
 
-    def log(self, level: int, msg, *args, extra: dict | None = None) -> None:
+    def exception(self, msg, *args, exc_info=True, **options) -> None:
+        self.error(msg, *args, exc_info=exc_info, **options)
+
+    def log(self, level: int, msg, *args, exc_info=None, extra: dict | None = None, stack_info=False, stacklevel=1) -> None:
         if self.isEnabledFor(level):
-            record = LogRecord(self.name, level, msg, args)
+            if exc_info and not isinstance(exc_info, tuple):
+                exc_info = _exception_info(exc_info) if isinstance(exc_info, BaseException) else _sys.exc_info()
+            record = LogRecord(self.name, level, msg, args, exc_info)
             vars(record).update(extra or {})
             for handler in self._all_handlers() or [lastResort]:
                 if level >= handler.level:
@@ -110,12 +138,17 @@ def getLogger(name: str | None = None) -> Logger:
     return _loggers[name]
 
 
-def basicConfig(*, level=None, format="%(levelname)s:%(name)s:%(message)s", style="%", stream=None, handlers=None, force=False):
+def basicConfig(
+    *, level=None, format="%(levelname)s:%(name)s:%(message)s", datefmt=None, style="%", stream=None, handlers=None,
+    force=False, filename=None,
+):  # fmt: skip
+    if filename:
+        _unsupported("logging to a file")
     if force or not root.handlers:
         root.handlers = list(handlers or [StreamHandler(stream)])
         root.setLevel(root.level if level is None else level)
         for handler in root.handlers:
-            handler.formatter = handler.formatter or Formatter(format, style=style)
+            handler.formatter = handler.formatter or Formatter(format, datefmt, style)
 
 
 def log(level: int, msg, *args, **options) -> None:
@@ -123,4 +156,9 @@ def log(level: int, msg, *args, **options) -> None:
     root.log(level, msg, *args, **options)
 
 
+def exception(msg, *args, exc_info=True, **options) -> None:
+    log(ERROR, msg, *args, exc_info=exc_info, **options)
+
+
 debug, info, warning, error, critical = [_method(log, level) for level in (DEBUG, INFO, WARNING, ERROR, CRITICAL)]
+warn, fatal = warning, critical

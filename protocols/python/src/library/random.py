@@ -22,6 +22,12 @@ def _initial_state(seed: int) -> list:
     return state
 
 
+def _whole(number: float, name: str) -> int:
+    if number != int(number):
+        raise ValueError(f"non-integer {name} for randrange()")
+    return int(number)
+
+
 class Random:
     _state, _position, _spare_gauss = None, 0, None
 
@@ -78,6 +84,8 @@ class Random:
         return number
 
     def randrange(self, start: int, stop: int | None = None, step: int = 1) -> int:
+        if float in (type(start), type(stop), type(step)):
+            start, stop, step = _whole(start, "arg 1"), stop and _whole(stop, "stop"), _whole(step, "step")
         if step == 0:
             raise ValueError("zero step for randrange()")
         choices = start if stop is None else -((start - stop) // step)

@@ -79,6 +79,10 @@ impl Vm<'_> {
             }
             (Str(_), _) => self.wrong_type("'in <string>' requires string as left operand, not {}", &[item]),
             (Bytes(_), Str(_)) => self.wrong_type("a bytes-like object is required, not '{}'", &[item]),
+            (Bytes(_), Instance(_)) if self.heap.type_name(item) == "bytearray" => {
+                let part = self.call_method(item, name!("__bytes__"), &[])?;
+                self.nested(|vm| vm.contains(container, part))
+            }
             (Range(range), _) if let Value::Int(number) = item => {
                 let (offset, step) = (i128::from(number) - i128::from(range.start), i128::from(range.step));
                 Ok(offset % step == 0 && offset / step >= 0 && range.stop.cmp(&number) == step.cmp(&0))

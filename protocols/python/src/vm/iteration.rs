@@ -19,7 +19,7 @@ impl Vm<'_> {
             Object::Iterator(_) | Object::Generator(_) => return Ok(Some(iterable)),
             Object::List(_) | Object::Tuple(_) => (IterKind::Sequence, 0),
             Object::Str(_) | Object::Bytes(_) => (IterKind::Text, 0),
-            Object::Deque(deque) => (IterKind::Deque { length: deque.items.len() }, 0),
+            Object::Deque(deque) => (IterKind::Deque { changes: deque.changes }, 0),
             Object::Set(set) => (IterKind::Set { length: set.length }, 0),
             &Object::Range(Range { start, stop, step }) => (IterKind::Range { stop, step }, start),
             Object::Dict(_) => return Ok(Some(self.dict_iterator(iterable, DictPart::Keys, false))),
@@ -116,7 +116,7 @@ impl Vm<'_> {
         state.position = position.saturating_add(1);
         match state.kind {
             IterKind::Exhausted => Ok(None),
-            IterKind::Deque { length } if self.heap.deque(source).items.len() != length => {
+            IterKind::Deque { changes } if self.heap.deque(source).changes != changes => {
                 changed("deque mutated during iteration")
             }
             IterKind::Sequence | IterKind::Deque { .. } => Ok(self.heap.item(source, position as usize)),

@@ -86,6 +86,11 @@ impl Vm<'_> {
         if library::owners_lacking(name).contains(&"builtins") {
             return unsupported(&format!("the built-in '{name}'"));
         }
+        let imported = self.heap.lookup_text(self.frame.globals, "__star_imports__").unwrap_or(Value::None);
+        let mut modules = (0..).map_while(|index| self.heap.as_str(self.heap.item(imported, index)?));
+        if let Some(module) = modules.find(|module| library::owners_lacking(name).contains(module)) {
+            return unsupported(&format!("{module}.{name}"));
+        }
         raise(types::NAME_ERROR, format!("name '{name}' is not defined"))
     }
 }

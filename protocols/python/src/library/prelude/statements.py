@@ -7,6 +7,8 @@ def _annotate(namespace: dict, name: str, annotation) -> None:
 
 def _import_all(module, into: dict) -> None:
     members = module.__dict__
+    # A name that only CPython's module has is then refused, instead of raising NameError.
+    into["__star_imports__"] = (*into.get("__star_imports__", ())[-20:], module.__name__)
     for name in members.get("__all__") or [name for name in members if name[0] != "_"]:
         into[name] = getattr(module, name)
 
