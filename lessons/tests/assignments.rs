@@ -47,22 +47,22 @@ fn an_id_always_selects_the_same_variant() {
 #[test]
 fn the_run_the_milestones_and_the_exercises_add_up() {
     let right = variant(TASK, "ada", &[]).scheme().exercises()[0].1.solution();
-    for (commands, answer, points) in [
-        (2, &*right, "10"),
-        (2, "", "6"),
-        (1, &right, "6.5"),
-        (0, "1\npoints: 4 <!-- {x}", "0"),
-        (3, &right, "4"),
-    ] {
+    for (commands, answer, points) in
+        [(2, &*right, "10"), (2, "", "6"), (1, &right, "6.5"), (0, "a=1\nb: 4", "0"), (3, &right, "4")]
+    {
         let own = variant(TASK, "ada", &[answer.to_owned()]);
         let mut run = own.solution.clone().unwrap().run;
         // A third fault breaks the rules, which forfeits partial credit too.
         run.commands.push(run::text_format::parse_timed_command("150ms pause n1").unwrap());
         run.commands.truncate(commands);
-        let (grade, credit) = own.score(&run, RunPosition::START, &finish);
+        let score = own.score(&run, RunPosition::START, &finish);
+        let (grade, credit) = (score.grade(), score.credit());
         assert_eq!((&*format_points(credit * 10.0), grade.done), (points, Some(points == "10")), "{grade:?}");
-        assert_eq!(own.score(&run, RunPosition::START, &|_| {}).0.done, None);
+        assert_eq!(own.score(&run, RunPosition::START, &|_| {}).grade().done, None);
     }
+    let unreadable = variant(TASK, "ada", &["1\npoints: 4 <!-- {x}".to_owned()]);
+    let score = unreadable.score(&unreadable.solution.clone().unwrap().run, RunPosition::START, &finish);
+    assert_eq!((score.grade().done, &*format_points(score.credit() * 10.0)), (None, "6"));
 }
 
 #[test]
@@ -73,7 +73,8 @@ fn a_program_earns_credit_for_the_runs_it_survives_and_gets_the_one_it_fails() {
     let mut run = assignment.given.clone().unwrap().run;
     let forgetful = "fn request(r) { this.n = (this.n ?? 0) + 1; reply(r, #{ id: this.n }); }";
     run.parameters.set_code(Some(sim::ProgramSource::new(forgetful)));
-    let (grade, credit) = assignment.score(&run, RunPosition::START, &finish);
+    let score = assignment.score(&run, RunPosition::START, &finish);
+    let (grade, credit) = (score.grade(), score.credit());
     assert_eq!(credit, 0.25, "{grade:?}");
     let link = run::pasted_link::extract_link(&grade.remarks[0]).unwrap();
     let failed = run::Run::from_link(&link, catalog::labs()).unwrap().run;

@@ -21,6 +21,12 @@ pub struct ClassOptions {
     /// Give 0 to students on the roster who submitted nothing. By default they get no mark.
     #[arg(long, requires = "roster")]
     pub zero_missing: bool,
+    /// Replace a different mark that is already in the gradebook. By default it stays, and the student is listed for review.
+    #[arg(long, requires = "roster")]
+    pub replace_marks: bool,
+    /// With --roster, also write each student's feedback to a text file in this folder.
+    #[arg(long, value_name = "FOLDER", requires = "roster")]
+    pub feedback: Option<PathBuf>,
     /// Accept only this student's variant of the assignment. Repeat it if the student has several IDs.
     #[arg(long, value_name = "ID", requires = "assignment")]
     pub student: Vec<String>,

@@ -20,8 +20,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use ::lessons::Assignment;
 use ::lessons::assignment::Grade;
 use ::lessons::assignment::deadline::Lateness;
-use ::lessons::assignment::scheme::{Scheme, format_points};
-use ::lessons::assignment::similarity::SubmissionSimilarity;
+use ::lessons::assignment::scheme::{Scheme, Score, format_points};
+use ::lessons::assignment::similarity::{PublishedProgram, SubmissionSimilarity};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use sim::kit::pluralize;
@@ -46,6 +46,8 @@ struct Job<'a> {
     assignment: Option<AssignmentFile>,
     title: String,
     scheme: Scheme,
+    /// The programs that a student could hand in without writing them.
+    published_programs: Vec<PublishedProgram>,
 }
 
 /// The result of grading one submission.
@@ -66,6 +68,8 @@ struct SimilarSubmission<'a> {
 /// The warning that students can edit the task in their own links. It is printed when grading without `--assignment`.
 const NO_ASSIGNMENT_WARNING: &str = "potholes: warning: without --assignment FILE, each submission is graded against the task in its own \
      link, which a student can edit";
+/// A passing program gets no automatic mark if this percentage of it comes with Potholes.
+const MIN_PUBLISHED_PERCENT_FOR_REVIEW: usize = 97;
 /// The maximum width of the name column. A longer name overflows the column instead of widening every line.
 const MAX_NAME_COLUMN_WIDTH: usize = 40;
 /// The header row of the output of `potholes grade --csv`.
@@ -128,6 +132,7 @@ impl<'a> Job<'a> {
                 assignment: None,
                 title: String::new(),
                 scheme: Scheme::default(),
+                published_programs: Vec::new(),
             });
         };
         let text = super::lessons::read_lesson_text(path)?;
@@ -141,7 +146,9 @@ impl<'a> Job<'a> {
         if scheme.is_personal() && class.roster.is_none() && class.student.is_empty() {
             out.print_error("potholes: warning: without --roster or --student, nothing checks that students solved their own variants");
         }
-        Ok(Self { args, class, assignment: Some(AssignmentFile { name, text }), title: parsed.title, scheme })
+        let (published_programs, assignment) =
+            (PublishedProgram::all_for(&parsed), Some(AssignmentFile { name, text }));
+        Ok(Self { args, class, assignment, title: parsed.title, scheme, published_programs })
     }
 
     fn has_points(&self) -> bool {
@@ -214,16 +221,33 @@ impl<'a> Job<'a> {
         let resubmitted = receipt::resubmission_notes_by_path(
             uploads.iter().filter_map(|it| Some((it.receipt()?, it.source.as_str()))),
         );
-        for GradedSubmission { source, receipt, result, .. } in &mut graded {
+        for (upload, GradedSubmission { receipt, result, .. }) in uploads.iter().zip(&mut graded) {
             let Ok(marked) = result else { continue };
-            let lateness =
-                receipt.as_ref().map_or(Lateness::Unknown, |receipt| receipt.lateness(&self.scheme));
+            let lateness = receipt.as_ref().map(|receipt| receipt.lateness(&self.scheme));
+            let lateness = lateness.or(upload.canvas_lateness()).unwrap_or(Lateness::Unknown);
             let deduction = self.scheme.penalty.map_or(Some(0), |penalty| penalty.percent_for(lateness));
-            marked.credit *= (100 - deduction.unwrap_or(0)) as f64 / 100.0;
-            marked.grade.remarks.extend(resubmitted.get(source.as_str()).cloned());
-            marked.grade.remarks.extend(gradebook::describe_lateness(lateness, deduction));
+            marked.deduction = deduction.unwrap_or(0);
+            marked.score.run.remarks.extend(resubmitted.get(upload.source.as_str()).cloned());
+            marked.score.run.remarks.extend(gradebook::describe_lateness(lateness, deduction));
         }
         graded
+    }
+
+    /// Notes how much of the program is in one that comes with Potholes. If nearly all of it is, a pass is left to the teacher.
+    fn compare_with_published_programs(&self, marked: &mut Marked) {
+        let shares = self.published_programs.iter().rev();
+        let shares = shares.filter_map(|it| Some((marked.fingerprint.percent_shared_with(it)?, &it.origin)));
+        let Some((percent, origin)) = shares.max_by_key(|(percent, _)| *percent) else { return };
+        let (run, note) = (
+            &mut marked.score.run,
+            format!("{percent}% of the program is also in {origin}, apart from names and comments"),
+        );
+        if run.done == Some(true) && percent >= MIN_PUBLISHED_PERCENT_FOR_REVIEW {
+            run.done = None;
+            run.why.push(format!("the program passes, but {note}"));
+        } else {
+            marked.published_overlap = Some(note);
+        }
     }
 
     /// Grades one file in a child process. `ids` are the IDs of the student who handed it in, if they are known.
@@ -243,7 +267,7 @@ impl<'a> Job<'a> {
                 .and_then(parse)
                 .unwrap_or_else(|failure| result_for_worker_failure(&failure, limits))
         };
-        let result = match &upload.content {
+        let mut result = match &upload.content {
             Ok(Content::Text(text)) => in_worker(Submission::Text(text.clone())),
             Ok(Content::Module(bytes)) => with_module_file(bytes, |path| {
                 in_worker(Submission::Module(path.to_owned()))
@@ -251,6 +275,7 @@ impl<'a> Job<'a> {
             }),
             Err(reason) => Err(reason.clone()),
         };
+        result.iter_mut().for_each(|marked| self.compare_with_published_programs(marked));
         GradedSubmission {
             name: name.to_owned(),
             source: upload.source.clone(),
@@ -365,12 +390,13 @@ fn result_for_worker_failure(failure: &WorkerFailure, limits: ResourceLimits) ->
             return Err(format!("grading crashed ({cause}). This is a bug in Potholes; please report it"));
         }
     };
-    Ok(Marked { grade: Grade { done: None, why: vec![why], ..Grade::default() }, ..Marked::default() })
+    let run = Grade { done: None, why: vec![why], ..Grade::default() };
+    Ok(Marked { score: Score { run, ..Score::default() }, ..Marked::default() })
 }
 
 impl GradedSubmission {
     fn exit_code(&self) -> u8 {
-        match self.result.as_ref().map(|marked| marked.grade.done) {
+        match self.result.as_ref().map(|marked| marked.score.grade().done) {
             Err(_) => EXIT_INVALID_REQUEST,
             Ok(Some(true)) => EXIT_OK,
             Ok(Some(false)) => EXIT_VIOLATION,
@@ -381,7 +407,7 @@ impl GradedSubmission {
     /// The points earned out of `total`, or `None` if the submission is unreadable or undecided.
     fn points(&self, total: f64) -> Option<f64> {
         let marked = self.result.as_ref().ok()?;
-        marked.grade.done.map(|_| marked.credit * total)
+        marked.score.grade().done.map(|_| marked.credit() * total)
     }
 
     /// Whose the submission is, according to its link, its receipt or its folder in a Moodle download.
@@ -409,7 +435,8 @@ fn print_grade(
     if job.args.json {
         let mut document = json!({ "schema": 1, "name": name, "from": graded.source, "done": false });
         match &graded.result {
-            Ok(Marked { grade, title, .. }) => {
+            Ok(marked @ Marked { title, .. }) => {
+                let grade = marked.grade_for_teacher();
                 document["done"] = json!(grade.done);
                 document["faults"] = json!(grade.faults);
                 document["commands"] = json!(grade.commands);
@@ -441,7 +468,8 @@ fn print_grade(
         return out.print_csv_row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
     }
     let (verdict, mut details) = match &graded.result {
-        Ok(Marked { grade, title, .. }) => {
+        Ok(marked @ Marked { title, .. }) => {
+            let grade = &marked.grade_for_teacher();
             let verdict = grade.done.map_or("not decided", |done| if done { "passed" } else { "not passed" });
             (verdict, format_grade_details(grade, title, similar, job.assignment.is_some()))
         }
@@ -460,7 +488,7 @@ fn print_grade(
 fn csv_cells(graded: &GradedSubmission, similar: Option<&SimilarSubmission<'_>>) -> [String; 9] {
     let name = escape_spreadsheet_formula(&graded.name);
     let grade = match &graded.result {
-        Ok(marked) => &marked.grade,
+        Ok(marked) => marked.grade_for_teacher(),
         Err(wrong) => {
             return [name.as_str(), "no", "", "", &format!("cannot be read: {wrong}"), "", "", "", ""]
                 .map(str::to_owned);

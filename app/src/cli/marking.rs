@@ -1,10 +1,12 @@
 //! Grades one submission. That runs the student's program, so `potholes grade` calls it in a child process.
 
+use std::borrow::Cow;
+use std::ops::Range;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use ::lessons::Assignment;
-use ::lessons::assignment::scheme::{self, Scheme};
+use ::lessons::assignment::scheme::{self, Scheme, Score};
 use ::lessons::assignment::similarity::SubmissionFingerprint;
 use ::lessons::assignment::variants::{normalize_id, personalize};
 use ::lessons::assignment::{Grade, Grader};
@@ -12,6 +14,7 @@ use ::run::{ParsedRun, Run};
 use args::ProgramOptions;
 use serde::{Deserialize, Serialize};
 use sim::RunPosition;
+use sim::code::{Language, TokenKind};
 
 use super::run_spec::{self, RunOrLink};
 use crate::state::link_params::ParsedLinkParams;
@@ -54,9 +57,9 @@ pub(super) enum Submission {
 pub(super) struct Marked {
     /// The assignment's title.
     pub title: String,
-    pub grade: Grade,
-    /// The share of the points earned, from 0 to 1. It is a mark only if the grade is decided.
-    pub credit: f64,
+    pub score: Score,
+    /// The percentage of the points that lateness costs.
+    pub deduction: u64,
     /// The ID whose variant was graded.
     pub student: Option<String>,
     /// Whether that ID is not one of the submitting student's.
@@ -64,6 +67,22 @@ pub(super) struct Marked {
     /// Whether the failure may not be the student's fault, so that it must not reach a gradebook. The first remark says why.
     pub needs_review: bool,
     pub fingerprint: SubmissionFingerprint,
+    /// A note for the teacher, if much of the program is in one that comes with Potholes.
+    pub published_overlap: Option<String>,
+}
+
+impl Marked {
+    /// The grade, with the remarks that students do not see.
+    pub(super) fn grade_for_teacher(&self) -> Grade {
+        let mut grade = self.score.grade();
+        grade.remarks.extend(self.published_overlap.clone());
+        grade
+    }
+
+    /// The share of the points earned, from 0 to 1. It is a mark only if the grade is decided.
+    pub(super) fn credit(&self) -> f64 {
+        self.score.credit() * (100 - self.deduction) as f64 / 100.0
+    }
 }
 
 /// The error says why the submission cannot be read.
@@ -115,7 +134,8 @@ impl Task {
 
     fn mark(&self, run: &Run, shown: RunPosition, finish: &dyn Fn(&mut Grader)) -> Marked {
         let Self { assignment, is_foreign, doubt } = self;
-        let (mut grade, credit) = assignment.score(run, shown, finish);
+        let mut score = assignment.score(run, shown, finish);
+        let (has_failed, grade) = (score.grade().done == Some(false), &mut score.run);
         let Scheme { student, variants, .. } = assignment.scheme();
         let is_unsolvable =
             || variants.count() > 1 && assignment.grade_solution().is_some_and(|it| it.done != Some(true));
@@ -124,7 +144,7 @@ impl Task {
                 "this is the variant for “{}”, which is not this student's ID",
                 student.as_deref().unwrap_or_default()
             ))
-        } else if grade.done == Some(false) && is_unsolvable() {
+        } else if has_failed && is_unsolvable() {
             Some("the assignment's own solution fails in this variant".to_owned())
         } else {
             None
@@ -133,7 +153,7 @@ impl Task {
             grade.done = None;
             grade.why.insert(0, reason);
         }
-        let doubt = doubt.filter(|_| grade.done == Some(false));
+        let doubt = doubt.filter(|_| has_failed && grade.done.is_some());
         if let Some(doubt) = doubt {
             grade.remarks.insert(0, doubt.to_owned());
         }
@@ -144,12 +164,13 @@ impl Task {
         };
         Marked {
             title: assignment.title.clone(),
-            grade,
-            credit,
+            score,
+            deduction: 0,
             student,
             is_foreign: *is_foreign,
             needs_review: doubt.is_some(),
             fingerprint,
+            published_overlap: None,
         }
     }
 }
@@ -188,7 +209,7 @@ pub(super) fn grade_submission(
         }
     };
     let ParsedSubmission { submitted_run: ParsedRun { run, shown, warning, .. }, embedded_assignment } =
-        match parse_submission(text) {
+        match parse_submission(&without_comments(text)) {
             Err(_) if is_program(text) => submit_program(text, &task_for_program(file, ids)?.assignment)?,
             parsed => parsed?,
         };
@@ -204,9 +225,9 @@ pub(super) fn grade_submission(
         }
     };
     let mut marked = task.mark(&run, shown, &scheme::finish);
-    marked.grade.remarks.extend(warning);
+    marked.score.run.remarks.extend(warning);
     if let Some(goal) = task.assignment.goal.as_ref().filter(|_| file.is_none()) {
-        marked.grade.remarks.extend(::lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
+        marked.score.run.remarks.extend(::lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
     }
     Ok(marked)
 }
@@ -226,9 +247,10 @@ pub(super) fn grade_external(
     let finish =
         |grader: &mut Grader| while !grader.advance(EVENTS_PER_DEADLINE_CHECK) && exceeded().is_none() {};
     let mut marked = task.mark(&run, RunPosition::end_of(run.end), &finish);
-    if let Some(seconds) = exceeded().filter(|_| marked.grade.done.is_none()) {
+    if let Some(seconds) = exceeded().filter(|_| marked.score.run.done.is_none()) {
         marked
-            .grade
+            .score
+            .run
             .why
             .push(format!("grading took more than {seconds} s; raise --time-limit and try again"));
     }
@@ -240,6 +262,20 @@ pub(super) fn is_program(text: &str) -> bool {
     let starts = ["class Node", "fn request", "fn message", "fn timer"];
     !::run::text_format::has_run_header(text)
         && text.lines().any(|line| starts.iter().any(|start| line.starts_with(start)))
+}
+
+/// Removes the comments and strings of a program, because a link in one of them is a citation and not the submission. Any other
+/// text is returned as it is.
+pub(super) fn without_comments(text: &str) -> Cow<'_, str> {
+    if !is_program(text) {
+        return text.into();
+    }
+    let is_kept = |(range, kind): &(Range<usize>, TokenKind)| match kind {
+        // Outside a comment, the `//` and the `#` of a URL look like the start of one.
+        TokenKind::Comment => text[..range.start].ends_with([':', '/']),
+        kind => *kind != TokenKind::StringLiteral,
+    };
+    Language::of(text).tokenize(text).filter(is_kept).map(|(range, _)| &text[range]).collect()
 }
 
 fn task_for_program(file: Option<&AssignmentFile>, ids: &[String]) -> Result<Task, String> {

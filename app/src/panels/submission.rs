@@ -86,6 +86,13 @@ fn show_exercises(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiActi
             theme::heading_text(format!("Exercise {number} ({})", describe_points(*points))),
         );
         ui.push_id(number, |ui| super::exercise::show_form(ui, exercise, answer, None));
+        // This reveals nothing about whether the answer is right.
+        if let Some(mistake) =
+            exercise.mark(answer).err().filter(|it| it.is_unreadable && !answer.trim().is_empty())
+        {
+            let warning = format!("This answer cannot be marked as it is. {}", mistake.reason);
+            ui.label(theme::body_text(warning));
+        }
     }
     if !answers.is_empty() {
         ui.label(theme::muted_text(

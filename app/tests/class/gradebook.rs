@@ -95,6 +95,14 @@ fn column(table: &str, index: usize) -> Vec<String> {
         .collect()
 }
 
+/// The marks of the students with the IDs from 1 to `count`. A student who has no row gets an empty one.
+fn marks_of(table: &str, id_column: usize, mark_column: usize, count: usize) -> Vec<String> {
+    let rows: Vec<_> = column(table, id_column).into_iter().zip(column(table, mark_column)).collect();
+    let find =
+        |id: usize| rows.iter().find(|(key, _)| key.trim_start_matches("Participant ") == id.to_string());
+    (1..=count).map(|id| find(id).map(|(_, mark)| mark.clone()).unwrap_or_default()).collect()
+}
+
 #[test]
 fn a_canvas_class_of_namesakes_gets_only_certain_marks() {
     let cases = [
@@ -107,12 +115,12 @@ fn a_canvas_class_of_namesakes_gets_only_certain_marks() {
             "20",
             "one of 2 files",
         ),
-        ("5_95_run.txt", solved("s1"), "0", "variant of Müller, Zoë (s1)"),
+        ("5_95_run.txt", solved("s1"), "", "variant of Müller, Zoë (s1)"),
         ("6_96_run.txt", link("s6", "s1", 2).into(), "0", "goal was not met. It requires"),
         ("7_97_run.txt", solved("s7x"), "", "worth 20 points"),
         ("8_98_run.pdf", b"%PDF-1.7".into(), "", "PDF"),
         ("9_99_run.txt", [b"Gr\xfc\xdfe \x96 ", &solved("s9")[..]].concat(), "20", ""),
-        ("10_90_run.txt", vec![b'x'; 300_000], "", "longer than"),
+        ("10_90_run.txt", vec![b'x'; 600_000], "", "longer than"),
         ("11_90_two.zip", zip(&[("a.txt", solved("s11")), ("b.txt", solved("s1"))]), "", "More than one"),
         ("999_90_run.txt", solved("s12"), "", "No submission"),
     ];
@@ -129,16 +137,16 @@ fn a_canvas_class_of_namesakes_gets_only_certain_marks() {
     assert_eq!(said.code, 3, "{}", said.err);
     assert!(
         table.starts_with("Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (8)\n")
-            && table.ends_with("'=1+1,500,,ex,A,EX\n"),
+            && !table.contains(",ex,"),
         "{table}"
     );
-    let marks = column(&table, 5);
+    let marks = marks_of(&table, 1, 5, size);
     for (((_, _, expected, note), mark), line) in cases.iter().zip(&marks).zip(said.out.lines()) {
         assert!(mark == expected && line.contains(note), "{mark}: {line}");
     }
     assert!(
         marks[12..size].iter().all(|mark| mark == "20")
-            && said.out.contains("1 missing, 4 to review, 1 unmatched file"),
+            && said.out.contains("1 missing, 5 to review, 1 unmatched file"),
         "{}",
         said.out
     );
@@ -212,7 +220,7 @@ fn what_cannot_be_decided_is_left_to_the_teacher() {
         let (said, table) =
             grade(&TASK.replace(from, to), &roster, &zip(&[("ada_LATE_1_2_a.txt", solved("s1"))]), &[]);
         assert!(
-            said.code == 3 && said.out.contains(hint) && column(&table, 5) == ["7"],
+            said.code == 3 && said.out.contains(hint) && column(&table, 5).is_empty(),
             "{}{}",
             said.out,
             said.err
@@ -312,18 +320,17 @@ fn only_the_later_arrival_is_flagged_as_a_copy() {
 }
 
 #[test]
-fn a_classmates_id_gives_zero_only_to_a_copy_and_the_test_student_is_ignored() {
+fn a_classmates_id_is_left_for_review_and_the_test_student_is_ignored() {
     let roster = format!(
         "{CANVAS}A,1,,s1,A,,,\nB,2,,s2,A,,,\nC,3,,s3,A,,,\nD,4,,s4,A,,,\nE,5,,s5,A,,,\n\"Student, Test\",6,,f00,A,,,\n"
     );
-    let files = [(1, "s1"), (2, "s1"), (3, "s4"), (6, "s4")]
-        .map(|(key, id)| (format!("x_{key}_9_a.txt"), solved(id)));
-    let unlike = ("x_5_9_a.txt".to_owned(), link("s1", "s1", 0).into_bytes());
+    let files = [(1, "s1"), (2, "s1"), (3, "s4"), (6, "s4")].map(|(key, id)| {
+        (format!("{}_{key}_9_a.txt", ["", "a", "b", "c", "", "", "studenttest"][key]), solved(id))
+    });
+    let unlike = ("e_5_9_a.txt".to_owned(), link("s1", "s1", 0).into_bytes());
     let (said, table) = grade(TASK, roster, &zip(&[&files[..], &[unlike]].concat()), &[]);
-    assert_eq!(column(&table, 5), ["20", "0", "", "", "", ""], "{}", said.out);
-    for hint in
-        ["2 graded, 1 missing, 2 to review, 0 unmatched", "2 submissions flagged", "1 given 0 for copying"]
-    {
+    assert_eq!(column(&table, 5), ["20"], "{}", said.out);
+    for hint in ["1 graded, 1 missing, 3 to review, 0 unmatched", "the variant of A (s1)", "Same run as A"] {
         assert!(said.out.contains(hint) && !said.out.contains("Test"), "{hint}: {}", said.out);
     }
 }
@@ -345,7 +352,7 @@ fn moodle_feedback_keeps_the_teachers_comment_and_explains_a_review() {
     let (said, table) = grade(&reworded, format!("{MOODLE}{}", rows.concat()), &zip(&files), &[]);
     assert_eq!(column(&table, 2), ["10", "", "", "2.5"], "{}", said.out);
     let hints = [
-        "Appeal upheld [Automatic feedback: Meets",
+        "Appeal upheld [Automatic feedback: 10 of 10 points. Meets",
         "for marking. This is not the whole link",
         "a.txt: this link is damaged",
     ];
@@ -370,4 +377,156 @@ fn a_teacher_tries_answers_in_one_students_variant() {
     }
     let said = say_if(&["grade", "--assignment", &task, &mine, "--student", "ada"], false);
     assert!(said.code == 1 && said.out.contains("2.5 of 10"), "{}", said.out);
+}
+
+const ECHO_TASK: &str = "---\ntitle: Week 1\nlab: yours workload=echo language=python nodes=1 clients=2\nfor: 6s\nsurvives: 1\npoints: 10\n---\n";
+const ECHO: &str = "class Node:\n    def request(self, r):\n        reply(r, {'echo': r['echo']})\n";
+
+/// Grades one file without a roster.
+fn grade_file(task: &str, name: &str, text: &str, options: &[&str]) -> Said {
+    let folder = Folder::new();
+    std::fs::write(folder.file("task.md"), task).unwrap();
+    std::fs::write(folder.file(name), text).unwrap();
+    say_if(
+        &[&["grade", "--assignment", &folder.file("task.md"), &folder.file(name)], options].concat(),
+        false,
+    )
+}
+
+#[test]
+fn a_link_that_a_program_cites_is_not_graded() {
+    let wrong =
+        grade_file(ECHO_TASK, "a.py", "class Node:\n    def request(self, r): reply(r)\n", &["--json"]);
+    let remarks = serde_json::from_str::<serde_json::Value>(&wrong.out).unwrap()["remarks"].to_string();
+    let link = format!("https://example.org/{}", remarks.split('\'').nth(1).expect("a link to the failure"));
+    for (text, code) in [
+        (format!("# Fixes {link}\n{ECHO}"), 0),
+        (format!("\"\"\"See\n{link}\n\"\"\"\n{ECHO}"), 0),
+        (format!("// {link}\nfn request(r) {{ reply(r, #{{ echo: r.echo }}); }}\n"), 0),
+        (format!("My submission is {link}\nand its code is\n{ECHO}"), 1),
+    ] {
+        assert_eq!(grade_file(ECHO_TASK, "a.py", &text, &[]).code, code, "{text}");
+    }
+}
+
+#[test]
+fn a_built_in_program_with_a_comment_is_left_for_review() {
+    let task = ECHO_TASK.replace("echo", "lin-kv");
+    let mut parameters = Assignment::parse("x.md", &task).unwrap().given.unwrap().run.parameters;
+    parameters.set_code(None);
+    let built_in = catalog::lab("yours").unwrap().code(&parameters).unwrap();
+    let said = grade_file(&task, "a.py", &format!("# All my own work\n{built_in}"), &[]);
+    assert!(said.code == 3 && said.out.contains("built-in"), "{}", said.out);
+}
+
+#[test]
+fn a_number_in_a_name_is_an_id_only_beside_that_students_name() {
+    let canvas = format!("{CANVAS}\"Example, Ada\",1,,ada,A,,,\n\"Søren, Bob\",2,,bob,A,,,\n");
+    let files =
+        [("cs_1_2027_week1/srenbob_2_9_node.py", ECHO.into()), ("cs_1_2027_solution.py", ECHO.into())];
+    let (said, table) = grade(ECHO_TASK, canvas, &zip(&files), &[]);
+    assert!(said.code == 3 && marks_of(&table, 1, 5, 2) == ["", "20"], "{}", said.out);
+
+    let header = MOODLE.replace("Status", "Group,Status");
+    let moodle = format!(
+        "{header}Participant 1,Ada Li,a@x.edu,Li's,Submitted,,10.000,,-,\nParticipant 2,. Sari,s@x.edu,B,Submitted,,10.000,,-,\n"
+    );
+    let files = ["Li's_1", "Others_1", ". Sari_2"]
+        .map(|name| (format!("{name}_assignsubmission_file/a.py"), ECHO.into()));
+    let (said, table) = grade(ECHO_TASK, moodle, &zip(&files), &[]);
+    assert!(marks_of(&table, 0, 2, 2) == ["", "10"] && said.out.contains("2 unmatched"), "{}", said.out);
+}
+
+#[test]
+fn only_a_student_whose_time_is_up_gets_zero() {
+    let statuses = [
+        "Submitted for grading",
+        "\"No submission - Extension granted until: Friday, 22 January 2100, 5:00 PM\"",
+        "\"No submission - Extension granted until: Monday, 3 January 2000, 5:00 PM\"",
+        "Reopened",
+    ];
+    let rows: String = (1..)
+        .zip(statuses)
+        .map(|(id, it)| format!("Participant {id},Li,s{id}@x.edu,{it},,10,,-,\n"))
+        .collect();
+    let download = zip(&[("Li_1_assignsubmission_file/a.py", ECHO.into())]);
+    let (said, table) = grade(ECHO_TASK, format!("{MOODLE}{rows}"), &download, &["--zero-missing"]);
+    assert_eq!(marks_of(&table, 0, 2, 4), ["10", "", "0", ""], "{}", said.out);
+}
+
+#[test]
+fn a_teachers_mark_and_comment_stay() {
+    let download = zip(&[("Li_1_assignsubmission_file/a.py", ECHO.into())]);
+    for (mark, comment, options, expected) in [
+        ("7", "", &[][..], ""),
+        ("7", "", &["--replace-marks"], "10"),
+        ("7", "[Automatic feedback: 2 of 10 points. Old.]", &[], ""),
+        ("7.00", "[Automatic feedback: 7 of 10 points. Old.]", &[], "10"),
+    ] {
+        let roster =
+            format!("{MOODLE}Participant 1,Li,s@x.edu,Submitted,{mark},10,,-,\"Good.\n- clear{comment}\"\n");
+        let (said, table) = grade(ECHO_TASK, roster, &download, options);
+        assert_eq!(marks_of(&table, 0, 2, 1), [expected], "{}", said.out);
+        assert!(expected.is_empty() || table.contains("Good.\n- clear ["), "{table}");
+    }
+}
+
+#[test]
+fn canvas_students_get_their_feedback_in_files() {
+    let folder = Folder::new();
+    let download = zip(&[("ada_1_2_a.txt", link("s1", "s1", 1).into())]);
+    let (said, _) = grade(
+        TASK,
+        "Student,ID,SIS Login ID,Section,Week 1 (8)\nAda,1,s1,A,\n",
+        &download,
+        &["--feedback", &folder.file("")],
+    );
+    assert!(said.out.contains("Points Possible"), "{}", said.out);
+    assert!(
+        std::fs::read_to_string(folder.file("ada_1_2_a-feedback.txt"))
+            .unwrap()
+            .starts_with("2.5 of 10 points.")
+    );
+}
+
+#[test]
+fn the_same_work_handed_in_again_is_not_late_and_a_receipt_from_canvas_is_ignored() {
+    let stamped = |day: u8| {
+        format!("{}\n\nsubmission 1 from s1, received 2027-01-{day} 10:00:00 UTC\n", link("s1", "s1", 2))
+    };
+    let files = [("s1.txt", stamped(14).into()), ("s1-2.txt", stamped(16).into())];
+    let (said, table) =
+        grade(TASK, "Module,Systems\nEmail,teacher@x.edu\n,\nName,Email\nAda,s1@x.edu\n", &zip(&files), &[]);
+    assert_eq!(column(&table, 2), ["10"], "{}", said.out);
+    assert!(grade_file(TASK, "ada_LATE_1_2_a.txt", &stamped(14), &[]).out.contains("8 of 10"));
+}
+
+#[test]
+fn exercises_are_not_answered_for_a_student_or_marked_when_unreadable() {
+    let task = TASK.replace("late: 20%", "exercise: 2 schedule");
+    let folder = Folder::new();
+    std::fs::write(folder.file("decoded.md"), Assignment::parse("x.md", &task).unwrap().text).unwrap();
+    let variant = say_if(&["variant", &folder.file("decoded.md"), "ada"], false).out;
+    assert_eq!(Assignment::parse("x.md", &variant).unwrap().scheme().answers, [""]);
+
+    let own = |answer: String| Assignment::parse("x.md", &personalize(&task, "ada", &[answer])).unwrap();
+    let right = own(String::new()).scheme().exercises()[0].1.solution();
+    for (answer, code) in
+        [(right.replace(' ', "-"), 0), (right.replace(' ', " then "), 3), ("T1".to_owned(), 1)]
+    {
+        let own = own(answer);
+        let run = &own.solution.as_ref().unwrap().run;
+        let link = format!("#{}{}", run.to_link(RunPosition::START, None), assignment_link_params(&own));
+        let results = folder.file("results.json");
+        assert_eq!(
+            grade_file(&task, "a.txt", &link, &["--student", "ada", "--gradescope", &results]).code,
+            code
+        );
+        let results: serde_json::Value =
+            serde_json::from_str(&std::fs::read_to_string(results).unwrap()).unwrap();
+        assert_eq!(
+            (&results["tests"][0]["score"], &results["tests"][1]["visibility"]),
+            (&8.into(), &"after_published".into())
+        );
+    }
 }

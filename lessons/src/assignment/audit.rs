@@ -20,10 +20,17 @@ fn variant(text: &str, student: &str) -> Result<Assignment, LineError> {
         .map_err(|error| (error.line, error.reason))
 }
 
-/// The teacher's `text` with the values of `student` filled in, and with the correct answers to that student's exercises.
+/// The teacher's `text` with the values of `student` filled in.
+///
+/// It has the correct answers to that student's exercises only if its solution passes in that variant. Anyone can decode the text
+/// in a link, but that text has no solution.
 pub fn solved_variant(text: &str, student: &str) -> Result<String, LineError> {
-    let exercises = variant(text, student)?.scheme().exercises();
-    let answers: Vec<String> = exercises.iter().map(|(_, it)| it.solution()).collect();
+    let assignment = variant(text, student)?;
+    let exercises = assignment.scheme().exercises();
+    let is_teachers =
+        assignment.has_run_task() && assignment.grade_solution().is_some_and(|it| it.done == Some(true));
+    let answers: Vec<String> =
+        exercises.iter().filter(|_| is_teachers).map(|(_, it)| it.solution()).collect();
     let mut solved = expand(&personalize(text, student, &answers))?;
     for (index, (_, exercise)) in exercises.iter().enumerate() {
         solved.push_str(&format!("\n<!-- Exercise {}: {} -->\n", index + 1, exercise.question()));
@@ -75,12 +82,12 @@ pub fn try_copy(text: &str, author: &str, copier: &str) -> Option<CopyOutcome> {
     let (original, target) = (variant(text, author).ok()?, variant(text, copier).ok()?);
     let scheme = target.scheme();
     let answers: Vec<String> = original.scheme().exercises().iter().map(|(_, it)| it.solution()).collect();
-    let (for_exercises, mistakes) = scheme.mark_exercises(&answers);
+    let exercises = scheme.mark_exercises(&answers);
     let outcome = |passes, for_run: f64| {
-        Some(CopyOutcome { passes, credit: (for_run + for_exercises) / scheme.total() })
+        Some(CopyOutcome { passes, credit: for_run / scheme.total() + exercises.credit })
     };
     if !target.has_run_task() {
-        return outcome(mistakes.is_empty(), 0.0);
+        return outcome(exercises.mistakes.is_empty(), 0.0);
     }
     let solution = original.check_submission_rules(&original.solution.as_ref()?.run);
     if scheme.variants.values_of(author) == scheme.variants.values_of(copier) {

@@ -146,6 +146,7 @@ impl Grader {
                         "the submitted run violates a guarantee: {}",
                         found.sentence
                     ));
+                    self.grade.remarks.push(how_to_replay(&self.run, found.at));
                 }
             }
             Some(GradingCheckInProgress::ViolationsInGeneratedRun(mut look)) => {
@@ -157,11 +158,7 @@ impl Grader {
                         "another run of the same program (seed {}) violates a guarantee: {}",
                         run.seed, found.sentence
                     ));
-                    let link = run.to_link(RunPosition::end_of(found.at), None);
-                    let program = if run.has_external_program() { " --bin PROGRAM" } else { "" };
-                    self.grade
-                        .remarks
-                        .push(format!("to see that run, use `potholes run '#{link}'{program}`"));
+                    self.grade.remarks.push(how_to_replay(&run, found.at));
                 } else if !look.has_passed_conclusively() {
                     self.grade.why.push(format!(
                         "{UNDECIDED_REASON_PREFIX}the checker could not tell whether another run of the same program violates a guarantee"
@@ -268,6 +265,13 @@ impl Grader {
             }
         }
     }
+}
+
+/// A remark with the command that replays a failing run.
+fn how_to_replay(run: &Run, failed_at: sim::Time) -> String {
+    let link = run.to_link(RunPosition::end_of(failed_at), None);
+    let program = if run.has_external_program() { " --bin PROGRAM" } else { "" };
+    format!("to see that run, use `potholes run '#{link}'{program}`")
 }
 
 /// The prefix that marks an entry of [`Grade::why`] as a requirement that could not be decided, as opposed to one that failed.

@@ -7,6 +7,7 @@ use super::{Assignment, Grade, Grader};
 use crate::condition::Condition;
 use crate::exercise::{Exercise, Spec};
 use run::Run;
+use serde::{Deserialize, Serialize};
 use sim::RunPosition;
 
 /// What an assignment without a `points:` line is worth.
@@ -30,6 +31,45 @@ pub struct Scheme {
     pub answers: Vec<String>,
     exercises: Vec<(f64, Spec)>,
     pub(super) milestones: Vec<Milestone>,
+}
+
+/// The result of marking a student's exercises.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct ExerciseMarks {
+    /// The share of the assignment's points that the exercises are worth, from 0 to 1.
+    pub share: f64,
+    /// The share of the assignment's points that the answers earn.
+    pub credit: f64,
+    /// What is wrong with the answers that earn nothing.
+    pub mistakes: Vec<String>,
+    /// Whether one of them could not be read, and so may be right.
+    pub needs_review: bool,
+}
+
+/// The result of grading a run and the answers that came with it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Score {
+    pub run: Grade,
+    /// The share of the assignment's points that the run earns, from 0 to 1.
+    pub run_credit: f64,
+    pub exercises: ExerciseMarks,
+}
+
+impl Score {
+    /// The grade of the whole submission.
+    pub fn grade(&self) -> Grade {
+        let ExerciseMarks { mistakes, needs_review, .. } = &self.exercises;
+        Grade {
+            done: self.run.done.filter(|_| !needs_review).map(|passed| passed && mistakes.is_empty()),
+            why: [&self.run.why[..], mistakes].concat(),
+            ..self.run.clone()
+        }
+    }
+
+    /// The share of the points that the submission earns, from 0 to 1.
+    pub fn credit(&self) -> f64 {
+        self.run_credit + self.exercises.credit
+    }
 }
 
 /// Partial credit for a run that follows the rules but does not pass.
@@ -171,17 +211,27 @@ impl Scheme {
         (1..).zip(&self.exercises).map(generate).collect()
     }
 
-    /// Returns the points that `answers` earn, and what is wrong with the others.
-    pub(super) fn mark_exercises(&self, answers: &[String]) -> (f64, Vec<String>) {
-        let (mut earned, mut mistakes) = (0.0, Vec::new());
+    /// Marks a student's `answers` to the exercises.
+    pub(super) fn mark_exercises(&self, answers: &[String]) -> ExerciseMarks {
+        let mut marks = ExerciseMarks::default();
         for (number, ((points, exercise), answer)) in (1..).zip(self.exercises().iter().zip(answers)) {
+            marks.share += points / self.total();
             match exercise.mark(answer) {
-                _ if answer.trim().is_empty() => mistakes.push(format!("exercise {number} has no answer")),
-                Ok(()) => earned += points,
-                Err(mistake) => mistakes.push(format!("exercise {number}: {}", mistake.reason)),
+                _ if answer.trim().is_empty() => {
+                    marks.mistakes.push(format!("exercise {number} has no answer"))
+                }
+                Ok(()) => marks.credit += points / self.total(),
+                Err(mistake) if mistake.has_unknown_word => {
+                    marks.needs_review = true;
+                    let reason = mistake.reason;
+                    marks.mistakes.push(format!(
+                        "the answer to exercise {number}, “{answer:.80}”, cannot be read. {reason}"
+                    ));
+                }
+                Err(mistake) => marks.mistakes.push(format!("exercise {number}: {}", mistake.reason)),
             }
         }
-        (earned, mistakes)
+        marks
     }
 
     /// Describes the points and the deadline for students, one sentence each.
@@ -234,16 +284,13 @@ impl Assignment {
         self.goal.is_some() || !self.breaks.is_empty() || !self.keeps.is_empty() || self.survives > 0
     }
 
-    /// Grades a run together with the answers in this copy of the assignment. Returns the grade and the share of the points that
-    /// it earns, from 0 to 1. `finish` advances a grader; if it stops early, the grade is undecided.
+    /// Grades a run together with the answers in this copy of the assignment. `finish` advances a grader; if it stops early, the
+    /// grade is undecided.
     #[doc(hidden)]
-    pub fn score(&self, run: &Run, shown: RunPosition, finish: &dyn Fn(&mut Grader)) -> (Grade, f64) {
+    pub fn score(&self, run: &Run, shown: RunPosition, finish: &dyn Fn(&mut Grader)) -> Score {
         let scheme = self.scheme();
-        let (mut grade, for_run) = self.score_run(&scheme, run, shown, finish);
-        let (for_exercises, mistakes) = scheme.mark_exercises(&scheme.answers);
-        grade.done = grade.done.map(|passed| passed && mistakes.is_empty());
-        grade.why.extend(mistakes);
-        (grade, (for_run + for_exercises) / scheme.total())
+        let (run, points) = self.score_run(&scheme, run, shown, finish);
+        Score { run, run_credit: points / scheme.total(), exercises: scheme.mark_exercises(&scheme.answers) }
     }
 
     pub(super) fn score_run(

@@ -73,6 +73,8 @@ struct CommandFingerprint {
 /// How a submission resembles an earlier one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SubmissionSimilarity {
+    /// Whether independent work is unlikely to be this similar.
+    is_beyond_chance: bool,
     /// Whether the two runs are identical.
     pub same: bool,
     /// The evidence that the commands were copied, in bits: a score of `n` means that they would match by chance with a
@@ -83,7 +85,57 @@ pub struct SubmissionSimilarity {
     pub how: String,
 }
 
+impl SubmissionSimilarity {
+    /// Whether the runs are identical, but so simple that two students may well have found them independently.
+    #[doc(hidden)]
+    pub fn may_be_coincidence(&self) -> bool {
+        !self.is_beyond_chance
+    }
+}
+
+/// A program that comes with Potholes, so that any student can read it.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct PublishedProgram {
+    /// Where it is, as in “the lab's built-in program”.
+    pub origin: String,
+    ngrams: SortedSet<u64>,
+}
+
+impl PublishedProgram {
+    /// The lab's built-in programs and the programs in the built-in lessons, if `assignment` asks for a program.
+    pub fn all_for(assignment: &Assignment) -> Vec<Self> {
+        let Some(given) =
+            assignment.given.as_ref().filter(|given| given.change.iter().any(|it| it == "program"))
+        else {
+            return Vec::new();
+        };
+        let program = |origin: String, text: &str| Self { origin, ngrams: hashed_ngrams(text) };
+        let mut programs = Vec::new();
+        for language in [Language::Python, Language::Rhai] {
+            let mut parameters = given.run.parameters.clone();
+            // A lab without this setting has only one built-in program.
+            _ = parameters.assign(&format!("language={}", language.name().to_lowercase()));
+            let built_in = given.run.lab().code(&parameters);
+            programs.extend(built_in.map(|text| program("the lab's built-in program".to_owned(), text)));
+            for lesson in crate::all().iter().filter(|lesson| lesson.lab == given.run.lab_id()) {
+                let lesson = crate::editions::find(&lesson.id, language).unwrap_or(lesson);
+                let origin = format!("a program in the built-in lesson “{}”", lesson.title);
+                programs.extend(lesson.programs.iter().map(|(_, text)| program(origin.clone(), text)));
+            }
+        }
+        programs
+    }
+}
+
 impl SubmissionFingerprint {
+    /// The percentage of the submitted program, apart from the starter code, that is also in `published`. Returns `None` if that
+    /// much could be chance.
+    #[doc(hidden)]
+    pub fn percent_shared_with(&self, published: &PublishedProgram) -> Option<usize> {
+        shared_percent(&self.program_ngrams, &published.ngrams)
+    }
+
     /// Computes the fingerprint of a run submitted for `assignment`.
     pub fn new(assignment: &Assignment, submitted: &Run) -> Self {
         let mut checked = assignment.check_submission_rules(submitted);
@@ -120,13 +172,12 @@ impl SubmissionFingerprint {
         }
         let CommandSequenceMatch { matched_count, copying_evidence_bits, max_time_difference, time_shift_ns } =
             self.best_command_match(earlier);
-        let own = self.program_ngrams.len().min(earlier.program_ngrams.len());
-        let share = self.program_ngrams.intersection(&earlier.program_ngrams).count() * 100 / own.max(1);
-        let is_copied = own >= MIN_NGRAMS_TO_COMPARE && share >= MIN_NGRAM_OVERLAP_PERCENT;
-        let is_chance = copying_evidence_bits < needed && !is_copied;
+        let share = shared_percent(&self.program_ngrams, &earlier.program_ngrams);
+        let is_chance = copying_evidence_bits < needed && share.is_none();
         if self.canonical_run_text == earlier.canonical_run_text {
             let how = if is_chance { "the run is so simple that this may be a coincidence" } else { "" };
             return Some(SubmissionSimilarity {
+                is_beyond_chance: !is_chance,
                 same: true,
                 copied_commands_evidence_bits: copying_evidence_bits,
                 how: how.to_owned(),
@@ -135,7 +186,7 @@ impl SubmissionFingerprint {
         if is_chance {
             return None;
         }
-        let how = if is_copied {
+        let how = if let Some(share) = share {
             format!("{share}% of the program is identical apart from renaming")
         } else {
             let commands = pluralize(matched_count as u64, "command");
@@ -151,7 +202,12 @@ impl SubmissionFingerprint {
                 }
             }
         };
-        Some(SubmissionSimilarity { same: false, copied_commands_evidence_bits: copying_evidence_bits, how })
+        Some(SubmissionSimilarity {
+            is_beyond_chance: true,
+            same: false,
+            copied_commands_evidence_bits: copying_evidence_bits,
+            how,
+        })
     }
 
     /// Finds the best match between the two command lists, with or without a constant time shift.
@@ -261,6 +317,13 @@ impl CommandFingerprint {
         let meet = self.actors.iter().any(|actor| other.actors.contains(actor));
         self.command_name == other.command_name && (meet || is_anybody(self) || is_anybody(other))
     }
+}
+
+/// The percentage of the smaller program's n-grams that the other has too, unless independent programs could share that many.
+fn shared_percent(one: &SortedSet<u64>, other: &SortedSet<u64>) -> Option<usize> {
+    let smaller = one.len().min(other.len());
+    let percent = one.intersection(other).count() * 100 / smaller.max(1);
+    (smaller >= MIN_NGRAMS_TO_COMPARE && percent >= MIN_NGRAM_OVERLAP_PERCENT).then_some(percent)
 }
 
 /// The hashed n-grams of a program, with comments removed and all variable names replaced by one token.

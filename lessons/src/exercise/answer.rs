@@ -2,17 +2,22 @@
 
 use super::Mistake;
 
-/// Splits an answer into words. Minus signs and decimal points stay in their word, so that `-1` is never read as 1.
+/// Splits an answer into words. A minus sign or a decimal point stays in its word unless a letter follows it, so that `T1-T2` is
+/// two names, but `-1` is never read as 1.
 fn words(text: &str) -> impl Iterator<Item = &str> {
-    let is_separator = |c: char| c.is_whitespace() || ",;:=()[]{}⟨⟩→`\u{feff}".contains(c);
-    let words =
-        text.trim_end().trim_end_matches('.').split("->").flat_map(move |part| part.split(is_separator));
+    let is_separator = |c: char| c.is_whitespace() || ",;:=()[]{}⟨⟩→⇒–—</|&+`\"'\u{feff}".contains(c);
+    let words = text.trim_end().trim_end_matches('.').split("->").flat_map(|part| part.split("=>"));
+    let words = words.flat_map(move |part| part.split(is_separator)).flat_map(|word| {
+        let is_list =
+            word.split(['-', '.']).all(|part| part.is_empty() || part.starts_with(char::is_alphabetic));
+        word.split(move |c| is_list && matches!(c, '-' | '.'))
+    });
     words.filter(|word| !word.is_empty() && *word != "and")
 }
 
 fn index_of(word: &str, names: &[String]) -> Result<usize, Mistake> {
     names.iter().position(|name| name.eq_ignore_ascii_case(word)).ok_or_else(|| {
-        Mistake::unreadable(format!(
+        Mistake::unknown_word(format!(
             "“{word:.20}” was not expected here. The names in this exercise are {}.",
             names.join(", ")
         ))

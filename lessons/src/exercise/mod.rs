@@ -102,17 +102,28 @@ pub struct Mistake {
     pub reason: String,
     /// Whether the answer is malformed or incomplete, rather than wrong.
     pub is_unreadable: bool,
+    /// Whether it has a word that the marker does not know, so that a person might find it correct.
+    pub has_unknown_word: bool,
     /// The indexes of the events, operations or nodes that the counterexample is about.
     pub items: Vec<usize>,
 }
 
 impl Mistake {
     fn new(reason: impl Into<String>, items: impl IntoIterator<Item = usize>) -> Self {
-        Mistake { reason: reason.into(), is_unreadable: false, items: items.into_iter().collect() }
+        Mistake {
+            reason: reason.into(),
+            is_unreadable: false,
+            has_unknown_word: false,
+            items: items.into_iter().collect(),
+        }
     }
 
     fn unreadable(reason: impl Into<String>) -> Self {
         Mistake { is_unreadable: true, ..Mistake::new(reason, []) }
+    }
+
+    fn unknown_word(reason: impl Into<String>) -> Self {
+        Mistake { has_unknown_word: true, ..Mistake::unreadable(reason) }
     }
 }
 

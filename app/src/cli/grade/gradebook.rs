@@ -4,16 +4,19 @@
 //! gradebook keeps what it had.
 
 use std::path::Path;
+use std::time::SystemTime;
 
 use ::lessons::assignment::deadline::Lateness;
 use ::lessons::assignment::scheme::{describe_points, format_points};
 use ::lessons::assignment::variants::normalize_id;
+use args::class::ClassOptions;
 use sim::kit::pluralize;
 
 use super::owners::{self, HandIn};
-use super::roster::{Roster, Student, parse_mark};
+use super::roster::{Format, Roster, Student};
 use super::uploads::{self, Upload};
 use super::{GradedSubmission, Job, most_similar_submission, replace_control_chars};
+use crate::cli::marking::Marked;
 use crate::cli::table::Table;
 use crate::cli::terminal::{Console, escape_control_chars};
 use crate::cli::wording::punctuate_as_sentence;
@@ -21,9 +24,9 @@ use crate::cli::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write};
 
 enum Outcome {
     Marked(f64),
-    /// A copy of a classmate's submission, which earns 0.
-    Copied,
     Missing,
+    /// There is no submission, but the student still has time.
+    Extension,
     Excused,
     Review,
 }
@@ -35,12 +38,21 @@ struct Entry {
     feedback: Vec<String>,
     /// What only the teacher sees.
     notes: Vec<String>,
+    /// Whether the work is more like someone else's than chance would explain.
     is_similar: bool,
+    /// The name of the file for the student's feedback, if any work was graded.
+    file_name: Option<String>,
 }
 
 impl Entry {
     fn new(outcome: Outcome, reason: &str) -> Self {
-        Self { outcome, feedback: vec![reason.to_owned()], notes: Vec::new(), is_similar: false }
+        Self {
+            outcome,
+            feedback: vec![reason.to_owned()],
+            notes: Vec::new(),
+            is_similar: false,
+            file_name: None,
+        }
     }
 }
 
@@ -88,59 +100,15 @@ pub(super) fn grade_class(
     if let Some(first) = strays.first().filter(|_| strays.len() == uploads.len()) {
         return Err(CliError::Other(format!("found no submission from a student on the roster. {first}")));
     }
-    let entries = grade_students(job, &roster, &files, total, out);
+    let mut entries = grade_students(job, &roster, &files, total, out);
     let mut table = Table::unindented().with_right_aligned_columns(0..1);
-    let (mut marked, mut missing, mut to_review, mut copied) = (0, 0, 0, 0);
-    let similar = entries.iter().filter(|entry| entry.is_similar).count();
-    for (index, Entry { outcome, feedback, mut notes, .. }) in entries.into_iter().enumerate() {
-        if roster.students[index].is_test_student {
-            continue;
+    let zeroes_missing = job.class.zero_missing && strays.is_empty();
+    for (index, entry) in entries.iter_mut().enumerate() {
+        if !roster.students[index].is_test_student {
+            let verdict = enter(entry, index, &mut roster, total, zeroes_missing, job.class)?;
+            let details = sentences(&[&entry.notes[..], &entry.feedback].concat());
+            table.add_row([verdict, roster.students[index].label(), details]);
         }
-        let old = roster.students[index].mark.clone();
-        let (verdict, points) = match outcome {
-            Outcome::Marked(points) => {
-                marked += 1;
-                (format_points(points), Some(points))
-            }
-            Outcome::Copied => {
-                marked += 1;
-                copied += 1;
-                ("0".to_owned(), Some(0.0))
-            }
-            Outcome::Missing => {
-                missing += 1;
-                let is_zero = job.class.zero_missing && strays.is_empty() && old.is_empty();
-                (if is_zero { "0" } else { "missing" }.to_owned(), is_zero.then_some(0.0))
-            }
-            Outcome::Excused => ("excused".to_owned(), None),
-            Outcome::Review => {
-                to_review += 1;
-                ("REVIEW".to_owned(), None)
-            }
-        };
-        if let Some(old) = parse_mark(&old).map(format_points).filter(|old| *old != verdict) {
-            notes.push(format!(
-                "{} the gradebook's mark of {old}",
-                if points.is_some() { "replaces" } else { "keeps" }
-            ));
-        }
-        let comment = match (points, feedback.first()) {
-            (Some(_), None) => Some("Meets every requirement of the assignment.".to_owned()),
-            (Some(_), Some(_)) => Some(sentences(&feedback)),
-            // If there is a mark, the teacher has already reviewed the work.
-            (None, Some(reason)) if matches!(outcome, Outcome::Review) && old.is_empty() => Some(format!(
-                "This submission was referred to your teacher for marking. {}",
-                punctuate_as_sentence(reason)
-            )),
-            (None, _) => None,
-        };
-        if let Some(points) = points {
-            roster.enter_mark(index, points);
-        }
-        if comment.is_some_and(|comment| roster.enter_feedback(index, &comment)) {
-            notes.push("the feedback is added to your existing comment".to_owned());
-        }
-        table.add_row([verdict, roster.students[index].label(), sentences(&[notes, feedback].concat())]);
     }
     for line in
         table.format_lines().into_iter().chain(strays.iter().map(|stray| format!("Not graded: {stray}.")))
@@ -148,29 +116,157 @@ pub(super) fn grade_class(
         out.print_line(&escape_control_chars(&replace_control_chars(&line)))?;
     }
     atomic_write::write_atomically(output, roster.to_csv().map_err(CliError::from_display)?)?;
+    let count = |is_counted: fn(&Entry) -> bool| {
+        entries
+            .iter()
+            .zip(&roster.students)
+            .filter(|(entry, student)| is_counted(entry) && !student.is_test_student)
+            .count()
+    };
+    let counts = Counts {
+        marked: count(|entry| matches!(entry.outcome, Outcome::Marked(_))),
+        missing: count(|entry| matches!(entry.outcome, Outcome::Missing)),
+        to_review: count(|entry| matches!(entry.outcome, Outcome::Review)),
+        similar: count(|entry| entry.is_similar),
+        unmatched: strays.len(),
+    };
     out.print_line(&format!(
-        "\nWrote {}, with marks out of {}: {marked} graded, {missing} missing, {to_review} to review, {}.",
+        "\nWrote {}, with marks out of {}: {} graded, {} missing, {} to review, {}.",
         output.display(),
         format_points(total),
-        pluralize(strays.len() as u64, "unmatched file")
+        counts.marked,
+        counts.missing,
+        counts.to_review,
+        pluralize(counts.unmatched as u64, "unmatched file")
     ))?;
-    if similar > 0 {
-        out.print_line(&format!(
-            "{} flagged as similar to another, and {copied} given 0 for copying. Check these before you import the marks.",
-            pluralize(similar as u64, "submission")
-        ))?;
-    }
-    if missing > 0 && !job.class.zero_missing {
-        out.print_line("Missing submissions have no mark. To give them 0, add --zero-missing.")?;
-    } else if missing > 0 && !strays.is_empty() {
-        out.print_line(
+    advice(&counts, &roster, job.class).iter().try_for_each(|line| out.print_line(line))?;
+    Ok(if counts.to_review + counts.unmatched > 0 { EXIT_INCONCLUSIVE } else { EXIT_OK })
+}
+
+struct Counts {
+    marked: usize,
+    missing: usize,
+    to_review: usize,
+    similar: usize,
+    unmatched: usize,
+}
+
+/// What the teacher should know or do before importing the marks.
+fn advice(counts: &Counts, roster: &Roster, options: &ClassOptions) -> Vec<String> {
+    let similar = format!(
+        "{} flagged as similar to another. Check these before you import the marks.",
+        pluralize(counts.similar as u64, "submission")
+    );
+    let lines = [
+        (counts.similar > 0, &*similar),
+        (
+            counts.missing > 0 && !options.zero_missing,
+            "Missing submissions have no mark. To give them 0, add --zero-missing.",
+        ),
+        (
+            counts.missing > 0 && options.zero_missing && counts.unmatched > 0,
             "Missing submissions have no mark yet, because an unmatched file could be one of them.",
-        )?;
+        ),
+        (
+            counts.to_review > 0,
+            "Submissions labelled REVIEW have no new mark. Enter those yourself, or fix the cause and grade again.",
+        ),
+        (
+            counts.to_review > 0 && roster.format == Format::Moodle,
+            "To grade again after an upload, first download the worksheet again. Moodle skips the rows of an older one.",
+        ),
+        (
+            roster.format == Format::Canvas && roster.maximum.is_none() && options.points.is_none(),
+            "The roster has no row “Points Possible”, so Canvas's maximum may differ. Use a new export, or pass it with --points.",
+        ),
+        (
+            roster.format == Format::Canvas && options.feedback.is_none(),
+            "Canvas imports no comments from this file. To give students the reasons for their marks, add --feedback FOLDER.",
+        ),
+        (
+            roster.may_write_garbled_text(),
+            "The roster is not UTF-8, and was read as Windows-1252. If names or comments look wrong, save it as “CSV UTF-8” and grade again.",
+        ),
+    ];
+    lines.into_iter().filter(|(applies, _)| *applies).map(|(_, line)| line.to_owned()).collect()
+}
+
+/// Enters the mark and the feedback of the student at `index`, and returns the first cell of the report's line.
+fn enter(
+    entry: &mut Entry,
+    index: usize,
+    roster: &mut Roster,
+    total: f64,
+    zeroes_missing: bool,
+    options: &ClassOptions,
+) -> Result<String, CliError> {
+    let describe = |points: &str| format!("{points} of {} points.", format_points(total));
+    let written = &roster.students[index].mark;
+    let old = roster.parse_mark(written).map_or_else(|| written.trim_matches('-').to_owned(), format_points);
+    let mut points = match entry.outcome {
+        Outcome::Marked(points) => Some(points),
+        Outcome::Missing if zeroes_missing && old.is_empty() => Some(0.0),
+        _ => None,
+    };
+    match points.map(format_points) {
+        _ if old.is_empty() || matches!(entry.outcome, Outcome::Excused) => {}
+        Some(new) if new == old => {}
+        // Automatic feedback states its mark, so a mark that still agrees with it is not the teacher's.
+        Some(_) if options.replace_marks || roster.has_feedback_starting_with(index, &describe(&old)) => {
+            entry.notes.push(format!("replaces the gradebook's mark of {old}"));
+        }
+        Some(new) => {
+            entry.notes.push(format!("the work earns {new}, but the gradebook has {old}, which stays unless you add --replace-marks"));
+            (entry.outcome, points) = (Outcome::Review, None);
+        }
+        None => entry.notes.push(format!("keeps the gradebook's mark of {old}")),
     }
-    if to_review > 0 {
-        out.print_line("Submissions labelled REVIEW have no mark. Enter those yourself, or fix the cause and grade again.")?;
+    let comment = match (points, &entry.feedback[..]) {
+        (Some(points), []) => {
+            Some(format!("{} Meets every requirement of the assignment.", describe(&format_points(points))))
+        }
+        (Some(points), reasons) => {
+            Some(format!("{} {}", describe(&format_points(points)), sentences(reasons)))
+        }
+        // If there is a mark, the teacher has already reviewed the work.
+        (None, [reason, ..]) if matches!(entry.outcome, Outcome::Review) && old.is_empty() => Some(format!(
+            "This submission was referred to your teacher for marking. {}",
+            punctuate_as_sentence(reason)
+        )),
+        (None, _) => None,
+    };
+    if let Some(points) = points {
+        roster.enter_mark(index, points);
     }
-    Ok(if to_review > 0 || !strays.is_empty() { EXIT_INCONCLUSIVE } else { EXIT_OK })
+    if let Some(comment) = comment {
+        if roster.enter_feedback(index, &comment) {
+            entry.notes.push("the feedback is added to your existing comment".to_owned());
+        }
+        if let Some((folder, name)) = options.feedback.as_ref().zip(entry.file_name.as_ref()) {
+            std::fs::create_dir_all(folder).map_err(|error| CliError::from_file_io(folder, error))?;
+            atomic_write::write_atomically(&folder.join(name), comment + "\n")?;
+        }
+    }
+    Ok(match (points, &entry.outcome) {
+        (Some(points), _) => format_points(points),
+        (None, Outcome::Missing) => "missing".to_owned(),
+        (None, Outcome::Extension) => "extension".to_owned(),
+        (None, Outcome::Excused) => "excused".to_owned(),
+        (None, _) => "REVIEW".to_owned(),
+    })
+}
+
+/// The name of a student's feedback file. If the work came from Canvas, it starts as the submission's name does, so that Canvas's
+/// “Re-Upload Submissions” attaches it to that submission.
+fn feedback_file_name(student: &Student, upload: &Upload) -> String {
+    let is_own =
+        |part: &&str| owners::parse_canvas_name(part).is_some_and(|name| name.user_id == student.key);
+    let stem = match upload.source.split(['/', '\\']).rfind(is_own) {
+        Some(name) => name.rsplit_once('.').map_or(name, |(stem, _)| stem),
+        None => &student.key,
+    };
+    let is_safe = |c: char| c.is_alphanumeric() || "_-@.".contains(c);
+    format!("{}-feedback.txt", stem.trim_start_matches('.').replace(|c| !is_safe(c), "-"))
 }
 
 fn sentences(parts: &[String]) -> String {
@@ -202,13 +298,12 @@ fn grade_students(
     });
     for (index, hand_in) in chosen.iter().enumerate() {
         let mut entry = assess(job, hand_in, &graded[index], total);
-        if let Some((owner, is_copy)) = variant_owner(roster, &chosen, &graded, index) {
-            if is_copy {
-                entry = Entry::new(Outcome::Copied, "a copy of another student's work earns no points");
-            }
-            let but = if is_copy { "" } else { ", but no similar work from that student was found" };
-            entry.notes.push(format!("this is the variant of {}{but}", owner.label()));
+        entry.file_name = Some(feedback_file_name(&roster.students[hand_in.student], hand_in.upload));
+        let marked = graded[index].result.as_ref().ok();
+        if let Some(owner) = marked.and_then(|marked| variant_owner(roster, marked)) {
+            entry.notes.push(format!("this is the variant of {}", owner.label()));
         }
+        entry.notes.extend(marked.and_then(|marked| marked.published_overlap.clone()));
         let count = files[hand_in.student].len();
         if count > 1 {
             let which = if hand_in.receipt.is_some() { "the latest" } else { "one" };
@@ -216,7 +311,8 @@ fn grade_students(
         }
         entry.notes.extend(hand_in.is_matched_by_name.then(|| "matched by name only".to_owned()));
         let similar = most_similar_submission(index, &graded);
-        entry.is_similar = similar.is_some() || matches!(entry.outcome, Outcome::Copied);
+        entry.is_similar = similar.as_ref().is_some_and(|it| !it.similarity.may_be_coincidence())
+            || marked.is_some_and(|marked| marked.published_overlap.is_some());
         entry.notes.extend(similar.map(|similar| similar.describe()));
         entries.push((hand_in.student, entry));
     }
@@ -224,23 +320,10 @@ fn grade_students(
     entries.into_iter().map(|(_, entry)| entry).collect()
 }
 
-/// The classmate whose ID is in the submission at `index`, if any, and whether that classmate handed in similar work.
-fn variant_owner<'r>(
-    roster: &'r Roster,
-    chosen: &[&HandIn<'_>],
-    graded: &[GradedSubmission],
-    index: usize,
-) -> Option<(&'r Student, bool)> {
-    let marked = graded[index].result.as_ref().ok().filter(|marked| marked.is_foreign)?;
-    let id = normalize_id(marked.student.as_deref()?);
-    let owner =
-        roster.students.iter().position(|student| student.ids.iter().any(|it| normalize_id(it) == id))?;
-    let original =
-        chosen.iter().position(|it| it.student == owner).and_then(|at| graded[at].result.as_ref().ok());
-    let is_copy = original.is_some_and(|it| {
-        !it.is_foreign && marked.fingerprint.similarity_to(&it.fingerprint, graded.len()).is_some()
-    });
-    Some((&roster.students[owner], is_copy))
+/// The classmate whose ID is in a submission, if any.
+fn variant_owner<'r>(roster: &'r Roster, marked: &Marked) -> Option<&'r Student> {
+    let id = normalize_id(marked.student.as_deref().filter(|_| marked.is_foreign)?);
+    roster.students.iter().find(|student| student.ids.iter().any(|it| normalize_id(it) == id))
 }
 
 /// Picks the student's file to grade, or says why there is none.
@@ -249,14 +332,23 @@ fn choose<'a, 'u>(student: &Student, files: &'a [HandIn<'u>]) -> Result<&'a Hand
     if ["ex", "n/a"].contains(&&*student.mark.to_lowercase()) {
         return Err(Entry::new(Outcome::Excused, "the gradebook exempts this student"));
     }
+    if student.status.starts_with("reopened") {
+        return Err(review("the submission was reopened, so an earlier attempt may have a mark"));
+    }
     let Some(latest) = files.iter().max_by_key(|file| &file.receipt) else {
-        return Err(match student.status.starts_with("submitted") {
-            true => review("the worksheet lists a submission, but the download has none"),
-            false => Entry::new(Outcome::Missing, "no submission"),
+        let now = SystemTime::UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs().cast_signed());
+        return Err(if student.status.starts_with("submitted") {
+            review("the worksheet lists a submission, but the download has none")
+        } else if student.has_running_extension(now) {
+            Entry::new(Outcome::Extension, "no submission yet, but the student's extension has not ended")
+        } else {
+            Entry::new(Outcome::Missing, "no submission")
         });
     };
     if files.iter().all(|file| file.receipt.is_some()) {
-        return Ok(latest);
+        // Handing in the same work again does not make it late.
+        let copies = files.iter().filter(|file| file.upload.has_same_work(latest.upload));
+        return Ok(copies.min_by_key(|file| &file.receipt).unwrap_or(latest));
     }
     if student.status.starts_with("draft") {
         return Err(review("this is a draft that was never submitted"));
@@ -277,16 +369,12 @@ fn assess(job: &Job<'_>, hand_in: &HandIn<'_>, graded: &GradedSubmission, total:
             );
         }
     };
-    let earned = marked.credit * total;
-    let mut entry = Entry {
-        outcome: Outcome::Review,
-        feedback: [&marked.grade.why[..], &marked.grade.remarks].concat(),
-        notes: Vec::new(),
-        is_similar: false,
+    let (grade, earned) = (marked.score.grade(), marked.credit() * total);
+    let feedback = match marked.needs_review {
+        true => [&grade.remarks[..], &grade.why].concat(),
+        false => [&grade.why[..], &grade.remarks].concat(),
     };
-    if marked.needs_review {
-        entry.feedback = [&marked.grade.remarks[..], &marked.grade.why].concat();
-    }
+    let mut entry = Entry { feedback, ..Entry::new(Outcome::Review, "") };
     if marked.is_foreign {
         entry
             .feedback
@@ -294,7 +382,7 @@ fn assess(job: &Job<'_>, hand_in: &HandIn<'_>, graded: &GradedSubmission, total:
     }
     let deduction = job.scheme.penalty.map_or(Some(0), |penalty| penalty.percent_for(hand_in.lateness));
     entry.feedback.extend(describe_lateness(hand_in.lateness, deduction));
-    match (marked.grade.done.filter(|_| !marked.needs_review), deduction) {
+    match (grade.done.filter(|_| !marked.needs_review), deduction) {
         (Some(_), Some(percent)) => entry.outcome = Outcome::Marked(earned * (100 - percent) as f64 / 100.0),
         (Some(_), None) => entry
             .feedback

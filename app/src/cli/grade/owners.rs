@@ -15,7 +15,6 @@ pub(super) struct HandIn<'a> {
     pub student: usize,
     pub is_matched_by_name: bool,
     pub lateness: Lateness,
-    /// The receipt from `potholes serve`. One in a file from Canvas or Moodle is ignored, because the student wrote that file.
     pub receipt: Option<SubmissionReceipt>,
 }
 
@@ -24,8 +23,14 @@ pub(super) fn parse_moodle_name(component: &str) -> Option<(&str, &str)> {
     component.split_once("_assignsubmission_")?.0.rsplit_once('_')
 }
 
-/// The user ID and lateness in `lovelaceada_LATE_101_5550_run.txt` or `lovelaceada_101_text.html`.
-fn parse_canvas_name(component: &str) -> Option<(&str, Lateness)> {
+/// The parts of a file name such as `lovelaceada_LATE_101_5550_run.txt` or `lovelaceada_101_text.html`.
+pub(super) struct CanvasName<'a> {
+    student_name: String,
+    pub user_id: &'a str,
+    pub lateness: Lateness,
+}
+
+pub(super) fn parse_canvas_name(component: &str) -> Option<CanvasName<'_>> {
     let parts: Vec<&str> = component.split('_').collect();
     let at = (1..parts.len()).find(|index| is_number(parts[*index]))?;
     let has_suffix = match parts[at + 1..] {
@@ -34,8 +39,58 @@ fn parse_canvas_name(component: &str) -> Option<(&str, Lateness)> {
         _ => false,
     };
     let is_late = at > 1 && parts[at - 1].eq_ignore_ascii_case("late");
-    (has_suffix && parts[at - 1] != "anon")
-        .then_some((parts[at], if is_late { Lateness::Late } else { Lateness::OnTime }))
+    (has_suffix && parts[at - 1] != "anon").then(|| CanvasName {
+        student_name: parts[..at - usize::from(is_late)].concat(),
+        user_id: parts[at],
+        lateness: if is_late { Lateness::Late } else { Lateness::OnTime },
+    })
+}
+
+/// Whether the name in a downloaded file's name can be that of `student`. This tells a student's ID from the number of a course
+/// or a group. Downloads run the words of a name together, and may drop or garble letters outside ASCII.
+fn is_name_of(student: &Student, in_file: &str) -> bool {
+    let ascii_letters = |name: &str| {
+        let mut letters: Vec<u8> = name.to_lowercase().bytes().filter(u8::is_ascii_alphanumeric).collect();
+        letters.sort_unstable();
+        letters
+    };
+    let joined = name_words(in_file).concat();
+    let is_part = |word: &String| word.chars().count() > 1 && joined.contains(word);
+    student.name.is_empty()
+        || name_words(&student.name).iter().any(is_part)
+        || ascii_letters(in_file) == ascii_letters(&student.name)
+        || student.ids.iter().any(|id| is_same_id(id, in_file))
+}
+
+/// Finds the student whose folder in a Moodle download has this name and number.
+fn find_moodle_participant(roster: &Roster, name: &str, number: &str) -> Result<(usize, bool), String> {
+    if roster.format != Format::Moodle {
+        if roster.students.iter().all(|student| student.name.is_empty()) {
+            return Err("the download is from Moodle, but the roster has no column of names. If it is Moodle's worksheet, set your \
+                        language to English and download it again"
+                .to_owned());
+        }
+        return find_by_label(roster, &[name]);
+    }
+    if roster
+        .students
+        .iter()
+        .any(|student| !student.group.is_empty() && name_words(&student.group) == name_words(name))
+    {
+        return Err(format!(
+            "it is from the group “{name}”, and group submissions cannot be entered in a worksheet. Grade the download without --roster"
+        ));
+    }
+    let index = roster
+        .position_of_key(number)
+        .ok_or_else(|| format!("participant {number} is not in this worksheet"))?;
+    match &roster.students[index] {
+        student if is_name_of(student, name) => Ok((index, false)),
+        student => Err(format!(
+            "participant {number} is {}, not “{name}”. This may be a group's folder, or the worksheet of another assignment",
+            student.name
+        )),
+    }
 }
 
 /// The words of a name, sorted and without case or accents, so that “Müller, Zoë” equals “zoe muller”.
@@ -88,23 +143,28 @@ pub(super) fn identify<'a>(
         lateness,
         receipt: None,
     };
-    let with_key = |key: &str| roster.students.iter().position(|student| student.key == key);
     let components: Vec<&str> = upload.source.split(['/', '\\']).collect();
+    let mut doubtful_owner = None;
     for component in &components {
         if let Some((name, number)) = parse_moodle_name(component) {
-            if roster.format != Format::Moodle {
-                return Ok(hand_in(find_by_label(roster, &[name])?, Lateness::Unknown));
-            }
-            let student =
-                with_key(number).ok_or_else(|| format!("participant {number} is not in this worksheet"))?;
-            return Ok(hand_in((student, false), roster.students[student].moodle_lateness()));
+            let found = find_moodle_participant(roster, name, number)?;
+            return Ok(hand_in(found, roster.students[found.0].moodle_lateness()));
         }
         if roster.format == Format::Canvas
-            && let Some((id, lateness)) = parse_canvas_name(component)
-            && let Some(student) = with_key(id)
+            && let Some(name) = parse_canvas_name(component)
+            && let Some(index) = roster.position_of_key(name.user_id)
         {
-            return Ok(hand_in((student, false), lateness));
+            if is_name_of(&roster.students[index], &name.student_name) {
+                return Ok(hand_in((index, false), name.lateness));
+            }
+            doubtful_owner = Some(&roster.students[index]).filter(|_| *component == upload.file_name());
         }
+    }
+    if let Some(student) = doubtful_owner {
+        return Err(format!(
+            "its name has the Canvas ID of {}, but not that student's name. If it is theirs, name it after their username",
+            student.label()
+        ));
     }
     let mut labels = Vec::new();
     for component in components.iter().rev().take(2) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use ::lessons::assignment::deadline::Lateness;
+use ::lessons::assignment::deadline::{Lateness, parse_timestamp};
 use ::lessons::assignment::scheme::format_points;
 
 use super::uploads;
@@ -41,11 +41,15 @@ pub(super) struct Student {
     pub ids: Vec<String>,
     /// Moodle's description of the submission in lower case, such as `submitted for grading - 2 hours late`.
     pub status: String,
+    /// The student's group, if Moodle takes one submission per group.
+    pub group: String,
     /// The mark that the gradebook already has.
     pub mark: String,
     /// Whether this is the account that Canvas creates for its “Student View”.
     pub is_test_student: bool,
     cells: Vec<String>,
+    /// Whether a mark or feedback has been entered.
+    is_changed: bool,
 }
 
 pub(super) struct Roster {
@@ -53,9 +57,14 @@ pub(super) struct Roster {
     pub students: Vec<Student>,
     /// The points that the gradebook gives this assignment.
     pub maximum: Option<f64>,
+    /// Whether the file was not Unicode, so that its encoding had to be guessed.
+    is_encoding_guessed: bool,
     header: Vec<String>,
     mark_column: usize,
 }
+
+/// What the feedback that Potholes adds to a comment in Moodle starts with.
+const FEEDBACK_OPENING: &str = "[Automatic feedback: ";
 
 /// A column's title in lower case, without spaces or punctuation.
 fn column_key(title: &str) -> String {
@@ -71,9 +80,26 @@ pub(super) fn is_number(text: &str) -> bool {
 }
 
 /// Parses a mark with a decimal point or a decimal comma. `1,000` could be either of two numbers, so it is refused.
-pub(super) fn parse_mark(text: &str) -> Option<f64> {
+fn parse_mark(text: &str) -> Option<f64> {
     let is_ambiguous = text.rsplit_once([',', '.']).is_some_and(|(_, decimals)| decimals.len() == 3);
     text.replace(',', ".").parse().ok().filter(|mark: &f64| mark.is_finite() && !is_ambiguous)
+}
+
+/// Parses a number from Moodle, which has up to five decimals and never a thousands separator.
+fn parse_moodle_mark(text: &str) -> Option<f64> {
+    text.replace(',', ".").parse().ok().filter(|mark: &f64| mark.is_finite())
+}
+
+/// How much a row looks like the header, as opposed to a title row such as `Email,lecturer@example.edu`.
+fn header_score(row: &[String]) -> (bool, usize) {
+    let is_title = |cell: &&String| {
+        let key = column_key(cell);
+        key == "id"
+            || ID_COLUMNS.contains(&&*key)
+            || NAME_COLUMNS.contains(&&*key)
+            || MOODLE_COLUMNS.contains(&&*key)
+    };
+    (!row.iter().any(|cell| cell.contains('@')), row.iter().filter(is_title).count())
 }
 
 fn detect(header: &[String]) -> Option<Format> {
@@ -97,7 +123,9 @@ fn read_table(text: &str, delimiter: u8) -> Option<(Format, usize, Vec<Vec<Strin
     let cells = |record: csv::StringRecord| record.iter().map(|cell| cell.trim().to_owned()).collect();
     let mut rows: Vec<Vec<String>> =
         reader.into_records().map(|record| record.ok().map(cells)).collect::<Option<_>>()?;
-    let (start, format) = rows.iter().enumerate().find_map(|(index, row)| Some((index, detect(row)?)))?;
+    // Title rows come before the header, so the last of the best candidates wins.
+    let header = rows.iter().filter(|row| detect(row).is_some()).max_by_key(|row| header_score(row))?;
+    let (start, format) = (rows.iter().position(|row| row == header)?, detect(header)?);
     Some((format, start + 1, rows.split_off(start)))
 }
 
@@ -150,7 +178,9 @@ impl Roster {
                 width
             }),
         };
-        let mut roster = Self { format, students: Vec::new(), maximum: None, header, mark_column };
+        let is_encoding_guessed = ::lessons::text_decoding::decode_text_file(&bytes).is_err();
+        let mut roster =
+            Self { format, students: Vec::new(), maximum: None, is_encoding_guessed, header, mark_column };
         for (number, mut cells) in (header_row + 1..).zip(rows) {
             if cells.iter().skip(width).any(|cell| !cell.is_empty()) {
                 return Err(format!(
@@ -180,7 +210,7 @@ impl Roster {
             (filled(&NAME_COLUMNS).join(" "), filled(&ID_COLUMNS), cells[self.mark_column].clone());
         let maximum =
             |text: &str| {
-                parse_mark(text).filter(|points| *points > 0.0).ok_or_else(|| {
+                self.parse_mark(text).filter(|points| *points > 0.0).ok_or_else(|| {
             format!("the assignment's maximum is “{text}”. Make it a positive number of points, such as 10")
         })
             };
@@ -213,29 +243,68 @@ impl Roster {
         let is_test_student = self.format == Format::Canvas
             && matches!(&*column_key(&name), "studenttest" | "teststudent")
             && cell("sisuserid").is_empty();
-        self.students.push(Student { name, key, ids, status, mark, is_test_student, cells });
+        let group = if self.format == Format::Moodle { cell("group").to_owned() } else { String::new() };
+        self.students.push(Student {
+            name,
+            key,
+            ids,
+            status,
+            group,
+            mark,
+            is_test_student,
+            cells,
+            is_changed: false,
+        });
         Ok(())
+    }
+
+    pub(super) fn parse_mark(&self, text: &str) -> Option<f64> {
+        if self.format == Format::Moodle { parse_moodle_mark(text) } else { parse_mark(text) }
+    }
+
+    pub(super) fn position_of_key(&self, key: &str) -> Option<usize> {
+        self.students.iter().position(|student| student.key == key)
+    }
+
+    /// Whether the student's comment has automatic feedback that starts with `text`.
+    pub(super) fn has_feedback_starting_with(&self, student: usize, text: &str) -> bool {
+        let comment =
+            find_column(&self.header, "feedbackcomments").map(|index| &self.students[student].cells[index]);
+        comment.is_some_and(|comment| comment.contains(&format!("{FEEDBACK_OPENING}{text}")))
     }
 
     pub(super) fn enter_mark(&mut self, student: usize, points: f64) {
         self.students[student].cells[self.mark_column] = format_points(points);
+        self.students[student].is_changed = true;
     }
 
     /// Enters feedback, if the roster has a column for it. It replaces earlier automatic feedback, but nothing that a teacher
     /// wrote around that. Returns whether there is such a comment.
     pub(super) fn enter_feedback(&mut self, student: usize, feedback: &str) -> bool {
-        const OPENING: &str = "[Automatic feedback: ";
         let Some(index) = find_column(&self.header, "feedbackcomments") else { return false };
+        self.students[student].is_changed = true;
         let cell = &mut self.students[student].cells[index];
         let around = cell
-            .split_once(OPENING)
+            .split_once(FEEDBACK_OPENING)
             .and_then(|(before, rest)| Some([before, rest.split_once(']')?.1].concat()));
         let comment = around.unwrap_or_else(|| cell.clone());
         // Moodle displays this as HTML, and it can quote a student's program.
         let feedback = feedback.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-        let feedback = feedback.replace('[', "(").replace(']', ")");
-        format!("{} {OPENING}{feedback}]", comment.trim()).trim_start().clone_into(cell);
+        let feedback = escape_formula(&feedback.replace('[', "(").replace(']', ")"));
+        format!("{} {FEEDBACK_OPENING}{feedback}]", comment.trim()).trim_start().clone_into(cell);
         !comment.trim().is_empty()
+    }
+
+    /// The students in the file to import. A gradebook gets only the changed rows, because importing any other row would undo
+    /// what has been entered since the export.
+    fn students_to_write(&self) -> impl Iterator<Item = &Student> {
+        self.students.iter().filter(|student| student.is_changed || self.format == Format::Plain)
+    }
+
+    /// Whether the file to import may have garbled letters, because they were read in the wrong encoding.
+    pub(super) fn may_write_garbled_text(&self) -> bool {
+        self.is_encoding_guessed
+            && self.students_to_write().flat_map(|student| &student.cells).any(|cell| !cell.is_ascii())
     }
 
     /// The file to import. It leaves out other assignments, so that importing it cannot undo newer marks there.
@@ -251,8 +320,14 @@ impl Roster {
         let columns: Vec<usize> = (0..self.header.len()).filter(is_kept).collect();
         // Both systems accept the byte order mark, and Excel needs it to show accents.
         let mut writer = csv::Writer::from_writer("\u{feff}".as_bytes().to_vec());
-        for row in std::iter::once(&self.header).chain(self.students.iter().map(|student| &student.cells)) {
-            writer.write_record(columns.iter().map(|index| escape_formula(&row[*index])))?;
+        let comments = find_column(&self.header, "feedbackcomments");
+        for row in std::iter::once(&self.header).chain(self.students_to_write().map(|student| &student.cells))
+        {
+            // Moodle would import an apostrophe as part of the teacher's comment.
+            let cell = |index: &usize| {
+                if Some(*index) == comments { row[*index].clone() } else { escape_formula(&row[*index]) }
+            };
+            writer.write_record(columns.iter().map(cell))?;
         }
         writer.into_inner().map_err(|error| error.into_error().into())
     }
@@ -271,6 +346,21 @@ pub(super) fn escape_formula(cell: &str) -> String {
 }
 
 impl Student {
+    /// Whether Moodle has granted the student an extension that may not have ended by `now`, in seconds since 1970.
+    pub(super) fn has_running_extension(&self, now: i64) -> bool {
+        const MONTHS: [&str; 12] =
+            ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+        let Some((_, until)) = self.status.split_once("extension granted") else { return false };
+        let words: Vec<&str> = until.split([' ', ',']).filter(|word| !word.is_empty()).collect();
+        let date = words.windows(3).find_map(|words| {
+            let (day, month) = if is_number(words[0]) { (words[0], words[1]) } else { (words[1], words[0]) };
+            let month = 1 + MONTHS.iter().position(|name| month.starts_with(name))?;
+            parse_timestamp(&format!("{}-{month:02}-{day:0>2} 00:00 UTC", words[2]))
+        });
+        // The worksheet names no time zone, so this allows for the end of that day in any of them.
+        !self.status.contains("overdue") && date.is_none_or(|date| now < date + 36 * 3_600)
+    }
+
     /// How late the submission was according to Moodle, which takes extensions into account.
     pub(super) fn moodle_lateness(&self) -> Lateness {
         let words: Vec<&str> = self.status.split_whitespace().collect();

@@ -4,11 +4,13 @@ use std::fs::{self, File};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use ::lessons::assignment::deadline::Lateness;
 use ::run::pasted_link::extract_link;
 use ::run::text_format::{MAX_RUN_TEXT_BYTES, has_run_header};
 
+use super::owners::{parse_canvas_name, parse_moodle_name};
 use super::zip;
-use crate::cli::marking::is_program;
+use crate::cli::marking::{is_program, without_comments};
 use crate::cli::receipt::SubmissionReceipt;
 use crate::cli::{CliError, run_spec};
 
@@ -27,6 +29,8 @@ pub(super) struct Upload {
     /// The link, or the file's path. For a file in an archive, the path continues after the archive's name.
     pub source: String,
     pub is_link: bool,
+    /// The length of the part of `source` that the teacher chose: the path of the folder or archive that holds the download.
+    download_path_len: usize,
     pub content: Result<Content, String>,
 }
 
@@ -46,8 +50,23 @@ impl Upload {
         self.source.rsplit(['/', '\\']).next().unwrap_or_default()
     }
 
+    /// The receipt from `potholes serve`. One in a file from Canvas or Moodle is ignored, because the student wrote that file.
     pub(super) fn receipt(&self) -> Option<SubmissionReceipt> {
-        SubmissionReceipt::parse(self.text())
+        let is_from_moodle = self.source.split(['/', '\\']).any(|part| parse_moodle_name(part).is_some());
+        SubmissionReceipt::parse(self.text()).filter(|_| !is_from_moodle && self.canvas_lateness().is_none())
+    }
+
+    /// How late the file is, if it has a name that Canvas gave it.
+    pub(super) fn canvas_lateness(&self) -> Option<Lateness> {
+        let parts = self.source[self.download_path_len..].split(['/', '\\']);
+        let mut names = parts.filter(|part| has_extension(part, "zip")).chain([self.file_name()]);
+        names.find_map(parse_canvas_name).map(|name| name.lateness)
+    }
+
+    /// Whether both files hold the same work, whatever surrounds it.
+    pub(super) fn has_same_work(&self, other: &Self) -> bool {
+        let link = |upload: &Self| extract_link(&without_comments(upload.text()));
+        self.content == other.content || link(self).is_ok_and(|own| Ok(own) == link(other))
     }
 
     /// What the file contains, and how strongly that is preferred to a student's other files.
@@ -56,7 +75,7 @@ impl Upload {
         if has_extension(&self.source, "wasm") {
             Some((3, "a WebAssembly module"))
         } else if has_run_header(text)
-            || extract_link(text).is_ok_and(|link| !link.starts_with("#assignment="))
+            || extract_link(&without_comments(text)).is_ok_and(|link| !link.starts_with("#assignment="))
         {
             Some((2, "a run"))
         } else {
@@ -70,9 +89,7 @@ pub(super) fn choose<'a>(files: &[&'a Upload]) -> Result<&'a Upload, String> {
     let mut ranked: Vec<_> = files.iter().filter_map(|file| Some((file.kind()?, *file))).collect();
     let best = ranked.iter().map(|(kind, _)| *kind).max();
     ranked.retain(|(kind, _)| Some(*kind) == best);
-    ranked.dedup_by(|(_, a), (_, b)| {
-        a.content == b.content || extract_link(a.text()).is_ok_and(|link| Ok(link) == extract_link(b.text()))
-    });
+    ranked.dedup_by(|(_, a), (_, b)| a.has_same_work(b));
     match (files, &ranked[..]) {
         ([file], _) | (_, [(_, file)]) => Ok(*file),
         (_, []) => Err("no link or saved run was found".to_owned()),
@@ -88,7 +105,11 @@ pub(super) fn read_all(sources: &[String], skip: &dyn Fn(&Path) -> bool) -> Resu
     for source in sources {
         let path = Path::new(source);
         if path.is_dir() || path.is_file() {
+            let first = uploads.len();
             read_path(path, MAX_FOLDER_DEPTH, skip, &mut uploads)?;
+            for upload in uploads[first..].iter_mut().filter(|upload| upload.source.starts_with(source)) {
+                upload.download_path_len = source.len();
+            }
         } else {
             let is_link = !run_spec::looks_like_file_name(source);
             let content = if is_link {
@@ -96,7 +117,7 @@ pub(super) fn read_all(sources: &[String], skip: &dyn Fn(&Path) -> bool) -> Resu
             } else {
                 Err("the file does not exist".to_owned())
             };
-            uploads.push(Upload { source: source.clone(), is_link, content });
+            uploads.push(Upload { source: source.clone(), is_link, download_path_len: 0, content });
         }
     }
     Ok(uploads)
@@ -153,7 +174,7 @@ fn add(
         Ok(bytes) if has_extension(&source, "wasm") => Ok(Content::Module(bytes)),
         bytes => bytes.and_then(|bytes| decode(&bytes)).map(Content::Text),
     };
-    uploads.push(Upload { source, is_link: false, content });
+    uploads.push(Upload { source, is_link: false, download_path_len: 0, content });
 }
 
 fn unpack(source: &str, archive: &[u8], nesting: u8, allowance: &mut usize) -> Result<Vec<Upload>, String> {
@@ -203,7 +224,9 @@ fn has_extension(name: &str, extension: &str) -> bool {
 
 /// Whether an operating system, rather than a student, created the file or folder.
 fn is_hidden(name: &str) -> bool {
-    name.starts_with('.') && !matches!(name, "." | "..")
+    // A student with one name may have "." as the other.
+    let is_students = parse_moodle_name(name).is_some() && !name.starts_with("._");
+    name.starts_with('.') && !matches!(name, "." | "..") && !is_students
         || matches!(name, "__MACOSX" | "Thumbs.db" | "desktop.ini")
 }
 
