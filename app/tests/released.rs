@@ -12,7 +12,19 @@ use serde_json::Value;
 
 use crate::support::{Said, say_if};
 
-const RELEASES: [&str; 3] = ["b088c50", "81bbf7f", "15d1688"];
+const RELEASES: [&str; 4] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8"];
+
+/// The verdicts that a release got wrong, each as its run file and the ID of the guarantee.
+const CORRECTED: &[(&str, &str)] = &[
+    // A workflow was dead-lettered before its email was sent.
+    ("81bbf7f/jobs-a.run", "mailed at least once"),
+    // These were said to hold, although they are not checked under the run's settings or while its faults last.
+    ("81bbf7f/functions-a.run", "good orders are not set aside"),
+    ("b088c50/01-raft.run", "progress"),
+    ("b088c50/03-raft.run", "progress"),
+    ("b088c50/05-dynamo.run", "a read covers all acknowledged before it"),
+    ("b088c50/05-dynamo.run", "a read covers all that was read before it"),
+];
 
 fn path(release: &str, name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released").join(release).join(name)
@@ -81,8 +93,34 @@ fn a_missing_key_is_found_at_any_depth() {
     assert_eq!(missing_keys(&old, &new, ""), [".a", ".b.d"]);
 }
 
+/// The guarantees and safety invariants that a report decides, and whether each holds.
+fn verdicts(report: &Value) -> BTreeSet<(&str, bool)> {
+    let entries =
+        ["claims", "invariants"].into_iter().flat_map(|key| report[key].as_array().into_iter().flatten());
+    let safety = entries.filter(|entry| entry["mode"] != "sometimes");
+    safety
+        .filter_map(|it| Some((it.get("guarantee").unwrap_or(&it["name"]).as_str()?, it["holds"].as_bool()?)))
+        .collect()
+}
+
+/// The IDs of the verdicts in the report `old` that `new` reverses or no longer gives.
+fn changed_verdicts(old: &Value, new: &Value) -> Vec<String> {
+    verdicts(old).difference(&verdicts(new)).map(|(id, _)| (*id).to_owned()).collect()
+}
+
 #[test]
-fn run_files_and_links_replay_to_the_same_trace_with_the_same_keys() {
+fn a_flipped_verdict_is_found() {
+    let recorded = read_json(&path("8cd27e8", "raft-a.json"));
+    assert_eq!(changed_verdicts(&recorded, &recorded), [""; 0]);
+    let mut flipped = recorded.clone();
+    flipped["claims"][0]["holds"] = (recorded["claims"][0]["holds"] == false).into();
+    assert_eq!(changed_verdicts(&flipped, &recorded), ["linearizable"]);
+}
+
+/// A new revision of a lab may change a run's trace, but not its verdicts.
+#[test]
+fn run_files_and_links_keep_their_verdicts_and_keys() {
+    let mut changed = BTreeSet::new();
     for release in RELEASES {
         for file in files(release, "", "", ".run") {
             let old = read_json(&file.with_extension("json"));
@@ -100,9 +138,12 @@ fn run_files_and_links_replay_to_the_same_trace_with_the_same_keys() {
                     );
                 }
                 assert_eq!(missing_keys(&old, &new, ""), [""; 0], "{source}");
+                let name = format!("{release}/{}", file.file_name().unwrap().display());
+                changed.extend(changed_verdicts(&old, &new).into_iter().map(|id| (name.clone(), id)));
             }
         }
     }
+    assert_eq!(changed, CORRECTED.iter().map(|(file, id)| (file.to_string(), id.to_string())).collect());
 }
 
 #[test]
@@ -160,6 +201,8 @@ fn histories_keep_their_verdict() {
         ("81bbf7f", "hist.json", 0),
         ("15d1688", "hist.edn", 0),
         ("15d1688", "hist.json", 0),
+        ("8cd27e8", "hist.edn", 0),
+        ("8cd27e8", "hist.json", 0),
     ] {
         let said = potholes(&["check", path(release, name).to_str().unwrap(), "--guarantee", "linearizable"]);
         assert_eq!(said.code, exit_code, "{release}/{name}: {}{}", said.out, said.err);
@@ -175,18 +218,21 @@ fn hand_ins_keep_their_mark() {
     }
 }
 
-/// Every lesson must still parse. It must also still hold, unless its lab has a new revision.
+#[test]
+fn a_student_keeps_the_same_variant() {
+    let goals = |text: &str| text.lines().filter(|line| line.starts_with("goal:")).collect::<String>();
+    let said = potholes(&["variant", path("8cd27e8", "varied.md").to_str().unwrap(), "ada"]);
+    assert_eq!(goals(&said.out), goals(&read(&path("8cd27e8", "varied-ada.md"))));
+}
+
+/// Every lesson must still parse and hold, whatever its lab's revision. The quick tests replay a sample.
 #[test]
 fn lesson_files_still_hold() {
-    let is_checked = |lab: &str| testkit::is_deep_test_run() || ["snapshot", "lock"].contains(&lab);
     for release in &RELEASES[1..] {
-        for file in files(release, "lessons", "", ".md") {
-            let lab = lessons::Lesson::parse("released", &read(&file)).unwrap().lab;
-            if is_checked(&lab) {
-                let said = potholes(&["lesson", "check", file.to_str().unwrap()]);
-                let allowed: &[u8] = if is_unchanged(release, &lab) { &[0] } else { &[0, 1] };
-                assert!(allowed.contains(&said.code), "{}: {}{}", file.display(), said.out, said.err);
-            }
+        let files = files(release, "lessons", "", ".md");
+        files.iter().for_each(|file| _ = lessons::Lesson::parse("released", &read(file)).unwrap());
+        for file in testkit::every_nth_unless_deep(files, 12) {
+            assert_succeeds(&["lesson", "check", file.to_str().unwrap()]);
         }
     }
 }

@@ -87,7 +87,7 @@ fn check_form(story: &Story) -> Result<(), String> {
 #[test]
 fn reruns_confirm_the_story_of_every_pothole() {
     let mut wrong = Vec::new();
-    for line in every_nth_unless_deep(read("tests/potholes.txt").lines(), 160) {
+    for line in every_nth_unless_deep(read("tests/potholes.txt").lines(), 20) {
         let [lab, set, seed] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
         run.chaos = ChaosLevel::High;

@@ -30,7 +30,7 @@ fn env_value_selects_deep_tests(value: Option<&OsStr>) -> bool {
     }
 }
 
-/// Picks the value for the current depth: `for seed in 0..quick_or_deep(2, 30)`.
+/// Picks the value for the current depth: `for seed in 0..pick_by_test_depth(2, 30)`.
 pub fn pick_by_test_depth<T>(quick: T, deep: T) -> T {
     if is_deep_test_run() { deep } else { quick }
 }
