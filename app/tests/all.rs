@@ -37,5 +37,6 @@ mod sentences;
 mod sizes;
 mod startup;
 mod stories;
+mod verdicts;
 mod window;
 mod workloads;

@@ -438,7 +438,8 @@ pub struct RunOutputOptions {
     #[arg(long, value_name = "FILE")]
     pub history: Option<PathBuf>,
     /// Export the run in the format given by the file's extension: .svg or .png (space-time diagram), .shiviz,
-    /// .perfetto.json, .mmd (Mermaid sequence diagram) or .md (the story of its failure). Can be repeated.
+    /// .perfetto.json, .mmd (Mermaid sequence diagram), .md (the story of its failure) or .log (what its program
+    /// printed). Can be repeated.
     #[arg(long, value_name = "FILE")]
     pub export: Vec<PathBuf>,
     /// Export only this time range, such as 1s..2.5s. Either end can be omitted.

@@ -1,6 +1,7 @@
 //! `potholes run` and `potholes replay`.
 
 pub(super) mod course_faults;
+mod output;
 pub(super) mod progress;
 mod text;
 
@@ -101,7 +102,7 @@ pub(super) fn finish_checks(execution: &mut RunExecution, out: &mut Console<'_, 
 /// # Errors
 /// Fails if an extension is unknown, the time window is invalid, or two outputs have the same name.
 pub(super) fn validate_output_options(output_options: &RunOutputOptions) -> Result<(), CliError> {
-    for path in output_options.export.iter().filter(|path| !is_markdown(path)) {
+    for path in output_options.export.iter().filter(|path| !is_markdown(path) && !output::is_log_file(path)) {
         ExportFormat::from_file_name(&path.to_string_lossy()).map_err(CliError::from_display)?;
     }
     parse_export_window(output_options)?;
@@ -166,6 +167,9 @@ fn export_run(
     output_options: &RunOutputOptions,
     path: &Path,
 ) -> Result<(), CliError> {
+    if output::is_log_file(path) {
+        return atomic_write::write_atomically(path, output::format_log(execution.trace()));
+    }
     let format = ExportFormat::from_file_name(&path.to_string_lossy()).map_err(CliError::from_display)?;
     let mut part = ExportSelection::whole_trace(execution.trace());
     if let Some(window) = parse_export_window(output_options)? {

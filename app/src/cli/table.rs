@@ -2,6 +2,9 @@
 
 use std::ops::Range;
 
+/// A longer cell overflows its column instead of widening every row.
+const MAX_COLUMN_WIDTH: usize = 200;
+
 /// Rows of cells, each optionally followed by indented lines of detail.
 pub(super) struct Table {
     indent: &'static str,
@@ -49,7 +52,7 @@ impl Table {
         let columns = self.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
         let width = |column| {
             let cells = self.rows.iter().filter_map(|row| row.cells.get(column));
-            cells.map(|cell: &String| cell.chars().count()).max().unwrap_or(0)
+            cells.map(|cell: &String| cell.chars().count().min(MAX_COLUMN_WIDTH)).max().unwrap_or(0)
         };
         let widths: Vec<usize> = (0..columns).map(width).collect();
         let mut lines = Vec::new();

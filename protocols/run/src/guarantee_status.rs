@@ -102,6 +102,10 @@ pub(crate) fn guarantee_statuses(
             claimed_by_lab.guarantee.parse().ok().filter(|guarantee| checker.is_checking(*guarantee));
         let mut is_monitored = true;
         let (holds, broken) = match (claimed_by_lab.guarantee, checked_from_history) {
+            (name, None) if is_labs_own(run, name) => {
+                is_monitored = not_offered_reason.is_none();
+                invariant_verdict(run, trace, name, event_count)
+            }
             ("no-lost-write", _) => {
                 let broken = checker.lost_write_detector.first_violation(trace, event_count);
                 (Some(broken.is_none()), broken)
@@ -159,6 +163,30 @@ pub(crate) fn guarantee_statuses(
     terms.iter().map(status).collect()
 }
 
+/// Whether the lab's monitor judges `guarantee`, although it has the ID of a standard one. A textbook algorithm may define its
+/// own `progress`, for example.
+pub(crate) fn is_labs_own(run: &Run, guarantee: &str) -> bool {
+    let lab = run.lab();
+    lab.code(&run.parameters).is_some()
+        && lab.invariants().iter().any(|invariant| invariant.name == guarantee)
+}
+
+/// Whether a report on `run` should mention `guarantee` even if it was not checked. That is so unless the guarantee belongs to
+/// another workload of a programmable lab, or to a requirement that the run does not ask for.
+#[doc(hidden)]
+pub fn is_relevant(run: &Run, guarantee: &str) -> bool {
+    let (lab, parameters) = (run.lab(), &run.parameters);
+    if lab.code(parameters).is_none() {
+        return true;
+    }
+    let Ok((index, _)) = parameters.find("workload") else {
+        return guarantee != crate::guarantees::OWN_INVARIANTS;
+    };
+    let mut usual = sim::Parameters::defaults(lab.parameters());
+    parameters.value_at(index).into_iter().for_each(|workload| usual.set_value(index, workload));
+    [parameters, &usual].into_iter().flat_map(|it| lab.claims(it)).any(|claim| claim.guarantee == guarantee)
+}
+
 /// Whether an external program had reported a violation before requests stalled. It may have stopped for that reason.
 fn follows_reported_violation(run: &Run, trace: &Trace, stall: &GuaranteeViolation) -> bool {
     let reported =
@@ -177,7 +205,7 @@ pub(crate) fn violation_time_and_event(
     shown: RunPosition,
     event_count: EventId,
 ) -> Option<(Time, EventId)> {
-    if matches!(name, "no-lost-write" | "progress") {
+    if matches!(name, "no-lost-write" | "progress") && !is_labs_own(run, name) {
         let terms =
             offered_guarantees::guarantees_after_events(run.lab(), &run.parameters, trace, event_count);
         let term = terms.iter().find(|term| term.claimed_by_lab.guarantee == name)?;

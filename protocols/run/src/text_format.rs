@@ -30,8 +30,8 @@ use sim::time::{ParseSpanError, RunPosition, Time};
 
 /// The version of the text format.
 pub const FORMAT_VERSION: u32 = 1;
-/// The maximum size of a run's text, in bytes.
-pub const MAX_RUN_TEXT_BYTES: usize = 256 * 1024;
+/// The maximum size of a run's text, in bytes. It leaves room for the largest program and its commands.
+pub const MAX_RUN_TEXT_BYTES: usize = 512 * 1024;
 /// The maximum length of a line in a run's text, in bytes. It leaves room for the longest command and its time. That includes the
 /// spaces that saving may add to a command, as when `a|b` becomes `a | b`.
 pub const MAX_LINE_BYTES: usize = 20 * 1024;

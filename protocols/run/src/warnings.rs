@@ -107,7 +107,11 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
                     sim::kit::join_as_prose_list(sent.iter().map(|kind| shown(kind)))
                 )
             };
-            (!sent.contains(&kind))
+            // The trace records a program's responses as `answer`, but a command may name their own type.
+            let is_response = sent.contains(&"answer")
+                && (kind == "error"
+                    || kind.strip_suffix("_ok").is_some_and(|request| sent.contains(&request)));
+            (!sent.contains(&kind) && !is_response)
                 .then(|| format!("No message of type “{}” has been sent in this run.{others}", shown(kind)))
         }
         Command::Verb { words, .. } => unknown_actor_warning(words, run.lab().population(&run.parameters)),

@@ -251,7 +251,7 @@ fn a_run_that_would_be_written_too_long_is_refused() {
     let line = format!("at 1s cut {}\n", vec!["n1"; 64].join("|"));
     let text = format!("potholes 1\nlab raft 1\n{}", line.repeat((MAX_RUN_TEXT_BYTES - 100) / line.len()));
     let wrong = Run::parse(&text, catalog::LABS).unwrap_err();
-    assert!(wrong.to_string().contains("limited to 256 kB"), "{wrong}");
+    assert!(wrong.to_string().contains("limited to 512 kB"), "{wrong}");
 }
 
 #[test]

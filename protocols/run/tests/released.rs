@@ -31,7 +31,7 @@ fn a_run_of_revision_1_replays_as_it_did() {
         assert!(opened.warning.is_some(), "that it is of another revision is told");
         // Saving the run again makes the old defaults explicit.
         let written = opened.run.to_text(Some(opened.shown), opened.digest);
-        assert!(written.contains("lab raft 3\n") && written.contains("set check_quorum=off\n"), "{written}");
+        assert!(written.contains("lab raft 4\n") && written.contains("set check_quorum=off\n"), "{written}");
         assert_eq!(Run::parse(&written, catalog::LABS).unwrap().run, opened.run);
         let link = opened.run.to_link(opened.shown, None);
         assert_eq!(Run::from_link(&link, catalog::LABS).unwrap().run, opened.run);

@@ -293,6 +293,15 @@ impl<M: Requests> Client<M> {
 
     // --- responses ---
 
+    /// Gives the request in progress the next sequence number, so that any response to its earlier copies is ignored.
+    #[doc(hidden)]
+    pub fn renumber_outstanding_request(&mut self) {
+        if let Some(open) = &mut self.outstanding_request {
+            self.last_request_number += 1;
+            open.number = self.last_request_number;
+        }
+    }
+
     /// Returns the request in progress if its sequence number is `request_number`. Otherwise, records a note that a late response is
     /// being ignored, and returns `None`.
     pub fn outstanding_request_for_response(

@@ -5,14 +5,14 @@
 mod language;
 
 #[doc(hidden)]
-pub use language::Language;
+pub use language::{Language, without_markdown_fence};
 use std::any::Any;
 use std::fmt;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 /// The maximum length of a program, in bytes.
-pub const MAX_PROGRAM_BYTES: usize = 32 * 1024;
+pub const MAX_PROGRAM_BYTES: usize = 256 * 1024;
 
 /// The comment line that marks a program as an external executable. Such a program has no source code, so its text is this line
 /// followed by a description.

@@ -160,6 +160,7 @@ impl<P: Protocol> Context<'_, P> {
             from: self.actor_index,
             to: target,
             kind: message.kind(),
+            subtype: message.subtype().map(crate::kernel::in_flight::SubtypeHash::of),
             is_request: message.asks(),
             is_routine: message.routine(),
             size_bytes: message.bytes(),

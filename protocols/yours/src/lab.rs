@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Write a distributed algorithm in Python or Rhai, and run it on every node of a \
          simulated cluster. Clients send requests from a Maelstrom-style workload, such as broadcast, a counter or \
          a key-value store. Potholes injects faults and checks the responses against that workload's guarantees.",
-    revision: 4,
+    revision: 5,
     lesson: "first-program",
     model: "kv",
     version: "",
@@ -70,6 +70,11 @@ pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
             "time_limit has no effect, because it applies only to a program that you run with --bin."
                 .to_owned()
         });
+    let printed = settings.program.get().is_ok_and(|program| program.prints_messages).then(|| {
+        "This program seems to print its messages as JSON, as a Maelstrom node does. In this lab, printed text is only logged. \
+         Call send() or reply(), or run the file as an external program with --bin."
+            .to_owned()
+    });
     let overload = settings.may_overload_built_in_program().then(|| {
         format!("With nodes={nodes} and this latency, the built-in program may have too many bytes in flight and stop. Lower nodes or latency_max.")
     });
@@ -79,6 +84,7 @@ pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
         .into_iter()
         .chain(unchecked)
         .chain(unused)
+        .chain(printed)
         .chain(overload)
         .chain(drawing)
         .collect()

@@ -118,6 +118,10 @@ impl sim::Message for Message {
         self.message_kind
     }
 
+    fn subtype(&self) -> Option<&str> {
+        (self.message_kind == "answer").then(|| self.body_type())
+    }
+
     fn asks(&self) -> bool {
         self.in_reply_to().is_none()
     }

@@ -280,6 +280,7 @@ impl Convergence {
 
     /// Reports a read that missed a write, which violates `invariant` unless the loss of a node is to blame.
     fn report_miss(self, invariant: Invariant, sentence: String, report: &mut MonitorReport) {
+        let sentence = format!("{sentence}. Nodes must converge within {} (convergence_time)", self.settle);
         match self.lost_node {
             Some(node) => {
                 report.violation(Requirement::SurvivesNodeLoss, format!("without {node}, {sentence}"))

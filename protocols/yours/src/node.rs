@@ -11,6 +11,7 @@ use super::limits::OVERHEAD_INTERPRETER_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
 use super::python_node::{ALARM_TIMER, Environment, MIN_RPC_ID, PythonNode};
+use super::settings::WorkloadKind;
 use super::storage::{Storage, WriteRecord};
 use super::value_conversion::SerializableValue;
 use super::{Context, Event, Timer};
@@ -108,6 +109,11 @@ struct EffectEnvironment<'a> {
     event_limits: PerEventLimits,
 }
 
+fn is_topology_response(body: &serde_json::Map<String, serde_json::Value>) -> bool {
+    body.get("in_reply_to").is_some_and(|id| id == 0)
+        && body.get("type").is_some_and(|kind| kind == "topology_ok")
+}
+
 impl Node {
     pub fn start(disk: &Storage, incarnation: u32, context: &mut Context<'_>) -> Self {
         let mut node = Self {
@@ -129,7 +135,26 @@ impl Node {
             format!("calls start(disk) with {} on its disk", pluralize(disk.key_count() as u64, "key"))
         });
         node.run_handler_reporting_errors(Input::Start { disk: disk.to_value(), incarnation }, context);
+        node.send_topology_if_expected(context);
         node
+    }
+
+    /// Gives a broadcast program the `topology` request that follows `init` in Maelstrom, with Maelstrom's default grid.
+    fn send_topology_if_expected(&mut self, context: &mut Context<'_>) {
+        let settings = context.settings();
+        if settings.workload != WorkloadKind::Broadcast
+            || !settings.program.get().is_ok_and(|program| program.expects_topology)
+        {
+            return;
+        }
+        let names: Vec<String> = node_ids(1, settings.nodes).iter().map(ToString::to_string).collect();
+        let body = workload::Topology::default().topology_message_body(&names);
+        let message = Message::client_request("topology", &body, 0);
+        let sender = super::host::actor_id_value(ActorId::client(1));
+        context.rule("start", || {
+            "calls request() with “topology”, which lists each node's neighbours".to_owned()
+        });
+        self.run_handler_reporting_errors(Input::Message { message, sender, is_request: true }, context);
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -263,6 +288,8 @@ impl Node {
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         match effect {
+            // No client is waiting for the response to `topology`.
+            HostEffect::Send { body, .. } if env.program.expects_topology && is_topology_response(&body) => {}
             HostEffect::Send { to, body, size_bytes, cached_body_value: cached_value } => {
                 let message = Message::from_body(body, env.program).with_cached_body_value(cached_value);
                 env.run_budgets.charge_message(size_bytes, context)?;

@@ -54,6 +54,10 @@ pub struct Program {
     /// The identifiers in the source, and the string literals that look like identifiers, such as `"vote"`. They are interned as
     /// `'static` strings for use as message kinds and field names.
     interned_source_words: SortedSet<&'static str>,
+    /// Whether the source has the string `"topology"`, and so expects Maelstrom's request of that type.
+    pub(crate) expects_topology: bool,
+    /// Whether the source seems to build Maelstrom's envelopes and print them, instead of calling `send`.
+    pub(crate) prints_messages: bool,
     /// The steps that the last call of [`Program::run_handler_outside_simulation`] took.
     last_standalone_call_steps: AtomicU64,
 }
@@ -79,6 +83,7 @@ impl Program {
     /// # Errors
     /// Describes the first error and gives its line.
     pub fn parse(text: &str) -> Result<Self, ProgramError> {
+        let text = &*sim::code::without_markdown_fence(text);
         match Language::of(text) {
             Language::Python => Ok(Self::new(Code::Python(Box::new(PythonProgram::load(text)?)), text)),
             Language::Rhai => {
@@ -93,6 +98,7 @@ impl Program {
     /// Returns the error in the wording that users see, with a hint if there is one. In contrast, [`Program::parse`] returns
     /// the internal error text, which must never change because it can end up in a run's trace hash.
     pub fn validate(text: &str) -> Result<(), ProgramError> {
+        let text = &*sim::code::without_markdown_fence(text);
         if Language::of(text) == Language::Python {
             return PythonProgram::load(text).map(|_| ());
         }
@@ -118,7 +124,23 @@ impl Program {
             Code::Python(program) => program.constant("DRAW"),
         };
         let drawing = constant.map(|value| Drawing::from_json(&to_json(&value).unwrap_or_default()));
-        Self { code, drawing, interned_source_words, last_standalone_call_steps: AtomicU64::new(0) }
+        let tokens = || Language::of(text).tokenize(text).map(|(range, kind)| (&text[range], kind));
+        let has_string = |word| {
+            tokens().any(|(token, kind)| {
+                kind == TokenKind::StringLiteral && token.trim_matches(['"', '\'']) == word
+            })
+        };
+        let has_name = |word| tokens().any(|token| token == (word, TokenKind::Identifier));
+        Self {
+            code,
+            drawing,
+            interned_source_words,
+            expects_topology: has_string("topology"),
+            prints_messages: has_string("dest")
+                && has_string("body")
+                && (has_name("print") || has_name("stdout")),
+            last_standalone_call_steps: AtomicU64::new(0),
+        }
     }
 
     pub(crate) fn python(&self) -> Option<&PythonProgram> {

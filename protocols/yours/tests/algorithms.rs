@@ -193,3 +193,23 @@ fn a_mistake_in_a_definition_is_named() {
         assert!(error.contains(expected), "{error}");
     }
 }
+
+#[test]
+fn a_misspelt_guarantee_does_not_hold_forever() {
+    let files =
+        yours::algorithms::built_in().iter().find(|it| it.about().id == "token-ring").unwrap().files();
+    let workload = files.workload.replace("\"mutual-exclusion\"", "\"mutal-exclusion\"").leak();
+    let lab = yours::algorithms::Algorithm::load(yours::algorithms::Files { workload, ..files }).unwrap();
+    let mut run = run::Run::new(lab);
+    assert!(lab.setting_warnings(&run.parameters).concat().contains("mutual-exclusion"));
+    let eager = "class Node:\n    def request(self, r):\n        log('enter')\n        reply(r)\n";
+    run.parameters.set_code(Some(sim::ProgramSource::new(eager)));
+    let report = run::execute_run(&run);
+    assert!(
+        report
+            .invariants
+            .iter()
+            .filter_map(|it| it.sentence.as_ref())
+            .any(|it| it.contains("mutal-exclusion"))
+    );
+}

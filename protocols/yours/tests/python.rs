@@ -334,3 +334,39 @@ def unowned(cluster):
     assert!(step.text.contains("`owner` goes from `None`") && step.text.contains("(line 5)"), "{step:#?}");
     assert!(step.code.contains(&(4, "def request(self, r):".to_owned())), "{step:#?}");
 }
+
+#[test]
+fn a_task_can_be_polled_and_cancelled() {
+    let code = "
+async def work(ms):
+    try:
+        await sleep(ms)
+        return ms
+    except CancelledError:
+        log('cancelled', ms)
+        raise
+
+class Node:
+    async def start(self, disk):
+        if me() != 'n1': return
+        quick, slow, unstarted = spawn(work(10)), spawn(work(50)), spawn(work(1))
+        unstarted.cancel()
+        await sleep(20)
+        log(quick.done(), quick.result(), quick.cancel(), slow.done(), slow.cancel())
+        await sleep(100)
+        log(slow.done(), slow.cancelled(), unstarted.cancelled())
+
+    def request(self, r): pass
+";
+    assert_eq!(logs(code, &[]), ["True 10 False False True", "cancelled 50", "True True True"]);
+}
+
+#[test]
+fn a_program_pasted_with_its_markdown_fence_keeps_its_language_and_line_numbers() {
+    let fenced = |body: &str| format!("\n```python\nclass Node:\n    def request(self, r): {body}\n```\n");
+    assert_eq!(
+        (Language::of(&fenced("pass")), Program::validate(&fenced("pass"))),
+        (Language::Python, Ok(()))
+    );
+    assert_eq!(Program::validate(&fenced("if")).unwrap_err().line, 4);
+}

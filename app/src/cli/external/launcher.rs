@@ -2,7 +2,9 @@
 
 use std::ffi::OsString;
 use std::fmt::Display;
+use std::io::Write;
 use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
 
 use supervisor::{ClockReadings, LaunchConfig, StepOutput};
 use yours::external::{Launcher, Process, ProcessInput, ProcessOutput};
@@ -90,6 +92,7 @@ pub(super) fn clock_readings(input: &ProcessInput) -> ClockReadings {
 /// Converts the result of a step, of a native program or a WASI module, to the form that the lab takes.
 pub(super) fn to_process_output(input: &ProcessInput, step: StepOutput) -> ProcessOutput {
     let log = log_lines(&step.stderr);
+    log.iter().filter_map(|line| line.strip_prefix("notice: ")).for_each(show_notice_once);
     let (head, excess) = log.split_at(log.len().min(MAX_STDERR_LINES_PER_STEP));
     let reports = excess.iter().filter(|line| REPORT_MARKERS.iter().any(|marker| line.contains(marker)));
     let mut kept_log: Vec<String> =
@@ -104,6 +107,18 @@ pub(super) fn to_process_output(input: &ProcessInput, step: StepOutput) -> Proce
         stderr: kept_log,
         alarm_after_ns: alarm_ns.map(|at| at.saturating_sub(input.monotonic_ns)),
         failure: step.exit.map(|exit| describe_exit(exit, &log)),
+    }
+}
+
+/// Passes on a program's `notice:` line, however many nodes and runs repeat it.
+fn show_notice_once(text: &str) {
+    const MAX_NOTICES: usize = 10;
+    static SHOWN: Mutex<Vec<String>> = Mutex::new(Vec::new());
+    let (mut shown, text) = (SHOWN.lock().unwrap_or_else(PoisonError::into_inner), to_single_line(text));
+    if shown.len() < MAX_NOTICES && !shown.contains(&text) {
+        // The line is also in the node's log, so it is not lost if standard error is closed.
+        let _ = writeln!(std::io::stderr(), "potholes: the program notes: {text}");
+        shown.push(text);
     }
 }
 

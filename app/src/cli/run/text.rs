@@ -1,5 +1,6 @@
 //! The terminal output of `potholes run` and `potholes replay`.
 
+use ::run::guarantee_status::is_relevant;
 use ::run::report::{
     FinalClusterState, GuaranteeVerdictReport, InvariantReport, JsonReportDocument, RunExecution,
 };
@@ -14,6 +15,7 @@ use crate::cli::wording::{self, punctuate_as_sentence};
 
 /// The maximum number of rows in the report's "Last response to each client" table.
 const MAX_LISTED_CLIENTS: usize = 6;
+const MAX_RESPONSE_CHARS: usize = 2_000;
 
 /// The outcome of one guarantee in a run. It comes from a history checker, from one of the lab's invariants, or from both.
 struct GuaranteeOutcome<'a> {
@@ -150,8 +152,7 @@ pub(super) fn format_report(
     let (required, mut others): (Vec<_>, Vec<_>) = outcomes.iter().partition(|outcome| {
         outcome.applies_under_injected_faults || outcome.is_failure() || outcome.is_undecided()
     });
-    // A program's report leaves out the guarantees of other workloads.
-    others.retain(|outcome| outcome.is_satisfied.is_some() || lab.code(&run.parameters).is_none());
+    others.retain(|outcome| outcome.is_satisfied.is_some() || is_relevant(run, outcome.id));
     guarantee_table(lab, &required).append_to(&mut lines, "Guarantees");
     guarantee_table(lab, &others).append_to(&mut lines, "Not guaranteed in this run");
     if show_coverage {
@@ -160,6 +161,7 @@ pub(super) fn format_report(
     metric_values_table(lab, report).append_to(&mut lines, "Measures");
     lines.extend(wording::unanswered_operations_footnote(lab, operations));
     append_last_response_per_client(&report.at_end, &mut lines);
+    super::output::append_excerpt(run, execution.trace(), &mut lines);
 
     lines.push(format!("\nReplay:  {}", sweep::replay_command_line(run)));
     if run.has_external_program() {
@@ -325,7 +327,11 @@ fn describe_role_holders(role: &str, current: &[&str], stale: &[&str]) -> String
 fn append_last_response_per_client(end: &FinalClusterState, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(1..2);
     for told in end.told.iter().take(MAX_LISTED_CLIENTS) {
-        table.add_row([&told.client, &Time(told.at_ns).to_string(), &told.answer]);
+        table.add_row([
+            &told.client,
+            &Time(told.at_ns).to_string(),
+            &shorten::to_fit(&told.answer, MAX_RESPONSE_CHARS),
+        ]);
     }
     table.append_to(lines, "Last response to each client");
     if end.told.len() > MAX_LISTED_CLIENTS {

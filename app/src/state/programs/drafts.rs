@@ -15,7 +15,7 @@ use super::saved_state::SavedUserProgram;
 use crate::action::SidePanelTab;
 
 /// The largest program file that can be opened, in bytes. No larger program fits in a run.
-const MAX_PROGRAM_FILE_BYTES: usize = run::text_format::MAX_RUN_TEXT_BYTES;
+const MAX_PROGRAM_FILE_BYTES: usize = sim::code::MAX_PROGRAM_BYTES;
 /// The number of replaced drafts that are kept for each lesson step or assignment.
 const MAX_DRAFT_BACKUPS: u32 = 4;
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.

@@ -12,7 +12,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Servers timestamp every post on a message board with five clocks at once: an NTP-style wall clock, a \
          Lamport clock, a vector clock, a hybrid logical clock (as in CockroachDB) and TrueTime (as in \
          Spanner). Compare what each clock can and cannot tell you about the order of events.",
-    revision: 3,
+    revision: 4,
     lesson: "before-and-after",
     model: "board",
     version: "lease",

@@ -92,7 +92,7 @@ impl Server {
             last_commit_timestamp: stamps.map_or(Time::ZERO, |stamps| stamps.commit),
             posts_by_origin,
             unpublished_posts: unpublished.into_iter().map(already_durable).collect(),
-            last_time_poll_number: 0,
+            last_time_poll_number: recovery.first_request_number(),
             last_outcome_by_client: log.requests.clone(),
             last_pinned_post: None,
             lease_state: LeaseState::start(recovery, context),

@@ -110,9 +110,18 @@ impl RaftNode {
         // commits until it had caught up (Ongaro 2014, §4.2.1).
         leader.progress.entry(node).or_insert(FollowerProgress::new(target.next(), now));
         leader.joining = Some(JoiningServer { node, round: 1, target, since: now });
+        self.first_catch_up_round = leader.round + 1;
         context.report_fact(Fact::CatchingUp { node });
         self.send_heartbeats(context);
         Ok(())
+    }
+
+    /// Whether `follower` is being added, and its reply to heartbeat round `round` is from before that. A server may be removed,
+    /// wiped and added again within one term, so such a reply says nothing about its log. Once it has caught up, it has every
+    /// entry that an old reply can name.
+    pub(super) fn predates_catch_up(&self, follower: ActorId, round: u64) -> bool {
+        let Role::Leader(leader) = &self.role else { return false };
+        leader.joining.is_some_and(|joining| joining.node == follower) && round < self.first_catch_up_round
     }
 
     fn remove_server(&mut self, node: ActorId, context: &mut Context<'_>) -> AdminResult {

@@ -70,7 +70,7 @@ impl RaftNode {
         context: &mut Context<'_>,
     ) {
         match *body {
-            InstallSnapshot { round, .. } => self.reject_stale_snapshot(from, round, context),
+            InstallSnapshot { .. } => self.reject_stale_snapshot(from, context),
             // A pre-vote does not update the voter's term, so a valid reply may carry an older one.
             MessageBody::PreVoteReply { about, granted } => {
                 self.on_pre_vote_reply(from, about, granted, context)

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "In Raft, the nodes elect a leader, which replicates its log to the followers and commits an entry from its \
          own term once a majority has stored it. Committed entries survive crashes and partitions, and the cluster stays available \
          while a majority can communicate. etcd, Consul and CockroachDB use Raft.",
-    revision: 3,
+    revision: 4,
     lesson: "lost-write",
     model: "kv",
     version: "term",

@@ -224,6 +224,9 @@ impl RaftNode {
         round: u64,
         context: &mut Context<'_>,
     ) {
+        if self.predates_catch_up(follower, round) {
+            return; // Extension: membership.
+        }
         let last = self.last_log_index();
         self.record_reply(follower, round, context); // Extension: reads.
         let Some(progress) = self.progress_mut(follower) else { return };

@@ -48,6 +48,9 @@ pub struct RaftNode {
     /// With the `blocking_fsync` setting, the fsync that a leader's messages must wait for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) blocking_fsync_id: Option<SyncId>,
+    /// On a leader that is adding a server, the first heartbeat round that it sent to that server.
+    #[serde(skip)]
+    pub(super) first_catch_up_round: u64,
 }
 
 /// A node's role (figure 4), with the state that only that role needs.
@@ -84,6 +87,7 @@ impl RaftNode {
             pending_syncs: VecDeque::new(),
             has_unsynced_writes: false,
             blocking_fsync_id: None,
+            first_catch_up_round: reads::NO_ROUND,
         };
         node.check_recovery(&recovery, context);
         let why = BecameFollowerReason::NodeStarted;
@@ -157,9 +161,9 @@ impl RaftNode {
     fn reject_stale_message(&mut self, from: ActorId, body: &MessageBody, context: &mut Context<'_>) {
         match *body {
             RequestVote { .. } => self.send(from, RequestVoteReply { granted: false }, context),
-            AppendEntries { previous: prev_log, round, .. } => {
+            AppendEntries { previous: prev_log, .. } => {
                 let hint = ConflictHint::end_of(self.log());
-                self.send(from, hint.into_rejection(prev_log.index, round), context);
+                self.send(from, hint.into_rejection(prev_log.index, reads::NO_ROUND), context);
             }
             _ => self.on_stale_extension_message(from, body, context),
         }

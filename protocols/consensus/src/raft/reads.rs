@@ -11,6 +11,10 @@ use super::{ClientResponse, Context, LeaderState, LogIndex, RaftNode, ReadMode, 
 use crate::store::Response;
 use sim::prelude::*;
 
+/// The round in a reply to a request from an earlier term. Rounds restart from 1 in each term, and the reply carries the current
+/// term. If it echoed the request's round and was delayed, it could confirm a read that the sender receives as a later leader.
+pub(super) const NO_ROUND: u64 = 0;
+
 #[derive(Clone, Debug, Serialize)]
 pub struct PendingRead {
     client: ActorId,
@@ -88,9 +92,6 @@ impl RaftNode {
     pub(super) fn record_reply(&mut self, follower: ActorId, round: u64, context: &Context<'_>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(progress) = leader.progress.get_mut(&follower) else { return };
-        // A follower that refuses a request from an earlier term echoes that term's round. If the number is
-        // ahead of this term's, counting it would confirm reads that have not even arrived yet.
-        let round = if round <= leader.round { round } else { 0 };
         progress.record_contact(round, context.monotonic_time());
     }
 

@@ -5,6 +5,7 @@
 
 use super::message::{AppendEntries, AppendEntriesOk, InstallSnapshot};
 use super::node::{ReplicationMode, Role};
+use super::reads::NO_ROUND;
 use super::{Context, DiskRecord, EntryId, Fact, LogIndex, RaftNode, Snapshot, narrate};
 use sim::prelude::*;
 
@@ -68,8 +69,8 @@ impl RaftNode {
     /// Answers InstallSnapshot from an older term (figure 13, step 1). The paper's reply holds nothing but
     /// the current term, which makes the sender step down. Here InstallSnapshot shares its reply with
     /// AppendEntries, so the equivalent is a match up to index 0, which acknowledges nothing.
-    pub(super) fn reject_stale_snapshot(&self, from: ActorId, round: u64, context: &mut Context<'_>) {
-        self.send(from, AppendEntriesOk { index: LogIndex(0), round, idle: false }, context);
+    pub(super) fn reject_stale_snapshot(&self, from: ActorId, context: &mut Context<'_>) {
+        self.send(from, AppendEntriesOk { index: LogIndex(0), round: NO_ROUND, idle: false }, context);
     }
 
     /// Handles InstallSnapshot, which replaces entries that the leader has compacted (§7).

@@ -86,7 +86,7 @@ impl ExportFormat {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "cannot tell the export format from the name “{0}”. Use the extension .svg, .png, .shiviz, .perfetto.json or \
-     .mmd (Mermaid). A simulated run's story can be exported as .md"
+     .mmd (Mermaid). A simulated run's story can be exported as .md, and its program's output as .log"
 )]
 pub struct UnknownFormatError(pub String);
 

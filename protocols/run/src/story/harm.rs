@@ -177,7 +177,7 @@ impl Harm {
             (Some(write), _) => {
                 format!("{}'s “{}” was acknowledged and then lost", write.client, write.label)
             }
-            (None, [request, ..]) if *id == "progress" => format!(
+            (None, [request, ..]) if *id == "progress" && !violation.operations.is_empty() => format!(
                 "{} had no successful response to its request “{}”{} for {}, although {}",
                 request.client,
                 request.label,

@@ -1,5 +1,6 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
+use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
 
 pub(super) const CONSOLE_ROLE: Role = Role::new(RoleCategory::Learner, "console", 0);
@@ -44,10 +45,11 @@ pub enum Fact {
     InService,
     /// A storage server renewed its lease with the response to lookup `number`. `back` is true if it had been out of service.
     #[says(
-        "storage server {me} receives the response to its lookup request {number} and renews its lease{}",
+        "storage server {me} receives the response to its lookup request {} and renews its lease{}",
+        strip_incarnation_bits(*number),
         if *back { ", which puts the server back in service" } else { "" }
     )]
-    #[values(number, u8::from(*back))]
+    #[values(strip_incarnation_bits(*number), u8::from(*back))]
     #[role(if *back { IN_SERVICE_ROLE } else { return None })]
     #[matters(*back)]
     Leased { number: u64, back: bool },
@@ -55,12 +57,12 @@ pub enum Fact {
     #[role(OUT_OF_SERVICE_ROLE)]
     OutOfService,
     /// A storage server sent the lookup with ID `number` to index server `node`, after `tries` consecutive timeouts.
-    #[says("storage server {me} sends lookup request {number} to index server {node}{after_timeouts}", after_timeouts = timeout_count_suffix(*tries))]
+    #[says("storage server {me} sends lookup request {} to index server {node}{}", strip_incarnation_bits(*number), timeout_count_suffix(*tries))]
     #[matters(*tries > 0)]
     Asks { node: ActorId, number: u64, tries: u64 },
     #[says("storage server {me} serves client {client}")]
     Served { client: ActorId },
-    #[says("storage server {me} discards index server {node}'s late response to lookup request {number}")]
+    #[says("storage server {me} discards index server {node}'s late response to lookup request {}", strip_incarnation_bits(*number))]
     #[matters]
     Late { node: ActorId, number: u64 },
     #[says("client {me} sends a request to storage server {node}")]

@@ -1,5 +1,6 @@
 //! The lab's messages (lookups, restart commands, status reports and client requests) and its durable state.
 
+use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
@@ -7,12 +8,12 @@ use sim::prelude::*;
 pub enum Message {
     /// A lookup: a storage server asks an index server for the membership data that it needs in order to serve clients. `number`
     /// is the lookup ID, which the response repeats.
-    #[says("lookup {number}")]
-    #[detail("lookup request {number} asks the index for the storage server's membership data")]
+    #[says("lookup {}", strip_incarnation_bits(*number))]
+    #[detail("lookup request {} asks the index for the storage server's membership data", strip_incarnation_bits(*number))]
     #[asks]
     Ask { number: u64 },
-    #[says("result {number}")]
-    #[detail("response to lookup request {number}, with the storage server's membership data")]
+    #[says("result {}", strip_incarnation_bits(*number))]
+    #[detail("response to lookup request {}, with the storage server's membership data", strip_incarnation_bits(*number))]
     #[bytes(4_000)]
     Answer { number: u64 },
     /// The operator console tells an index server to restart. `order` is the command's sequence number.

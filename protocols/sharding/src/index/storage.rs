@@ -51,7 +51,9 @@ impl StorageServer {
     /// Starts the server. At the start of a run it holds a lease and first renews it at a random time. After a crash it has none.
     pub fn start(incarnation: u32, context: &mut Context<'_>) -> Self {
         let Settings { on_path, lease, .. } = *context.settings();
-        let mut storage = Self { uses_lookup_per_request: on_path, ..Self::default() };
+        // A response can outlive a crash, so each incarnation has its own range of lookup IDs.
+        let last_lookup_id = u64::from(incarnation) << 32;
+        let mut storage = Self { uses_lookup_per_request: on_path, last_lookup_id, ..Self::default() };
         if on_path {
             context.report_fact(Fact::InService);
         } else if incarnation == 0 {
@@ -155,12 +157,13 @@ impl StorageServer {
         let (now, lease) = (context.monotonic_time(), context.settings().lease);
         let is_current = |asked: &Time| number == self.last_lookup_id && now < *asked + lease;
         let Some(asked) = self.pending_lookup_sent_at.filter(is_current) else {
+            let shown = sim::kit::strip_incarnation_bits(number);
             if self.last_successful_lookup_id == number {
                 return context
-                    .rule("lease", || format!("ignores a duplicate response to lookup request {number}"));
+                    .rule("lease", || format!("ignores a duplicate response to lookup request {shown}"));
             }
             context.rule("lease", || {
-                format!("discards {from}'s response, because lookup {number} has already timed out")
+                format!("discards {from}'s response, because lookup {shown} has already timed out")
             });
             return context.report_fact(Fact::Late { node: from, number });
         };

@@ -1,6 +1,7 @@
 //! Tells Python from Rhai by the source alone, because a link or a pasted program has no file name.
 
 use super::{TokenKind, first_token, string_literal_len};
+use std::borrow::Cow;
 use std::ops::Range;
 
 /// The language of a learner's program.
@@ -25,6 +26,7 @@ impl Language {
     /// Every Rhai program has an `fn` and every Python program a `class`, so the first of those decides. The comments and strings
     /// of both languages are skipped. In an unfinished program, other keywords decide, and failing that, the style of comment.
     pub fn detect(source: &str) -> Option<Self> {
+        let source = &*without_markdown_fence(source);
         let (mut by_keyword, mut by_comment) = (None, None);
         let (mut rest, mut starts_line) = (source.trim_start_matches('\u{feff}').trim_start(), true);
         while !rest.is_empty() {
@@ -90,6 +92,26 @@ impl Language {
             Some((from - length..from, kind))
         })
     }
+}
+
+/// Blanks the fence lines of a program that was copied from Markdown together with them. Line numbers stay the same.
+pub fn without_markdown_fence(source: &str) -> Cow<'_, str> {
+    const FENCES: [&str; 2] = ["```", "~~~"];
+    let is_fence = |line: &str| FENCES.iter().any(|fence| line.trim_start().starts_with(fence));
+    let mut lines = source.trim_start_matches('\u{feff}').trim().lines();
+    let [has_opening, has_closing] = [lines.next(), lines.next_back()].map(|line| line.is_some_and(is_fence));
+    if !has_opening && !has_closing {
+        return source.into();
+    }
+    let mut lines: Vec<&str> = source.trim_start_matches('\u{feff}').split('\n').collect();
+    let is_filled = |line: &&str| !line.trim().is_empty();
+    let ends = [lines.iter().position(is_filled), lines.iter().rposition(is_filled)];
+    for index in ends.into_iter().flatten() {
+        if is_fence(lines[index]) {
+            lines[index] = "";
+        }
+    }
+    lines.join("\n").into()
 }
 
 /// The byte length of the Rhai block comment at the start of `text`. Such comments can be nested.

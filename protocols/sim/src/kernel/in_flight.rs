@@ -34,6 +34,7 @@ pub(crate) struct InFlightMessage {
     pub from: ActorIndex,
     pub to: ActorIndex,
     pub kind: &'static str,
+    pub subtype: Option<SubtypeHash>,
     pub is_request: bool,
     pub is_background_traffic: bool,
     pub size_bytes: u32,
@@ -134,7 +135,22 @@ impl InFlightMessages {
     }
 }
 
+/// The hash of a [`Message::subtype`](crate::Message::subtype).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SubtypeHash(std::num::NonZeroU32);
+
+impl SubtypeHash {
+    pub fn of(name: &str) -> Self {
+        Self(std::num::NonZeroU32::MIN | crate::digest::hash_of(name) as u32)
+    }
+}
+
 impl InFlightMessage {
+    /// Whether a command that selects messages by `name` applies to this one.
+    pub fn is_named(&self, name: &str) -> bool {
+        name == self.kind || self.subtype.is_some_and(|subtype| subtype == SubtypeHash::of(name))
+    }
+
     /// Returns the event queue key for this message's arrival, given the raw actor IDs of its sender and receiver.
     #[inline]
     pub fn arrival_queue_key(&self, raw_sender_id: u16, raw_receiver_id: u16) -> EventQueueKey {

@@ -93,6 +93,8 @@ pub(crate) struct LinkTable {
     pub inter_site_latencies: Arc<[Span]>,
     pub partitions: Vec<Partition>,
     pub pending_message_drops: Vec<PendingMessageDrops>,
+    /// Whether a `drop next` has dropped its last message during the current event, which may have ended the last fault.
+    pub has_spent_drop: bool,
 }
 
 impl LinkTable {
@@ -105,6 +107,7 @@ impl LinkTable {
             inter_site_latencies: Arc::default(),
             partitions: Vec::new(),
             pending_message_drops: Vec::new(),
+            has_spent_drop: false,
         }
     }
 

@@ -52,7 +52,7 @@ impl Kernel {
             flight.stage != DeliveryStage::QueuedAtReceiver
                 && from.is_none_or(|from| from == Some(flight.from))
                 && to.is_none_or(|to| to == Some(flight.to))
-                && selector.kind.as_deref().is_none_or(|kind| kind == flight.kind)
+                && selector.kind.as_deref().is_none_or(|kind| flight.is_named(kind))
         };
         let mut fitting = self.in_flight_messages.matching_handles(fits);
         let nth = selector.number.max(1) as usize - 1;

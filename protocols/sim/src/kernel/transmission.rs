@@ -1,6 +1,6 @@
 //! Message transmission: sending, sampling latency and loss, and delivery.
 
-use super::in_flight::{DeliveryStage, InFlightMessage, PlannedDeliveryOutcome};
+use super::in_flight::{DeliveryStage, InFlightMessage, PlannedDeliveryOutcome, SubtypeHash};
 use super::links::PendingMessageDrops;
 use super::queue::ScheduledEvent;
 use super::state::QueuedActorInput;
@@ -19,6 +19,7 @@ pub(crate) struct OutgoingMessage {
     pub from: ActorIndex,
     pub to: ActorIndex,
     pub kind: &'static str,
+    pub subtype: Option<SubtypeHash>,
     pub is_request: bool,
     pub is_routine: bool,
     pub size_bytes: u32,
@@ -51,6 +52,7 @@ impl Kernel {
             from: out.from,
             to: out.to,
             kind: out.kind,
+            subtype: out.subtype,
             is_request: out.is_request,
             is_background_traffic: out.is_routine,
             size_bytes: out.size_bytes,
@@ -273,12 +275,13 @@ impl Kernel {
         let matches = |drop: &PendingMessageDrops| {
             drop.from.is_none_or(|from| from == flight.from)
                 && drop.to.is_none_or(|to| to == flight.to)
-                && drop.message_kind.as_deref().is_none_or(|kind| kind == flight.kind)
+                && drop.message_kind.as_deref().is_none_or(|kind| flight.is_named(kind))
         };
         if let Some(handle) = self.links.pending_message_drops.iter().position(matches) {
             self.links.pending_message_drops[handle].drops_remaining -= 1;
             if self.links.pending_message_drops[handle].drops_remaining == 0 {
                 self.links.pending_message_drops.remove(handle);
+                self.links.has_spent_drop = true;
             }
             return PlannedDeliveryOutcome::DroppedByCommand;
         }

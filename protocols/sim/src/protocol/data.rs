@@ -36,6 +36,12 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
         0
     }
 
+    /// A more specific name than its kind, by which a command can also select this message.
+    #[doc(hidden)]
+    fn subtype(&self) -> Option<&str> {
+        None
+    }
+
     /// Whether this is background traffic, such as an empty heartbeat, which is drawn fainter.
     fn routine(&self) -> bool {
         false

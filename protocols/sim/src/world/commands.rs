@@ -2,7 +2,7 @@
 
 use super::World;
 use crate::Time;
-use crate::command::{ActorSelector, Command, MessageSelector, built_in_program_refusal};
+use crate::command::{ActorSelector, Command, LinkSelector, MessageSelector, built_in_program_refusal};
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
 use crate::kernel::faults::ProtocolDependentEffect;
@@ -82,9 +82,26 @@ impl<P: Protocol> World<P> {
                 for effect in effects {
                     self.apply_command_effect(effect, event, recorder);
                 }
-                done
+                done || self.try_release_as_request(other, event, recorder)
             }
         }
+    }
+
+    /// Carries out `release c1` as the lab's request of that name, if it has one. The parser cannot tell that request from the
+    /// command that releases held messages.
+    fn try_release_as_request(
+        &mut self,
+        command: &Command,
+        event: EventId,
+        recorder: &mut TraceRecorder<'_>,
+    ) -> bool {
+        let Command::Release(LinkSelector::Of(who @ ActorSelector::Actor(actor))) = command else {
+            return false;
+        };
+        let request = Command::Verb { verb: "release".into(), who: who.clone(), words: Default::default() };
+        actor.is_client()
+            && crate::command::validate_command::<P>(&request, &self.parameters).is_ok()
+            && self.try_execute_resolved_command(&request, event, recorder)
     }
 
     fn apply_command_effect(

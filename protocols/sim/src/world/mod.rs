@@ -170,7 +170,17 @@ impl<P: Protocol> World<P> {
                 }
             }
         }
+        if self.kernel.links.has_spent_drop {
+            self.end_spent_drop(recorder);
+        }
         None
+    }
+
+    #[cold]
+    fn end_spent_drop(&mut self, recorder: &mut TraceRecorder<'_>) {
+        self.kernel.links.has_spent_drop = false;
+        self.mark_healed_if_faults_ended(EventId(self.kernel.event_count().0.saturating_sub(1)), recorder);
+        self.report_majority();
     }
 
     /// Starts an actor, either for the first time or by recovering from its disk.

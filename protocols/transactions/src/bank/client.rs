@@ -142,6 +142,8 @@ impl<B: Bank> Requests for BankCustomer<B> {
                 let known = client.memory.incarnation_by_server.entry(from).or_insert(1);
                 if *life > *known && asked == from {
                     *known = *life;
+                    // The new incarnation may commit the request, so a late refusal from the old one must not count.
+                    client.renumber_outstanding_request();
                     client.send_outstanding_request(false, context);
                 }
                 return;

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "In two-phase commit, a coordinator asks every participant to prepare and commits only if all \
          of them vote yes. A participant that has voted yes is in doubt, and must hold its locks until \
          it learns the decision. This lab uses presumed abort, as IBM's R* and XA transactions do.",
-    revision: 3,
+    revision: 4,
     lesson: "coordinator-gone",
     model: "bank",
     version: "",

@@ -75,7 +75,11 @@ impl Lab for Algorithm {
 
     fn setting_warnings(&self, parameters: &Parameters) -> Vec<String> {
         let settings = Settings::of(parameters);
-        Vec::from_iter(settings.program.get().ok().and_then(|program| program.drawing.as_ref()?.warning()))
+        let drawing = settings.program.get().ok().and_then(|program| program.drawing.as_ref()?.warning());
+        let unchecked = self.unchecked_guarantees().map(|id| {
+            format!("The guarantee “{id}” may never be checked, because the workload does not contain that ID. Check its spelling.")
+        });
+        drawing.into_iter().chain(unchecked).collect()
     }
 
     fn arrangement(&self, parameters: &Parameters) -> ClusterLayout {

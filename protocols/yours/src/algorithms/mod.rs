@@ -24,6 +24,9 @@ use std::sync::{OnceLock, PoisonError, RwLock};
 /// The [family](LabDescription::family) of every algorithm.
 pub const FAMILY: &str = "textbook";
 
+/// Two IDs of guarantees that differ by at most this many edits are taken to mean the same one.
+const MAX_TYPO_EDITS: usize = 2;
+
 /// Every algorithm that has been loaded, so that a run's parameters can be traced back to theirs.
 static LOADED: RwLock<Vec<&'static Algorithm>> = RwLock::new(Vec::new());
 
@@ -95,6 +98,32 @@ impl Algorithm {
     pub(crate) fn of(parameters: &Parameters) -> Option<&'static Self> {
         let loaded = LOADED.read().unwrap_or_else(PoisonError::into_inner);
         loaded.iter().copied().find(|algorithm| std::ptr::eq(algorithm.parameters, parameters.specs()))
+    }
+
+    /// The declared guarantees that no history checker knows and neither the workload nor the program names, so that nothing can violate them.
+    fn unchecked_guarantees(&self) -> impl Iterator<Item = &'static str> {
+        let Files { program, workload, .. } = self.files;
+        let has_standard_history = self.header.has_standard_history;
+        let is_named = move |id: &str| {
+            has_standard_history && id.parse::<check::names::Guarantee>().is_ok()
+                || [format!("\"{id}\""), format!("'{id}'")].iter().any(|literal| workload.contains(literal))
+                || program.contains(&format!("def {}(", id.replace('-', "_")))
+        };
+        self.header.guarantees.iter().map(|guarantee| guarantee.id).filter(move |id| !is_named(id))
+    }
+
+    /// Decides whether to ignore the workload's report on a guarantee that the definition does not declare. Algorithms that share
+    /// a workload need not all have the same guarantees, but a misspelt ID must not make a guarantee hold forever.
+    fn check_undeclared(&self, id: &str) -> Result<(), String> {
+        let declared = self.header.guarantees.iter().map(|guarantee| guarantee.id);
+        let is_typo = |declared: &&str| strsim::osa_distance(declared, id) <= MAX_TYPO_EDITS;
+        match declared.into_iter().find(is_typo).or_else(|| self.unchecked_guarantees().next()) {
+            Some(meant) => Err(format!(
+                "the workload reports a violation of “{}”, but the definition declares “{meant}”. Use the same ID in both",
+                shorten::to_fit(id, 60)
+            )),
+            None => Ok(()),
+        }
     }
 
     fn program(&self) -> Arc<Result<Program, ProgramError>> {

@@ -130,9 +130,9 @@ impl AlgorithmMonitor {
         for violation in violations.as_array().into_iter().flatten() {
             let [guarantee, sentence] =
                 [0, 1].map(|index: usize| violation[index].as_str().unwrap_or_default());
-            // Algorithms that share a workload need not all have the same guarantees.
-            if let Some(index) = self.index_of(guarantee) {
-                report.violation(index, sentence.to_owned());
+            match self.index_of(guarantee) {
+                Some(index) => report.violation(index, sentence.to_owned()),
+                None => self.configured.algorithm.check_undeclared(guarantee)?,
             }
         }
         // Ticks after a run's last event can be ahead of a command that is added later.

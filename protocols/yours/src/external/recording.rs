@@ -21,8 +21,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The maximum size of an encoded recording, in bytes. It leaves room for the run's commands within the 256 kB that a run file
-/// may have.
+/// The maximum size of an encoded recording, in bytes. It leaves room for the run's commands within the limit on a run
+/// file.
 pub const MAX_RECORDING_BYTES: usize = 224 * 1024;
 /// The maximum size of a recording's uncompressed text, in bytes. It bounds the memory that opening a file can use.
 const MAX_UNCOMPRESSED_BYTES: usize = 16 << 20;

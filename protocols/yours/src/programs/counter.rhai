@@ -6,11 +6,11 @@ fn start(disk) {
     for node in nodes() {
         this.sums[node] = #{ changes: 0, sum: 0 };
     }
-    if disk.mine != () {
-        this.sums[me()] = disk.mine;
+    if disk.state != () {
+        this.sums[me()] = disk.state.mine;
     }
     // The latest request ID from each client, so that a duplicated request counts only once.
-    this.last = disk.last ?? #{};
+    this.last = disk.state?.last ?? #{};
     set_timer("gossip", 100);
 }
 
@@ -22,8 +22,8 @@ fn request(r) {
             mine.changes += 1;
             mine.sum += r.delta;
             this.sums[me()] = mine;
-            write("mine", mine);
-            write("last", this.last);
+            // One write stores both, so that a crash cannot separate them.
+            write("state", #{ mine: mine, last: this.last });
             flush();
         }
         reply(r);

@@ -1,8 +1,8 @@
 // A central lock service. n1 stores the current holder on disk, and the other nodes forward requests to n1.
 
 fn start(disk) {
-    this.holder = disk.holder;
-    this.last = disk.last ?? #{};
+    this.holder = disk.state?.holder;
+    this.last = disk.state?.last ?? #{};
 }
 
 fn request(r) {
@@ -24,6 +24,7 @@ fn serve(r) {
     this.last[r.src] = r.msg_id;
     if r.type == "acquire" {
         if this.holder != () && this.holder != r.src {
+            this.save();
             fail(r, 11, `${this.holder} holds it`);
             return;
         }
@@ -31,8 +32,12 @@ fn serve(r) {
     } else if this.holder == r.src {
         this.holder = ();
     }
-    write("holder", this.holder);
-    write("last", this.last);
-    flush();
+    this.save();
     reply(r);
+}
+
+// One write stores both values, so that a crash cannot separate them.
+fn save() {
+    write("state", #{ holder: this.holder, last: this.last });
+    flush();
 }

@@ -1,9 +1,9 @@
 // A key-value store that is linearizable because n1 holds the only copy. The other nodes forward requests to n1.
 
 fn start(disk) {
-    this.values = disk.values ?? #{};
+    this.values = disk.state?.values ?? #{};
     // The latest request ID from each client, so that a duplicated request is applied only once.
-    this.last = disk.last ?? #{};
+    this.last = disk.state?.last ?? #{};
 }
 
 fn request(r) {
@@ -31,14 +31,19 @@ fn serve(r) {
             return;
         }
         "cas" if now != r.from => {
+            this.save();
             fail(r, 22, `it holds ${now}, not ${r.from}`);
             return;
         }
         "cas" => this.values[key] = r.to,
         _ => this.values[key] = r.value,
     }
-    write("values", this.values);
-    write("last", this.last);
-    flush();
+    this.save();
     reply(r);
+}
+
+// One write stores both maps, so that a crash cannot separate them.
+fn save() {
+    write("state", #{ values: this.values, last: this.last });
+    flush();
 }

@@ -51,6 +51,10 @@ impl Host for PythonHost<'_> {
         self.context.draw.random()
     }
 
+    fn wall_clock_ms(&self) -> i64 {
+        self.clocks.wall_ms
+    }
+
     fn call(
         &mut self,
         machine: &mut Machine,

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 __all__ = [
     "me", "nodes", "others", "send", "reply", "fail", "set_timer", "cancel_timer",
     "write", "disk_append", "disk_truncate", "flush", "now", "wall_clock", "log",
-    "rpc", "RpcError", "sleep", "spawn", "gather", "invariant",
+    "rpc", "RpcError", "sleep", "spawn", "gather", "CancelledError", "invariant",
 ]  # fmt: skip
 
 
@@ -111,6 +111,10 @@ class RpcError(Exception):
         self.text = text
 
 
+class CancelledError(BaseException):
+    """Raised inside a task that has been cancelled, and by awaiting that task."""
+
+
 def rpc(dest: str, body: dict[str, Any], timeout_ms: float = 1000) -> Awaitable[dict[str, Any]]:
     """Sends a request at once. Awaiting the result gives the response, or raises TimeoutError or RpcError."""
     global _last_rpc_id
@@ -131,7 +135,7 @@ def sleep(ms: float) -> Awaitable[None]:
     return alarm
 
 
-def spawn(coroutine: Awaitable[Any]) -> Awaitable[Any]:
+def spawn(coroutine: Awaitable[Any]) -> _Future:
     """Runs a coroutine in the background. If it raises an exception while nothing awaits it, the node stops."""
     return _as_future(coroutine)
 
@@ -145,12 +149,12 @@ def gather(*awaitables: Awaitable[Any], return_exceptions: bool = False) -> Awai
     def collect(part: _Future) -> None:
         nonlocal remaining
         remaining -= 1
-        if whole.done:
+        if whole.is_done:
             return
         if part.error is not None and not return_exceptions:
             whole.finish(error=part.error)
         elif remaining == 0:
-            whole.finish([it.result if it.error is None else it.error for it in parts])
+            whole.finish([it.value if it.error is None else it.error for it in parts])
 
     for part in parts:
         part.when_done(collect)
@@ -179,43 +183,90 @@ class _Future:
     """A result that may not be known yet."""
 
     def __init__(self) -> None:
-        self.done = False
-        self.result: Any = None
-        self.error: Exception | None = None
+        self.is_done = False
+        self.value: Any = None
+        self.error: BaseException | None = None
         self.callbacks: list[Callable[[_Future], None]] = []
 
-    def finish(self, result: Any = None, error: Exception | None = None) -> None:
-        self.done, self.result, self.error = True, result, error
-        _ready.extend([(callback, self) for callback in self.callbacks])
-        self.callbacks = []
+    def done(self) -> bool:
+        return self.is_done
+
+    def cancelled(self) -> bool:
+        return isinstance(self.error, CancelledError)
+
+    def cancel(self) -> bool:
+        """Returns False if it is too late."""
+        was_pending = not self.is_done
+        self.finish(error=CancelledError())
+        return was_pending
+
+    def result(self) -> Any:
+        if not self.is_done:
+            raise RuntimeError("the task has no result yet. Await it, or check done() first")
+        if self.error is not None:
+            raise self.error
+        return self.value
+
+    def finish(self, value: Any = None, error: BaseException | None = None) -> None:
+        if not self.is_done:
+            self.is_done, self.value, self.error = True, value, error
+            _ready.extend([(callback, self) for callback in self.callbacks])
+            self.callbacks = []
 
     def when_done(self, callback: Callable[[_Future], None]) -> None:
-        if self.done:
+        if self.is_done:
             _ready.append((callback, self))
         else:
             self.callbacks.append(callback)
 
     def __await__(self) -> Generator[_Future, None, Any]:
-        if not self.done:
+        if not self.is_done:
             yield self
         if self.error is not None:
             raise self.error
-        return self.result
+        return self.value
 
 
 class _Task(_Future):
     """A running coroutine."""
 
+    must_cancel = False
+
     def __init__(self, coroutine: Coroutine[_Future, None, Any]) -> None:
         super().__init__()
         self.coroutine = coroutine
+        self.awaited: _Future | None = self
         _ready.append((self.resume, self))
 
-    def resume(self, _: _Future) -> None:
+    def cancel(self) -> bool:
+        """Raises CancelledError where the coroutine is waiting, once the current handler returns or waits."""
+        if self.is_done:
+            return False
+        awaited, self.must_cancel = self.awaited, True
+        if awaited is not None and awaited is not self:
+            self.awaited = self
+            _ready.append((self.resume, self))
+            if isinstance(awaited, _Task):
+                awaited.cancel()
+        return True
+
+    def resume(self, awaited: _Future) -> None:
+        if awaited is not self.awaited:
+            return  # The task was cancelled while it waited for this.
+        self.awaited = None
         try:
-            self.coroutine.send(None).when_done(self.resume)
+            if self.must_cancel:
+                self.must_cancel = False
+                self.awaited = self.coroutine.throw(CancelledError())
+            else:
+                self.awaited = self.coroutine.send(None)
+            self.awaited.when_done(self.resume)
+            if self.must_cancel:
+                self.cancel()  # The coroutine has cancelled its own task.
         except StopIteration as end:
             self.finish(end.value)
+        except CancelledError as error:
+            self.finish(error=error)
         except Exception as error:
             if not self.callbacks:
                 raise
@@ -481,13 +532,14 @@ class _Process:
     def deliver(self, message: dict[str, Any]) -> None:
         if not message["src"].startswith("c"):
             _on_message(message)
-        elif message["type"] == "topology":
+        elif message["type"] == "topology" and not _expects_topology:
             self.reply(message, {})
         else:
             _on_request(message)
 
 
 _process: _Process | None = None
+_expects_topology = False
 
 
 def _host(name: str, *arguments: object) -> Any:
@@ -531,11 +583,14 @@ def _serve(node_class: type, disk_folder: Path | None) -> None:
 
 
 def _main(arguments: list[str]) -> None:
+    global _expects_topology
     if len(arguments) not in (1, 2) or not Path(arguments[0]).is_file():
         sys.exit("usage: python3 potholes.py node.py [DISK_FOLDER]")
     sys.stdout = sys.stderr  # Standard output carries the messages.
     sys.modules["potholes"] = sys.modules[__name__]
     _add_builtins(sys.modules[__name__])
+    source = Path(arguments[0]).read_bytes()
+    _expects_topology = b'"topology"' in source or b"'topology'" in source
     program = runpy.run_path(arguments[0], run_name="node")
     if "Node" not in program:
         sys.exit(f"{arguments[0]} has no class Node")

@@ -83,7 +83,7 @@ def is_overdue(since: int) -> bool:
 
 
 def violation(guarantee: str, sentence: str) -> None:
-    """Reports that a guarantee is violated. A guarantee that the algorithm does not declare is ignored."""
+    """Reports that a guarantee is violated. One that the algorithm does not declare is ignored, unless it looks like a typo."""
     _violations.append((guarantee, sentence[:_MAX_SENTENCE_CHARS]))
 
 

@@ -194,7 +194,7 @@ func (w *Watcher) interpret(values inspect.Values) state {
 func (w *Watcher) notice(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(w.notices, text) {
 		w.notices = append(w.notices, text)
-		w.printLine("Adapter: " + text)
+		w.printLine("notice: " + text)
 	}
 }
 
