@@ -24,6 +24,7 @@ pub enum Access {
 
 /// The instructions that are frequent or that change the flow of control.
 #[derive(Clone, Copy, Debug)]
+#[repr(u8)]
 pub enum Op {
     Constant(Value),
     Pop,
@@ -76,6 +77,12 @@ pub enum Op {
     Yield,
     /// `iterator, sent → result`. Repeats itself for as long as the iterator yields.
     Delegate,
+    /// Stands for a `LoadLocal` that is followed by `LoadAttribute`.
+    LoadLocalAttribute(Slot, Name),
+    /// Stands for a `LoadLocal` that is followed by a constant string and `LoadItem`.
+    LoadLocalItem(Slot, Name),
+    /// Stands for a `Compare` that is followed by `JumpIf`.
+    CompareAndJumpIf(Relation, bool, Label),
     Other(OtherOp),
 }
 
@@ -196,6 +203,8 @@ pub struct Code {
     pub is_generator: bool,
     pub is_async: bool,
     pub signature: Signature,
+    /// The number of parameters, if a call with that many positional arguments needs nothing but a new frame.
+    pub plain_parameters: Option<usize>,
     pub ops: Vec<Op>,
     /// The source line of each instruction.
     pub lines: Vec<u32>,

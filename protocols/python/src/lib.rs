@@ -14,6 +14,7 @@ mod library;
 mod limits;
 mod machine;
 mod names;
+mod packet;
 mod parcel;
 mod program;
 mod syntax;
@@ -27,6 +28,8 @@ pub use {
     heap::Value,
     limits::{Limits, Usage},
     machine::{Host, Location, Machine},
+    names::Key,
+    packet::Packet,
     parcel::Parcel,
     program::{Module, Program},
     view::View,

@@ -74,6 +74,11 @@ impl Meter {
     }
 
     #[inline(always)]
+    pub fn steps_left(&self) -> u64 {
+        self.stop_after.saturating_sub(self.steps)
+    }
+
+    #[inline(always)]
     pub fn record_steps(&mut self, steps: u64) {
         self.steps = self.steps.saturating_add(steps);
     }

@@ -10,7 +10,7 @@ use crate::limits::{DEFAULT_RECURSION_LIMIT, Limits, MAX_INT_DIGITS, Meter, Usag
 use crate::names::name;
 use crate::program::Program;
 use crate::types;
-use crate::vm::Vm;
+use crate::vm::{Stack, Vm};
 
 /// Garbage is collected once this much has been allocated, or twice what is live if that is more.
 const MIN_BYTES_BETWEEN_COLLECTIONS: u64 = 128 << 10;
@@ -64,6 +64,17 @@ impl Host for Detached {
     }
 }
 
+/// What one call leaves for the next: an empty stack, and a reference to the program, whose count threads would otherwise
+/// contend for. A clone starts without them.
+#[derive(Debug, Default)]
+struct Spare(Option<(Program, Stack)>);
+
+impl Clone for Spare {
+    fn clone(&self) -> Self {
+        Self(None)
+    }
+}
+
 /// A running program. Between events, a clone shares almost all of its memory with the original.
 #[derive(Clone, Debug)]
 pub struct Machine {
@@ -80,6 +91,7 @@ pub struct Machine {
     uncollected_bytes: u64,
     /// The part of this event's allocations that `end_event` has already counted.
     counted_bytes: u64,
+    spare: Spare,
 }
 
 impl Machine {
@@ -99,13 +111,19 @@ impl Machine {
             live_bytes: 0,
             uncollected_bytes: 0,
             counted_bytes: 0,
+            spare: Spare::default(),
         }
     }
 
     fn run(&mut self, host: &mut dyn Host, task: &dyn Fn(&mut Vm) -> Outcome) -> Result<Value, Error> {
-        let program = self.program.clone();
-        let mut vm = Vm::new(&program.0, self, host);
-        task(&mut vm).and_then(|value| vm.charge(0).map(|()| value)).map_err(|fault| vm.report(*fault))
+        let Spare(spare) = std::mem::take(&mut self.spare);
+        let (program, stack) = spare.unwrap_or_else(|| (self.program.clone(), Stack::default()));
+        let mut vm = Vm::new(&program.0, self, host, stack);
+        let result =
+            task(&mut vm).and_then(|value| vm.charge(0).map(|()| value)).map_err(|fault| vm.report(*fault));
+        let stack = vm.into_stack();
+        self.spare = Spare(Some((program, stack)));
+        result
     }
 
     /// Runs every module, and the learner's file as the module `name`. What they leave reachable stays valid in every clone.
@@ -141,7 +159,7 @@ impl Machine {
             self.live_bytes = self.heap.arena.collect(&[roots, &[self.builtins, self.modules]].concat());
             self.uncollected_bytes = 0;
         }
-        self.heap.arena.seal();
+
         self.check_live_bytes(self.live_bytes)
     }
 
@@ -192,9 +210,12 @@ impl Machine {
     /// Builds a value and checks the limits.
     pub(crate) fn build(&mut self, build: impl FnOnce(&mut Heap) -> Outcome) -> Result<Value, Error> {
         let built = build(&mut self.heap).and_then(|value| self.heap.meter.charge(0).map(|()| value));
-        built.map_err(|fault| Vm::new(&self.program.clone().0, self, &mut Detached).report(*fault))
+        built.map_err(|fault| {
+            Vm::new(&self.program.clone().0, self, &mut Detached, Stack::default()).report(*fault)
+        })
     }
 
+    #[inline]
     pub fn charge_steps(&mut self, steps: u64) -> Result<(), Error> {
         self.build(|heap| heap.meter.charge(steps).map(|()| Value::None)).map(drop)
     }

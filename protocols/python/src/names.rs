@@ -83,17 +83,37 @@ pub const fn hash_bytes(mut bytes: &[u8]) -> u32 {
     ((hash ^ (hash >> 32)).wrapping_mul(MULTIPLIER) >> 32) as u32
 }
 
+/// The name of an attribute that the embedder often reads, with its hash.
+#[derive(Clone, Copy, Debug)]
+pub struct Key<'a> {
+    pub(crate) text: &'a str,
+    pub(crate) hash: u32,
+}
+
+impl<'a> Key<'a> {
+    pub const fn new(text: &'a str) -> Self {
+        Self { text, hash: hash_bytes(text.as_bytes()) }
+    }
+}
+
 #[derive(Debug)]
 pub struct Interner {
     pub texts: Vec<Arc<str>>,
     names: BTreeMap<Arc<str>, Name>,
     /// The first name with each value of the low bits of the hash.
     cache: Vec<Option<Name>>,
+    /// The position of each text in sorted order, once [`Interner::finish`] has been called.
+    ranks: Vec<u32>,
 }
 
 impl Interner {
     pub fn new() -> Self {
-        let mut interner = Self { texts: Vec::new(), names: BTreeMap::new(), cache: vec![None; CACHE_SLOTS] };
+        let mut interner = Self {
+            texts: Vec::new(),
+            names: BTreeMap::new(),
+            cache: vec![None; CACHE_SLOTS],
+            ranks: Vec::new(),
+        };
         for character in '\0'..='\x7f' {
             interner.intern(character.encode_utf8(&mut [0]));
         }
@@ -118,6 +138,32 @@ impl Interner {
             self.cache[name.hash as usize % CACHE_SLOTS].get_or_insert(name);
             name
         })
+    }
+
+    pub fn finish(&mut self) {
+        self.ranks = vec![0; self.texts.len()];
+        for (rank, name) in (0..).zip(self.names.values()) {
+            self.ranks[name.handle.index() - FIRST_CHARACTER] = rank;
+        }
+    }
+
+    #[inline]
+    pub fn rank(&self, handle: Handle) -> Option<u32> {
+        self.ranks.get(handle.index().wrapping_sub(FIRST_CHARACTER)).copied()
+    }
+
+    #[inline]
+    pub fn contains(&self, handle: Handle) -> bool {
+        self.text_at(handle).is_some()
+    }
+
+    #[inline]
+    pub fn text_at(&self, handle: Handle) -> Option<&str> {
+        self.texts.get(handle.index().wrapping_sub(FIRST_CHARACTER)).map(|text| &**text)
+    }
+
+    pub fn name_at(&self, handle: Handle) -> Option<Name> {
+        self.text_at(handle).map(|text| Name { handle, hash: hash_bytes(text.as_bytes()) })
     }
 
     /// The text of a name that this interner returned.

@@ -67,6 +67,7 @@ impl Program {
                 compiled.modules.push(module);
             }
         }
+        compiled.names.finish();
         Ok(Self(Arc::new(compiled)))
     }
 }
@@ -82,6 +83,7 @@ impl Compiled {
         Ok((self.names.intern(module.name), code))
     }
 
+    #[inline]
     pub fn code(&self, id: CodeId) -> &Code {
         &self.codes[id.0 as usize]
     }

@@ -2,6 +2,7 @@
 
 use crate::heap::{Object, Value};
 use crate::machine::Machine;
+use crate::names::Key;
 
 /// One level of a value. An instance of a subclass of a built-in class is viewed as the built-in.
 #[derive(Clone, Debug, PartialEq)]
@@ -43,7 +44,7 @@ pub enum View<'a> {
 
 impl Machine {
     pub fn global(&self, module: &str, name: &str) -> Option<Value> {
-        self.own_attribute(self.heap.lookup_text(self.modules, module)?, name)
+        self.own_attribute(self.heap.lookup_text(self.modules, module)?, Key::new(name))
     }
 
     pub fn globals(&self, module: &str) -> Vec<(&str, Value)> {
@@ -52,14 +53,23 @@ impl Machine {
 
     /// Looks in the object, and then in its class and the bases. Methods and properties are returned unbound.
     pub fn attribute(&self, object: Value, name: &str) -> Option<Value> {
+        self.attribute_by_key(object, Key::new(name))
+    }
+
+    pub fn attribute_by_key(&self, object: Value, name: Key) -> Option<Value> {
         self.own_attribute(object, name).or_else(|| {
             let class = self.heap.as_class(object).unwrap_or_else(|| self.heap.class_of(object));
             self.heap.class(class).mro.iter().find_map(|&class| self.own_attribute(class.into(), name))
         })
     }
 
-    fn own_attribute(&self, object: Value, name: &str) -> Option<Value> {
-        self.heap.lookup_text(self.heap.attributes(object), name)
+    /// Whether the value is a string that stays at its address for good, so that no other value will ever be identical to it.
+    pub fn is_interned(&self, value: Value) -> bool {
+        matches!(value, Value::Object(handle) if self.program.0.names.contains(handle))
+    }
+
+    fn own_attribute(&self, object: Value, name: Key) -> Option<Value> {
+        self.heap.lookup_key(self.heap.attributes(object), name)
     }
 
     fn fields(&self, object: Value) -> Vec<(&str, Value)> {
@@ -72,14 +82,17 @@ impl Machine {
     }
 
     pub(crate) fn view_enum(&self, member: Value) -> Option<View<'_>> {
-        let value = self.own_attribute(member, "_value_")?;
-        let name = self.heap.as_str(self.own_attribute(member, "_name_")?).unwrap_or_default();
+        let value = self.own_attribute(member, const { Key::new("_value_") })?;
+        let name =
+            self.heap.as_str(self.own_attribute(member, const { Key::new("_name_") })?).unwrap_or_default();
         Some(View::Enum { class: self.type_name(member), name, value })
     }
 
     pub fn view(&self, value: Value) -> View<'_> {
-        if let Some(member) = self.view_enum(value) {
-            return member;
+        match self.heap.get(value) {
+            Object::Str(text) => return View::Str(&text.utf8),
+            Object::Instance(_) if let Some(member) = self.view_enum(value) => return member,
+            _ => {}
         }
         match self.heap.payload(value) {
             Value::None => View::None,

@@ -28,8 +28,11 @@ impl ResourceBudget {
     /// [`Self::capacity_growth_period`] for how it grows.
     fn scale_for_elapsed_time(&self, amount: u64, now: Time) -> u64 {
         let Some(period) = self.capacity_growth_period else { return amount };
-        let extra = u128::from(amount) * u128::from(now.0.min(MAX_BUDGET_GROWTH_DURATION.0))
-            / u128::from(period.0.max(1));
+        let (elapsed, period) = (now.0.min(MAX_BUDGET_GROWTH_DURATION.0), period.0.max(1));
+        if let Some(product) = amount.checked_mul(elapsed) {
+            return amount.saturating_add(product / period);
+        }
+        let extra = u128::from(amount) * u128::from(elapsed) / u128::from(period);
         amount.saturating_add(u64::try_from(extra).unwrap_or(u64::MAX))
     }
 }
@@ -62,17 +65,19 @@ impl TokenBuckets {
     /// bucket goes into debt, and the balance is 0 until refills have repaid it.
     pub fn spend(&mut self, budget: &ResourceBudget, amount: u64, now: Time) -> BudgetBalance {
         let second = u128::from(Span::secs(1).0);
-        let index =
-            self.0.iter().position(|bucket| bucket.resource_name == budget.resource_name).unwrap_or_else(
-                || {
-                    self.0.push(TokenBucket {
-                        resource_name: budget.resource_name,
-                        spent_nanotokens: 0,
-                        updated_at: now,
-                    });
-                    self.0.len() - 1
-                },
-            );
+        // Comparing addresses first is quicker, and nearly always enough.
+        let by_address =
+            self.0.iter().position(|bucket| std::ptr::eq(bucket.resource_name, budget.resource_name));
+        let index = by_address
+            .or_else(|| self.0.iter().position(|bucket| bucket.resource_name == budget.resource_name))
+            .unwrap_or_else(|| {
+                self.0.push(TokenBucket {
+                    resource_name: budget.resource_name,
+                    spent_nanotokens: 0,
+                    updated_at: now,
+                });
+                self.0.len() - 1
+            });
         let bucket = &mut self.0[index];
         let elapsed = u128::from(now.0.saturating_sub(bucket.updated_at.0));
         let refill = elapsed * u128::from(budget.scale_for_elapsed_time(budget.refill_per_second, now));
@@ -80,7 +85,10 @@ impl TokenBuckets {
             bucket.spent_nanotokens.saturating_sub(refill).saturating_add(u128::from(amount) * second);
         bucket.updated_at = now;
         let capacity = budget.scale_for_elapsed_time(budget.burst_capacity, now);
-        let spent = u64::try_from(bucket.spent_nanotokens.div_ceil(second)).unwrap_or(u64::MAX);
+        let spent = match u64::try_from(bucket.spent_nanotokens) {
+            Ok(nanotokens) => nanotokens.div_ceil(Span::secs(1).0),
+            Err(_) => u64::try_from(bucket.spent_nanotokens.div_ceil(second)).unwrap_or(u64::MAX),
+        };
         BudgetBalance { available: capacity.saturating_sub(spent), capacity }
     }
 }

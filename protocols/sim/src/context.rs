@@ -35,6 +35,12 @@ pub struct Context<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Context<'a, P> {
+    /// Like [`Context::settings`], but leaves the context free for other calls.
+    #[doc(hidden)]
+    pub fn event_settings(&self) -> &'a P::Settings {
+        self.settings
+    }
+
     #[inline]
     pub(crate) fn new(
         kernel: &'a mut Kernel,

@@ -44,6 +44,7 @@ impl HashingSerializer {
         self.hash = mix_u64(self.hash, word);
     }
 
+    #[inline]
     fn mix_bytes(&mut self, bytes: &[u8]) {
         self.mix_word(bytes.len() as u64);
         let mut words = bytes.chunks_exact(8);
@@ -54,9 +55,7 @@ impl HashingSerializer {
         }
         let rest = words.remainder();
         if !rest.is_empty() {
-            let mut word = [0; 8];
-            word[..rest.len()].copy_from_slice(rest);
-            self.mix_word(u64::from_le_bytes(word));
+            self.mix_word(rest.iter().rev().fold(0, |word, byte| word << 8 | u64::from(*byte)));
         }
     }
 }

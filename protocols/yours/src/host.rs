@@ -106,6 +106,12 @@ pub(crate) enum HostEffect {
         size_bytes: u64,
         cached_body_value: Option<Value>,
     },
+    /// Like `Send`, with a message that has already been built.
+    SendMessage {
+        to: ActorId,
+        message: crate::message::Message,
+        size_bytes: u64,
+    },
     CallService {
         name: &'static str,
         body: MessageBody,
@@ -130,6 +136,9 @@ impl HostEffect {
     pub fn into_side_effect(self) -> Option<SideEffect> {
         Some(match self {
             HostEffect::Send { to, body, .. } => SideEffect::Send { to, body },
+            HostEffect::SendMessage { to, message, .. } => {
+                SideEffect::Send { to, body: Arc::unwrap_or_clone(message.body) }
+            }
             HostEffect::SetTimer { name, delay } => SideEffect::Set { name, after: delay },
             HostEffect::CancelTimer { name } => SideEffect::Cancel { name },
             HostEffect::Write(WriteRecord { key, value, kind: WriteKind::Replace }) => {
@@ -343,11 +352,15 @@ impl<'a> NodeHost<'a> {
 /// Converts an actor's ID to a script string such as `"n1"`. Node IDs come from a table instead of being formatted, because
 /// programs ask for them in nearly every event.
 pub(crate) fn actor_id_value(actor: ActorId) -> Value {
-    const NODE_NAMES: [&str; 9] = ["n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"];
-    match NODE_NAMES.get(usize::from(actor.number()).wrapping_sub(1)) {
-        Some(name) if actor.is_node() => (*name).into(),
-        _ => actor.to_string().as_str().into(),
-    }
+    common_actor_name(actor).map_or_else(|| actor.to_string().as_str().into(), Value::from)
+}
+
+pub(crate) const NODE_NAMES: [&str; 9] = ["n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"];
+pub(crate) const CLIENT_NAMES: [&str; 9] = ["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
+
+fn common_actor_name(actor: ActorId) -> Option<&'static str> {
+    let names = if actor.is_node() { &NODE_NAMES } else { &CLIENT_NAMES };
+    names.get(usize::from(actor.number()).wrapping_sub(1)).copied()
 }
 
 /// Copies the name of a timer or a disk key. Charges `meter` in proportion to the name's length, because it may later be compared

@@ -27,6 +27,15 @@ struct CachedBodyValue(Option<Value>);
 impl UnwindSafe for CachedBodyValue {}
 impl RefUnwindSafe for CachedBodyValue {}
 
+/// A Python node's message in the form that another node reads quickly, with what the kernel asks about its body.
+#[derive(Debug)]
+struct Packed {
+    packet: python::Packet,
+    in_reply_to: Option<u64>,
+    bytes: u32,
+    heap_bytes: u32,
+}
+
 #[derive(Clone, Debug, Serialize)]
 pub struct Message {
     /// The name of this message's type on the timeline and in commands. For a client request, it is the operation's name. For a
@@ -37,6 +46,8 @@ pub struct Message {
     /// The body as the sender's program had it, if it is small. The receiver then need not convert it back from JSON.
     #[serde(skip)]
     cached_value: CachedBodyValue,
+    #[serde(skip)]
+    packed: Option<Arc<Packed>>,
     /// The original sender, if an external program forwarded this message by putting another actor's ID in its `src` field. The
     /// receiving program sees that actor as the sender.
     #[serde(skip)]
@@ -62,6 +73,7 @@ impl Message {
             message_kind: kind.unwrap_or(usual),
             body: Arc::new(body),
             cached_value: CachedBodyValue(None),
+            packed: None,
             forwarded_from: None,
             is_external: false,
         }
@@ -80,6 +92,16 @@ impl Message {
         Self { cached_value: CachedBodyValue(cached_value), ..self }
     }
 
+    pub(crate) fn with_packet(self, packet: python::Packet) -> Self {
+        use sim::Message as _;
+        let (in_reply_to, bytes, heap_bytes) = (self.in_reply_to(), self.bytes(), self.heap_bytes());
+        Self { packed: Some(Arc::new(Packed { packet, in_reply_to, bytes, heap_bytes })), ..self }
+    }
+
+    pub(crate) fn packet(&self) -> Option<&python::Packet> {
+        self.packed.as_deref().map(|packed| &packed.packet)
+    }
+
     /// Returns the message body as the map that the receiving node's handler is given.
     pub(crate) fn to_map(&self) -> lang::Map {
         let cached = self.cached_value.0.as_ref().and_then(Value::as_map);
@@ -96,7 +118,10 @@ impl Message {
 
     /// Returns the `in_reply_to` field, if this is a response.
     pub fn in_reply_to(&self) -> Option<u64> {
-        self.body.get("in_reply_to")?.as_u64()
+        match &self.packed {
+            Some(packed) => packed.in_reply_to,
+            None => self.body.get("in_reply_to")?.as_u64(),
+        }
     }
 
     /// Like the label, but with all the fields that a sentence has room for.
@@ -145,10 +170,16 @@ impl sim::Message for Message {
     }
 
     fn bytes(&self) -> u32 {
+        if let Some(packed) = &self.packed {
+            return packed.bytes;
+        }
         u32::try_from(40 + estimate_object_json_len(&self.body)).unwrap_or(u32::MAX)
     }
 
     fn heap_bytes(&self) -> u32 {
+        if let Some(packed) = &self.packed {
+            return packed.heap_bytes;
+        }
         let original = self.cached_value.0.as_ref().map_or(0, |value| value.size().bytes);
         u32::try_from(map_heap_bytes(&self.body) + original).unwrap_or(u32::MAX)
     }

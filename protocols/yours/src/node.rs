@@ -213,8 +213,11 @@ impl Node {
     /// Runs one handler of the program, applies its effects, and then reports any error.
     fn run_handler_reporting_errors(&mut self, input: Input, context: &mut Context<'_>) {
         context.simulate_processing_time(context.settings().work);
-        let ready = context.settings().program.clone();
-        let outcome = ready.get().and_then(|program| self.run_handler_within_budget(program, input, context));
+        let outcome = context
+            .event_settings()
+            .program
+            .get()
+            .and_then(|program| self.run_handler_within_budget(program, input, context));
         self.report_role_if_changed(context);
         if let Err(error) = outcome {
             context.rule("error", || format!("stops, because its program failed at line {}", error.line));
@@ -245,16 +248,17 @@ impl Node {
         let clocks = Clocks::read(context);
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
         let (handled, input_steps) = match self.python.as_mut().zip(program.python()) {
-            Some((node, program)) => {
-                let algorithm = context.settings().algorithm().cloned();
+            Some((node, python)) => {
+                let algorithm = context.event_settings().algorithm();
                 let environment = Environment {
                     context: &mut turn,
                     clocks,
                     limits,
                     algorithm,
+                    program,
                     disk: context.disk_contents(),
                 };
-                (node.handle(program, &input, environment, lines.as_mut()), 0)
+                (node.handle(python, &input, environment, lines.as_mut()), 0)
             }
             None => {
                 let (argument, host) =
@@ -292,6 +296,9 @@ impl Node {
             HostEffect::Send { body, .. } if env.program.expects_topology && is_topology_response(&body) => {}
             HostEffect::Send { to, body, size_bytes, cached_body_value: cached_value } => {
                 let message = Message::from_body(body, env.program).with_cached_body_value(cached_value);
+                self.apply_effect(HostEffect::SendMessage { to, message, size_bytes }, line, env, context)?;
+            }
+            HostEffect::SendMessage { to, message, size_bytes } => {
                 env.run_budgets.charge_message(size_bytes, context)?;
                 if context.settings().is_workload_client(to) {
                     env.run_budgets.charge_reply(message.heap_bytes().into(), context)?;
@@ -407,12 +414,12 @@ impl Node {
         }
     }
 
-    fn declared_role(&self) -> Option<Role> {
+    fn declared_role(&mut self) -> Option<Role> {
         if let Some(reported) = self.reported() {
             return reported.state.role();
         }
-        if let Some(python) = &self.python {
-            return python.role().map(|(name, term)| fact::role_from_name(&name, term.unsigned_abs()));
+        if let Some(python) = &mut self.python {
+            return python.role();
         }
         let state = self.state.0.as_map()?;
         let term = state.get("term").and_then(Value::as_int).unwrap_or_default();

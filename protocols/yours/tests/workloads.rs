@@ -146,12 +146,24 @@ fn a_read_must_include_old_additions_and_may_include_recent_ones() {
     for (workload, value, expected) in [
         ("g-set", "[5]", ""),
         ("g-set", "[2, 5]", ""),
-        ("g-set", "[2]", "the value 5 was acknowledged, but it is missing from n3's response to c3's read. Nodes must converge within 2 s (convergence_time)"),
+        (
+            "g-set",
+            "[2]",
+            "the value 5 was acknowledged, but it is missing from n3's response to c3's read. Nodes must converge within 2 s (convergence_time)",
+        ),
         ("g-set", "[5, 9]", "n3 returned the value 9 to c3, but no client ever added that value"),
         ("g-counter", "5", ""),
         ("g-counter", "7", ""),
-        ("g-counter", "4", "c3 read 4 from n3, but the counter should be between 5 and 7. Nodes must converge within 2 s (convergence_time)"),
-        ("g-counter", "8", "c3 read 8 from n3, but the counter should be between 5 and 7. Nodes must converge within 2 s (convergence_time)"),
+        (
+            "g-counter",
+            "4",
+            "c3 read 4 from n3, but the counter should be between 5 and 7. Nodes must converge within 2 s (convergence_time)",
+        ),
+        (
+            "g-counter",
+            "8",
+            "c3 read 8 from n3, but the counter should be between 5 and 7. Nodes must converge within 2 s (convergence_time)",
+        ),
     ] {
         assert_eq!(violation_with_fixed_result(workload, &format!("value: {value}"), &requests), expected);
     }

@@ -13,7 +13,23 @@ use crate::vm::Vm;
 use crate::vm::numbers::quadratic_cost;
 
 pub const FUNCTIONS: &[Native] = &[
-    native("_host(name, *)", |vm, args| vm.call_host(&vm.expect_str(args[0])?, &args.all[1..])),
+    native("_host(name, *)", |vm, args| match args[0] {
+        Value::Object(handle) if let Some(name) = vm.program.names.text_at(handle) => {
+            vm.call_host(name, &args.all[1..])
+        }
+        name => vm.call_host(&vm.expect_str(name)?, &args.all[1..]),
+    }),
+    native("_random_below(bound)", |vm, args| match args[0] {
+        // As `Random._below` does with a generator that has no seed.
+        Value::Int(bound @ 1..0x1_0000_0000) => loop {
+            vm.charge(4)?;
+            let number = (vm.host.random() >> bound.leading_zeros()) as i64;
+            if number < bound {
+                return Ok(Value::Int(number));
+            }
+        },
+        _ => Ok(Value::None),
+    }),
     native("_write(text)", |vm, args| {
         let text = vm.scan_str(args[0])?;
         Ok(vm.host.print(&text, vm.location()).map(none)?)

@@ -105,6 +105,19 @@ pub struct NativeId {
 }
 
 impl NativeId {
+    pub(crate) const LEN: Self = Self::function("len");
+    pub(crate) const MIN: Self = Self::function("min");
+    pub(crate) const MAX: Self = Self::function("max");
+
+    /// One of the functions that every program sees, which are the first table.
+    const fn function(name: &str) -> Self {
+        let mut index = 0;
+        while !super::functions::FUNCTIONS[index].name.eq_ignore_ascii_case(name) {
+            index += 1;
+        }
+        Self { table: 0, index: index as u8 }
+    }
+
     pub(super) fn all() -> impl Iterator<Item = Self> {
         (0..).zip(TABLES).flat_map(|(table, (_, natives))| {
             (0..natives.len() as u8).map(move |index| Self { table, index })

@@ -3,6 +3,7 @@
 mod control;
 mod definitions;
 mod expressions;
+mod fusion;
 mod patterns;
 mod scopes;
 mod statements;
@@ -70,7 +71,10 @@ pub fn compile(
     compiler.block(&tree.body)?;
     compiler.return_none();
     compiler.resolve_variables()?;
-    codes.extend(compiler.scopes.into_iter().map(|scope| scope.code));
+    for mut scope in compiler.scopes {
+        fusion::fuse(&mut scope.code, compiler.names);
+        codes.push(scope.code);
+    }
     Ok((CodeId(first_id as u32), compiler.imports))
 }
 

@@ -11,7 +11,7 @@ use num_traits::ToPrimitive;
 
 use crate::fault::Outcome;
 use crate::limits::{Meter, check_int_size, check_string_size};
-use crate::names::{Name, ascii_character, hash_bytes, name};
+use crate::names::{Key, Name, ascii_character, name};
 use crate::types;
 pub use object::*;
 pub use tables::{Dict, Entry, Probe, Set};
@@ -58,7 +58,7 @@ impl Heap {
     }
 
     /// The object that a value refers to, or [`Object::Vacant`] for a scalar.
-    #[inline]
+    #[inline(always)]
     pub fn get(&self, value: Value) -> &Object {
         static SCALAR: Object = Object::Vacant(None);
         if let Value::Object(handle) = value { self.arena.get(handle) } else { &SCALAR }
@@ -87,6 +87,7 @@ impl Heap {
         }
     }
 
+    #[inline]
     pub fn allocate(&mut self, object: Object) -> Handle {
         self.meter.record_bytes(object.bytes());
         self.arena.insert(object)
@@ -167,6 +168,17 @@ impl Heap {
         if let Object::Instance(instance) = self.get(value) { instance.payload.or(value) } else { value }
     }
 
+    /// The hash of a string or of a small number, which needs no work.
+    #[inline(always)]
+    pub fn quick_hash(&self, value: Value) -> Option<i64> {
+        match (value, self.get(value)) {
+            (Value::Int(number @ 0..0x1000_0000_0000_0000), _) => Some(number),
+            (_, Object::Str(text)) => Some(text.hash.into()),
+            _ => None,
+        }
+    }
+
+    #[inline]
     pub fn as_str(&self, value: Value) -> Option<&str> {
         if let Object::Str(text) = self.get(self.payload(value)) { Some(&text.utf8) } else { None }
     }
@@ -292,6 +304,15 @@ impl Heap {
     #[inline(always)]
     fn find_name(&self, dict: Value, name: Name, cost: &mut u64) -> Option<(usize, Value)> {
         let Object::Dict(dict) = self.get(dict) else { return None };
+        if let Some(found) = dict.locate_quickly(name.hash.into(), name.value()) {
+            *cost += 1;
+            return found.map(|(position, entry)| (position, entry.value));
+        }
+        self.search_for_name(dict, name, cost)
+    }
+
+    #[inline(never)]
+    fn search_for_name(&self, dict: &Dict, name: Name, cost: &mut u64) -> Option<(usize, Value)> {
         let mut probe = Probe::new(name.hash.into());
         let found = loop {
             let Some((position, entry)) = dict.next_candidate(&mut probe) else { break None };
@@ -324,10 +345,20 @@ impl Heap {
 
     /// Looks up a key for the embedder, without charge.
     pub fn lookup_text(&self, dict: Value, text: &str) -> Option<Value> {
+        self.lookup_key(dict, Key::new(text))
+    }
+
+    pub fn lookup_key(&self, dict: Value, Key { text, hash }: Key) -> Option<Value> {
         let Object::Dict(dict) = self.get(dict) else { return None };
-        let mut probe = Probe::new(hash_bytes(text.as_bytes()).into());
+        let is_match = |entry: &Entry| self.as_str(entry.key) == Some(text);
+        match dict.first_with_hash(hash.into()) {
+            Some(None) => return None,
+            Some(Some((_, entry))) if is_match(entry) => return Some(entry.value),
+            _ => {}
+        }
+        let mut probe = Probe::new(hash.into());
         let mut candidates = std::iter::from_fn(|| dict.next_candidate(&mut probe));
-        candidates.find(|(_, entry)| self.as_str(entry.key) == Some(text)).map(|(_, entry)| entry.value)
+        candidates.find(|(_, entry)| is_match(entry)).map(|(_, entry)| entry.value)
     }
 
     pub fn store(&mut self, dict: Value, name: Name, value: Value) {

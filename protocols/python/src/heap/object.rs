@@ -91,6 +91,7 @@ impl From<usize> for Value {
 }
 
 #[derive(Clone, Debug)]
+#[repr(u8)]
 pub enum Object {
     /// No object. It links to the next free address.
     Vacant(Option<Handle>),
@@ -333,7 +334,7 @@ pub struct Generator {
 /// Defines a method that visits every handle in an object, by shared or by mutable reference.
 macro_rules! handle_visitor {
     ($name:ident $(, $mutable:tt)?) => {
-        pub fn $name(&$($mutable)? self, handle: &mut dyn FnMut(&$($mutable)? Handle)) {
+        pub fn $name(&$($mutable)? self, handle: &mut impl FnMut(&$($mutable)? Handle)) {
             let mut visit = |value: &$($mutable)? Value| {
                 if let Value::Object(inner) = value {
                     handle(inner);
@@ -399,6 +400,7 @@ impl Object {
     handle_visitor!(visit_handles_mut, mut);
 
     /// The nominal size, which is the same on every platform.
+    #[inline]
     pub fn bytes(&self) -> u64 {
         let items = |count: usize| count as u64 * ITEM_BYTES;
         let contents = match self {

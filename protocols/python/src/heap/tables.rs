@@ -6,6 +6,8 @@ use super::Value;
 use crate::limits::{ENTRY_BYTES, Meter};
 
 const LINEAR_PROBES: usize = 9;
+/// How many slots of its index [`Dict::find_quickly`] looks at. The probe sequence must begin with them.
+const QUICK_PROBES: usize = 6;
 const MIN_TABLE_SIZE: usize = 8;
 const SET_SLOT_BYTES: u64 = 24;
 /// The hash in a set's slot whose key was removed. No value has this hash.
@@ -29,11 +31,22 @@ impl Probe {
 
     #[inline(always)]
     fn next_slot(&mut self, size: usize) -> usize {
+        self.advance(size, false)
+    }
+
+    /// The order of a dictionary does not depend on its index, so its linear probes may wrap around.
+    #[inline(always)]
+    fn next_index_slot(&mut self, size: usize) -> usize {
+        self.advance(size, true)
+    }
+
+    #[inline(always)]
+    fn advance(&mut self, size: usize, wraps: bool) -> usize {
         let mask = size - 1;
         let start = self.start as usize & mask;
         let slot = (start + self.offset) & mask;
         self.cost += 1;
-        if self.offset < LINEAR_PROBES && start + LINEAR_PROBES <= mask {
+        if self.offset < LINEAR_PROBES && (wraps || start + LINEAR_PROBES <= mask) {
             self.offset += 1;
         } else {
             self.perturbation >>= 5;
@@ -70,6 +83,53 @@ impl Dict {
         Self { entries: Vec::with_capacity(capacity), ..Self::default() }
     }
 
+    /// A table of entries whose keys all differ.
+    #[inline]
+    pub fn of_distinct(entries: Vec<Entry>, meter: &mut Meter) -> Self {
+        let mut dict = Self { length: entries.len() as u32, entries, ..Self::default() };
+        if dict.entries.len() > MIN_TABLE_SIZE {
+            dict.rebuild(meter);
+        }
+        dict
+    }
+
+    /// The value of `key`, or `Some(None)` if no key has that hash. Gives up if it would have to compare keys or to search for long.
+    #[inline(always)]
+    pub fn find_quickly(&self, hash: i64, key: Value) -> Option<Option<Value>> {
+        self.locate_quickly(hash, key).map(|found| found.map(|(_, entry)| entry.value))
+    }
+
+    #[inline(always)]
+    pub fn first_with_hash(&self, hash: i64) -> Option<Option<(usize, &Entry)>> {
+        Some(if self.index.is_empty() {
+            self.entries.iter().enumerate().find(|(_, entry)| entry.hash == hash)
+        } else {
+            let (mask, mut offset) = (self.index.len() - 1, 0);
+            loop {
+                let position = match self.index[(hash as usize).wrapping_add(offset) & mask] {
+                    0 => break None,
+                    position => position as usize - 1,
+                };
+                match self.entries.get(position) {
+                    Some(entry) if entry.hash == hash => break Some((position, entry)),
+                    _ if offset + 1 == QUICK_PROBES => return None,
+                    _ => offset += 1,
+                }
+            }
+        })
+    }
+
+    #[inline(always)]
+    pub fn locate_quickly(&self, hash: i64, key: Value) -> Option<Option<(usize, &Entry)>> {
+        let found = self.first_with_hash(hash)?;
+        let is_same = |stored: &Value| match (stored, &key) {
+            (Value::Object(a), Value::Object(b)) => a == b,
+            (Value::Int(a), Value::Int(b)) => a == b,
+            _ => false,
+        };
+        found.is_none_or(|(_, entry)| is_same(&entry.key)).then_some(found)
+    }
+
     #[inline]
     pub fn length(&self) -> usize {
         self.length as usize
@@ -90,7 +150,7 @@ impl Dict {
                 probe.offset += 1;
                 Some(probe.offset - 1).filter(|&position| position < self.entries.len())?
             } else {
-                self.index[probe.next_slot(self.index.len())].checked_sub(1)? as usize
+                self.index[probe.next_index_slot(self.index.len())].checked_sub(1)? as usize
             };
             if let Some(entry) = self.entries.get(position).filter(|entry| entry.hash == probe.hash) {
                 return Some((position, entry));
@@ -112,9 +172,9 @@ impl Dict {
 
     fn link(&mut self, position: usize, meter: &mut Meter) {
         let mut probe = Probe::new(self.entries[position].hash);
-        let mut slot = probe.next_slot(self.index.len());
+        let mut slot = probe.next_index_slot(self.index.len());
         while self.index[slot] != 0 {
-            slot = probe.next_slot(self.index.len());
+            slot = probe.next_index_slot(self.index.len());
         }
         self.index[slot] = position as u32 + 1;
         self.used_slots += 1;

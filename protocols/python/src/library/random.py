@@ -78,13 +78,17 @@ class Random:
         return self.getrandbits(8 * n).to_bytes(n, "little")
 
     def _below(self, bound: int) -> int:
+        if self is _shared and self._state is None and (number := _random_below(bound)) is not None:
+            return number
         bits = _index(bound).bit_length()
         while (number := self.getrandbits(bits)) >= bound:
             pass
         return number
 
     def randrange(self, start: int, stop: int | None = None, step: int = 1) -> int:
-        if float in (type(start), type(stop), type(step)):
+        if stop is None and step is 1 and self is _shared and self._state is None and (number := _random_below(start)) is not None:
+            return number
+        if type(start) is float or type(stop) is float or type(step) is float:
             start, stop, step = _whole(start, "arg 1"), stop and _whole(stop, "stop"), _whole(step, "step")
         if step == 0:
             raise ValueError("zero step for randrange()")

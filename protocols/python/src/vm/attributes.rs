@@ -232,6 +232,17 @@ impl Vm<'_> {
     /// Deletes the attribute if `value` is unset.
     #[inline(never)]
     pub fn set_attribute(&mut self, object: Value, name: Name, value: Value) -> Outcome<()> {
+        if let &Object::Instance(Instance { class, attributes, .. }) = self.heap.get(object)
+            && !self.heap.class(class).intercepts
+            && value.is_set()
+            && name != name!("__class__")
+            && name != name!("__dict__")
+            && let Object::Dict(dict) = self.heap.get(attributes)
+            && let Some(Some((position, _))) = dict.locate_quickly(name.hash.into(), name.value())
+        {
+            self.heap.dict_mut(attributes).entries[position].value = value;
+            return Ok(());
+        }
         let (hook, count) =
             if value.is_set() { (name!("__setattr__"), 2) } else { (name!("__delattr__"), 1) };
         if self.has_hook(self.heap.class_of(object), hook) {

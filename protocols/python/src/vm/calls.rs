@@ -152,7 +152,7 @@ impl Vm<'_> {
             self.bind_arguments(code, base, keywords)?;
         }
         self.heap.meter.record_steps(1 + code.locals.len() as u64 / 8);
-        self.stack.resize(base + code.locals.len(), Value::Unset);
+        self.stack.resize(base + code.locals.len());
         for &slot in &code.cells {
             let local = &mut self.stack[base + slot as usize];
             *local = self.heap.add(Object::Cell(*local));
@@ -219,7 +219,7 @@ impl Vm<'_> {
         let given = self.stack.len() - base;
 
         let rest = self.stack.split_off(base + given.min(signature.positional));
-        self.stack.resize(base + signature.named, Value::Unset);
+        self.stack.resize(base + signature.named);
         self.stack.extend(signature.has_rest.then(|| self.heap.new_tuple(rest)));
         self.stack.extend(signature.has_keywords.then(|| self.heap.new_dict()));
         for (&keyword, value) in keywords.iter().zip(keyword_values) {

@@ -10,18 +10,21 @@ use crate::syntax::ast::Relation;
 
 impl Relation {
     #[inline]
-    fn holds(self, ordering: Ordering) -> bool {
-        match self {
-            Self::Eq => ordering.is_eq(),
-            Self::Ne => ordering.is_ne(),
-            Self::Lt => ordering.is_lt(),
-            Self::Le => ordering.is_le(),
-            Self::Gt => ordering.is_gt(),
-            Self::Ge => ordering.is_ge(),
-        }
+    pub(super) fn holds(self, ordering: Ordering) -> bool {
+        // The bits stand for greater, equal and less.
+        let orderings: u8 = match self {
+            Self::Eq => 0b010,
+            Self::Ne => 0b101,
+            Self::Lt => 0b001,
+            Self::Le => 0b011,
+            Self::Gt => 0b100,
+            Self::Ge => 0b110,
+        };
+        orderings >> (ordering as i8 + 1) & 1 == 1
     }
 
-    fn is_equality(self) -> bool {
+    #[inline]
+    pub(super) fn is_equality(self) -> bool {
         matches!(self, Self::Eq | Self::Ne)
     }
 

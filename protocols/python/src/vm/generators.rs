@@ -60,7 +60,7 @@ impl Vm<'_> {
         let saved = self.heap.generator_mut(generator);
         let count = saved.stack.len() + saved.blocks.len();
         saved.state = GeneratorState::Running;
-        self.stack.append(&mut saved.stack);
+        self.stack.extend(saved.stack.drain(..));
         self.blocks.append(&mut saved.blocks);
         self.heap.meter.record_steps(2 + count as u64 / 8);
         count

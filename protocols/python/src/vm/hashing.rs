@@ -128,6 +128,13 @@ impl Vm<'_> {
 
     pub(super) fn position_of(&mut self, table: Value, key: Value) -> Outcome<Option<usize>> {
         let hash = match (self.heap.get(table), self.heap.get(key)) {
+            (Object::Dict(dict), _)
+                if let Some(hash) = self.heap.quick_hash(key)
+                    && let Some(found) = dict.locate_quickly(hash, key) =>
+            {
+                let position = found.map(|(position, _)| position);
+                return self.charge(1).map(|()| position);
+            }
             (Object::Set(_), Object::Set(set)) => {
                 let hash = hash_frozen_set(set);
                 self.charge_scan(set.table.len())?;
@@ -144,7 +151,11 @@ impl Vm<'_> {
 
     pub fn dict_insert(&mut self, dict: Value, key: Value, value: Value) -> Outcome<()> {
         let hash = self.hash(key)?;
-        let position = self.find_key(dict, hash, key)?;
+        let position = match self.heap.dict(dict).locate_quickly(hash, key) {
+            Some(found) => found.map(|(position, _)| position),
+            None => self.find_key(dict, hash, key)?,
+        };
+        self.charge(1)?;
         self.heap.store_at(dict, position, Entry { hash, key, value });
         Ok(())
     }

@@ -3,7 +3,7 @@
 use super::Vm;
 use crate::bytecode::{Access, CodeId, MatchStep, Op, OtherOp};
 use crate::fault::{Fault, Outcome, raise, type_error, value_error};
-use crate::heap::{Block, Dict, Function, Object, Value};
+use crate::heap::{Block, Dict, Entry, Function, Object, Value};
 use crate::names::{Name, name};
 use crate::syntax::ast::{Collection, Literal};
 use crate::types;
@@ -182,13 +182,31 @@ impl Vm<'_> {
     }
 
     fn build_dict(&mut self, count: usize) -> Outcome {
-        let dict = self.heap.add(Object::Dict(Dict::with_capacity(count)));
         let first = self.stack.len() - 2 * count;
+        if let Some(entries) = self.distinct_entries(&self.stack[first..]) {
+            self.stack.truncate(first);
+            self.charge(count as u64)?;
+            let dict = Dict::of_distinct(entries, &mut self.heap.meter);
+            return Ok(self.heap.add(Object::Dict(dict)));
+        }
+        let dict = self.heap.add(Object::Dict(Dict::with_capacity(count)));
         for key in (first..self.stack.len()).step_by(2) {
             self.dict_insert(dict, self.stack[key], self.stack[key + 1])?;
         }
         self.stack.truncate(first);
         Ok(dict)
+    }
+
+    /// The entries of a short display such as `{"a": 1, "b": 2}`, unless a key may be repeated or is slow to hash.
+    fn distinct_entries(&self, keys_and_values: &[Value]) -> Option<Vec<Entry>> {
+        const MAX_ENTRIES: usize = 16;
+        let pairs = Some(keys_and_values.as_chunks().0).filter(|pairs| pairs.len() <= MAX_ENTRIES)?;
+        let mut entries: Vec<Entry> = Vec::with_capacity(pairs.len());
+        for &[key, value] in pairs {
+            let hash = self.heap.quick_hash(key).filter(|hash| entries.iter().all(|it| it.hash != *hash))?;
+            entries.push(Entry { hash, key, value });
+        }
+        Some(entries)
     }
 
     #[cold]
@@ -235,7 +253,7 @@ impl Vm<'_> {
             && items.len() == count
             && star.is_none()
         {
-            self.stack.extend(items.iter().rev());
+            self.stack.extend(items.iter().rev().copied());
             return Ok(());
         }
         let Some(iterator) = self.try_iterate(source)? else {
@@ -256,7 +274,7 @@ impl Vm<'_> {
         } else if got > count {
             return value_error(format!("too many values to unpack (expected {count})"));
         }
-        self.stack.extend(items.iter().rev());
+        self.stack.extend(items.iter().rev().copied());
         Ok(())
     }
 

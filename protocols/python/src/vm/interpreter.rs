@@ -2,6 +2,7 @@
 
 use super::Vm;
 use super::generators::Resumption;
+use super::simple::STACK_ROOM;
 use crate::bytecode::{Label, Op, Slot};
 use crate::fault::{Outcome, raise};
 use crate::heap::Value;
@@ -61,11 +62,11 @@ impl Vm<'_> {
     }
 
     #[cold]
-    fn record_line(&mut self) {
+    fn record_next_line(&mut self) {
         if self.frame.code.is_user
             && let Some(lines) = &mut self.machine.lines
         {
-            lines.insert(self.frame.line());
+            lines.insert(self.frame.code.lines[self.frame.next_op]);
         }
     }
 
@@ -73,13 +74,20 @@ impl Vm<'_> {
     fn interpret(&mut self, entry: usize) -> Outcome<Exit> {
         let records_lines = self.machine.lines.is_some();
         loop {
+            let mut max_steps = self.heap.meter.steps_left();
+            if records_lines {
+                self.record_next_line();
+                max_steps = max_steps.min(1);
+            }
+            let steps = self.run_simple(entry, max_steps);
+            self.heap.meter.record_steps(steps);
+            if self.stack.reserve(STACK_ROOM) || records_lines && steps > 0 {
+                continue;
+            }
             let code = self.frame.code;
             let op = &code.ops[self.frame.next_op];
             self.frame.next_op += 1;
             self.charge(1)?;
-            if records_lines {
-                self.record_line();
-            }
             let result = match *op {
                 Op::Constant(value) => value,
                 Op::Copy(depth) => self.peek(depth),
@@ -92,7 +100,7 @@ impl Vm<'_> {
                     self.stack.swap(top, top - depth as usize);
                     continue;
                 }
-                Op::LoadLocal(slot) => {
+                Op::LoadLocal(slot) | Op::LoadLocalAttribute(slot, _) | Op::LoadLocalItem(slot, _) => {
                     let value = *self.local(slot);
                     self.bound(value, slot)?
                 }
@@ -141,7 +149,7 @@ impl Vm<'_> {
                     let (left, right) = self.pop_pair();
                     self.binary(op, left, right, true)?
                 }
-                Op::Compare(relation) => {
+                Op::Compare(relation) | Op::CompareAndJumpIf(relation, ..) => {
                     let (left, right) = self.pop_pair();
                     self.compare(relation, left, right)?
                 }

@@ -230,6 +230,12 @@ impl Vm<'_> {
                 self.heap.meter.record_bytes(items.len() as u64 * ITEM_BYTES);
                 self.charge(1).map(|()| items)
             }
+            &Object::DictView(DictPart::Values, dict) => {
+                let mut items = Vec::with_capacity(self.heap.dict(dict).length());
+                items.extend(self.heap.dict(dict).iter().map(|entry| entry.value));
+                self.heap.meter.record_bytes(items.len() as u64 * ITEM_BYTES);
+                self.charge(items.len() as u64).map(|()| items)
+            }
             _ => self.iterate(iterable).and_then(|iterator| self.nested(|vm| vm.take(iterator, usize::MAX))),
         }
     }

@@ -19,6 +19,8 @@ pub mod numbers;
 mod operators;
 pub mod repr;
 mod sets;
+mod simple;
+mod stack;
 mod templates;
 
 use crate::bytecode::{Code, CodeId};
@@ -27,6 +29,7 @@ use crate::heap::{Block, Heap, Value};
 use crate::limits::MAX_NATIVE_DEPTH;
 use crate::machine::{Host, Location, Machine};
 use crate::program::Compiled;
+pub use stack::Stack;
 
 #[derive(Clone, Copy)]
 pub struct Frame<'a> {
@@ -55,7 +58,7 @@ pub struct Vm<'a> {
     pub heap: Heap,
     pub frame: Frame<'a>,
     callers: Vec<Frame<'a>>,
-    stack: Vec<Value>,
+    stack: Stack,
     blocks: Vec<Block>,
     native_depth: u32,
     /// The containers whose `repr` is being made.
@@ -69,7 +72,12 @@ impl Drop for Vm<'_> {
 }
 
 impl<'a> Vm<'a> {
-    pub fn new(program: &'a Compiled, machine: &'a mut Machine, host: &'a mut dyn Host) -> Self {
+    pub fn new(
+        program: &'a Compiled,
+        machine: &'a mut Machine,
+        host: &'a mut dyn Host,
+        stack: Stack,
+    ) -> Self {
         // The outermost frame stands for the embedder, and never runs.
         let id = program.prelude[0];
         let frame = Frame {
@@ -89,11 +97,17 @@ impl<'a> Vm<'a> {
             heap,
             frame,
             callers: Vec::with_capacity(8),
-            stack: Vec::with_capacity(64),
+            stack,
             blocks: Vec::new(),
             native_depth: 0,
             printing: Vec::new(),
         }
+    }
+
+    /// Ends the call, and returns the stack for reuse.
+    pub fn into_stack(mut self) -> Stack {
+        self.stack.clear();
+        std::mem::take(&mut self.stack)
     }
 
     fn swap_heap(&mut self) {

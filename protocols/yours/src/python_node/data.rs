@@ -55,6 +55,11 @@ pub(super) fn encode(machine: &mut Machine, value: Value, max_bytes: u64) -> Res
     Ok((json?, bytes))
 }
 
+/// Charges what [`encode`] did for a value of this size.
+pub(super) fn charge_for_encoding(machine: &mut Machine, bytes: u64) -> Result<(), Error> {
+    machine.charge_steps(bytes / ENCODED_BYTES_PER_STEP)
+}
+
 /// Like [`encode`], for a value that replaces `old` on disk. Many programs write their whole log after every change, so the
 /// unchanged start of a list is shared with `old` instead of being converted again.
 pub(super) fn encode_for_disk(
@@ -88,18 +93,6 @@ fn is_stored_as(machine: &Machine, value: Value, stored: &lang::Value) -> bool {
                 && new.iter().all(|(key, new)| find(*key).is_some_and(|old| is_stored_as(machine, *new, old)))
         }
         _ => false,
-    }
-}
-
-/// Converts JSON to the form in which a disk holds it. Unlike [`lang::Value::from_json`], this keeps floats.
-fn to_stored(json: &Json) -> lang::Value {
-    match json {
-        Json::Number(number) if number.is_f64() => lang::Value::Float(number.as_f64().unwrap_or_default()),
-        Json::Array(items) => items.iter().map(to_stored).collect::<Vec<_>>().into(),
-        Json::Object(fields) => {
-            lang::Map::from_fields(fields.iter().map(|(key, it)| (key.as_str(), to_stored(it)))).into()
-        }
-        scalar => lang::Value::from_json(scalar),
     }
 }
 
@@ -149,21 +142,35 @@ impl Encoder<'_> {
                     array = Arc::new(old.copy_range(0..kept).into());
                 }
                 for item in &items[kept..] {
-                    Arc::make_mut(&mut array).push(to_stored(&self.encode(*item, depth + 1)?));
+                    Arc::make_mut(&mut array).push(self.update(*item, None, depth + 1)?);
                 }
                 Ok(lang::Value::Array(array))
             }
-            (View::Dict(entries), Some(lang::Value::Map(old))) => {
-                self.count(DICT_BYTES + VALUE_BYTES * entries.len() as u64)?;
-                let mut fields = Vec::new();
+            (View::Dict(entries), old) if depth < MAX_DEPTH => {
+                let old = old.and_then(lang::Value::as_map);
+                self.count(DICT_BYTES + VALUE_BYTES * (entries.len() as u64 + u64::from(old.is_none())))?;
+                let mut fields = Vec::with_capacity(entries.len());
                 for (key, item) in entries {
                     let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
                     self.count(key.len() as u64)?;
-                    fields.push((key, self.update(item, old.get(key), depth + 1)?));
+                    fields.push((key, self.update(item, old.and_then(|old| old.get(key)), depth + 1)?));
                 }
                 Ok(lang::Map::from_fields(fields).into())
             }
-            _ => Ok(to_stored(&self.encode(value, depth)?)),
+            (View::List(items) | View::Tuple(items), _) if depth < MAX_DEPTH => {
+                self.count(VALUE_BYTES)?;
+                let items = items.iter().map(|item| self.update(*item, None, depth + 1));
+                Ok(items.collect::<Result<Vec<_>, _>>()?.into())
+            }
+            (View::Str(text), _) if depth < MAX_DEPTH => {
+                self.count(VALUE_BYTES + text.len() as u64).map(|()| text.into())
+            }
+            _ => Ok(match self.encode(value, depth)? {
+                Json::Number(number) if number.is_f64() => {
+                    lang::Value::Float(number.as_f64().unwrap_or_default())
+                }
+                scalar => lang::Value::from_json(&scalar),
+            }),
         }
     }
 

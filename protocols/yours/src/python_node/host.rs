@@ -1,6 +1,7 @@
 //! Implements the `_host` calls of `potholes.py`, by recording the same effects as a Rhai program does.
 
-use super::data::{as_text, decode, encode, encode_for_disk};
+use super::data::{as_text, charge_for_encoding, decode, encode, encode_for_disk};
+use super::outbox::Outbox;
 use super::{ALARM_TIMER, Environment};
 use crate::algorithms::Configured;
 use crate::host::{
@@ -8,6 +9,8 @@ use crate::host::{
 };
 use crate::host_api::HandlerContext;
 use crate::lang::{self, format_bytes};
+use crate::message::Message;
+use crate::program::Program;
 use crate::storage::{Storage, WriteKind, WriteRecord};
 use crate::value_conversion::SerializableValue;
 use python::{Error, Host, Location, Machine, Value, View};
@@ -33,7 +36,9 @@ pub(super) struct PythonHost<'a> {
     context: &'a mut HandlerContext,
     clocks: Clocks,
     disk: &'a Storage,
-    algorithm: Option<Configured>,
+    algorithm: Option<&'a Configured>,
+    program: &'a Program,
+    outbox: &'a mut Outbox,
     max_value_bytes: u64,
     bytes_sent: u64,
     pub syncs: &'a mut Syncs,
@@ -63,18 +68,17 @@ impl Host for PythonHost<'_> {
         at: Location<'_>,
     ) -> Result<Value, Error> {
         let HandlerContext { me, nodes, .. } = *self.context;
+        let names = self.program.python().map_or(&[][..], |program| &program.node_names);
         match (name, args) {
-            ("me", _) => new_id(machine, me),
-            ("nodes", _) => new_node_list(machine, nodes, None),
-            ("others", _) => new_node_list(machine, nodes, Some(me)),
+            ("me", _) => node_name(machine, names, me),
+            ("nodes", _) => new_node_list(machine, names, nodes, None),
+            ("others", _) => new_node_list(machine, names, nodes, Some(me)),
             ("monotonic_ns", _) => Ok(Value::Int(self.clocks.monotonic_ns)),
             ("wall_clock", _) => Ok(Value::Int(self.clocks.wall_ms)),
             ("setting" | "pothole", &[id]) => {
-                let value = read_setting(machine, self.algorithm.as_ref(), id)?;
-                let struck = self
-                    .algorithm
-                    .as_ref()
-                    .filter(|_| name == "pothole" && matches!(value, Value::Bool(true)));
+                let value = read_setting(machine, self.algorithm, id)?;
+                let struck =
+                    self.algorithm.filter(|_| name == "pothole" && matches!(value, Value::Bool(true)));
                 if let Some((rule, explanation)) = struck.and_then(|it| it.strike(as_text(machine, id)?)) {
                     self.record(HostEffect::Pothole { rule, explanation }, at.line)?;
                 }
@@ -105,18 +109,21 @@ impl Host for PythonHost<'_> {
 
 impl<'a> PythonHost<'a> {
     pub fn new(
-        Environment { context, clocks, limits, disk, algorithm }: Environment<'a>,
+        Environment { context, clocks, limits, disk, algorithm, program }: Environment<'a>,
         syncs: &'a mut Syncs,
+        outbox: &'a mut Outbox,
     ) -> Self {
         Self {
             context,
             clocks,
             disk,
             algorithm,
+            program,
+            outbox,
             max_value_bytes: limits.max_value_bytes,
             bytes_sent: 0,
             syncs,
-            effects: Vec::new(),
+            effects: Vec::with_capacity(4),
         }
     }
 
@@ -133,6 +140,12 @@ impl<'a> PythonHost<'a> {
     fn effect(&mut self, machine: &mut Machine, name: &str, args: &[Value]) -> Result<HostEffect, Error> {
         let timer_name = |value| name_argument(machine, value, "a timer's name");
         Ok(match (name, args) {
+            ("send", &[to, body])
+                if let Some(to) = self.node_named(machine, to)
+                    && machine.pack(body, &mut self.outbox.draft) =>
+            {
+                self.send_draft(machine, to, body)?
+            }
             ("send", &[to, body]) => {
                 let to = name_argument(machine, to, "the destination of a message")?;
                 let (body, bytes) = self.encode_body(machine, body)?;
@@ -179,12 +192,26 @@ impl<'a> PythonHost<'a> {
         }
     }
 
-    fn send(&mut self, to: &str, body: Map<String, Json>, size_bytes: u64) -> Result<HostEffect, Error> {
-        if !body.get("type").is_some_and(Json::is_string) {
-            return Err(type_error(
-                "a message needs a \"type\" that is a string, as in {\"type\": \"hello\"}",
-            ));
-        }
+    fn node_named(&self, machine: &Machine, name: Value) -> Option<ActorId> {
+        let id: ActorId = as_text(machine, name)?.parse().ok()?;
+        (id.is_node() && id.number() <= self.context.nodes).then_some(id)
+    }
+
+    /// Sends `body`, which the outbox has just packed.
+    fn send_draft(&mut self, machine: &mut Machine, to: ActorId, body: Value) -> Result<HostEffect, Error> {
+        let (message, size_bytes) = match self.outbox.find_draft() {
+            Some(sent) => charge_for_encoding(machine, sent.1).map(|()| sent.clone())?,
+            None => {
+                let (body, bytes) = self.encode_body(machine, body)?;
+                check_type(&body)?;
+                (self.outbox.remember(Message::from_body(body, self.program), bytes), bytes)
+            }
+        };
+        self.count_bytes_sent(size_bytes)?;
+        Ok(HostEffect::SendMessage { to, message, size_bytes })
+    }
+
+    fn count_bytes_sent(&mut self, size_bytes: u64) -> Result<(), Error> {
         self.bytes_sent += size_bytes;
         if self.bytes_sent > self.max_value_bytes {
             let limit = format_bytes(self.max_value_bytes);
@@ -192,6 +219,12 @@ impl<'a> PythonHost<'a> {
                 "too many bytes sent. A handler may send at most {limit} per event"
             )));
         }
+        Ok(())
+    }
+
+    fn send(&mut self, to: &str, body: Map<String, Json>, size_bytes: u64) -> Result<HostEffect, Error> {
+        check_type(&body)?;
+        self.count_bytes_sent(size_bytes)?;
         if let Some(name) = workload::MaelstromService::NAMES.into_iter().find(|name| *name == to) {
             return Ok(HostEffect::CallService { name, body, size_bytes });
         }
@@ -270,7 +303,7 @@ impl Host for DetachedHost {
         _: Location<'_>,
     ) -> Result<Value, Error> {
         let text = match self.node_count {
-            Some(count) if name == "nodes" => return new_node_list(machine, count, None),
+            Some(count) if name == "nodes" => return new_node_list(machine, &[], count, None),
             Some(_) => NO_NODE_IN_INVARIANT,
             None => {
                 "no node is running at the top level of the file. Move this call into start() or another handler"
@@ -297,13 +330,31 @@ pub(super) fn read_setting(
     decode(machine, &value)
 }
 
-fn new_id(machine: &mut Machine, id: ActorId) -> Result<Value, Error> {
-    machine.new_str(actor_id_value(id).as_str().unwrap_or_default())
+fn check_type(body: &Map<String, Json>) -> Result<(), Error> {
+    if body.get("type").is_some_and(Json::is_string) {
+        return Ok(());
+    }
+    Err(type_error("a message needs a \"type\" that is a string, as in {\"type\": \"hello\"}"))
 }
 
-fn new_node_list(machine: &mut Machine, count: u16, except: Option<ActorId>) -> Result<Value, Error> {
-    let ids = (1..=count).map(ActorId::node).filter(|id| Some(*id) != except);
-    let ids = ids.map(|id| new_id(machine, id)).collect::<Result<_, _>>()?;
+/// `names` has the strings for the first nodes.
+fn node_name(machine: &mut Machine, names: &[Value], id: ActorId) -> Result<Value, Error> {
+    match names.get(usize::from(id.number()) - 1) {
+        Some(name) => Ok(*name),
+        None => machine.new_str(actor_id_value(id).as_str().unwrap_or_default()),
+    }
+}
+
+fn new_node_list(
+    machine: &mut Machine,
+    names: &[Value],
+    count: u16,
+    except: Option<ActorId>,
+) -> Result<Value, Error> {
+    let mut ids = Vec::with_capacity(count.into());
+    for id in (1..=count).map(ActorId::node).filter(|id| Some(*id) != except) {
+        ids.push(node_name(machine, names, id)?);
+    }
     machine.new_list(ids)
 }
 

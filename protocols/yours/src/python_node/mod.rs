@@ -6,6 +6,7 @@
 mod data;
 mod host;
 mod invariants;
+mod outbox;
 mod program;
 mod scan;
 mod snapshot;
@@ -20,10 +21,11 @@ use crate::storage::Storage;
 use crate::value_conversion::{SerializableValue, to_json};
 use host::{PythonHost, Syncs};
 pub(crate) use invariants::PythonChecker;
+use outbox::Outbox;
 pub(crate) use program::PythonProgram;
-use python::{Error, Limits, Machine, Value, View};
+use python::{Error, Key, Limits, Machine, Value, View};
 use sim::code::ProgramError;
-use sim::ordered::SortedSet;
+use sim::prelude::{Role, SortedSet};
 pub(crate) use workload_script::WorkloadScript;
 
 /// The source of the `potholes` module, which runs a Python node under CPython.
@@ -43,7 +45,8 @@ pub(crate) struct Environment<'a> {
     pub clocks: Clocks,
     pub limits: PerEventLimits,
     pub disk: &'a Storage,
-    pub algorithm: Option<crate::algorithms::Configured>,
+    pub algorithm: Option<&'a crate::algorithms::Configured>,
+    pub program: &'a crate::program::Program,
 }
 
 /// The memory of one node that runs a Python program.
@@ -53,11 +56,20 @@ pub(crate) struct PythonNode {
     /// The learner's `Node`, or `None` until it has been created.
     instance: Value,
     syncs: Syncs,
+    outbox: Outbox,
+    /// The interned string from which the role was last read, and that role.
+    last_role: Option<(Value, Role)>,
 }
 
 impl PythonNode {
     pub fn new(program: &PythonProgram) -> Self {
-        Self { machine: program.machine.clone(), instance: Value::None, syncs: Syncs::default() }
+        Self {
+            machine: program.machine.clone(),
+            instance: Value::None,
+            syncs: Syncs::default(),
+            outbox: Outbox::default(),
+            last_role: None,
+        }
     }
 
     /// Handles one event. If `executed_lines` is given, the source lines that ran are added to it.
@@ -73,7 +85,7 @@ impl PythonNode {
         if executed_lines.is_some() {
             machine.record_lines();
         }
-        let mut host = PythonHost::new(environment, &mut self.syncs);
+        let mut host = PythonHost::new(environment, &mut self.syncs, &mut self.outbox);
         let outcome = dispatch(machine, &mut host, program, self.instance, input);
         if let Some(lines) = executed_lines {
             lines.extend(machine.recorded_lines());
@@ -107,18 +119,29 @@ impl PythonNode {
     }
 
     /// The role and the term that the program declares, under the lab's names or those of the Raft paper.
-    pub fn role(&self) -> Option<(String, i64)> {
-        let attribute = |name| self.machine.attribute(self.instance, name);
-        let is_text = |value: &Value| !matches!(self.machine.type_name(*value), "dict" | "set");
-        let role = match self.machine.view(["role", "state"].into_iter().find_map(attribute).filter(is_text)?)
-        {
-            View::Str(name) | View::Enum { name, .. } => shorten::to_fit(name, 16).to_ascii_lowercase(),
-            _ => return None,
+    pub fn role(&mut self) -> Option<Role> {
+        const ROLE: [Key; 2] = [Key::new("role"), Key::new("state")];
+        const TERM: [Key; 3] = [Key::new("term"), Key::new("current_term"), Key::new("currentTerm")];
+        let machine = &self.machine;
+        let attribute = |key| machine.attribute_by_key(self.instance, key);
+        let value = ROLE.into_iter().find_map(attribute)?;
+        let role = match self.last_role {
+            Some((last, role)) if last == value => role,
+            _ if matches!(machine.type_name(value), "dict" | "set") => return None,
+            _ => match machine.view(value) {
+                View::Str(name) | View::Enum { name, .. } => {
+                    crate::fact::role_from_name(&shorten::to_fit(name, 16).to_ascii_lowercase(), 1)
+                }
+                _ => return None,
+            },
         };
-        match ["term", "current_term", "currentTerm"].into_iter().find_map(attribute) {
-            Some(Value::Int(term)) => Some((role, term)),
-            _ => Some((role, 0)),
-        }
+        self.last_role = machine.is_interned(value).then_some((value, role));
+        // A role that the lab does not know has no term.
+        let version = match TERM.into_iter().find_map(attribute) {
+            Some(Value::Int(term)) if role != crate::fact::DEFAULT_NODE_ROLE => term.unsigned_abs(),
+            _ => 0,
+        };
+        Some(Role { version, ..role })
     }
 
     pub fn heap_bytes(&self) -> u64 {
@@ -158,7 +181,10 @@ fn dispatch(
             );
         }
         Input::Message { message, sender, is_request } => {
-            let body = data::decode_object(machine, &message.body, sender.as_str())?;
+            let body = match message.packet().zip(sender.as_str()) {
+                Some((packet, sender)) => machine.unpack(packet, ("src", sender))?,
+                None => data::decode_object(machine, &message.body, sender.as_str())?,
+            };
             (
                 if *is_request { entries.request } else { entries.message },
                 body,

@@ -3,6 +3,7 @@
 use super::host::DetachedHost;
 use super::invariants::Invariants;
 use super::{PYTHON_MODULE, program_error, python_limits, scan};
+use crate::host::{CLIENT_NAMES, NODE_NAMES};
 use crate::limits::EVENT_LIMITS_AT_RUN_START;
 use python::{Machine, Module, Value, View};
 use sim::code::ProgramError;
@@ -23,6 +24,8 @@ pub(crate) struct PythonProgram {
     pub(super) class: Value,
     /// The handlers that are plain methods of the class.
     pub(super) methods: Vec<Value>,
+    /// The IDs of the first nodes, as strings that are valid in every clone of the machine.
+    pub(super) node_names: Vec<Value>,
     pub(super) entry_points: EntryPoints,
     pub(super) invariants: Invariants,
 }
@@ -43,7 +46,8 @@ pub(super) struct EntryPoints {
 
 impl PythonProgram {
     pub fn load(source: &str) -> Result<Self, ProgramError> {
-        let machine = run_top_level(source)?;
+        let mut machine = run_top_level(source)?;
+        let node_names = NODE_NAMES.iter().map_while(|name| machine.new_str(name).ok()).collect();
         let is_class = |value: &Value| matches!(machine.view(*value), View::Class { .. });
         let class = machine.global(MODULE_NAME, "Node").filter(is_class).ok_or_else(|| {
             error_at(1, "a Python program needs a “class Node” with handlers such as “def request(self, r):”")
@@ -63,7 +67,7 @@ impl PythonProgram {
         let invariants = Invariants::new(&machine, global("_invariants"), source)?;
         let methods = HANDLERS.iter().filter_map(|(name, _)| machine.attribute(class, name));
         let methods = methods.filter(|method| machine.type_name(*method) == "function").collect();
-        let program = Self { machine, class, methods, entry_points, invariants };
+        let program = Self { machine, class, methods, node_names, entry_points, invariants };
         program.check_handlers(source)?;
         match scan::find_missing_await(source) {
             Some((line, name)) => Err(error_at(
@@ -131,9 +135,14 @@ impl PythonProgram {
 
 fn run_top_level(source: &str) -> Result<Machine, ProgramError> {
     let shared = PYTHON_MODULE.split(CPYTHON_ONLY_MARKER).next().unwrap_or_default();
+    // Strings that occur in the source are interned, which makes them quick to pass and to look up.
+    let prelude = format!(
+        "import potholes\npotholes._add_builtins(potholes)\n_ids = {:?}\n",
+        [NODE_NAMES, CLIENT_NAMES]
+    );
     let modules = [
         Module { name: "potholes", source: shared },
-        Module { name: "_prelude", source: "import potholes\npotholes._add_builtins(potholes)\n" },
+        Module { name: "_prelude", source: &prelude },
         Module { name: "time", source: include_str!("simulated_time.py") },
         TEXTBOOK_MODULE,
     ];
