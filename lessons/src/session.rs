@@ -9,7 +9,7 @@ use crate::file::{AnswerChoice, HintKind, Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::header::LabRunSpec;
 use crate::prose::{Paragraph, RenderedProseSpan};
-use run::failure_search::{CandidateRunGenerator, SearchGoal};
+use run::failure_search::{FailureSearch, SearchBudget};
 use run::sorting::SharedSort;
 use run::{Playback, Run};
 use serde::{Deserialize, Serialize};
@@ -321,7 +321,7 @@ impl LessonSession {
     }
 
     /// Returns the run on which to base the generated runs that test the learner's program. Returns `None` unless the lab runs a
-    /// program and the step's `until:` condition calls `survived()`, which counts the test runs passed. The run has no commands
+    /// program and the step's `until:` condition calls `survived()`, which counts the tests passed. The run has no commands
     /// and has the settings that the step began with. Only the program, and any setting that the step's solution changes, are
     /// taken from `learner_run`.
     pub fn base_run_for_testing_program(&self, learner_run: &Run) -> Option<Run> {
@@ -343,6 +343,14 @@ impl LessonSession {
             }
         }
         Some(run)
+    }
+
+    /// The number of tests that the step asks for, which is the count in its solution's `search` action.
+    #[doc(hidden)]
+    pub fn required_test_count(&self) -> Option<u64> {
+        let count =
+            |action: &StepAction| if let StepAction::Search(tests) = action { Some(*tests) } else { None };
+        self.step().solution.iter().filter_map(count).max()
     }
 
     /// Whether the step's solution is waiting at a `search` action, which tests the program in many generated runs. The session
@@ -733,18 +741,18 @@ impl LessonSession {
                 playback.record_violation_free_runs(&playback.parameters().clone(), *runs);
             }
             StepAction::Search(runs) => {
-                // Search from the program and settings only, without this run's commands.
-                let mut base = playback.run().clone();
+                let mut base = self
+                    .base_run_for_testing_program(playback.run())
+                    .unwrap_or_else(|| playback.run().clone());
                 base.commands.clear();
-                let search = CandidateRunGenerator::new(&base, SearchGoal::AnyViolation);
-                let tried =
-                    (0..*runs).take_while(|number| search.run_candidate(*number).found.is_none()).count();
-                playback.record_violation_free_runs(&playback.parameters().clone(), tried as u64);
-                if (tried as u64) < *runs {
-                    return Err(self.solution_error(
-                        format!("search {runs}"),
-                        "the search found a run that violates a guarantee",
-                    ));
+                let mut search = FailureSearch::for_challenge(&base, SearchBudget::Tests(*runs));
+                while !search.poll_verdict(u64::MAX) {}
+                playback
+                    .record_violation_free_runs(&playback.parameters().clone(), search.passed_test_count());
+                if let Some((_, violation, _)) = search.smallest_failure() {
+                    let reason =
+                        format!("the search found a run that violates a guarantee: {}", violation.sentence);
+                    return Err(self.solution_error(format!("search {runs}"), &reason));
                 }
             }
             StepAction::Wait(span) => {

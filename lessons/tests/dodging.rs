@@ -4,27 +4,28 @@ use lessons::assignment::Grader;
 use lessons::warnings::trivial_program_warnings;
 use lessons::{Assignment, LessonSession};
 use run::Run;
-use run::failure_search::{CandidateRunGenerator, SearchGoal};
+use run::failure_search::{FailureSearch, SearchBudget};
 use sim::{ProgramSource, RunPosition};
 
-/// The run that a built-in lesson's challenge tests, if the learner's run has no program.
-fn challenge(id: &str) -> Run {
+/// The run that a built-in lesson's challenge tests if the learner's run has no program, and the number of tests.
+fn challenge(id: &str) -> (Run, u64) {
     let (mut session, mut playback) = LessonSession::begin(lessons::find(id).unwrap()).unwrap();
     session.skip_solution_program_tests();
     loop {
         let mut empty = playback.run().clone();
         empty.parameters.set_code(None);
         if let Some(run) = session.base_run_for_testing_program(&empty) {
-            return run;
+            return (run, session.required_test_count().unwrap());
         }
         session.skip_step(&mut playback);
         assert!(session.advance_to_next_step(&mut playback).unwrap(), "{id} has no challenge");
     }
 }
 
-fn fails_challenge(run: &Run) -> bool {
-    let candidates = CandidateRunGenerator::new(run, SearchGoal::AnyViolation);
-    (0..30).any(|number| candidates.run_candidate(number).found.is_some())
+fn fails_challenge(run: &Run, tests: u64) -> bool {
+    let mut search = FailureSearch::for_challenge(run, SearchBudget::Tests(tests));
+    while !search.poll_verdict(u64::MAX) {}
+    !search.has_passed()
 }
 
 fn with_program(run: &Run, program: Option<ProgramSource>) -> Run {
@@ -45,17 +46,44 @@ fn trivial_programs_fail_the_replication_challenges() {
         "build-raft-persistence",
         "build-raft-store",
     ] {
-        let run = challenge(id);
+        let (run, tests) = challenge(id);
         assert!(run.parameters.code().is_some(), "{id} would test the built-in solution");
         let programs = run.lab().trivial_programs(&run.parameters);
         assert!(programs.len() >= 3, "{id}");
         for program in programs {
             assert!(
-                fails_challenge(&with_program(&run, Some(program.source))),
+                fails_challenge(&with_program(&run, Some(program.source)), tests),
                 "{id}: one that {}",
                 program.what
             );
         }
+    }
+}
+
+#[test]
+fn plausible_wrong_answers_fail_the_textbook_exercises() {
+    let answers = [
+        (
+            "optimistic-concurrency",
+            "for committed in self.commits[start:]",
+            "for committed in self.commits[start:] if writes else []",
+        ),
+        ("reliable-broadcast", r#"not pothole("no_relay")"#, r#"m["id"].startswith(m["src"])"#),
+        (
+            "three-phase-commit",
+            r#"or "precommitted" in states"#,
+            r#"or all(s == "precommitted" for s in states)"#,
+        ),
+    ];
+    for (id, right, wrong) in testkit::every_nth_unless_deep(answers, 3) {
+        let (run, tests) = challenge(id);
+        let solution = run.lab().code(&run.parameters).unwrap();
+        let run = with_program(&run, Some(ProgramSource::new(&solution.replacen(right, wrong, 1))));
+        assert_eq!(
+            run::failure_search::run_until_violation(&run, run::failure_search::SearchGoal::AnyViolation).0,
+            None
+        );
+        assert!(fails_challenge(&run, tests), "{id}");
     }
 }
 
@@ -116,7 +144,7 @@ fn a_teacher_is_warned_of_each_trivial_program_that_passes() {
     let lax = warnings("nodes=3");
     assert!(lax.len() == 2 && lax[0].contains("only copy") && lax[1].contains("services=off"), "{lax:?}");
     // One run is too few to lose every node, so this also shows that grading runs all the fault scripts.
-    assert_eq!(warnings("nodes=3 survive_node_loss=on"), lax[1..]);
+    assert_eq!(warnings("nodes=3 survive_node_loss=on fault_model=no-duplicates"), lax[1..]);
 }
 
 #[test]

@@ -307,7 +307,7 @@ pub struct GradeArgs {
     #[arg(long, value_name = "N", default_value_t = 100, hide_default_value = true, value_parser = class::parse_rounded_points)]
     pub points: u32,
     /// CPU time limit per submission. A submission that exceeds it is reported as "not decided".
-    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
     pub time_limit: u32,
     /// Memory limit per submission (enforced on Linux only). Each CPU core grades one submission at a time.
     #[arg(long, value_name = "SIZE", default_value = "900MB", value_parser = parse_byte_size)]
@@ -481,8 +481,9 @@ pub struct ViolationSearchArgs {
     /// The guarantee to violate, as listed by `potholes lab LAB`, or "any".
     #[arg(long, value_name = "GUARANTEE", default_value = "any")]
     pub guarantee: String,
-    /// Wall-clock time limit for the search.
-    #[arg(long, value_name = "TIME", default_value = "60s", allow_hyphen_values = true)]
+    /// When to give up if nothing has failed: after a number of events such as "5M", which gives the same answer on any
+    /// machine, or after a time such as "30s". "auto" is 60M events, 10M for a program in Python or Rhai, and 200k for --bin.
+    #[arg(long, value_name = "LIMIT", default_value = "auto", allow_hyphen_values = true)]
     pub budget: String,
     /// Save the minimised run to this file for `potholes replay`.
     #[arg(long, value_name = "FILE")]

@@ -1,8 +1,8 @@
-//! Runs a [`run::hunt::FailureSearch`] in the background: on every core on the desktop, and between frames in a browser.
+//! Runs a [`FailureSearch`] in the background: on every core on the desktop, and between frames in a browser.
 
 use run::Run;
 use run::failure_search::{
-    FailureSearch, FoundViolation, SearchGoal, SearchProgress, ShrinkStats, SingleFaultCoverage,
+    CoveredCase, FailureSearch, FoundViolation, SearchGoal, SearchProgress, ShrinkStats, SingleFaultCoverage,
 };
 
 /// A snapshot of a search's progress.
@@ -40,6 +40,11 @@ pub struct SearchAttemptCounts {
     /// The progress of trying each possible fault on its own, in a separate copy of the run that the search started from. `None`
     /// if the search has not listed those faults, for example because that run is too long.
     pub single_fault_progress: Option<SingleFaultCoverage>,
+    pub(crate) passed_test_count: u64,
+    /// How much of the budget is used, and the whole budget.
+    pub(crate) budget_used: Option<(u64, u64)>,
+    pub(crate) has_passed: bool,
+    pub(crate) has_undecided_run: bool,
 }
 
 impl SearchAttemptCounts {
@@ -47,6 +52,10 @@ impl SearchAttemptCounts {
         Self {
             generated_run_count: search.generated_run_count(),
             single_fault_progress: search.single_fault_coverage(),
+            passed_test_count: search.passed_test_count(),
+            budget_used: search.budget_used(),
+            has_passed: search.has_passed(),
+            has_undecided_run: search.has_undecided_run(),
         }
     }
 }
@@ -55,10 +64,19 @@ impl SearchAttemptCounts {
 pub struct BackgroundFailureSearch(inner::SearchRunner);
 
 impl BackgroundFailureSearch {
-    /// Starts searching for a variation of `base_run` that violates the property `goal`. On the desktop, the search stops after
-    /// about `time_limit_seconds` and keeps its best result. In a browser, the time limit is ignored.
+    /// Starts searching for a variation of `base_run` that violates the property `goal`. On the desktop, the search gives up
+    /// if it has found nothing after `time_limit_seconds`. In a browser, the time limit is ignored.
     pub fn start(base_run: &Run, goal: SearchGoal, time_limit_seconds: Option<f64>) -> Self {
-        Self(inner::SearchRunner::start(FailureSearch::new(base_run, goal), time_limit_seconds))
+        Self::run(FailureSearch::new(base_run, goal), time_limit_seconds)
+    }
+
+    pub(crate) fn run(search: FailureSearch, time_limit_seconds: Option<f64>) -> Self {
+        Self(inner::SearchRunner::start(search, time_limit_seconds))
+    }
+
+    /// The small cases in which every placement of some number of faults has passed.
+    pub(crate) fn covered_cases(&self) -> Vec<CoveredCase> {
+        self.0.covered_cases()
     }
 
     /// Returns the current status. In a browser this also does a few milliseconds of the work, so call it every frame.
@@ -78,20 +96,10 @@ impl BackgroundFailureSearch {
     }
 }
 
-/// The fraction of the time limit after which a search that has found a failure moves on to shrinking it.
-#[cfg(not(target_arch = "wasm32"))]
-const SEARCH_SHARE_OF_TIME_LIMIT: f64 = 0.75;
-/// The minimum time allowed for shrinking a failing run to a smaller one that still fails. If the failure is found late, the
-/// search may overrun its time limit to get this much.
-#[cfg(not(target_arch = "wasm32"))]
-const MIN_SHRINKING_BUDGET_SECONDS: f64 = 5.0;
-
 #[cfg(not(target_arch = "wasm32"))]
 mod inner {
-    use super::{
-        FailureSearchStatus, MIN_SHRINKING_BUDGET_SECONDS, SEARCH_SHARE_OF_TIME_LIMIT, SearchAttemptCounts,
-    };
-    use run::failure_search::{FailureSearch, SearchAttemptResult, SearchJob};
+    use super::{FailureSearchStatus, SearchAttemptCounts};
+    use run::failure_search::{CoveredCase, FailureSearch, SearchAttemptResult, SearchJob};
     use std::panic::{AssertUnwindSafe, catch_unwind};
     use std::sync::atomic::{AtomicBool, Ordering};
     use std::sync::{Arc, Mutex, PoisonError, mpsc};
@@ -104,7 +112,7 @@ mod inner {
     const EVENTS_BETWEEN_DEADLINE_CHECKS: u64 = 50_000;
 
     struct SharedSearchState {
-        latest_progress: Mutex<(FailureSearchStatus, SearchAttemptCounts)>,
+        latest_progress: Mutex<(FailureSearchStatus, SearchAttemptCounts, Vec<CoveredCase>)>,
         stop_requested: AtomicBool,
     }
 
@@ -116,7 +124,8 @@ mod inner {
         pub(super) fn start(search: FailureSearch, time_limit_seconds: Option<f64>) -> Self {
             let latest_progress = Mutex::new((
                 FailureSearchStatus::from_search(&search, false),
-                SearchAttemptCounts::default(),
+                SearchAttemptCounts::from_search(&search),
+                Vec::new(),
             ));
             let shared =
                 Arc::new(SharedSearchState { latest_progress, stop_requested: AtomicBool::new(false) });
@@ -131,6 +140,10 @@ mod inner {
 
         pub(super) fn coverage(&self) -> SearchAttemptCounts {
             self.shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner).1
+        }
+
+        pub(super) fn covered_cases(&self) -> Vec<CoveredCase> {
+            self.shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner).2.clone()
         }
 
         pub(super) fn stop(&mut self) {
@@ -150,19 +163,12 @@ mod inner {
         shared: &Arc<SharedSearchState>,
     ) {
         let started_at = Instant::now();
-        let over = |share: f64| {
-            time_limit_seconds.is_some_and(|limit| started_at.elapsed().as_secs_f64() > limit * share)
-        };
+        let is_late = || time_limit_seconds.is_some_and(|limit| started_at.elapsed().as_secs_f64() > limit);
         let stopped = || shared.stop_requested.load(Ordering::Relaxed);
-        run_search_jobs(&mut search, shared, &|search| {
-            stopped() || over(1.0) || (over(SEARCH_SHARE_OF_TIME_LIMIT) && has_found_failure(search))
-        });
-        // Shrink the best failure so far, unless the search was cancelled.
+        // The clock only ends a search that has found nothing, so a failure is shrunk alike on any machine.
+        run_search_jobs(&mut search, shared, &|search| stopped() || is_late() && !has_found_failure(search));
         if search.try_start_shrinking() {
-            let found_at = started_at.elapsed().as_secs_f64();
-            let end = time_limit_seconds.map(|limit| limit.max(found_at + MIN_SHRINKING_BUDGET_SECONDS));
-            let is_over = || end.is_some_and(|end| started_at.elapsed().as_secs_f64() >= end);
-            while !search.is_done() && !stopped() && !is_over() {
+            while !search.is_done() && !stopped() {
                 search.advance_and_check_done(EVENTS_BETWEEN_DEADLINE_CHECKS);
                 publish_status(shared, &search, false);
             }
@@ -175,8 +181,11 @@ mod inner {
     }
 
     fn publish_status(shared: &SharedSearchState, search: &FailureSearch, has_ended: bool) {
-        *shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner) =
-            (FailureSearchStatus::from_search(search, has_ended), SearchAttemptCounts::from_search(search));
+        *shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner) = (
+            FailureSearchStatus::from_search(search, has_ended),
+            SearchAttemptCounts::from_search(search),
+            search.covered_cases(),
+        );
     }
 
     /// Runs the search's simulation jobs on every core, until the search moves on to shrinking a failure or `should_stop` returns
@@ -209,7 +218,7 @@ mod inner {
             });
         }
         let mut running = 0;
-        while !should_stop(search) && !search.is_shrinking() {
+        while !should_stop(search) && !search.is_shrinking() && !search.has_passed() {
             // A few spare jobs keep the workers busy while this thread records results.
             for job in std::iter::from_fn(|| search.next_job()).take(2 * cores - running) {
                 running += usize::from(to_workers.send(job).is_ok());
@@ -227,7 +236,7 @@ mod inner {
 mod inner {
     use super::{FailureSearchStatus, SearchAttemptCounts};
     use crate::background::spare::TimeSlicer;
-    use run::failure_search::FailureSearch;
+    use run::failure_search::{CoveredCase, FailureSearch};
 
     /// How many events to simulate between checks of the clock, so that the search does not use too much of a UI frame. This is
     /// about a millisecond of work.
@@ -243,7 +252,7 @@ mod inner {
         /// Prepares a search that advances whenever its status is polled. The second argument, the time limit, is ignored in a
         /// browser, where the search runs until it finishes or is stopped.
         pub(super) fn start(search: FailureSearch, _time_limit_seconds: Option<f64>) -> Self {
-            Self { search, time_slicer: TimeSlicer::default(), is_stopped: false }
+            Self { search, time_slicer: TimeSlicer::favouring_work(), is_stopped: false }
         }
 
         pub(super) fn poll_status(&mut self) -> FailureSearchStatus {
@@ -256,6 +265,10 @@ mod inner {
 
         pub(super) fn coverage(&self) -> SearchAttemptCounts {
             SearchAttemptCounts::from_search(&self.search)
+        }
+
+        pub(super) fn covered_cases(&self) -> Vec<CoveredCase> {
+            self.search.covered_cases()
         }
 
         pub(super) fn stop(&mut self) {

@@ -11,6 +11,7 @@ mod roster;
 mod uploads;
 mod zip;
 
+use ::run::failure_search::GENERATOR_VERSION;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write;
@@ -145,6 +146,11 @@ impl<'a> Job<'a> {
         let scheme = parsed.scheme();
         if scheme.is_personal() && class.roster.is_none() && class.student.is_empty() {
             out.print_error("potholes: warning: without --roster or --student, nothing checks that students solved their own variants");
+        }
+        if parsed.survives > 0 && !args.json && args.gradescope.is_none() {
+            out.print_error(&format!(
+                "Testing programs with version {GENERATOR_VERSION} of the test generator."
+            ));
         }
         let (published_programs, assignment) =
             (PublishedProgram::all_for(&parsed), Some(AssignmentFile { name, text }));
@@ -434,6 +440,7 @@ fn print_grade(
     let (name, points) = (&graded.name, graded.points(job.total()));
     if job.args.json {
         let mut document = json!({ "schema": 1, "name": name, "from": graded.source, "done": false });
+        document["generator"] = GENERATOR_VERSION.into();
         match &graded.result {
             Ok(marked @ Marked { title, .. }) => {
                 let grade = marked.grade_for_teacher();

@@ -3,7 +3,10 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use ::run::failure_search::{FoundViolation, SearchGoal, SearchProgress, ShrinkStats, relevant_potholes};
+use ::run::failure_search::{
+    FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats, Variation,
+    describe_coverage, relevant_potholes,
+};
 use ::run::report::JSON_SCHEMA_VERSION;
 use ::run::story::Story;
 use ::run::{Run, guarantees, sweep};
@@ -45,11 +48,12 @@ pub(crate) fn run_violation_search(
     }
     let guarantee = base_run.lab().names().id_for_alias(NameKind::Guarantee, &args.guarantee);
     let goal = SearchGoal::parse(&base_run, guarantee).map_err(CliError::from_display)?;
-    let budget: Span = args.budget.parse().map_err(|error| CliError::Other(format!("--budget: {error}")))?;
+    let (budget, time_limit) = parse_budget(&args.budget, &base_run)?;
     warn_if_idle(&base_run, out);
     let started_at = Instant::now();
     let interrupted = out.interrupt_flag();
-    let mut search = BackgroundFailureSearch::start(&base_run, goal, Some(budget.seconds()));
+    let search = FailureSearch::within(&base_run, goal, variation_from_args(args, &base_run), budget);
+    let mut search = BackgroundFailureSearch::run(search, time_limit.map(|limit| limit.seconds()));
     let elapsed_ms = || u64::try_from(started_at.elapsed().as_millis()).unwrap_or(u64::MAX);
     let mut found_ms = None;
     let status = loop {
@@ -82,6 +86,9 @@ pub(crate) fn run_violation_search(
     if stopped_early && status.best.is_none() {
         out.print_error("potholes: the search was interrupted, so the result is inconclusive");
     }
+    if stopped_early && status.best.is_some() && status.progress != SearchProgress::Done {
+        out.print_error("potholes: shrinking was interrupted, so a shorter failure may exist");
+    }
     let story = status.best.as_ref().and_then(|(run, ..)| {
         let execution = simulate_with_guarantee_checks(run, out);
         story::investigate(run, &execution, out)
@@ -96,11 +103,14 @@ pub(crate) fn run_violation_search(
         document["single_faults"] = single_faults
             .map(|faults| json!({ "tried": faults.tried_fault_count, "total": faults.total_fault_count }))
             .into();
+        document["exhaustive"] = json!(search.covered_cases());
         out.print_json(&document)?;
     } else {
         out.print_line(&format_report(&base_run, goal, &status, story.as_ref(), wall_ms, stopped_early))?;
-        if let Some(faults) = single_faults.filter(|_| status.best.is_none()) {
-            out.print_line(&faults.to_string())?;
+        let coverage = describe_coverage(&base_run, &search.covered_cases());
+        let coverage = coverage.or_else(|| single_faults.map(|faults| faults.to_string()));
+        if let Some(coverage) = coverage.filter(|_| status.best.is_none()) {
+            out.print_line(&coverage)?;
         }
     }
     // Save only after printing, so that a write error does not lose the result of a long search.
@@ -116,6 +126,35 @@ pub(crate) fn run_violation_search(
         None if stopped_early || status.tried.0 == 0 => EXIT_INCONCLUSIVE,
         None => EXIT_OK,
     })
+}
+
+/// Parses `--budget` into a limit on events and a limit on time.
+fn parse_budget(text: &str, run: &Run) -> Result<(SearchBudget, Option<Span>), CliError> {
+    let events =
+        |(suffix, unit): (char, u64)| text.strip_suffix(suffix)?.parse::<u64>().ok()?.checked_mul(unit);
+    match [('k', 1_000), ('M', 1_000_000)].into_iter().find_map(events) {
+        _ if text == "auto" => Ok((SearchBudget::default_for(run), None)),
+        Some(events) => Ok((SearchBudget::Events(events), None)),
+        None => match text.parse() {
+            Ok(time) => Ok((SearchBudget::Unlimited, Some(time))),
+            Err(error) => {
+                Err(CliError::Other(format!("--budget: {error}. For a number of events, write 500k or 5M")))
+            }
+        },
+    }
+}
+
+/// Lets the search vary the sizes and the workload, except for the settings that the user has chosen.
+fn variation_from_args(args: &ViolationSearchArgs, run: &Run) -> Variation {
+    let names = run.lab().names();
+    let assigned = args
+        .what
+        .how
+        .set
+        .iter()
+        .flat_map(|list| list.split([',', ' ']))
+        .filter_map(|set| set.split('=').next());
+    Variation::around(run, &Vec::from_iter(assigned.map(|name| names.id_for_alias(NameKind::Setting, name))))
 }
 
 /// Warns if the run's clients send nothing by themselves, as in most assignments.

@@ -61,7 +61,7 @@ fn is_untouched_lab(state: &State) -> bool {
 /// Uses the empty row to say what the lab is and to offer a first step.
 fn show_invitation(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if Button::secondary("Break it for me").show(ui).clicked() {
-        actions.push(UiAction::Window(Key::SearchForViolation));
+        actions.extend(super::violation_search::BREAK_IT);
     }
     if Button::secondary("Introduction").tooltip(state.lab().about().summary).show(ui).clicked() {
         actions.extend(super::top_bar::DESCRIBE_LAB);

@@ -46,7 +46,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
             ui.add_space(spacing::STANDARD_GAP);
             show_story(ui, state, "", actions);
             if Button::secondary("Break it for me").full_width().show(ui).clicked() {
-                actions.push(UiAction::Window(Key::SearchForViolation));
+                actions.extend(super::violation_search::BREAK_IT);
             }
         }
     }
@@ -243,7 +243,7 @@ fn show_consistency_violation(
 }
 
 /// Shows the story of the run's failure, if it has one, without its headline if that would repeat the sentence `above`.
-fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut Vec<UiAction>) {
+pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut Vec<UiAction>) {
     let Some(builder) = state.story() else { return };
     let is_ahead = state.playback.shown_moment().at < builder.harm().at;
     ui.label(theme::heading_text(if is_ahead { "Later in this run" } else { "How did this happen?" }));

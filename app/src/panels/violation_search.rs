@@ -1,7 +1,7 @@
 //! The "Break something" panel. It offers ready-made bugs and a search for a run that violates a guarantee, with the search's
 //! target, progress and result.
 
-use eframe::egui::{ProgressBar, Ui};
+use eframe::egui::{CollapsingHeader, ProgressBar, Ui};
 use run::failure_search::{self, FoundViolation, SearchGoal, ShrinkStats};
 use run::{Run, guarantees};
 use sim::kit::capitalized;
@@ -19,31 +19,41 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 
+/// Opens this panel and starts a search.
+pub(super) const BREAK_IT: [UiAction; 2] =
+    [UiAction::Window(Key::SearchForViolation), UiAction::Search(action::ViolationSearchAction::StartSearch)];
+
 /// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
 /// search for a violation. It also shows the search's progress or result.
 pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    widgets::heading(ui, 2, theme::title_text("Break something"));
-    let press = if theme::is_touch_mode(ui) { "Tap" } else { "Click" };
-    let by_hand =
-        format!("Drag a line across links to partition the network. {press} a node to crash or pause it.");
-    ui.label(theme::secondary_text(ui, by_hand));
-    match state.search.latest_search().filter(|search| is_search_of_open_lab(state, search)) {
-        Some(search) if search.is_running() => {
-            show_search_progress(ui, search, actions);
-            widgets::full_width_separator(ui);
-            return show_search_form(ui, state, true, actions);
+    let search = state.search.latest_search().filter(|search| is_search_of_open_lab(state, search));
+    let is_challenge = state.is_program_challenge();
+    let title = if is_challenge { "Test your program" } else { "Break something" };
+    widgets::heading(ui, 2, theme::title_text(title));
+    match search {
+        Some(search) if search.is_running() => show_search_progress(ui, search, actions),
+        Some(search) => show_search_result(ui, state, search, actions),
+        None if is_challenge => _ = ui.label(theme::body_text("Press “Test” above your program.")),
+        None => {
+            let press = if theme::is_touch_mode(ui) { "Tap" } else { "Click" };
+            let by_hand = format!(
+                "Drag a line across links to partition the network. {press} a node to crash or pause it."
+            );
+            ui.label(theme::secondary_text(ui, by_hand));
         }
-        Some(search) => {
-            show_search_result(ui, state, search, actions);
-            widgets::full_width_separator(ui);
-        }
-        None => {}
     }
+    // A challenge fixes what is searched for.
+    if is_challenge {
+        return;
+    }
+    let is_searching = search.is_some_and(ViolationSearch::is_running);
+    ui.add_space(spacing::STANDARD_GAP);
+    show_search_form(ui, state, is_searching, actions);
     // The ready-made bugs are in the lab's built-in program, so they do not apply to the learner's.
-    if state.playback.run().parameters.code().is_none() {
+    if !is_searching && state.playback.run().parameters.code().is_none() {
+        widgets::full_width_separator(ui);
         show_pothole_demo_cards(ui, state, actions);
     }
-    show_search_form(ui, state, false, actions);
 }
 
 fn is_search_of_open_lab(state: &State, search: &ViolationSearch) -> bool {
@@ -78,7 +88,6 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
             show_plant_bug_button(ui, state, (index, bug), actions);
         });
     }
-    widgets::full_width_separator(ui);
 }
 
 /// Shows the button on the card that demonstrates the planted bug `bug`, which has index `demo_index` among the lab's demos. At
@@ -122,18 +131,36 @@ fn goal_title_and_definition(lab: &'static dyn Lab, goal: SearchGoal) -> (String
     (name.title.into_owned(), name.definition)
 }
 
-/// Shows the form for choosing the guarantee that the search tries to violate. Changes also apply to a search that is already
-/// running.
+/// Shows the button that starts a search, and the search's options behind a disclosure. After a search that found nothing, it also
+/// suggests potholes.
 fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mut Vec<UiAction>) {
     let run = run_with_current_settings(state);
     let chosen = state.search.selected_goal(state.lab());
-    let (chosen_title, _) = goal_title_and_definition(state.lab(), chosen);
-    widgets::heading(ui, 3, theme::heading_text("Search for a failure"));
-    let text = "The search tries this scenario with different seeds and faults until a guarantee is violated. Choose the \
-         guarantee to target.";
+    let has_passed = state.passed_search().is_some_and(|search| search.goal() == chosen);
+    let has_searched = state.search.latest_search().is_some_and(|it| is_search_of_open_lab(state, it));
+    if has_searched && state.search.latest_search().is_some_and(|it| it.smallest_failing_run().is_none()) {
+        show_pothole_suggestions(ui, state, (&run, chosen), actions);
+    }
+    let button = match (has_passed, has_searched) {
+        (true, _) => Button::secondary("Search longer"),
+        (false, true) => Button::secondary("Break it for me"),
+        (false, false) => Button::primary("Break it for me"),
+    };
+    if !is_searching && button.full_width().show(ui).clicked() {
+        actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
+    }
+    CollapsingHeader::new(theme::secondary_text(ui, "Search options"))
+        .show(ui, |ui| show_search_options(ui, state, &run, actions));
+}
+
+/// Shows the choice of the guarantee that the search tries to violate. Changes also apply to a search that is already running.
+fn show_search_options(ui: &mut Ui, state: &State, run: &Run, actions: &mut Vec<UiAction>) {
+    let (chosen_title, _) = goal_title_and_definition(state.lab(), state.search.selected_goal(state.lab()));
+    let text = "The search tries different sizes, requests and faults until a guarantee is violated. Choose the guarantee to \
+         target.";
     ui.label(theme::secondary_text(ui, text));
     let mut listed = Vec::new();
-    for (goal, ..) in available_search_goals(&run) {
+    for (goal, ..) in available_search_goals(run) {
         let (title, doc) = goal_title_and_definition(state.lab(), goal);
         // A claim and an invariant can check the same guarantee.
         if listed.contains(&title) {
@@ -155,22 +182,16 @@ fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mu
             )));
         }
     }
-    let is_unlikely = try_show_pothole_suggestions(ui, state, (&run, chosen), actions);
-    ui.add_space(spacing::STANDARD_GAP);
-    let button = if is_unlikely { Button::secondary("Search anyway") } else { Button::primary("Break it") };
-    if !is_searching && button.full_width().show(ui).clicked() {
-        actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
-    }
 }
 
 /// Suggests potholes (planted bugs) that would let the search find a violation of `goal`. Shows nothing if there are none, if one
-/// is already enabled, or if the nodes run the learner's own program. Returns whether the suggestions were shown.
-fn try_show_pothole_suggestions(
+/// is already enabled, or if the nodes run the learner's own program.
+fn show_pothole_suggestions(
     ui: &mut Ui,
     state: &State,
     (run, goal): (&Run, SearchGoal),
     actions: &mut Vec<UiAction>,
-) -> bool {
+) {
     let known: Vec<&Pothole> =
         failure_search::relevant_potholes::potholes_able_to_violate(run, goal).collect();
     // The lab's potholes do not apply to the learner's own program.
@@ -178,9 +199,8 @@ fn try_show_pothole_suggestions(
         || run.parameters.code().is_some()
         || known.iter().any(|pothole| failure_search::relevant_potholes::is_pothole_enabled(run, pothole))
     {
-        return false;
+        return;
     }
-    ui.add_space(spacing::STANDARD_GAP);
     widgets::heading(ui, 3, theme::heading_text("A violation is unlikely with these settings"));
     ui.label(theme::secondary_text(ui, "Turn on one of these planted bugs to find a violation quickly:"));
     for pothole in known {
@@ -189,9 +209,10 @@ fn try_show_pothole_suggestions(
             .clicked()
         {
             actions.extend(settings::edit_to_toggle_pothole(state, pothole.set).map(UiAction::Edit));
+            actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
         }
     }
-    true
+    ui.add_space(spacing::STANDARD_GAP);
 }
 
 /// The name of the guarantee that a search tries to violate, for use inside a sentence.
@@ -204,7 +225,9 @@ fn search_goal_text(search: &ViolationSearch) -> String {
 
 /// Shows the progress of a running search.
 fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
-    ui.label(theme::heading_text(format!("Trying to violate {}", search_goal_text(search))));
+    if !search.is_test() {
+        ui.label(theme::heading_text(format!("Trying to violate {}", search_goal_text(search))));
+    }
     let text = ui.label(theme::body_text(search.describe_progress()));
     ui.ctx().accesskit_node_builder(text.id, |node| node.set_live(eframe::egui::accesskit::Live::Polite));
     if let Some((_, violation, shrink_stats)) = search.smallest_failing_run() {
@@ -215,11 +238,8 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
         };
         ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
         show_violation(ui, search.lab(), violation);
-    }
-    if let Some(faults) =
-        search.single_fault_search_progress().filter(|_| search.smallest_failing_run().is_none())
-    {
-        ui.label(theme::secondary_text(ui, faults.to_string()));
+    } else if let Some(share) = search.share_done() {
+        ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
     }
     ui.add_space(spacing::STANDARD_GAP);
     ui.label(theme::secondary_text(
@@ -243,6 +263,10 @@ fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, acti
         Some((run, violation, shrink_stats)) => {
             show_failing_run(ui, state, search, (run, violation, shrink_stats), actions)
         }
+        // A pass says nothing about the program that has replaced the tested one.
+        None if search.is_test() && search.has_passed() && state.passed_search().is_none() => {
+            ui.label(theme::body_text("This version has not been tested. Press “Test”."));
+        }
         None => show_no_violation_found(ui, search),
     }
 }
@@ -258,7 +282,11 @@ fn show_failing_run(
     ui.label(theme::muted_text(ui, violation.blame.describe_for_lab(run.lab())));
     ui.add_space(spacing::STANDARD_GAP);
     let here = state.playback.run() == run;
-    if state.program_text().is_some() && Button::primary("Edit your program").full_width().show(ui).clicked()
+    if here {
+        super::verdict::show_story(ui, state, &clause_to_sentence(&violation.sentence), actions);
+    }
+    if state.program_text().is_some()
+        && Button::secondary("Edit your program").full_width().show(ui).clicked()
     {
         actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
     }
@@ -317,7 +345,11 @@ fn show_failing_run(
     {
         actions.push(UiAction::Edit(RunEdit::Branch(back)));
     }
-    let stopped = if search.was_stopped() { " before you stopped the search" } else { "" };
+    let stopped = if search.was_stopped() {
+        " before you stopped the search, so a shorter failure may exist"
+    } else {
+        ""
+    };
     ui.label(theme::secondary_text(ui, format!("{}{stopped}.", search.describe_progress())));
 }
 
@@ -330,15 +362,31 @@ fn branch_index_before_search(state: &State) -> Option<usize> {
 }
 
 fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
-    widgets::verdict_heading(ui, Verdict::Undecided, "No violation found");
-    let text = format!(
-        "{}. No run violated {}, but that does not prove that no run can.",
-        search.describe_progress(),
-        search_goal_text(search)
-    );
+    let progress = search.describe_progress();
+    let (verdict, heading, text) = match (search.is_test(), search.has_passed()) {
+        (true, true) => (
+            Verdict::Holds,
+            "Your program passed",
+            format!("{progress}. That is strong evidence, but not a proof."),
+        ),
+        (true, false) => (
+            Verdict::Undecided,
+            "The tests were stopped",
+            format!("{progress}. Press “Test” to start again."),
+        ),
+        (false, _) => (
+            Verdict::Undecided,
+            "No violation found",
+            format!(
+                "{progress}. No run violated {}, but that does not prove that no run can.",
+                search_goal_text(search)
+            ),
+        ),
+    };
+    widgets::verdict_heading(ui, verdict, heading);
     ui.label(theme::body_text(text));
-    if let Some(faults) = search.single_fault_search_progress() {
-        ui.label(theme::secondary_text(ui, faults.to_string()));
+    if let Some(coverage) = search.exhaustive_coverage() {
+        ui.label(theme::secondary_text(ui, coverage));
     }
 }
 

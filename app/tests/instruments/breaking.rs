@@ -15,10 +15,12 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
     window.run();
     window.key_press(Key::B);
     window.run();
+    window.get_by_label("Search options").click();
+    window.run();
     window.get_by_role_and_label(Role::RadioButton, "Linearizability").click_accesskit();
     window.run();
     let had = window.state().state().playback.run().clone();
-    window.get_by_role_and_label(Role::Button, "Break it").click_accesskit();
+    window.get_all_by_label("Break it for me").last().unwrap().click_accesskit();
     window.run_steps(2);
     window.get_by_label("Trying to violate Linearizability");
     window.get_by_role_and_label(Role::Button, "Stop");
@@ -92,19 +94,22 @@ fn a_ready_made_bug_violates_a_guarantee_in_two_clicks() {
 }
 
 #[test]
-fn potholes_are_suggested_before_a_hopeless_search() {
-    let mut state = lab("raft", 8, &[]);
-    state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-    let mut window = harness(DESK, state);
-    window.run();
-    window.get_by_role_and_label(Role::RadioButton, "One vote per term").click();
-    window.run();
-    window.get_by_label("A violation is unlikely with these settings");
-    window.get_by_role_and_label(Role::Button, "Search anyway");
-    window.get_by_role_and_label(Role::CheckBox, "Vote not persisted").click_accesskit();
-    window.run();
-    assert!(window.query_by_label("A violation is unlikely with these settings").is_none());
-    window.get_by_role_and_label(Role::Button, "Break it");
+fn one_click_searches_a_correct_lab_and_then_offers_a_pothole() {
+    let mut window = harness(DESK, lab("raft", 8, &[]));
+    window.run_steps(3);
+    window.get_by_label("Break it for me").click();
+    window.run_steps(3);
+    assert!(window.state().state().search.is_running());
+    window.get_by_role_and_label(Role::Button, "Stop").click();
+    until(&mut window, |state| !state.search.is_running());
+    window.run_steps(3);
+    window.get_by_label("No violation found");
+    window.get_by_role_and_label(Role::CheckBox, "Acknowledge before replicating").click_accesskit();
+    window.run_steps(2);
+    until(&mut window, |state| !state.search.is_running());
+    until(&mut window, |state| state.playback.has_violation());
+    window.run_steps(3);
+    window.get_by_label("How did this happen?");
 }
 
 #[test]
@@ -114,7 +119,7 @@ fn on_a_phone_it_is_a_tab_of_the_sheet() {
     let mut window = harness(PHONE, state);
     window.run();
     window.get_by_role_and_label(Role::Tab, "Break it");
-    window.get_by_role_and_label(Role::RadioButton, "Any guarantee");
+    window.get_by_label("Search options");
 }
 
 #[test]

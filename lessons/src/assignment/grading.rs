@@ -2,7 +2,7 @@
 
 use super::{Assignment, ReferenceSolution};
 use crate::condition::ConditionEventWindow;
-use run::failure_search::{CandidateRunGenerator, ExecutionUntilViolation, SearchGoal};
+use run::failure_search::{ExecutionUntilViolation, FailureSearch, SearchBudget, SearchGoal};
 use run::guarantee_status::GuaranteeOfferStatus;
 use run::{Playback, PlaybackProgress, Run};
 use serde::{Deserialize, Serialize};
@@ -43,7 +43,7 @@ pub struct Grader {
     pending_checks: VecDeque<GradingCheck>,
     running_check: Option<GradingCheckInProgress>,
     grade: Grade,
-    /// The number of generated runs that the program has passed.
+    /// The number of tests that the program has passed.
     pub(super) survived_runs: u64,
 }
 
@@ -55,15 +55,14 @@ enum GradingCheck {
     CommandIsNecessary(usize),
     /// Check that the student's program violates no guarantee in the submitted run.
     SubmittedRunHasNoViolation,
-    /// Check that the student's program violates no guarantee in a run with automatically generated faults. The number is the
-    /// run's index, from 0, in the sequence that `CandidateRunGenerator` produces.
-    GeneratedRunHasNoViolation(u64),
+    /// Check that the student's program survives the assignment's search for a failure.
+    SurvivesSearch,
 }
 
 enum GradingCheckInProgress {
     GoalRequirements(Box<RequirementCheckingReplay>),
     ViolationsInSubmittedRun(Box<ExecutionUntilViolation>),
-    ViolationsInGeneratedRun(Box<ExecutionUntilViolation>),
+    Search(Box<FailureSearch>),
 }
 
 /// A replay of a run that checks the assignment's goal and guarantees. It plays to the position where the student submitted the
@@ -111,11 +110,7 @@ impl Grader {
             if assignment.survives > 0 && assignment.breaks.is_empty() && assignment.goal.is_none() {
                 pending_checks.push_back(GradingCheck::SubmittedRunHasNoViolation);
             }
-            // However few runs the assignment asks for, they include the unchanged run and all of the lab's fault scripts.
-            let run = &checked.normalized_run;
-            let scripted = 1 + run.lab().fault_scripts(&run.parameters).len() as u64;
-            let runs = if assignment.survives > 0 { assignment.survives.max(scripted) } else { 0 };
-            pending_checks.extend((0..runs).map(GradingCheck::GeneratedRunHasNoViolation));
+            pending_checks.extend((assignment.survives > 0).then_some(GradingCheck::SurvivesSearch));
         }
         let submitted_at = submitted_at.min(RunPosition::end_of(checked.normalized_run.end));
         Self {
@@ -127,6 +122,13 @@ impl Grader {
             grade,
             survived_runs: 0,
         }
+    }
+
+    /// Leaves out the search for a failure, because the caller has seen the program survive that same search.
+    #[doc(hidden)]
+    pub fn skip_search(&mut self) {
+        self.pending_checks.retain(|check| !matches!(check, GradingCheck::SurvivesSearch));
+        self.survived_runs = self.assignment.survives;
     }
 
     /// Simulates about `event_budget` more events. Returns true when grading is complete.
@@ -149,23 +151,11 @@ impl Grader {
                     self.grade.remarks.push(how_to_replay(&self.run, found.at));
                 }
             }
-            Some(GradingCheckInProgress::ViolationsInGeneratedRun(mut look)) => {
-                if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(GradingCheckInProgress::ViolationsInGeneratedRun(look));
-                } else if let Some(found) = look.violation() {
-                    let run = self.generated_run(self.survived_runs);
-                    self.record_failure_reason(format!(
-                        "another run of the same program (seed {}) violates a guarantee: {}",
-                        run.seed, found.sentence
-                    ));
-                    self.grade.remarks.push(how_to_replay(&run, found.at));
-                } else if !look.has_passed_conclusively() {
-                    self.grade.why.push(format!(
-                        "{UNDECIDED_REASON_PREFIX}the checker could not tell whether another run of the same program violates a guarantee"
-                    ));
-                    self.pending_checks.clear();
+            Some(GradingCheckInProgress::Search(mut search)) => {
+                if search.poll_verdict(event_budget) {
+                    self.record_search_result(&search);
                 } else {
-                    self.survived_runs += 1;
+                    self.running_check = Some(GradingCheckInProgress::Search(search));
                 }
             }
             None => {}
@@ -180,11 +170,12 @@ impl Grader {
                 )));
                 false
             }
-            Some(GradingCheck::GeneratedRunHasNoViolation(number)) => {
-                let candidate = self.generated_run(number);
-                self.running_check = Some(GradingCheckInProgress::ViolationsInGeneratedRun(Box::new(
-                    ExecutionUntilViolation::new(candidate, SearchGoal::AnyViolation),
-                )));
+            Some(GradingCheck::SurvivesSearch) => {
+                let mut base = self.run.clone();
+                base.commands.clear();
+                let search =
+                    FailureSearch::for_challenge(&base, SearchBudget::Tests(self.assignment.survives));
+                self.running_check = Some(GradingCheckInProgress::Search(Box::new(search)));
                 false
             }
             Some(check) => {
@@ -225,10 +216,19 @@ impl Grader {
         self.grade
     }
 
-    fn generated_run(&self, number: u64) -> Run {
-        let mut base = self.run.clone();
-        base.commands.clear();
-        CandidateRunGenerator::new(&base, SearchGoal::AnyViolation).candidate_run(number)
+    fn record_search_result(&mut self, search: &FailureSearch) {
+        self.survived_runs = search.passed_test_count();
+        if let Some((run, found, _)) = search.smallest_failure() {
+            self.record_failure_reason(format!(
+                "another run of the same program (seed {}) violates a guarantee: {}",
+                run.seed, found.sentence
+            ));
+            self.grade.remarks.push(how_to_replay(&run, found.at));
+        } else if search.has_undecided_run() {
+            self.grade.why.push(format!(
+                "{UNDECIDED_REASON_PREFIX}the checker could not tell whether another run of the same program violates a guarantee"
+            ));
+        }
     }
 
     fn has_undecided_check(&self) -> bool {
@@ -386,7 +386,7 @@ impl Assignment {
         self.goal.as_ref().is_none_or(|goal| goal.holds(playback, ConditionEventWindow { since: EventId(0) }))
             && self.breaks.iter().all(&broken)
             && !self.keeps.iter().any(broken)
-            && playback.violation_free_search_run_count() >= self.survives.min(1)
+            && playback.violation_free_search_run_count() >= self.survives
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 

@@ -8,7 +8,7 @@ use sim::ids::EventId;
 use sim::lab::{FaultClass, GuaranteeClaim, Invariant, Lab};
 use sim::time::Span;
 use sim::timeline_data::ExecutedCommand;
-use sim::trace::Trace;
+use sim::trace::{EventKind, Trace};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The IDs of the labs that come from other crates than Potholes's own.
@@ -190,7 +190,27 @@ pub(crate) fn commands_that_took_effect(
     event_count: EventId,
 ) -> Vec<(Command, &ExecutedCommand)> {
     let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count && !mark.nothing_to_do);
+    let marks = marks.filter(|mark| &*mark.word != "drop" || !is_part_of_crash(trace, mark));
     sim::sites::expand_sites_in_recorded_commands(&trace.story.sites, marks)
+}
+
+/// Whether the `drop` command `mark` stands for a send that a crash prevented. That is so if the message was sent at the instant
+/// at which its sender crashes, and every later message of that handler is dropped too.
+fn is_part_of_crash(trace: &Trace, mark: &ExecutedCommand) -> bool {
+    let Some(EventKind::Lost(message)) = trace.event(EventId(mark.event.0 + 1)).map(|record| record.kind)
+    else {
+        return false;
+    };
+    let mut arrows = trace.story.arrows.range(usize::try_from(message.0).unwrap_or(usize::MAX)..).peekable();
+    let Some(&first) = arrows.peek().filter(|arrow| arrow.sent == mark.at) else { return false };
+    let crashes_sender = |other: &ExecutedCommand| {
+        let crashed = command::parse_command(&other.text);
+        !other.nothing_to_do
+            && matches!(crashed, Ok(Command::Crash { who: ActorSelector::Actor(who), .. }) if who == first.from)
+    };
+    let later = &trace.story.marks[trace.story.marks.partition_point(|other| other.event <= mark.event)..];
+    later.iter().take_while(|other| other.at == mark.at).any(crashes_sender)
+        && arrows.take_while(|arrow| arrow.sent_by == first.sent_by).all(|arrow| arrow.ended == mark.at)
 }
 
 /// Finds the first of `commands` that injects a fault which `claim` does not tolerate, and returns it as a

@@ -168,6 +168,20 @@ pub fn plan_faults(
     commands
 }
 
+/// Generates the commands of one random fault of `class` that starts at `at`. There are none for a class that is limited to nodes
+/// chosen for the whole run, such as Byzantine faults.
+#[doc(hidden)]
+pub fn plan_one_fault(
+    class: &FaultClass,
+    targets: &ChaosTargets,
+    at: Time,
+    rng: KeyedRng,
+) -> Vec<TimedCommand> {
+    let mut generator = FaultGenerator::new(class, targets, Time::MAX, rng);
+    generator.inject_fault(at);
+    generator.commands
+}
+
 /// Generates the faults of one class for one run.
 struct FaultGenerator<'a> {
     fault_class: &'a FaultClass,

@@ -145,6 +145,21 @@ pub trait Running: Send {
     fn program_state(&self, _node: ActorId) -> Option<String> {
         None
     }
+    /// See [`Protocol::sketch`].
+    #[doc(hidden)]
+    fn sketch(&self, _node: ActorId) -> Option<crate::search_support::StateSketch> {
+        None
+    }
+    /// See [`Protocol::interruptible_sends`].
+    #[doc(hidden)]
+    fn interruptible_sends(&self, _node: ActorId) -> u32 {
+        0
+    }
+    /// Whether the lab's assumptions would make `command` have no effect now.
+    #[doc(hidden)]
+    fn refuses(&self, _command: &Command) -> bool {
+        false
+    }
     /// The status of each invariant so far, in the order of [`Lab::invariants`].
     fn standings(&self) -> &[InvariantStatus];
     /// Returns the actor that currently has this role, if any, in order to resolve a selector such as `@leader`.
@@ -299,6 +314,11 @@ pub trait Lab: Sync + Send {
     fn trivial_programs(&self, _parameters: &Parameters) -> Vec<crate::code::TrivialProgram> {
         Vec::new()
     }
+    /// See [`Protocol::load_limits`].
+    #[doc(hidden)]
+    fn load_limits(&self, _parameters: &Parameters) -> crate::search_support::LoadLimits {
+        crate::search_support::LoadLimits::default()
+    }
     /// The command that a user would type to send the same request as this operation, such as `put c1 list=milk`. Returns `None`
     /// if the lab has no such command for it.
     fn by_hand(&self, operation: &OperationRecord) -> Option<String>;
@@ -408,6 +428,9 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     }
     fn trivial_programs(&self, parameters: &Parameters) -> Vec<crate::code::TrivialProgram> {
         P::trivial_programs(&P::settings(parameters))
+    }
+    fn load_limits(&self, parameters: &Parameters) -> crate::search_support::LoadLimits {
+        P::load_limits(&P::settings(parameters))
     }
     fn write_quorums(&self, parameters: &Parameters) -> Vec<Quorum> {
         P::write_quorums(&P::settings(parameters))

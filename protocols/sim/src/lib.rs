@@ -129,6 +129,8 @@ pub mod protocol;
 pub mod random;
 pub mod roster;
 pub mod rules;
+#[doc(hidden)]
+pub mod search_support;
 pub mod sites;
 mod spelling;
 pub mod time;

@@ -441,6 +441,25 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Vec::new()
     }
 
+    /// How far a search may vary the load.
+    #[doc(hidden)]
+    fn load_limits(_settings: &Self::Settings) -> crate::search_support::LoadLimits {
+        crate::search_support::LoadLimits::default()
+    }
+
+    /// A summary of a node's state for the search, which uses it in place of [`Protocol::NODE_COMPARATOR`].
+    #[doc(hidden)]
+    fn sketch(_actor: &Self::Actor) -> Option<crate::search_support::StateSketch> {
+        None
+    }
+
+    /// How many of the last messages that a node sent in its latest event a crash could have prevented, because nothing that
+    /// outlives the node came after them.
+    #[doc(hidden)]
+    fn interruptible_sends(_actor: &Self::Actor) -> u32 {
+        0
+    }
+
     /// The state of the learner's program on an actor, as a JSON object, or `None` if the actor runs none.
     #[doc(hidden)]
     fn program_state(_actor: &Self::Actor) -> Option<String> {

@@ -8,6 +8,8 @@ use serde_json::{Value, json};
 
 use crate::{RequestOutcome, Workload, WorkloadRequest, response};
 
+use crate::mix::Mix;
+
 /// Settings for a generated workload: how many keys it uses, how often it replaces them and how large its transactions are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct WorkloadOptions {
@@ -81,6 +83,8 @@ pub struct WorkloadClient {
     has_started_final_reads: bool,
     /// Whether the last poll returned new messages.
     has_more_to_poll: bool,
+    #[serde(skip)]
+    mix: Option<Mix>,
 }
 
 impl WorkloadClient {
@@ -109,6 +113,23 @@ impl WorkloadClient {
             may_hold_lock: false,
             has_started_final_reads: false,
             has_more_to_poll: true,
+            mix: None,
+        }
+    }
+
+    /// Makes the client follow the request mix with this number. Mix 0 is the usual one.
+    #[doc(hidden)]
+    pub fn with_mix(self, number: u32) -> Self {
+        let Some(number) = number.checked_sub(1) else { return self };
+        let (mix, options) = Mix::new(number, self.workload, self.client_index);
+        Self { mix: Some(mix), options, ..self }
+    }
+
+    /// Decides whether the next request or step changes anything.
+    fn draw_update(&self, rng: &mut impl Rng, usual_face: i32) -> bool {
+        match self.mix {
+            Some(Mix { weights: [reads, writes, _], .. }) => rng.random_ratio(writes, reads + writes),
+            None => rng.random_range(0..2) == usual_face,
         }
     }
 
@@ -124,13 +145,13 @@ impl WorkloadClient {
                 WorkloadRequest::echo_request(format!("Please echo {}", self.next_unique_value()).into())
             }
             Workload::UniqueIds => WorkloadRequest::generate_id(),
-            Workload::Broadcast | Workload::GSet if rng.random_range(0..2) == 0 => {
+            Workload::Broadcast | Workload::GSet if self.draw_update(rng, 0) => {
                 WorkloadRequest::add_to_set_or_counter(self.workload, self.next_unique_value().into())
             }
-            Workload::PnCounter if rng.random_range(0..2) == 0 => {
+            Workload::PnCounter if self.draw_update(rng, 0) => {
                 WorkloadRequest::add_to_set_or_counter(self.workload, rng.random_range(-5_i64..5).into())
             }
-            Workload::GCounter if rng.random_range(0..2) == 0 => {
+            Workload::GCounter if self.draw_update(rng, 0) => {
                 WorkloadRequest::add_to_set_or_counter(self.workload, rng.random_range(0_i64..5).into())
             }
             Workload::Broadcast | Workload::GSet | Workload::PnCounter | Workload::GCounter => {
@@ -149,9 +170,10 @@ impl WorkloadClient {
                 let writes = if self.workload == Workload::TxnListAppend { "append" } else { "w" };
                 let step = |_| {
                     let key = self.random_key(rng);
-                    match rng.random_range(0..2) {
-                        0 => json!(["r", key, null]),
-                        _ => json!([writes, key, self.next_unique_value()]),
+                    if self.draw_update(rng, 1) {
+                        json!([writes, key, self.next_unique_value()])
+                    } else {
+                        json!(["r", key, null])
                     }
                 };
                 WorkloadRequest::txn((0..steps).map(step).collect())
@@ -311,7 +333,10 @@ impl WorkloadClient {
         let keys = u64::from(keys.max(1));
         // The number of writes by one client before the window moves.
         let share = (keys * u64::from(writes.max(1)) / u64::from(self.total_client_count.max(1))).max(1);
-        self.generated_value_count / share * keys
+        match self.mix {
+            Some(Mix { own_key: own @ 1.., .. }) => own,
+            _ => self.generated_value_count / share * keys,
+        }
     }
 
     fn random_key(&self, rng: &mut impl Rng) -> u64 {
@@ -323,7 +348,19 @@ impl WorkloadClient {
         // Forget the keys that have left the window.
         self.last_seen_value_by_key.retain(|known, _| known.parse::<u64>().is_ok_and(|known| known >= first));
         let seen = self.last_seen_value_by_key.get(&key.to_string()).copied();
-        match (rng.random_range(0..3), seen) {
+        let kind = match self.mix {
+            None => rng.random_range(0..3),
+            // A key needs a value before a conditional write can succeed.
+            Some(_) if self.generated_value_count == 0 => 0,
+            Some(Mix { weights: [reads, writes, swaps], .. }) => {
+                match rng.random_range(0..reads + writes + swaps) {
+                    draw if draw < writes => 0,
+                    draw if draw < writes + swaps => 1,
+                    _ => 2,
+                }
+            }
+        };
+        match (kind, seen) {
             (0, _) => WorkloadRequest::write(key.into(), self.next_unique_value().into()),
             (1, Some(seen)) => WorkloadRequest::cas(key.into(), seen.into(), self.next_unique_value().into()),
             _ => WorkloadRequest::read_key(key.into()),

@@ -46,6 +46,7 @@ mod error;
 mod kafka_checker;
 mod kafka_generator;
 mod maelstrom_client;
+mod mix;
 mod request;
 mod response;
 mod service;

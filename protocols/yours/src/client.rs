@@ -107,7 +107,8 @@ impl WorkloadClient {
     pub fn start(context: &Context<'_>) -> Self {
         let settings = context.settings();
         let (workload, index) = (settings.workload.workload(), context.me().number() - 1);
-        let generator = workload::WorkloadClient::new(workload, index, settings.clients);
+        let generator = workload::WorkloadClient::new(workload, index, settings.clients)
+            .with_mix(settings.more().request_mix);
         Self {
             generator,
             pending_request: None,

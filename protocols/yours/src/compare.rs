@@ -1,103 +1,120 @@
-//! Compares two nodes' states field by field, knowing nothing about what the fields mean.
+//! Sketches a node's state for the search, knowing nothing about what the fields mean.
 
 use super::Actor;
-use super::lang::{Map, Value};
+use super::lang::Value;
 use sim::ActorId;
 use sim::compare::FieldComparison;
 use sim::digest::hash_of;
 use sim::random::mix_u64;
+use sim::search_support::{FieldSketch, SKETCHED_ITEMS, StateSketch};
 
-/// The maximum number of fields compared per map.
-const MAX_COMPARED_FIELDS: usize = 24;
-/// The maximum number of nested values examined when one field of two nodes' states is compared. Arrays are compared from the
-/// end, where replicas usually differ.
-const MAX_VALUES_COMPARED_PER_FIELD: u32 = 400;
+const MAX_FIELDS: usize = 24;
+/// How many entries of a nested map or list count, from its end.
+const MAX_ENTRIES: usize = 12;
+const MAX_DEPTH: u32 = 3;
+/// How many numbers in a list's last item, such as a log entry's term, become fields of their own.
+const MAX_NUMBERS_OF_LAST_ITEM: usize = 2;
 
-/// Compares the state of two nodes field by field. For each field that both have, returns a hash that identifies the
-/// field, and whether `first` is ahead, behind, equal or in conflict. For example, a larger number is ahead, and so is an array
-/// that extends the other.
+/// One level of a value, in either language.
+pub(crate) enum Shape<'a, V> {
+    Nil,
+    Number(i64),
+    Text(&'a str),
+    /// The length, and the last items in order.
+    List(usize, Vec<V>),
+    /// The last entries, with the hashes of their keys.
+    Map(Vec<(u64, V)>),
+}
+
+pub(crate) trait Shaped: Sized {
+    /// Includes at most `max_parts` items or entries.
+    fn shape(&self, max_parts: usize) -> Shape<'_, Self>;
+}
+
+impl<'a> Shaped for &'a Value {
+    fn shape(&self, max_parts: usize) -> Shape<'a, Self> {
+        match *self {
+            Value::Int(number) => Shape::Number(*number),
+            Value::Bool(flag) => Shape::Number((*flag).into()),
+            Value::Str(text) => Shape::Text(text),
+            Value::Array(items) => {
+                let last = items.len().saturating_sub(max_parts)..items.len();
+                Shape::List(items.len(), last.filter_map(|index| items.get(index)).collect())
+            }
+            Value::Map(map) => {
+                let last = map.iter().skip(map.keys().len().saturating_sub(max_parts));
+                Shape::Map(last.map(|(key, value)| (hash_of(key.as_str()), value)).collect())
+            }
+            _ => Shape::Nil,
+        }
+    }
+}
+
+pub(super) fn sketch_node(actor: &Actor) -> Option<StateSketch> {
+    let Actor::Node(node) = actor else { return None };
+    Some(node.python().map_or_else(|| sketch(&&node.fields()), |python| sketch(&python.shaped())))
+}
+
 pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, FieldComparison)> {
-    let (Actor::Node(first), Actor::Node(second)) = (first, second) else { return Vec::new() };
-    let (first, second) = match first.python().zip(second.python()) {
-        Some((first, second)) => (first.state_to_compare_with(second), second.state_to_compare_with(first)),
-        None => (first.fields(), second.fields()),
-    };
-    let Some((first, second)) = first.as_map().zip(second.as_map()) else {
-        return Vec::new();
-    };
-    let mut relations = Vec::new();
-    for (name, ours) in first.iter().take(MAX_COMPARED_FIELDS) {
-        let Some(theirs) = second.get(name) else { continue };
-        let field = hash_of(name.as_str());
-        match (ours, theirs) {
-            (Value::Str(ours), Value::Str(theirs)) if ours.parse::<ActorId>().is_err() => {
-                // A word such as "leader" is a state, so it matters which one the nodes have.
-                let words = hash_of(ours.as_str()).wrapping_add(hash_of(theirs.as_str()));
-                relations.push((mix_u64(field, words), ours.cmp(theirs).into()));
-            }
-            _ => relations
-                .push((field, compare_value_progress(ours, theirs, &mut { MAX_VALUES_COMPARED_PER_FIELD }))),
+    sketch_node(first)
+        .zip(sketch_node(second))
+        .map_or_else(Vec::new, |(first, second)| first.compare(&second))
+}
+
+fn sketch<V: Shaped>(state: &V) -> StateSketch {
+    let Shape::Map(entries) = state.shape(MAX_FIELDS) else { return StateSketch::default() };
+    let mut fields = Vec::with_capacity(entries.len() + MAX_NUMBERS_OF_LAST_ITEM);
+    for (field, value) in &entries {
+        fields.push((*field, sketch_field(value)));
+        let Shape::List(_, last) = value.shape(1) else { continue };
+        let parts = match last.first().map(|item| item.shape(MAX_ENTRIES)) {
+            Some(Shape::Map(parts)) => parts,
+            Some(Shape::List(_, parts)) => (0..).zip(parts).collect(),
+            _ => continue,
+        };
+        let numbers = parts.iter().filter_map(|(key, part)| match part.shape(0) {
+            Shape::Number(number) => Some((mix_u64(*field, *key), FieldSketch::Number(number))),
+            _ => None,
+        });
+        fields.extend(numbers.take(MAX_NUMBERS_OF_LAST_ITEM));
+    }
+    StateSketch { fields }
+}
+
+fn sketch_field<V: Shaped>(value: &V) -> FieldSketch {
+    match value.shape(MAX_ENTRIES) {
+        Shape::Nil => FieldSketch::Nil,
+        Shape::Number(number) => FieldSketch::Number(number),
+        Shape::Text(text) if text.parse::<ActorId>().is_ok() => FieldSketch::Opaque(hash_of(text)),
+        Shape::Text(text) => FieldSketch::Word(hash_of(text)),
+        Shape::List(length, items) => {
+            let mut hashes = items.iter().rev().map(|item| hash(item, 1));
+            let tail: [u64; SKETCHED_ITEMS] = std::array::from_fn(|_| hashes.next().unwrap_or_default());
+            FieldSketch::List { length, tail }
         }
-        // The numbers in an array's last entry, such as a log entry's term, are compared as fields of their own.
-        if let (Some(ours), Some(theirs)) = (last_array_item_as_map(ours), last_array_item_as_map(theirs)) {
-            let number = |(name, value): (&rhai::ImmutableString, &Value)| {
-                let relation = value.as_int()?.cmp(&theirs.get(name)?.as_int()?).into();
-                Some((mix_u64(field, hash_of(name.as_str())), relation))
+        Shape::Map(entries) => {
+            let entry = |value: &V| match value.shape(0) {
+                Shape::Number(number) => FieldSketch::Number(number),
+                _ => FieldSketch::Opaque(hash(value, 2)),
             };
-            relations.extend(ours.iter().take(MAX_COMPARED_FIELDS).filter_map(number).take(2));
+            FieldSketch::Table(entries.iter().map(|(key, value)| (*key, entry(value))).collect())
         }
-    }
-    relations
-}
-
-/// Returns the last item of `value` if `value` is an array that ends in a map, such as the latest entry of a log.
-fn last_array_item_as_map(value: &Value) -> Option<&Map> {
-    let Value::Array(array) = value else { return None };
-    array.get(array.len().checked_sub(1)?)?.as_map()
-}
-
-fn compare_value_progress(first: &Value, second: &Value, comparisons_left: &mut u32) -> FieldComparison {
-    *comparisons_left = comparisons_left.saturating_sub(1);
-    match (first, second) {
-        (Value::Unit, Value::Unit) => FieldComparison::Equal,
-        (Value::Unit, _) => FieldComparison::FirstValueBehind,
-        (_, Value::Unit) => FieldComparison::FirstValueAhead,
-        (Value::Int(first), Value::Int(second)) => first.cmp(second).into(),
-        (Value::Float(first), Value::Float(second)) => {
-            first.partial_cmp(second).map_or(FieldComparison::Conflicting, Into::into)
-        }
-        (Value::Bool(first), Value::Bool(second)) => first.cmp(second).into(),
-        (Value::Str(first), Value::Str(second)) if first == second => FieldComparison::Equal,
-        (Value::Array(first), Value::Array(second)) => {
-            for index in (0..first.len().min(second.len())).rev() {
-                if *comparisons_left == 0 {
-                    break;
-                }
-                if compare_value_progress(&first[index], &second[index], comparisons_left)
-                    != FieldComparison::Equal
-                {
-                    return FieldComparison::Conflicting;
-                }
-            }
-            first.len().cmp(&second.len()).into()
-        }
-        (Value::Map(first), Value::Map(second)) => compare_map_progress(first, second, comparisons_left),
-        _ => FieldComparison::Conflicting,
     }
 }
 
-fn compare_map_progress(first: &Map, second: &Map, comparisons_left: &mut u32) -> FieldComparison {
-    let (mut relation, mut shared) = (FieldComparison::Equal, 0);
-    for (key, value) in first.iter() {
-        if *comparisons_left == 0 {
-            return relation;
+fn hash<V: Shaped>(value: &V, depth: u32) -> u64 {
+    match value.shape(if depth < MAX_DEPTH { MAX_ENTRIES } else { 0 }) {
+        Shape::Nil => 0,
+        Shape::Number(number) => mix_u64(1, number as u64),
+        Shape::Text(text) => hash_of(shorten::prefix(text, 100)),
+        Shape::List(length, items) => {
+            items.iter().fold(length as u64, |sum, item| mix_u64(sum, hash(item, depth + 1)))
         }
-        let other = second.get(key);
-        shared += usize::from(other.is_some());
-        relation =
-            relation.combine(compare_value_progress(value, other.unwrap_or(&Value::Unit), comparisons_left));
+        // A map that has passed through a message has its keys in another order.
+        Shape::Map(entries) => entries
+            .iter()
+            .fold(2, |sum, (key, value)| sum.wrapping_add(mix_u64(*key, hash(value, depth + 1)))),
     }
-    if shared < second.keys().len() { relation.combine(FieldComparison::FirstValueBehind) } else { relation }
 }
 
 #[cfg(test)]
@@ -113,11 +130,13 @@ mod tests {
             (json!({"a": 1}), json!({"a": 2, "b": 1}), FieldComparison::FirstValueBehind),
             (json!({"a": 3}), json!({"a": 2, "b": 1}), FieldComparison::Conflicting),
             (json!([{"a": "x"}]), json!([{"a": "x"}]), FieldComparison::Equal),
+            (json!([{"a": "x"}]), json!([{"a": "y"}]), FieldComparison::Conflicting),
             (json!(null), json!("n1"), FieldComparison::FirstValueBehind),
         ] {
-            let (first, second) = (Value::from_json(&first), Value::from_json(&second));
-            assert_eq!(compare_value_progress(&first, &second, &mut 100), expected, "{first:?} {second:?}");
-            assert_eq!(compare_value_progress(&second, &first, &mut 100), expected.reverse());
+            let [first, second] =
+                [first, second].map(|it| sketch(&&Value::from_json(&json!({ "field": it }))));
+            assert_eq!(first.compare(&second)[0].1, expected, "{first:?} {second:?}");
+            assert_eq!(second.compare(&first)[0].1, expected.reverse());
         }
     }
 }

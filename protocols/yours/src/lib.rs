@@ -241,6 +241,23 @@ impl Protocol for UserProgramProtocol {
         trivial::programs(settings)
     }
 
+    fn load_limits(_: &Settings) -> sim::search_support::LoadLimits {
+        let requirements = requirements::Requirement::BOTH.map(|it| it.name());
+        let served = invariants::Invariant::RequestsServedAfterHealing.name();
+        sim::search_support::LoadLimits {
+            max_clients: None,
+            timely_guarantees: [&requirements[..], &[served]].concat(),
+        }
+    }
+
+    fn sketch(actor: &Actor) -> Option<sim::search_support::StateSketch> {
+        compare::sketch_node(actor)
+    }
+
+    fn interruptible_sends(actor: &Actor) -> u32 {
+        actor.node().map_or(0, |node| node.interruptible_sends)
+    }
+
     fn program_state(actor: &Actor) -> Option<String> {
         Some(value_conversion::to_json(&actor.node()?.fields()).ok()?.to_string())
     }

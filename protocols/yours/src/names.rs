@@ -39,6 +39,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         "Only nodes with clients are read",
         "Every node is read",
     ),
+    Name::setting("request_mix", "Request mix"),
+    Name::switch("vary_nodes", "Test other cluster sizes", "Tests use one size", "Tests use several sizes"),
     Name::switch("list_commits", "List committed offsets", "Commits are not checked", "Commits are checked"),
     Name::switch("services", "Services", "Services are forbidden", "Services are allowed"),
     Name::switch(

@@ -40,6 +40,9 @@ pub struct Node {
     role: Role,
     #[serde(skip)]
     unsynced_writes: UnsyncedWrites,
+    /// The messages that the latest handler sent after it last logged a line.
+    #[serde(skip)]
+    pub(crate) interruptible_sends: u32,
     /// The adapter for the external program that this node runs, if any. It handles every event in place of an interpreter.
     #[serde(skip)]
     external: Option<Box<ExternalNode>>,
@@ -122,6 +125,7 @@ impl Node {
             latest_pending_sync: None,
             role: fact::DEFAULT_NODE_ROLE,
             unsynced_writes: UnsyncedWrites::default(),
+            interruptible_sends: 0,
             external: None,
             python: context.settings().program.python().map(|program| Box::new(PythonNode::new(program))),
         };
@@ -158,6 +162,7 @@ impl Node {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
+        self.interruptible_sends = 0;
         if let Some(external) = &mut self.external {
             external.handle(event, context);
             return self.report_role_if_changed(context);
@@ -309,6 +314,7 @@ impl Node {
                     format!("sends “{}” to {to}{when} (line {line} of the program)", message.label())
                 });
                 context.send_when_synced(sync, to, message);
+                self.interruptible_sends += u32::from(sync.is_none());
             }
             HostEffect::CallService { name, body, size_bytes } => {
                 if !context.settings().more().services {
@@ -353,6 +359,7 @@ impl Node {
             }
             HostEffect::Log(text) => {
                 env.run_budgets.charge_log_line(&text, context)?;
+                self.interruptible_sends = 0;
                 context.report_fact(Fact::Says { text: text.into(), line });
             }
             HostEffect::Print(text) => {

@@ -44,6 +44,14 @@ pub(crate) struct MoreSettings {
     /// With `time_limit`, gives latencies an exponential distribution with the same minimum and mean, so that a few are very long.
     #[switch(off)]
     pub exponential_latency: bool,
+    /// Selects one of many variations on the workload, with other keys, other proportions of reads and writes, or other shapes of
+    /// request. Searches try them. 0 is the usual workload.
+    #[count(0, 0..=999, "")]
+    pub request_mix: u32,
+    /// Makes a lesson or an assignment test the program on clusters of three to five nodes, as well as with the chosen number.
+    #[switch(off)]
+    #[expect(dead_code, reason = "the search reads it by its ID")]
+    pub vary_nodes: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]

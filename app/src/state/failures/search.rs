@@ -3,7 +3,10 @@
 //! The search runs in the background, shrinks the failure that it finds, and opens it at the moment of the violation. The
 //! learner's own run is kept as a branch, and Undo returns to it.
 
-use run::failure_search::{FoundViolation, SearchGoal, SearchProgress, ShrinkStats, SingleFaultCoverage};
+use run::failure_search::{
+    FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
+    SingleFaultCoverage, Variation, describe_coverage, relevant_potholes,
+};
 use run::{Playback, Run, guarantees};
 use sim::lab::InvariantMode;
 use sim::{Lab, RunPosition, Span, Time};
@@ -20,10 +23,18 @@ const PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 /// The interval for polling a background search, in seconds.
 const POLL_INTERVAL_SECONDS: f64 = 0.1;
 
+/// With no pothole and no program of the learner's, the search gets this fraction of its usual budget, so that it soon reports.
+const CORRECT_LAB_BUDGET_DIVISOR: u64 = 10;
+/// Repeating a search that found nothing makes it this many times longer.
+const LONGER_SEARCH_FACTOR: u64 = 10;
+
 /// A background search for a run that violates a guarantee. It keeps its result after it has ended.
 pub struct ViolationSearch {
     base_run: Run,
     goal: SearchGoal,
+    budget: SearchBudget,
+    /// What the search has tried exhaustively. It is set when the search ends.
+    exhaustive_coverage: Option<String>,
     /// The background task, or `None` once it has ended.
     background_task: Option<background::BackgroundFailureSearch>,
     status: FailureSearchStatus,
@@ -41,14 +52,25 @@ impl ViolationSearch {
     fn start_in_background(
         base_run: Run,
         goal: SearchGoal,
+        budget: SearchBudget,
         earlier_failure_replays: FailingRunRetests,
     ) -> Self {
-        let mut background_task = background::BackgroundFailureSearch::start(&base_run, goal, None);
-        let status = background_task.poll_status();
+        let search = match budget {
+            SearchBudget::Events(_) => {
+                FailureSearch::within(&base_run, goal, Variation::around(&base_run, &[]), budget)
+            }
+            _ if goal == SearchGoal::AnyViolation => FailureSearch::for_challenge(&base_run, budget),
+            _ => FailureSearch::new(&base_run, goal),
+        };
+        let mut background_task = background::BackgroundFailureSearch::run(search, None);
+        // The result is not read until the earlier failures have been replayed.
+        let status = FailureSearchStatus { ended: false, ..background_task.poll_status() };
         let background_task = Some(background_task);
         Self {
             base_run,
             goal,
+            budget,
+            exhaustive_coverage: None,
             background_task,
             status,
             was_stopped: false,
@@ -88,8 +110,33 @@ impl ViolationSearch {
         self.coverage.single_fault_progress
     }
 
+    /// Whether the search has used its whole budget without finding a failure.
+    pub(crate) fn has_passed(&self) -> bool {
+        self.coverage.has_passed && self.status.best.is_none()
+    }
+
+    /// Whether the search is the set of tests that a lesson or an assignment asks for.
+    pub(crate) fn is_test(&self) -> bool {
+        matches!(self.budget, SearchBudget::Tests(_))
+    }
+
+    /// The fraction of the budget that has been used.
+    pub(crate) fn share_done(&self) -> Option<f32> {
+        self.coverage.budget_used.map(|(used, whole)| used as f32 / whole.max(1) as f32)
+    }
+
+    /// Says what the search has tried exhaustively, once it has ended.
+    pub(crate) fn exhaustive_coverage(&self) -> Option<&str> {
+        self.exhaustive_coverage.as_deref()
+    }
+
     /// Describes the search's progress in a sentence.
     pub fn describe_progress(&self) -> String {
+        if let Some((passed, all)) =
+            self.coverage.budget_used.filter(|_| self.is_test() && self.status.best.is_none())
+        {
+            return format!("Passed {passed} of {}", format_count_with_noun(all, "test"));
+        }
         let (attempts, events) = self.status.tried;
         let tried = format!(
             "{} ({})",
@@ -129,6 +176,10 @@ impl ViolationSearch {
             // Read first, so that it never counts a run whose failure the status does not show yet.
             self.coverage = running.coverage();
             self.status = running.poll_status();
+            if self.status.ended {
+                self.coverage = running.coverage();
+                self.exhaustive_coverage = describe_coverage(&self.base_run, &running.covered_cases());
+            }
         }
         if self.status.ended {
             self.background_task = None;
@@ -256,8 +307,44 @@ impl State {
         self.search.latest_search = Some(ViolationSearch::start_in_background(
             self.base_run_for_search(),
             self.search_goal(),
+            self.search_budget(),
             earlier_failure_replays,
         ));
+    }
+
+    fn search_budget(&self) -> SearchBudget {
+        if let Some(tests) = self.required_test_count() {
+            return SearchBudget::Tests(tests);
+        }
+        let (run, goal) = (self.base_run_for_search(), self.search_goal());
+        let has_pothole =
+            run.lab().potholes().iter().any(|it| relevant_potholes::is_pothole_enabled(&run, it));
+        match (
+            self.passed_search().filter(|it| it.goal == goal).map(|it| it.budget),
+            SearchBudget::default_for(&run),
+        ) {
+            _ if self.is_program_challenge() => SearchBudget::Unlimited,
+            (Some(SearchBudget::Events(events)), _) => {
+                SearchBudget::Events(events.saturating_mul(LONGER_SEARCH_FACTOR))
+            }
+            (_, SearchBudget::Events(events)) if !has_pothole && run.parameters.code().is_none() => {
+                SearchBudget::Events(events / CORRECT_LAB_BUDGET_DIVISOR)
+            }
+            (_, usual) => usual,
+        }
+    }
+
+    /// The latest search, if it used the current settings and program, and found no failure within its budget.
+    pub(crate) fn passed_search(&self) -> Option<&ViolationSearch> {
+        self.search
+            .latest_search
+            .as_ref()
+            .filter(|it| it.has_passed() && it.base_run == self.base_run_for_search())
+    }
+
+    /// Whether the current program has passed the search that grading would make, with a verdict for every run.
+    pub(super) fn has_passed_conclusively(&self) -> bool {
+        self.passed_search().is_some_and(|it| it.is_test() && !it.coverage.has_undecided_run)
     }
 
     /// The guarantee that a search tries to violate. In a challenge that is any guarantee, whatever the learner has selected.
@@ -323,6 +410,11 @@ impl State {
                 && !std::mem::replace(&mut search.is_failure_announced, true)
         });
         let Some(search) = self.search.latest_search.as_ref().filter(|_| ended || is_first) else { return };
+        if let Some(tested) = search.has_passed().then(|| search.base_run.clone())
+            && self.base_run_for_violation_search().as_ref() == Some(&tested)
+        {
+            return self.show_passed_program(tested);
+        }
         if let (Some((run, ..)), Some(exercise)) = (search.smallest_failing_run(), self.exercise_id()) {
             self.search.earlier_exercise_failures.record_failure(exercise, run);
         }
@@ -353,7 +445,7 @@ impl State {
         }
     }
 
-    /// Records in the playback how many runs the search has generated without finding a violation. A programming exercise uses
+    /// Records in the playback how many tests the search has passed. A programming exercise uses
     /// this count to decide whether the learner's program passes. During such an exercise, a search counts only if it used the
     /// exercise's own settings and looked for any violation.
     fn record_passing_run_count(&mut self) {
@@ -374,8 +466,23 @@ impl State {
             }
             Some(_) => return,
         };
-        // Only the runs that grading would repeat count, so that passing here means passing there.
-        self.playback.record_violation_free_runs(&parameters, search.coverage.generated_run_count);
+        let (has_passed, passed) = (search.has_passed(), search.coverage.passed_test_count);
+        let count = match search.budget {
+            // The budget grows to include all of a lab's fault scripts, and the last test counts only after those.
+            SearchBudget::Tests(tests) if !has_passed => passed.min(tests.saturating_sub(1)),
+            _ => passed,
+        };
+        self.playback.record_violation_free_runs(&parameters, count);
+    }
+
+    /// Leaves the run on screen if it has a violation that the tests excuse, because that would hide the pass.
+    fn show_passed_program(&mut self, tested: Run) {
+        if self.playback.has_violation() {
+            self.playback.open_on_new_branch(tested, RunPosition::end_of(Time::ZERO), "passed");
+            self.playback.jump_to(RunPosition::end_of(Time::ZERO));
+            self.record_passing_run_count();
+        }
+        self.check_lesson_goal();
     }
 
     /// Opens the smallest failing run that the search has found, positioned at the violation. If `should_play` is true, it

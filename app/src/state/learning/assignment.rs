@@ -123,8 +123,8 @@ impl ActiveAssignment {
     }
 
     /// Does one frame's work: grades the run if it appears to meet the goal. Returns whether the assignment was passed in this
-    /// call, and whether more work remains.
-    fn poll_assignment_grading(&mut self, playback: &Playback) -> (bool, bool) {
+    /// call, and whether more work remains. `has_survived` says that the program has already passed the grader's search.
+    fn poll_assignment_grading(&mut self, playback: &Playback, has_survived: bool) -> (bool, bool) {
         if self.is_passed() || self.needs_student() || !self.definition.has_run_task() {
             return (false, false);
         }
@@ -151,7 +151,10 @@ impl ActiveAssignment {
             }
             _ => {
                 let (run, shown) = (playback.run().clone(), playback.shown_moment());
-                let grader = Grader::new(&self.definition, &self.definition.run_to_submit(&run), shown);
+                let mut grader = Grader::new(&self.definition, &self.definition.run_to_submit(&run), shown);
+                if has_survived {
+                    grader.skip_search();
+                }
                 self.status = GradingStatus::Grading(run, shown, Box::new(grader));
                 (false, true)
             }
@@ -183,8 +186,9 @@ impl State {
 
     /// Continues grading, and announces a pass once. Returns whether more work remains.
     pub(super) fn poll_assignment_grading(&mut self) -> bool {
+        let has_survived = self.assignment.is_some() && self.has_passed_conclusively();
         let Some(open) = &mut self.assignment else { return false };
-        let (done, working) = open.poll_assignment_grading(&self.playback);
+        let (done, working) = open.poll_assignment_grading(&self.playback, has_survived);
         if done {
             let message = match open.unanswered_count() {
                 0 => "Assignment complete. Press “Submit” when you are ready",

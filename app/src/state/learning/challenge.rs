@@ -6,7 +6,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use run::Run;
-use run::failure_search::{ExecutionUntilViolation, FoundViolation, SearchGoal};
+use run::failure_search::{ExecutionUntilViolation, FoundViolation, SearchGoal, is_excused_by_load};
 
 use super::State;
 
@@ -49,27 +49,39 @@ impl ExerciseFailingRuns {
 /// Earlier failing runs that are being replayed with a new program. The mutex is never contended. It is there because a running
 /// simulation is not `Sync`, and the public types that contain this one must be.
 #[derive(Default)]
-pub(super) struct FailingRunRetests(Mutex<Vec<ExecutionUntilViolation>>);
+pub(super) struct FailingRunRetests {
+    replays: Mutex<Vec<ExecutionUntilViolation>>,
+    challenge_settings: Option<sim::Parameters>,
+}
 
 impl FailingRunRetests {
     pub fn is_done(&self) -> bool {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
+        self.replays.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
     }
 
     /// Advances the current replay by one frame's worth of events. Returns its run and violation if it has just finished and
     /// still fails.
     pub fn poll_failing_run(&mut self) -> Option<(Run, FoundViolation)> {
         let (run, violation) = self
-            .0
+            .replays
             .get_mut()
             .unwrap_or_else(PoisonError::into_inner)
             .pop_if(|replay| replay.advance_and_check_done(REPLAY_EVENTS_PER_FRAME))?
             .into_run_and_violation();
-        Some((run, violation?))
+        let settings = self.challenge_settings.as_ref()?;
+        violation.filter(|it| !is_excused_by_load(settings, &run, it)).map(|violation| (run, violation))
     }
 }
 
 impl State {
+    /// The number of tests that the open assignment or lesson step asks for.
+    pub(crate) fn required_test_count(&self) -> Option<u64> {
+        match (&self.assignment, &self.lesson) {
+            (Some(open), _) => Some(open.definition().survives).filter(|tests| *tests > 0),
+            (None, course) => course.as_ref()?.session().required_test_count(),
+        }
+    }
+
     /// Returns an ID for the open assignment or lesson step, such as `lesson LESSON#STEP`, or `None` if neither is open.
     pub(super) fn exercise_id(&self) -> Option<String> {
         match (&self.assignment, &self.lesson) {
@@ -108,9 +120,8 @@ impl State {
             run.parameters.set_code(challenge.parameters.code().cloned());
             ExecutionUntilViolation::new(run, SearchGoal::AnyViolation)
         };
-        FailingRunRetests(Mutex::new(
-            failures.runs_for_exercise(&exercise_id).iter().chain(on_screen).map(retest).collect(),
-        ))
+        let replays = failures.runs_for_exercise(&exercise_id).iter().chain(on_screen).map(retest).collect();
+        FailingRunRetests { replays: Mutex::new(replays), challenge_settings: Some(challenge.parameters) }
     }
 }
 
@@ -176,6 +187,23 @@ mod tests {
                 settings.parameters.non_default_assignments()
             );
         }
+    }
+
+    #[test]
+    fn a_pass_survives_a_reload_but_a_failure_earns_nothing() {
+        let reloaded = |state: &State| {
+            let mut state = State::restore_lesson_or_run(state.to_saved_state());
+            state.run_frames_until_idle();
+            state
+        };
+        let mut state = at_challenge("first-program");
+        search_with(&mut state, "fn request(r) { reply(r, #{ echo: 0 }); }");
+        assert!(!passed(&reloaded(&state)));
+        let right = "fn request(r) { reply(r, #{ echo: r.echo }); }";
+        search_with(&mut state, right);
+        assert_eq!(state.search.latest_search().unwrap().describe_progress(), "Passed 5 of 5 tests");
+        let state = reloaded(&state);
+        assert!(passed(&state) && state.program_text() == Some(right));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The states that earlier runs reached first, from which the search continues.
 
+use super::novelty::Comparison;
 use super::origin::BranchPoint;
 use crate::sorting::SharedSort;
 use sim::random::KeyedRng;
@@ -14,7 +15,9 @@ const MAX_CORPUS_ENTRIES: usize = 512;
 const RARE_FEATURE_RUN_THRESHOLD: u32 = 6;
 /// How many saved states are sampled at random when choosing one to continue from. The best-scoring one wins (tournament
 /// selection).
-const SELECTION_TOURNAMENT_SIZE: u64 = 32;
+const SELECTION_TOURNAMENT_SIZE: u64 = 128;
+/// A state this far into its run scores a quarter as much as one at the start, because replaying and checking it cost more.
+const COSTLY_DEPTH_MS: u64 = 8_000;
 /// The maximum number of coverage features that are stored with a saved state. The rarest are kept.
 const MAX_RARE_FEATURES_PER_STATE: usize = 64;
 
@@ -25,11 +28,11 @@ struct FeatureCounter {
     last_run_reaching_feature: u32,
 }
 
-/// A position in a run, with the coverage features that are new to the run at that position. A feature is a hash of how two
-/// nodes' states differ.
+/// A position in a run, with the comparisons of states that are new to the run there.
+#[derive(serde::Serialize, serde::Deserialize)]
 pub(super) struct NovelStateVisit {
     pub run_position: sim::RunPosition,
-    pub novelty_feature_hashes: Vec<u32>,
+    pub comparisons: Vec<Comparison>,
 }
 
 struct CorpusEntry {
@@ -45,21 +48,16 @@ struct CorpusEntry {
 
 /// The states from earlier runs that are worth exploring further, as in a coverage-guided fuzzer, and a count of the runs that
 /// have reached each state feature.
+#[derive(Default)]
 pub(super) struct ExplorationCorpus {
     feature_counters: Vec<FeatureCounter>,
+    /// How many runs have yielded each whole comparison, in a hash table of the same size.
+    comparison_counts: Vec<u8>,
     run_count: u32,
     entries: Vec<CorpusEntry>,
 }
 
 impl ExplorationCorpus {
-    pub fn new() -> Self {
-        Self {
-            feature_counters: vec![FeatureCounter::default(); FEATURE_COUNTER_SLOTS],
-            run_count: 0,
-            entries: Vec::new(),
-        }
-    }
-
     /// Scores how promising a saved state is as the start of another run. The score is high if the state has many features
     /// (patterns of differences between nodes) that few runs have reached. It falls with each run that continues from the state.
     fn rarity_score(&self, entry: &CorpusEntry) -> u64 {
@@ -72,8 +70,10 @@ impl ExplorationCorpus {
                 .pow(2)
                 .max(1)
         };
+        let depth_in_quarters = entry.exploration_branch_point.at.at.0 / 1_000_000 * 4 / COSTLY_DEPTH_MS;
         entry.rare_feature_hashes.iter().map(rarity).sum::<u64>()
             / (entry.rare_feature_hashes.len() as u64).isqrt().max(1)
+            / (1 + depth_in_quarters.pow(2) / 16).pow(2)
     }
 
     /// Adds a finished run's results to the corpus. It counts the coverage features in `visits`, and saves the states that have
@@ -85,8 +85,19 @@ impl ExplorationCorpus {
         adversary_policy_seed: u64,
         branch_point_at: impl Fn(sim::RunPosition) -> Arc<BranchPoint>,
     ) {
+        self.feature_counters.resize(FEATURE_COUNTER_SLOTS, FeatureCounter::default());
         self.run_count += 1;
-        for NovelStateVisit { run_position, mut novelty_feature_hashes } in visits {
+        self.comparison_counts.resize(FEATURE_COUNTER_SLOTS, 0);
+        for NovelStateVisit { run_position, comparisons } in visits {
+            let mut novelty_feature_hashes = Vec::new();
+            for comparison in comparisons {
+                // The features of a common comparison are common too, and there are hundreds of them.
+                let count = &mut self.comparison_counts[counter_slot_for_feature(comparison.hash())];
+                *count = count.saturating_add(1);
+                if u32::from(*count) <= 4 * RARE_FEATURE_RUN_THRESHOLD {
+                    comparison.add_features(&mut novelty_feature_hashes);
+                }
+            }
             novelty_feature_hashes.retain(|feature| {
                 let counter = &mut self.feature_counters[counter_slot_for_feature(*feature)];
                 let is_new_to_run = std::mem::replace(&mut counter.last_run_reaching_feature, self.run_count)

@@ -6,10 +6,10 @@
 //! their timing, unless the search is [stopped](FailureSearch::try_start_shrinking). Runs use the lab's [quickest](sim::lab::Lab::quick)
 //! settings, but the failure is reported with the settings that were asked for.
 
-use super::planner::{SearchJobPlanner, SingleFaultCoverage};
+use super::planner::SearchJobPlanner;
 use super::{
-    CandidateRunGenerator, FoundViolation, SearchAttemptResult, SearchGoal, SearchJob, SearchJobResult,
-    ShrinkStats, Shrinker,
+    CandidateRunGenerator, CoveredCase, FoundViolation, SearchAttemptResult, SearchGoal, SearchJob,
+    SearchJobResult, ShrinkStats, Shrinker, SingleFaultCoverage, Variation,
 };
 use crate::run::Run;
 use crate::sorting::SharedSort;
@@ -36,15 +36,31 @@ pub enum SearchProgress {
     Done,
 }
 
+/// When a search that has found nothing ends.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum SearchBudget {
+    #[default]
+    Unlimited,
+    /// After this many tests. The first is the run itself. Each later one is a fixed number of short runs, and then a full-length
+    /// run with random faults.
+    Tests(u64),
+    Events(u64),
+}
+
 /// A search for a failure, followed by shrinking.
 pub struct FailureSearch {
     candidate_generator: CandidateRunGenerator,
     planner: SearchJobPlanner,
+    budget: SearchBudget,
+
+    has_undecided_run: bool,
     /// The number of the next job to hand out.
     next_job_number: u64,
     /// The number of jobs whose results have been recorded. Results are recorded in job order, so one that arrives early waits in
     /// `out_of_order_results`.
     recorded_job_count: u64,
+    /// How many of those came before the first failure.
+    passed_run_count: u64,
     out_of_order_results: SortedMap<u64, SearchJobResult>,
     simulated_event_count: u64,
     failures: Vec<ViolatingRun>,
@@ -94,7 +110,9 @@ const MAX_FAILURES_TRYING_OTHER_SEEDS: usize = 2;
 /// labs that run programs, which are slower to simulate.
 const SHRINK_EVENT_BUDGET: u64 = 3_000_000;
 /// An event of a learner's program takes about this many times as long to simulate as one of a built-in protocol.
-const USER_PROGRAM_SLOWDOWN_FACTOR: u64 = 15;
+const USER_PROGRAM_SLOWDOWN_FACTOR: u64 = 6;
+/// The events that `potholes break` simulates by default, for a built-in protocol. Slower kinds of node get fewer.
+const DEFAULT_EVENT_BUDGET: u64 = 60_000_000;
 /// An event of an external program takes about this many times as long to simulate as one of a built-in protocol, because each is
 /// a step of a real process.
 const EXTERNAL_PROGRAM_SLOWDOWN_FACTOR: u64 = 300;
@@ -102,24 +120,48 @@ const EXTERNAL_PROGRAM_SLOWDOWN_FACTOR: u64 = 300;
 /// starts shrinking.
 const EXTRA_RUNS_AFTER_FAILURE: u64 = 40;
 
+/// Roughly how many times longer an event of `run` takes to simulate than one of a built-in protocol.
+fn slowdown(run: &Run) -> u64 {
+    match run.lab().code(&run.parameters) {
+        _ if run.has_external_program() => EXTERNAL_PROGRAM_SLOWDOWN_FACTOR,
+        Some(_) => USER_PROGRAM_SLOWDOWN_FACTOR,
+        None => 1,
+    }
+}
+
+impl SearchBudget {
+    /// The budget of a search that the user has not given one.
+    pub fn default_for(run: &Run) -> Self {
+        Self::Events(DEFAULT_EVENT_BUDGET / slowdown(run))
+    }
+}
+
 impl FailureSearch {
     /// Creates a search for a variation of `base` that violates `goal`. Nothing is simulated yet.
     pub fn new(base: &Run, goal: SearchGoal) -> Self {
+        Self::within(base, goal, Variation::around(base, &[]), SearchBudget::Unlimited)
+    }
+
+    /// Creates the search that a learner's program must survive. Lessons, the window and grading all use it, so they agree.
+    #[doc(hidden)]
+    pub fn for_challenge(base: &Run, budget: SearchBudget) -> Self {
+        Self::within(base, SearchGoal::AnyViolation, Variation::for_challenge(base), budget)
+    }
+
+    /// Like [`FailureSearch::new`], with limits on which settings may vary and on how long the search goes on.
+    #[doc(hidden)]
+    pub fn within(base: &Run, goal: SearchGoal, variation: Variation, budget: SearchBudget) -> Self {
         let (quick, original_setting_values) = with_simulation_speedups(base);
-        let candidate_generator = CandidateRunGenerator::new(&quick, goal);
-        let runs_program = base.lab().code(&base.parameters).is_some();
-        let slowdown = if base.has_external_program() {
-            EXTERNAL_PROGRAM_SLOWDOWN_FACTOR
-        } else if runs_program {
-            USER_PROGRAM_SLOWDOWN_FACTOR
-        } else {
-            1
-        };
+        let candidate_generator = CandidateRunGenerator::with_variation(&quick, goal, variation);
+        let (runs_program, slowdown) = (base.lab().code(&base.parameters).is_some(), slowdown(base));
         Self {
+            budget,
+            has_undecided_run: false,
             planner: SearchJobPlanner::new(candidate_generator.clone()),
             candidate_generator,
             next_job_number: 0,
             recorded_job_count: 0,
+            passed_run_count: 0,
             out_of_order_results: SortedMap::new(),
             simulated_event_count: 0,
             failures: Vec::new(),
@@ -162,17 +204,65 @@ impl FailureSearch {
     }
 
     fn needs_more_jobs(&self) -> bool {
-        let in_progress = self.next_job_number.saturating_sub(self.recorded_job_count);
-        !self.is_shrinking()
-            && self
-                .totals_that_start_shrinking
-                .is_none_or(|(runs, _)| self.runs_counted_toward_limit() + in_progress < runs)
+        let limit = match self.totals_that_start_shrinking {
+            Some((runs, _)) => runs,
+            None => self.max_runs().unwrap_or(u64::MAX),
+        };
+        !self.is_shrinking() && !self.has_passed() && self.next_job_number < limit
     }
 
-    /// The number of finished runs to compare with the run limit in `totals_that_start_shrinking`. If `prefers_generated_runs` is
-    /// set, only runs from the [`CandidateRunGenerator`] count.
-    fn runs_counted_toward_limit(&self) -> u64 {
-        if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
+    /// The number of tests that the budget asks for. However few that is, they include all of the lab's fault scripts.
+    fn max_tests(&self) -> Option<u64> {
+        let SearchBudget::Tests(tests) = self.budget else { return None };
+        Some(tests.max(1 + self.candidate_generator.scripts.len() as u64))
+    }
+
+    fn max_runs(&self) -> Option<u64> {
+        self.max_tests().map(|tests| (tests - 1).saturating_mul(self.planner.runs_per_test).saturating_add(1))
+    }
+
+    /// How much of the budget has been used without a failure, and the whole budget, in tests or in events.
+    #[doc(hidden)]
+    pub fn budget_used(&self) -> Option<(u64, u64)> {
+        match self.budget {
+            SearchBudget::Unlimited => None,
+            SearchBudget::Tests(_) => Some((self.passed_test_count(), self.max_tests()?)),
+            SearchBudget::Events(events) => Some((self.simulated_event_count.min(events), events)),
+        }
+    }
+
+    /// Whether the whole budget has been used without finding a failure.
+    #[doc(hidden)]
+    pub fn has_passed(&self) -> bool {
+        self.first_failure.is_none() && self.budget_used().is_some_and(|(used, whole)| used >= whole)
+    }
+
+    /// The number of tests that have passed before the first failure, if any.
+    #[doc(hidden)]
+    pub fn passed_test_count(&self) -> u64 {
+        self.passed_run_count.div_ceil(self.planner.runs_per_test)
+    }
+
+    /// Searches for about `max_events` more events, without shrinking. Returns whether the search has passed or found a failure.
+    #[doc(hidden)]
+    pub fn poll_verdict(&mut self, max_events: u64) -> bool {
+        let has_verdict = |search: &Self| search.first_failure.is_some() || search.has_passed();
+        if !has_verdict(self) {
+            self.advance_and_check_done(max_events);
+        }
+        has_verdict(self)
+    }
+
+    /// Whether the checkers could not decide some full-length run that has the original settings.
+    #[doc(hidden)]
+    pub fn has_undecided_run(&self) -> bool {
+        self.has_undecided_run
+    }
+
+    /// The small cases in which every placement of some number of faults has passed.
+    #[doc(hidden)]
+    pub fn covered_cases(&self) -> Vec<CoveredCase> {
+        self.planner.small_cases.covered()
     }
 
     /// Whether the search has stopped trying new runs, because it is shrinking a failure or has finished.
@@ -189,18 +279,22 @@ impl FailureSearch {
     pub fn record_job_result(&mut self, result: SearchJobResult) {
         self.out_of_order_results.insert(result.attempt_result.number, result);
         while !self.is_shrinking()
+            && !self.has_passed()
             && let Some(result) = self.out_of_order_results.remove(&self.recorded_job_count)
         {
-            let candidates_before = self.generated_run_count();
+            let is_generated_run = self.recorded_job_count.is_multiple_of(self.planner.runs_per_test);
+            self.has_undecided_run |= result.is_undecided;
             let attempt = self.planner.record_result(result);
-            let is_generated_run = self.generated_run_count() > candidates_before;
             self.recorded_job_count += 1;
+            self.passed_run_count += u64::from(self.first_failure.is_none() && attempt.found.is_none());
             self.simulated_event_count += attempt.events;
             if let Some((run, broken)) = attempt.found {
                 let made = ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 0 };
                 self.first_failure.get_or_insert_with(|| (run.clone(), broken.clone(), made));
                 let limit = (
-                    2 * self.runs_counted_toward_limit() + EXTRA_RUNS_AFTER_FAILURE,
+                    2 * self.recorded_job_count
+                        + EXTRA_RUNS_AFTER_FAILURE
+                            * if self.prefers_generated_runs { self.planner.runs_per_test } else { 2 },
                     self.simulated_event_count + self.shrink_event_budget / 2,
                 );
                 self.totals_that_start_shrinking.get_or_insert(limit);
@@ -212,7 +306,7 @@ impl FailureSearch {
                 });
             }
             if self.totals_that_start_shrinking.is_some_and(|(runs, events)| {
-                self.runs_counted_toward_limit() >= runs || self.simulated_event_count >= events
+                self.recorded_job_count >= runs || self.simulated_event_count >= events
             }) {
                 self.start_shrinking();
             }
@@ -315,9 +409,9 @@ impl FailureSearch {
         self.is_done()
     }
 
-    /// Whether shrinking has finished.
+    /// Whether shrinking has finished, or the search has used its budget without finding a failure.
     pub fn is_done(&self) -> bool {
-        self.current_shrinker.is_none() && self.smallest_failure.is_some()
+        self.has_passed() || self.current_shrinker.is_none() && self.smallest_failure.is_some()
     }
 
     /// How far the search has got.
@@ -338,17 +432,14 @@ impl FailureSearch {
         (self.recorded_job_count, self.simulated_event_count)
     }
 
-    /// How many of the runs tried came from [`CandidateRunGenerator::candidate_run`]. Grading a learner's program repeats these
-    /// runs, but not those of the other search strategies.
+    /// How many of the runs tried came from [`CandidateRunGenerator::candidate_run`].
     pub fn generated_run_count(&self) -> u64 {
-        self.planner.generated_run_count()
+        self.recorded_job_count.div_ceil(self.planner.runs_per_test)
     }
 
-    /// Returns the progress of the exhaustive strategy, which reruns the base run once for each possible single fault. `None`
-    /// until those faults have been listed. That happens only if the base run passes and has at most
-    /// [`MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH`](super::MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH) events.
+    /// Returns how many single faults of the first small case have been tried, or `None` if the search has no small case.
     pub fn single_fault_coverage(&self) -> Option<SingleFaultCoverage> {
-        self.planner.single_fault_coverage()
+        self.planner.small_cases.single_fault_coverage()
     }
 
     /// Returns the smallest failing run so far, with its violation and shrinking statistics. Returns `None` only if no run has

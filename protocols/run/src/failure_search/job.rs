@@ -1,112 +1,101 @@
 //! One run of a search. A job can be done on any thread, and in slices.
 
-use super::adversary::Adversary;
 use super::corpus::NovelStateVisit;
-use super::novelty::FeatureExtractor;
+use super::exploration::Exploration;
 use super::origin::BranchPoint;
-use super::single_faults::{self, SingleFaultCandidate};
-use super::trigger::TriggerWatcher;
-use super::{CandidateRunGenerator, ExecutionUntilViolation, SearchAttemptResult, SearchGoal};
+use super::small_cases::{self, Fault, Listing};
+use super::{CandidateRunGenerator, ExecutionUntilViolation, SearchAttemptResult, SearchGoal, scenario};
 use crate::report::RunExecution;
 use crate::run::Run;
-use sim::command::{Command, TimedCommand};
-use sim::random::KeyedRng;
-use sim::time::{RunPosition, Span, Time};
+use serde::{Deserialize, Serialize};
+use sim::command::TimedCommand;
+use sim::parameter::Parameters;
+use sim::time::{RunPosition, Span};
 use std::sync::Arc;
 
-/// The maximum number of events for which an adversary injects faults, counted from the branch point.
-const MAX_EVENTS_PER_ADVERSARY_RUN: u64 = 50_000;
-/// An adversary stops injecting faults once the run has more than this many commands.
-const MAX_EXPLORATION_COMMANDS: usize = 400;
-/// The simulated time between samples of the cluster's state while the adversary is injecting faults. A sample is also taken
-/// whenever a node does something that it has not done recently.
-const STATE_SAMPLE_INTERVAL: Span = Span::millis(200);
-
-/// The run that a search job is to execute, according to its strategy.
+/// What a job runs.
 pub(super) enum JobPlan {
-    /// The [`CandidateRunGenerator::candidate_run`] with this number.
-    GeneratedRun(CandidateRunGenerator, u64),
-    SingleFault(SingleFaultCandidate),
-    AdversarialExploration(ExplorationPlan),
+    Candidate(Run),
+    SmallCase(Run, Option<Listing>),
+    Exploration(Arc<BranchPoint>, ExplorationPlan),
 }
 
-/// The plan for an exploration: a run that continues from a branch point while an adversary injects faults, after which all
-/// faults are healed.
+/// How an adversary treats a run from its branch point on.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct ExplorationPlan {
-    pub branch_point: Arc<BranchPoint>,
-    pub adversary_policy_seed: u64,
-    pub rng: KeyedRng,
-    /// How long the adversary keeps injecting faults after the branch point, in simulated time.
-    pub adversary_active_duration: Span,
-    /// How long clients use the cluster after all faults have healed.
-    pub workload_duration_after_heal: Span,
+    /// Determines the adversary's habits.
+    pub policy_seed: u64,
+    /// Determines its individual choices.
+    pub seed: u64,
+    /// How long it injects faults, in simulated time.
+    pub fault_phase: Span,
 }
 
-/// A run in which an [`Adversary`] is currently injecting faults, with the helpers that watch it and sample its states.
-struct ActiveExploration {
-    execution: RunExecution,
-    trigger_watcher: TriggerWatcher,
-    adversary: Adversary,
-    feature_extractor: FeatureExtractor,
-    /// The simulated time at which the adversary stops injecting faults.
-    faults_end_at: Time,
-    next_state_sample_at: Time,
+/// What a job has learnt that later jobs build on.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) enum Findings {
+    #[default]
+    Nothing,
+    /// The first requests of the run that the search started from.
+    Requests(Vec<TimedCommand>),
+    /// The faults that could follow a small case's last one, unless they were not listed or are too many.
+    NextFaults(Option<Vec<Fault>>),
+    /// The states that an exploration visited, and its commands.
+    States {
+        commands: Vec<TimedCommand>,
+        visits: Vec<NovelStateVisit>,
+        tenures: Vec<super::novelty::Tenure>,
+        /// Whether the run is still the same as its origin up to the branch point.
+        keeps_origin: bool,
+    },
 }
 
-enum SearchJobPhase {
+enum Phase {
     NotStarted,
-    /// Replaying an earlier run up to the branch point at which this job starts.
-    ReplayingToBranchPoint(RunExecution),
-    Exploring(Box<ActiveExploration>),
-    /// Running to the end without adding more commands, while checking for the violation that the search is looking for.
-    CheckingGoal(ExecutionUntilViolation),
-    /// Rerunning a failing run from the start, to confirm that it also fails when a user replays it. The failure was found by
-    /// adding faults to a run in progress.
-    ReplayingToConfirmFailure(ExecutionUntilViolation),
+    Listing(RunExecution, Vec<Fault>),
+    Exploring(Box<Exploration>),
+    Checking(ExecutionUntilViolation),
+    /// Replays a failure from the start, so that a reported run never depends on a snapshot.
+    Confirming(ExecutionUntilViolation),
     Done,
 }
 
-/// One run of a failure search, which can be executed on any thread. [`FailureSearch::next_job`](super::FailureSearch::next_job)
-/// hands these out.
+/// One run of a search, which can be done on any thread.
 pub struct SearchJob {
     goal: SearchGoal,
-    plan: JobPlan,
-    phase: SearchJobPhase,
-    /// The number of events before the branch point, which the job inherits from an earlier run. They are left out of the job's
-    /// event count.
-    events_before_branch_point: u64,
+    /// The settings of the run that the search started from.
+    base_parameters: Parameters,
+    pub(super) plan: JobPlan,
+    phase: Phase,
+    /// The events of the current execution that were not simulated for this job, because they came before its branch point.
+    inherited_events: u64,
     result: SearchJobResult,
 }
 
-/// What a [`SearchJob`] found, for [`FailureSearch::record_job_result`](super::FailureSearch::record_job_result).
+/// The outcome of a [`SearchJob`].
 pub struct SearchJobResult {
     pub(super) attempt_result: SearchAttemptResult,
-    /// The cluster states that the job visited, if it ran under the fault-injecting adversary. Later jobs can continue from them.
-    pub(super) exploration_record: Option<ExplorationRecord>,
-    /// Every single fault that can be injected into the base run. A later job tries each one on its own. Empty except for job 0,
-    /// which executes the base run.
-    pub(super) base_run_single_faults: Vec<SingleFaultCandidate>,
-}
-
-/// The cluster states that a run visited while the adversary was injecting faults, with what is needed to branch off from them
-/// later.
-pub(super) struct ExplorationRecord {
-    pub run: Run,
-    pub branch_point: Arc<BranchPoint>,
-    pub adversary_policy_seed: u64,
-    pub visited_states: Vec<NovelStateVisit>,
+    pub(super) findings: Findings,
+    /// Whether this was a candidate with the original settings that was cut short, or that the checkers could not decide.
+    pub(super) is_undecided: bool,
 }
 
 impl From<SearchAttemptResult> for SearchJobResult {
     fn from(attempt_result: SearchAttemptResult) -> Self {
-        Self { attempt_result, exploration_record: None, base_run_single_faults: Vec::new() }
+        Self { attempt_result, findings: Findings::Nothing, is_undecided: false }
     }
 }
 
 impl SearchJob {
-    pub(super) fn new(number: u64, goal: SearchGoal, plan: JobPlan) -> Self {
-        let result = SearchAttemptResult { number, events: 0, found: None }.into();
-        Self { goal, plan, phase: SearchJobPhase::NotStarted, events_before_branch_point: 0, result }
+    pub(super) fn new(number: u64, candidates: &CandidateRunGenerator, plan: JobPlan) -> Self {
+        Self {
+            goal: candidates.goal,
+            base_parameters: candidates.base_run.parameters.clone(),
+            plan,
+            phase: Phase::NotStarted,
+            inherited_events: 0,
+            result: SearchAttemptResult { number, events: 0, found: None }.into(),
+        }
     }
 
     /// The job's position in its search, from 0.
@@ -122,143 +111,86 @@ impl SearchJob {
 
     /// Simulates about `max_events` more events. Returns whether the job is done.
     pub(super) fn advance_and_check_done(&mut self, max_events: u64) -> bool {
-        self.phase = match std::mem::replace(&mut self.phase, SearchJobPhase::Done) {
-            SearchJobPhase::NotStarted => match &self.plan {
-                JobPlan::GeneratedRun(hunt, number) => SearchJobPhase::CheckingGoal(
-                    ExecutionUntilViolation::new(hunt.candidate_run(*number), self.goal),
-                ),
-                JobPlan::SingleFault(SingleFaultCandidate { branch_point: start_point, .. })
-                | JobPlan::AdversarialExploration(ExplorationPlan { branch_point: start_point, .. }) => {
-                    SearchJobPhase::ReplayingToBranchPoint(start_point.resume_from_nearest_snapshot())
+        self.phase = match std::mem::replace(&mut self.phase, Phase::Done) {
+            Phase::NotStarted => match &self.plan {
+                JobPlan::SmallCase(run, Some(_)) => Phase::Listing(RunExecution::new(run), Vec::new()),
+                JobPlan::Candidate(run) | JobPlan::SmallCase(run, None) => {
+                    Phase::Checking(ExecutionUntilViolation::new(run.clone(), self.goal))
+                }
+                JobPlan::Exploration(origin, plan) => {
+                    Phase::Exploring(Box::new(Exploration::new(origin, *plan)))
                 }
             },
-            SearchJobPhase::ReplayingToBranchPoint(execution) => {
-                self.replay_to_branch_point(execution, max_events)
-            }
-            SearchJobPhase::Exploring(explorer) => self.advance_exploration(explorer, max_events),
-            SearchJobPhase::CheckingGoal(mut check) => match check.advance_and_check_done(max_events) {
+            Phase::Listing(execution, faults) => self.list_faults(execution, faults, max_events),
+            Phase::Exploring(mut exploration) => match exploration.advance(max_events) {
+                false => Phase::Exploring(exploration),
+                true => {
+                    let outcome = exploration.finish();
+                    (self.inherited_events, self.result.findings) =
+                        (outcome.inherited_events, outcome.findings);
+                    self.result.attempt_result.events += outcome.discarded_events;
+                    Phase::Checking(ExecutionUntilViolation::resume(outcome.execution, self.goal))
+                }
+            },
+            Phase::Checking(mut check) => match check.advance_and_check_done(max_events) {
                 true => self.finish_checking(check),
-                false => SearchJobPhase::CheckingGoal(check),
+                false => Phase::Checking(check),
             },
-            SearchJobPhase::ReplayingToConfirmFailure(mut check) => {
-                match check.advance_and_check_done(max_events) {
-                    true => self.finish_with_outcome(check),
-                    false => SearchJobPhase::ReplayingToConfirmFailure(check),
-                }
-            }
-            SearchJobPhase::Done => SearchJobPhase::Done,
+            Phase::Confirming(mut check) => match check.advance_and_check_done(max_events) {
+                true => self.finish(check),
+                false => Phase::Confirming(check),
+            },
+            Phase::Done => Phase::Done,
         };
-        matches!(self.phase, SearchJobPhase::Done)
+        matches!(self.phase, Phase::Done)
     }
 
-    fn replay_to_branch_point(&mut self, mut execution: RunExecution, max_events: u64) -> SearchJobPhase {
-        match &self.plan {
-            JobPlan::SingleFault(fault)
-                if fault.branch_point.replay_towards_branch_point(&mut execution, max_events) =>
-            {
-                self.events_before_branch_point = execution.event_count().0;
-                execution.add_commands(fault.commands.clone());
-                SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(execution, self.goal))
+    fn list_faults(&mut self, mut execution: RunExecution, mut faults: Vec<Fault>, max_events: u64) -> Phase {
+        let JobPlan::SmallCase(run, Some(listing)) = &self.plan else { return Phase::Done };
+        let classes = run.lab().faults(&run.parameters);
+        if execution.simulation().moment() < listing.from {
+            if !execution.poll_reached(listing.from, max_events) {
+                return Phase::Listing(execution, faults);
             }
-            JobPlan::AdversarialExploration(plan)
-                if plan.branch_point.replay_towards_branch_point(&mut execution, max_events) =>
-            {
-                self.events_before_branch_point = execution.event_count().0;
-                let (start_point, adversary_policy_seed) =
-                    (Arc::clone(&plan.branch_point), plan.adversary_policy_seed);
-                self.result.exploration_record = Some(ExplorationRecord {
-                    run: start_point.run.clone(),
-                    branch_point: start_point,
-                    adversary_policy_seed,
-                    visited_states: Vec::new(),
-                });
-                SearchJobPhase::Exploring(Box::new(ActiveExploration {
-                    trigger_watcher: TriggerWatcher::new(&execution),
-                    adversary: Adversary::new(&execution, adversary_policy_seed, plan.rng),
-                    feature_extractor: FeatureExtractor::default(),
-                    faults_end_at: (execution.now() + plan.adversary_active_duration)
-                        .min(execution.run().end),
-                    next_state_sample_at: execution.now(),
-                    execution,
-                }))
-            }
-            _ => SearchJobPhase::ReplayingToBranchPoint(execution),
+            listing.add_initial_faults(&execution, &classes, &mut faults);
         }
-    }
-
-    fn advance_exploration(
-        &mut self,
-        mut explorer: Box<ActiveExploration>,
-        max_events: u64,
-    ) -> SearchJobPhase {
-        let (JobPlan::AdversarialExploration(plan), Some(explored)) =
-            (&self.plan, &mut self.result.exploration_record)
-        else {
-            return SearchJobPhase::Done;
-        };
-        let ActiveExploration {
-            execution,
-            trigger_watcher,
-            adversary,
-            feature_extractor,
-            faults_end_at,
-            next_state_sample_at,
-        } = &mut *explorer;
         for _ in 0..max_events {
-            let is_spent = execution.event_count().0 - self.events_before_branch_point
-                > MAX_EVENTS_PER_ADVERSARY_RUN
-                || execution.run().commands.len() > MAX_EXPLORATION_COMMANDS;
-            if is_spent || execution.poll_reached(RunPosition::end_of(*faults_end_at), 1) {
-                explored.run = execution.run().clone();
-                let heal = TimedCommand::new(execution.position_for_new_command(), Command::Heal(Vec::new()));
-                execution.add_commands(vec![heal]);
-                execution.stop_at(execution.now() + plan.workload_duration_after_heal);
-                return SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(
-                    explorer.execution,
-                    self.goal,
-                ));
+            let events = execution.event_count();
+            let has_ended = execution.poll_reached(RunPosition::end_of(listing.until), 1);
+            let has_room = execution.event_count() == events
+                || listing.add_faults_after_event(&execution, &classes, &mut faults);
+            if has_ended || !has_room {
+                self.result.findings = Findings::NextFaults(has_room.then_some(faults));
+                return Phase::Checking(ExecutionUntilViolation::resume(execution, self.goal));
             }
-            let (run_position, triggers) =
-                (execution.simulation().moment(), trigger_watcher.poll_triggers(execution));
-            if run_position.at >= *next_state_sample_at
-                || triggers.iter().any(|trigger| !trigger.is_routine && trigger.actor.is_node())
-            {
-                *next_state_sample_at = run_position.at + STATE_SAMPLE_INTERVAL;
-                explored.visited_states.push(NovelStateVisit {
-                    run_position,
-                    novelty_feature_hashes: feature_extractor.sample_novel_features(execution),
-                });
-            }
-            adversary.react_to_triggers(&triggers, execution);
         }
-        SearchJobPhase::Exploring(explorer)
+        Phase::Listing(execution, faults)
     }
 
-    fn finish_checking(&mut self, finished_attempt: ExecutionUntilViolation) -> SearchJobPhase {
+    fn finish_checking(&mut self, check: ExecutionUntilViolation) -> Phase {
         match &self.plan {
-            JobPlan::GeneratedRun(_, 0) if finished_attempt.violation().is_none() => {
-                self.result.base_run_single_faults =
-                    single_faults::list_single_faults(&finished_attempt.execution);
+            JobPlan::Candidate(_) if self.job_number() == 0 => {
+                self.result.findings = Findings::Requests(small_cases::sample_requests(&check.execution));
             }
-            JobPlan::AdversarialExploration(_) | JobPlan::SingleFault(_)
-                if finished_attempt.violation().is_some() =>
-            {
+            JobPlan::SmallCase(_, None) => self.result.findings = Findings::NextFaults(None),
+            JobPlan::Exploration(..) if check.violation().is_some() => {
                 self.result.attempt_result.events +=
-                    finished_attempt.event_count() - std::mem::take(&mut self.events_before_branch_point);
-                return SearchJobPhase::ReplayingToConfirmFailure(ExecutionUntilViolation::new(
-                    finished_attempt.run,
-                    self.goal,
-                ));
+                    check.event_count() - std::mem::take(&mut self.inherited_events);
+                return Phase::Confirming(ExecutionUntilViolation::new(check.run, self.goal));
             }
             _ => {}
         }
-        self.finish_with_outcome(finished_attempt)
+        self.finish(check)
     }
 
-    fn finish_with_outcome(&mut self, finished_attempt: ExecutionUntilViolation) -> SearchJobPhase {
-        self.result.attempt_result.events += finished_attempt.event_count() - self.events_before_branch_point;
-        let (run, broken) = finished_attempt.into_run_and_violation();
-        self.result.attempt_result.found = broken.map(|broken| (run, broken));
-        SearchJobPhase::Done
+    fn finish(&mut self, check: ExecutionUntilViolation) -> Phase {
+        self.result.attempt_result.events += check.event_count() - self.inherited_events;
+        self.result.is_undecided = matches!(&self.plan, JobPlan::Candidate(run) if run.parameters == self.base_parameters)
+            && check.violation().is_none()
+            && !check.has_passed_conclusively();
+        let (run, violation) = check.into_run_and_violation();
+        let violation = violation.filter(|it| !scenario::is_excused_by_load(&self.base_parameters, &run, it));
+        self.result.attempt_result.found = violation.map(|violation| (run, violation));
+        Phase::Done
     }
 }

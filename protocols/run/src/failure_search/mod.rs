@@ -1,14 +1,14 @@
 //! Searches for a run that violates a guarantee, and shrinks it.
 //!
-//! [`FailureSearch`] is the whole search. It divides its effort among three strategies:
+//! [`FailureSearch`] is the whole search, which `potholes break`, the window, lessons and grading all use. Each of its runs draws
+//! its own sizes and workload (`scenario`). The `planner` divides the effort among three strategies:
 //!
-//! - *Candidates* ([`CandidateRunGenerator::candidate_run`]) are independent runs, each determined by a number alone. After the lab's own
-//!   [fault scripts](sim::Protocol::fault_scripts), half use random faults
-//!   ([`sim::chaos`]), and half have up to three faults just after facts that the lab reports. For an external program that
-//!   has a leader, most of the second half use `leader_churn` instead.
-//! - *Exploration* runs the cluster under an `adversary` that reacts to `trigger`s such as a role change or an acknowledgement.
-//!   Runs that reach a new kind of state (`novelty`) are kept in a `corpus`, and later runs fork from their keyframes (`origin`).
-//! - If the base run is short, every `single_faults` fault is tried once.
+//! - *Candidates* ([`CandidateRunGenerator::candidate_run`]) are full-length runs, each determined by a number alone: the lab's
+//!   [fault scripts](sim::Protocol::fault_scripts), and then runs with random faults ([`sim::chaos`]).
+//! - An `exploration` is a short run under an `adversary`, which makes `moves` in reaction to `trigger`s such as a role change,
+//!   and revives `late_messages`. Runs that reach a new kind of state (`novelty`) are kept in a `corpus`, and later runs fork from
+//!   them (`origin`).
+//! - `small_cases` have one or two requests, and try every placement of up to three faults.
 //!
 //! [`Shrinker`] then reduces a failing run, one attempt at a time, to a smaller one that still fails.
 
@@ -16,22 +16,29 @@ mod adversary;
 mod corpus;
 mod driver;
 mod edits;
+mod exploration;
 mod job;
-mod leader_churn;
+mod late_messages;
+mod messages;
+mod moves;
 mod novelty;
 mod origin;
 mod planner;
 pub mod relevant_potholes;
+mod scenario;
 mod shrink;
-mod single_faults;
-mod targeted_faults;
+mod small_cases;
 mod trigger;
 
 pub use driver::{FailureSearch, SearchProgress};
 pub use job::{SearchJob, SearchJobResult};
-pub use planner::SingleFaultCoverage;
 pub use shrink::{ShrinkStats, Shrinker};
-pub use single_faults::MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH;
+pub use small_cases::{MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH, SingleFaultCoverage};
+#[doc(hidden)]
+pub use {
+    driver::SearchBudget, scenario::Variation, scenario::is_excused_by_load, small_cases::CoveredCase,
+    small_cases::describe_coverage,
+};
 
 use crate::guarantee_status::ViolationCause;
 use crate::report::{DEFAULT_CHECKER_STEP_BUDGET, RunExecution, run_checkers_to_completion};
@@ -41,9 +48,15 @@ use sim::command::TimedCommand;
 use sim::ids::EventId;
 use sim::lab::{InvariantMode, Lab};
 use sim::names::NameKind;
+use sim::random::{KeyedRng, RandomPurpose};
 use sim::time::{RunPosition, Time};
 use sim::trace::Trace;
 use std::sync::Arc;
+
+/// Identifies the sequence of runs that a search makes. It rises whenever that sequence changes, so two grading reports with the
+/// same number tested programs alike.
+#[doc(hidden)]
+pub const GENERATOR_VERSION: u32 = 2;
 
 /// The property that a search tries to violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -151,6 +164,7 @@ pub struct CandidateRunGenerator {
     goal: SearchGoal,
     /// The lab's fault scripts, which are the candidates from number 1 on.
     scripts: Arc<[Vec<TimedCommand>]>,
+    variation: Variation,
 }
 
 /// The number of events between checks of the invariants. Checking during the run lets a failing run stop early.
@@ -165,10 +179,14 @@ impl CandidateRunGenerator {
     /// Creates a generator of runs that have the lab, parameters and commands of `base_run` and are checked against `goal`.
     /// Only a run of one of the lab's fault scripts can last longer than `base_run`.
     pub fn new(base_run: &Run, goal: SearchGoal) -> Self {
+        Self::with_variation(base_run, goal, Variation::none())
+    }
+
+    fn with_variation(base_run: &Run, goal: SearchGoal, variation: Variation) -> Self {
         let mut base_run = base_run.clone();
         base_run.commands = crate::run::enabled_commands(&base_run.commands);
         let scripts = base_run.lab().fault_scripts(&base_run.parameters).into();
-        Self { base_run, goal, scripts }
+        Self { base_run, goal, scripts, variation }
     }
 
     /// The property that the search tries to violate.
@@ -192,24 +210,23 @@ impl CandidateRunGenerator {
             run.sort_commands();
             return run;
         }
-        if number % 2 == 1 {
-            let chaos = match number / 2 % 4 {
-                0 | 2 => ChaosLevel::High,
-                1 => ChaosLevel::Medium,
-                _ => ChaosLevel::Low,
-            };
-            run.chaos = self.base_run.chaos.max(chaos);
-            return run;
+        if number.is_multiple_of(2) {
+            run.seed = rng_for(run.seed, "candidate", number).random_below(1_000_000);
+            run = self.variation.draw(&run, &mut rng_for(run.seed, "scenario", number));
         }
-        let churns = run.has_external_program() && !number.is_multiple_of(8);
-        let churned = churns.then(|| leader_churn::with_leader_churn(&run)).flatten();
-        churned.unwrap_or_else(|| targeted_faults::with_targeted_faults(&run, number))
+        let chaos = match number / 2 % 4 {
+            0 | 2 => ChaosLevel::High,
+            1 => ChaosLevel::Medium,
+            _ => ChaosLevel::Low,
+        };
+        run.chaos = self.base_run.chaos.max(chaos);
+        run
     }
 
     /// Executes the candidate with this number.
     pub fn run_candidate(&self, number: u64) -> SearchAttemptResult {
-        let plan = job::JobPlan::GeneratedRun(self.clone(), number);
-        SearchJob::new(number, self.goal, plan).run_to_completion().attempt_result
+        let plan = job::JobPlan::Candidate(self.candidate_run(number));
+        SearchJob::new(number, self, plan).run_to_completion().attempt_result
     }
 }
 
@@ -307,6 +324,41 @@ impl ExecutionUntilViolation {
             self.violation = first_guarantee_violation(&self.execution, goal);
         }
         (self.run, self.violation)
+    }
+}
+
+/// A random stream for one `purpose` of the search.
+fn rng_for(seed: u64, purpose: &str, number: u64) -> KeyedRng {
+    KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, sim::digest::hash_of(purpose), number, 0)
+}
+
+/// Random choices.
+trait Draw {
+    fn one_in(&mut self, count: u64) -> bool;
+    /// `items` must not be empty.
+    fn pick<T: Copy>(&mut self, items: &[T]) -> T;
+    /// Removes a random item. `items` must not be empty.
+    fn take<T>(&mut self, items: &mut Vec<T>) -> T;
+    fn shuffle<T>(&mut self, items: &mut [T]);
+}
+
+impl Draw for KeyedRng {
+    fn one_in(&mut self, count: u64) -> bool {
+        self.random_below(count) == 0
+    }
+
+    fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+        items[self.random_below(items.len() as u64) as usize]
+    }
+
+    fn take<T>(&mut self, items: &mut Vec<T>) -> T {
+        items.swap_remove(self.random_below(items.len() as u64) as usize)
+    }
+
+    fn shuffle<T>(&mut self, items: &mut [T]) {
+        for last in (1..items.len()).rev() {
+            items.swap(last, self.random_below(last as u64 + 1) as usize);
+        }
     }
 }
 

@@ -1,95 +1,196 @@
 //! Describes a cluster's state as a set of abstract features, so that the search can tell when a run reaches a new state.
 //!
 //! Exact states never repeat, because terms and log indexes keep growing. What repeats is how nodes relate to each other: one
-//! has the higher term but the shorter log, or two have applied as many entries but hold different data. A feature is such a
-//! combination of up to three relations between two nodes. Field names serve only to tell fields apart.
+//! has the higher term but the shorter log, or two have applied as many entries but hold different data. A node is also compared
+//! with its own past, which shows when it has lost something. A feature is a combination of up to three such relations. Field
+//! names serve only to tell fields apart.
 
 use crate::report::RunExecution;
+use serde::{Deserialize, Serialize};
 use sim::compare::FieldComparison;
-use sim::ids::ActorId;
+use sim::digest::hash_of;
+use sim::ids::EventId;
 use sim::ordered::SortedSet;
-use sim::random::mix_u64;
+use sim::random::{finalize_hash, mix_u64};
+use sim::search_support::{FieldSketch, StateSketch};
+use sim::time::RunPosition;
+use sim::timeline_data::TimelineActorState;
+use sim::trace::EventKind;
 use sim::view::ActorView;
 
-/// The maximum number of nodes whose states are compared pairwise to extract features.
-const MAX_NODES_COMPARED_FOR_NOVELTY: u16 = 5;
-/// The maximum number of state fields, such as the term, that are used when two nodes are compared. Any further fields are
-/// ignored.
-const MAX_COMPARED_FIELDS: usize = 16;
+/// Only this many nodes are compared, and this many of their fields.
+const MAX_NODES: usize = 5;
+const MAX_FIELDS: usize = 16;
 
-/// Derives coverage features from the cluster states of one run, so that the search can recognise new kinds of state. A feature
-/// is a hash of how two nodes differ, such as "higher term but shorter log". Comparisons that the run has already produced are
-/// skipped.
-#[derive(Default)]
-pub(super) struct FeatureExtractor {
-    /// A hash of each distinct result of comparing two nodes field by field in this run. A result that is already here yields no
-    /// new features.
-    seen_node_comparison_hashes: SortedSet<u64>,
+/// How two states relate, as one hash per field for each of the two directions.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Comparison {
+    relations: Vec<[u32; 2]>,
+    /// Set if a node is compared with its own past, to a hash of its roles then and now.
+    roles: Option<u32>,
 }
 
-impl FeatureExtractor {
-    /// Returns the coverage features of the cluster's current state. It compares each pair of nodes field by field, and skips a
-    /// pair if the run has produced the same result before. Each feature is a hash of a few of the comparisons, such as "higher
-    /// term but shorter log".
-    pub fn sample_novel_features(&mut self, execution: &RunExecution) -> Vec<u32> {
-        let (run, world) = (execution.run(), execution.simulation());
-        let nodes = run.lab().population(&run.parameters).nodes.min(MAX_NODES_COMPARED_FOR_NOVELTY);
-        let (mut features, mut view) = (Vec::new(), None);
-        for first in (1..=nodes).map(ActorId::node) {
-            for second in (first.number() + 1..=nodes).map(ActorId::node) {
-                let mut relations = world.compare_nodes(first, second).unwrap_or_else(|| {
-                    let view = view.get_or_insert_with(|| world.view());
-                    let find = |id| view.actors.iter().find(|actor| actor.id == id);
-                    find(first)
-                        .zip(find(second))
-                        .map_or_else(Vec::new, |(a, b)| compare_inspector_fields(a, b))
-                });
-                relations.truncate(MAX_COMPARED_FIELDS);
-                let hash = relations
-                    .iter()
-                    .fold(0, |hash, (field, relation)| mix_u64(mix_u64(hash, *field), *relation as u64));
-                if self.seen_node_comparison_hashes.insert(hash) {
-                    add_features_from_field_comparisons(&relations, &mut features);
+impl Comparison {
+    fn new(relations: &[(u64, FieldComparison)], roles: Option<u32>) -> Self {
+        let hashed = |(field, relation): &(u64, FieldComparison)| {
+            [*relation, relation.reverse()]
+                .map(|relation| finalize_hash(mix_u64(*field, relation as u64)) as u32)
+        };
+        Self { relations: relations.iter().take(MAX_FIELDS).map(hashed).collect(), roles }
+    }
+
+    pub fn hash(&self) -> u32 {
+        let hash = self
+            .relations
+            .iter()
+            .fold(self.roles.unwrap_or(0).into(), |hash, it| mix_u64(hash, it[0].into()));
+        finalize_hash(hash) as u32
+    }
+
+    /// Appends a hash of every combination of two or three relations. Swapping two nodes gives the same features.
+    pub fn add_features(&self, features: &mut Vec<u32>) {
+        let join = |a: [u32; 2], b: [u32; 2]| [a[0].wrapping_add(b[0]), a[1].wrapping_add(b[1])];
+        for (at, first) in self.relations.iter().enumerate() {
+            for (next, second) in self.relations.iter().enumerate().skip(at) {
+                let pair = join(*first, *second);
+                match self.roles {
+                    Some(roles) => features.push(pair[0].wrapping_add(roles)),
+                    None => features.extend(self.relations[next + 1..].iter().map(|third| {
+                        let [forward, backward] = join(pair, *third);
+                        forward.wrapping_add(backward) ^ forward.min(backward).rotate_left(7)
+                    })),
                 }
             }
         }
-        features
     }
 }
 
-/// Compares two nodes by the state fields that they expose to the UI's inspector. This is the fallback for labs that define no
-/// function for comparing nodes. Returns `(hash of the field's ID, comparison)` for each field that both nodes have.
-fn compare_inspector_fields(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldComparison)> {
-    let compare = |field: &sim::view::InspectorField| {
-        let other = &second.fields.iter().find(|other| other.id == field.id)?.value;
-        let relation = match (field.value.parse::<i64>(), other.parse::<i64>()) {
-            (Ok(ours), Ok(theirs)) => ours.cmp(&theirs).into(),
-            _ if field.value == *other => FieldComparison::Equal,
-            _ => FieldComparison::Conflicting,
-        };
-        Some((sim::digest::hash_of(field.id), relation))
-    };
-    first.fields.iter().filter_map(compare).collect()
+/// A node's last known state in a role that it has since left.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Tenure {
+    pub ended_at: RunPosition,
+    pub node: usize,
+    pub role: u64,
+    sketch: StateSketch,
 }
 
-/// Appends a hash of every combination of two or three `relations` to `features`. Each relation is a field's hash and how that
-/// field compares between two nodes. Swapping the two nodes gives the same features.
-fn add_features_from_field_comparisons(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
-    let hashed = |(field, relation): &(u64, FieldComparison)| {
-        [*relation, relation.reverse()]
-            .map(|relation| sim::random::finalize_hash(mix_u64(*field, relation as u64)))
-    };
-    let join = |a: [u64; 2], b: [u64; 2]| [a[0].wrapping_add(b[0]), a[1].wrapping_add(b[1])];
-    let hashes: Vec<[u64; 2]> = relations.iter().map(hashed).collect();
-    for (at, first) in hashes.iter().enumerate() {
-        for (next, second) in hashes.iter().enumerate().skip(at) {
-            let pair = join(*first, *second);
-            let triples = hashes[next + 1..].iter().map(|third| join(pair, *third));
-            features.extend(
-                triples.map(|[forward, backward]| {
-                    (forward.wrapping_add(backward) ^ forward.min(backward)) as u32
-                }),
-            );
+/// The latest of `tenures` for each node and role that had ended by `at`.
+pub(super) fn latest_tenures(tenures: &[Tenure], at: RunPosition) -> Vec<Tenure> {
+    let mut seen = SortedSet::new();
+    let mut latest = Vec::from_iter(
+        tenures.iter().rev().filter(|it| it.ended_at <= at && seen.insert((it.node, it.role))).cloned(),
+    );
+    latest.reverse();
+    latest
+}
+
+#[derive(Default)]
+struct NodeSample {
+    /// `None` if the node is down, or if the lab compares nodes itself.
+    sketch: Option<StateSketch>,
+    role: u64,
+    /// Whether the node has had no event since the sample.
+    is_current: bool,
+}
+
+/// Compares the nodes of one run from time to time.
+#[derive(Default)]
+pub(super) struct StateSampler {
+    seen_comparisons: SortedSet<u32>,
+    samples: [NodeSample; MAX_NODES],
+    /// Oldest first.
+    pub tenures: Vec<Tenure>,
+}
+
+impl StateSampler {
+    pub fn new(tenures: Vec<Tenure>) -> Self {
+        Self { tenures, ..Self::default() }
+    }
+
+    /// Call this after each event.
+    pub fn note_event(&mut self, execution: &RunExecution) {
+        let event = EventId(execution.event_count().0.saturating_sub(1));
+        match execution.trace().event(event).map(|record| (record.actor, record.kind)) {
+            Some((Some(actor), _)) if actor.is_node() => {
+                self.samples
+                    .iter_mut()
+                    .skip(usize::from(actor.number()) - 1)
+                    .take(1)
+                    .for_each(|it| it.is_current = false);
+            }
+            Some((None, EventKind::Lost(_)) | (Some(_), _)) => {}
+            _ => self.invalidate(),
         }
     }
+
+    pub fn invalidate(&mut self) {
+        self.samples.iter_mut().for_each(|it| it.is_current = false);
+    }
+
+    /// Returns the comparisons that the current state yields and that the run has not yielded before.
+    pub fn sample(&mut self, execution: &RunExecution) -> Vec<Comparison> {
+        let world = execution.simulation();
+        let lanes = Vec::from_iter(
+            execution.trace().story.lanes.iter().filter(|lane| lane.actor.is_node()).take(MAX_NODES),
+        );
+        let changed = self.samples.each_ref().map(|it| !it.is_current);
+        let (mut comparisons, mut view) = (Vec::new(), None);
+        for (node, lane) in lanes.iter().enumerate().filter(|(node, _)| changed[*node]) {
+            let state = lane
+                .bands
+                .iter()
+                .rev()
+                .map(|band| band.state)
+                .find(|state| *state != TimelineActorState::Paused);
+            let role = if let Some(TimelineActorState::Role(role)) = state { hash_of(role.label) } else { 0 };
+            let sketch = world.sketch(lane.actor).or_else(|| {
+                let uses_inspector = state != Some(TimelineActorState::Down)
+                    && world.compare_nodes(lane.actor, lane.actor).is_none();
+                let view = uses_inspector.then(|| &*view.get_or_insert_with(|| world.view()))?;
+                view.actors.iter().find(|actor| actor.id == lane.actor).map(sketch_of_inspector)
+            });
+            let earlier =
+                std::mem::replace(&mut self.samples[node], NodeSample { sketch, role, is_current: true });
+            let Self { samples, tenures, .. } = self;
+            if let Some(sketch) =
+                earlier.sketch.filter(|_| earlier.role != role || samples[node].sketch.is_none())
+            {
+                tenures.push(Tenure { ended_at: world.moment(), node, role: earlier.role, sketch });
+            }
+            let Some(now) = samples[node].sketch.as_ref() else { continue };
+            let mut roles = SortedSet::new();
+            for past in tenures.iter().rev().filter(|past| past.node == node && roles.insert(past.role)) {
+                comparisons.push(Comparison::new(
+                    &now.compare(&past.sketch),
+                    Some(finalize_hash(mix_u64(role, past.role)) as u32),
+                ));
+            }
+        }
+        for (first, second) in
+            (0..lanes.len()).flat_map(|first| (first + 1..lanes.len()).map(move |second| (first, second)))
+        {
+            let relations = match (&self.samples[first].sketch, &self.samples[second].sketch) {
+                _ if !changed[first] && !changed[second] => None,
+                (Some(ours), Some(theirs)) => Some(ours.compare(theirs)),
+                (None, None) => world.compare_nodes(lanes[first].actor, lanes[second].actor),
+                _ => None,
+            };
+            comparisons.extend(relations.map(|relations| Comparison::new(&relations, None)));
+        }
+        comparisons.retain(|comparison| self.seen_comparisons.insert(comparison.hash()));
+        comparisons
+    }
+}
+
+/// Sketches a node by the fields that it shows in the inspector.
+fn sketch_of_inspector(actor: &ActorView) -> StateSketch {
+    let field = |field: &sim::view::InspectorField| {
+        let sketch = field
+            .value
+            .parse()
+            .map_or_else(|_| FieldSketch::Opaque(hash_of(&field.value)), FieldSketch::Number);
+        (hash_of(field.id), sketch)
+    };
+    let role = actor.role.map(|role| (0, FieldSketch::Word(hash_of(role.label))));
+    StateSketch { fields: role.into_iter().chain(actor.fields.iter().map(field)).collect() }
 }

@@ -1,5 +1,6 @@
 //! Points in earlier runs from which new runs branch off.
 
+use super::novelty::Tenure;
 use crate::report::{ExecutionSnapshot, RunExecution};
 use crate::run::Run;
 use sim::time::RunPosition;
@@ -10,6 +11,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 pub(super) struct BranchPoint {
     pub run: Run,
     pub at: RunPosition,
+    /// The nodes' states in the roles that they have left by then.
+    pub tenures: Vec<Tenure>,
     state_source: Mutex<BranchPointSource>,
 }
 
@@ -23,10 +26,16 @@ enum BranchPointSource {
 }
 
 impl BranchPoint {
-    pub fn new(run: Run, at: RunPosition, earlier: Option<Arc<BranchPoint>>) -> Arc<Self> {
+    pub fn new(
+        run: Run,
+        at: RunPosition,
+        tenures: Vec<Tenure>,
+        earlier: Option<Arc<BranchPoint>>,
+    ) -> Arc<Self> {
         Arc::new(Self {
             run,
             at,
+            tenures,
             state_source: Mutex::new(
                 earlier.map_or(
                     BranchPointSource::ReplayFromStart,

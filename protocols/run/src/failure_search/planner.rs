@@ -1,101 +1,68 @@
 //! Decides what each job of a search runs.
 //!
-//! Job `n` is planned when the result of job `n - JOBS_PLANNED_AHEAD` is recorded, and results are recorded in order. A search therefore
-//! makes the same runs on any number of threads.
+//! The jobs come in *tests*. Each test ends with a full-length candidate, and all but the first begin with a fixed number of small cases
+//! and explorations. Job `n` is planned when the result of job `n - JOBS_PLANNED_AHEAD` is recorded, and results are recorded in
+//! order. A search therefore makes the same runs on any number of threads.
 
-use super::adversary::pick_random;
 use super::corpus::ExplorationCorpus;
-use super::job::{ExplorationPlan, ExplorationRecord, JobPlan, SearchJob, SearchJobResult};
+use super::job::{ExplorationPlan, Findings, JobPlan, SearchJob, SearchJobResult};
 use super::origin::BranchPoint;
-use super::single_faults::SingleFaultCandidate;
-use super::{CandidateRunGenerator, SearchAttemptResult};
+use super::small_cases::{Placement, SmallCases};
+use super::{CandidateRunGenerator, Draw, SearchAttemptResult, rng_for};
 use sim::command::{Command, TimedCommand};
-use sim::random::{KeyedRng, RandomPurpose};
 use sim::time::{RunPosition, Span};
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 /// How many jobs can be planned before their results are recorded. This limits how many can run in parallel.
-const JOBS_PLANNED_AHEAD: u64 = 48;
-/// The probability, in basis points, that a run under the fault-injecting adversary continues from a state saved from an earlier
-/// run. Otherwise it starts from the beginning with a new seed.
-const RESUME_FROM_CORPUS_BASIS_POINTS: u32 = 6_000;
-/// The maximum length of the fault injection phase, in milliseconds, for an adversarial run that continues from a state saved
-/// from an earlier run.
+const JOBS_PLANNED_AHEAD: u64 = 24;
+/// The share of explorations that continue an earlier run, in basis points.
+const RESUMED_SHARE: u32 = 8_500;
+/// The number of runs in a test of a learner's program.
+const RUNS_PER_TEST_OF_PROGRAM: u64 = 64;
+/// The same for a built-in protocol. Those model many faults that only candidates inject, and their candidates are cheap.
+const RUNS_PER_TEST_OF_LAB: u64 = 12;
+/// The same for an external program, each of whose events is a step of a real process.
+const RUNS_PER_TEST_OF_EXTERNAL_PROGRAM: u64 = 4;
+/// The longest time for which an adversary injects faults, in a fresh run and in one that continues an earlier run.
+const MAX_FRESH_FAULT_PHASE_MS: u64 = 6_000;
 const MAX_RESUMED_FAULT_PHASE_MS: u64 = 3_000;
-/// The maximum length of the fault injection phase, in milliseconds, for an adversarial run that starts from the beginning with a
-/// new seed.
-const MAX_FRESH_FAULT_PHASE_MS: u64 = 8_000;
 
-/// The progress of injecting every possible fault into a run, one fault at a time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct SingleFaultCoverage {
-    /// The number of faults tried so far, each in a run of its own.
-    pub tried_fault_count: u64,
-    /// The number of faults that can be injected into the run, whether tried yet or not.
-    pub total_fault_count: u64,
-}
-
-/// A sentence that says how many were tried, and what that does not show.
-impl std::fmt::Display for SingleFaultCoverage {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { tried_fault_count, total_fault_count } = self;
-        let count = if tried_fault_count == total_fault_count {
-            format!("all {total_fault_count}")
-        } else {
-            format!("{tried_fault_count} of the {total_fault_count}")
-        };
-        write!(
-            f,
-            "The search tried {count} single faults of this run (a message lost or delayed, or a node crashed or isolated \
-             after an event). That is not a proof, because it covers one seed and one fault at a time."
-        )
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum SearchStrategy {
-    GeneratedRun,
-    SingleFault,
-    AdversarialExploration,
+/// What the planner must remember about a job until its result arrives.
+enum PendingJob {
+    Candidate,
+    SmallCase(Placement),
+    Exploration { origin: Arc<BranchPoint>, policy_seed: u64 },
 }
 
 pub(super) struct SearchJobPlanner {
-    candidate_generator: CandidateRunGenerator,
+    candidates: CandidateRunGenerator,
     corpus: ExplorationCorpus,
-    /// The faults that remain to be injected into the base run, each in a job of its own.
-    untried_single_faults: Vec<SingleFaultCandidate>,
-    single_fault_coverage: SingleFaultCoverage,
+    pub small_cases: SmallCases,
+    pub runs_per_test: u64,
     /// Jobs that have been planned but not handed out.
     planned_jobs: VecDeque<SearchJob>,
-    /// The strategy of each job whose result has not been recorded, oldest first.
-    strategies_of_pending_jobs: VecDeque<SearchStrategy>,
+    /// Each job whose result has not been recorded, oldest first.
+    pending_jobs: VecDeque<PendingJob>,
     planned_job_count: u64,
-    /// The number of finished jobs and the total events that they simulated, indexed by [`SearchStrategy`].
-    finished_work_by_strategy: [(u64, u64); 3],
-    next_candidate_number: u64,
-    /// The number of runs from the [`CandidateRunGenerator`] that must finish before that strategy stops getting the largest
-    /// share of the simulated events. It is favoured because only its runs cover every class of fault, and because a learner's
-    /// program must survive a number of them to pass an exercise.
-    generated_runs_to_prioritize: u64,
 }
 
 impl SearchJobPlanner {
-    pub fn new(candidate_generator: CandidateRunGenerator) -> Self {
-        // The built-in labs model many faults that the adversary does not inject, and their candidates are cheap.
-        let runs_program =
-            candidate_generator.base_run.lab().code(&candidate_generator.base_run.parameters).is_some();
+    pub fn new(candidates: CandidateRunGenerator) -> Self {
+        let base = &candidates.base_run;
+        let runs_per_test = match base.lab().code(&base.parameters) {
+            _ if base.has_external_program() => RUNS_PER_TEST_OF_EXTERNAL_PROGRAM,
+            Some(_) => RUNS_PER_TEST_OF_PROGRAM,
+            None => RUNS_PER_TEST_OF_LAB,
+        };
         let mut planner = Self {
-            generated_runs_to_prioritize: if runs_program { 100 } else { u64::MAX },
-            candidate_generator,
-            corpus: ExplorationCorpus::new(),
-            untried_single_faults: Vec::new(),
-            single_fault_coverage: SingleFaultCoverage { tried_fault_count: 0, total_fault_count: 0 },
+            candidates,
+            corpus: ExplorationCorpus::default(),
+            small_cases: SmallCases::default(),
+            runs_per_test,
             planned_jobs: VecDeque::new(),
-            strategies_of_pending_jobs: VecDeque::new(),
+            pending_jobs: VecDeque::new(),
             planned_job_count: 0,
-            finished_work_by_strategy: [(0, 0); 3],
-            next_candidate_number: 0,
         };
         (0..JOBS_PLANNED_AHEAD).for_each(|_| planner.plan_next_job());
         planner
@@ -109,132 +76,94 @@ impl SearchJobPlanner {
 
     /// Drops the corpus and all planned work, to free their simulation snapshots. Call this once no more jobs are needed.
     pub fn discard_pending_work(&mut self) {
-        (self.corpus, self.untried_single_faults, self.planned_jobs) =
-            (ExplorationCorpus::new(), Vec::new(), VecDeque::new());
+        (self.corpus, self.planned_jobs, self.pending_jobs) = Default::default();
     }
 
-    /// Returns the progress of the exhaustive strategy, which reruns the base run once for each possible single fault. `None` if
-    /// no such faults have been listed, for example because the run is too long.
-    pub fn single_fault_coverage(&self) -> Option<SingleFaultCoverage> {
-        Some(self.single_fault_coverage).filter(|faults| faults.total_fault_count > 0)
-    }
-
-    /// The number of finished jobs that executed a run from the [`CandidateRunGenerator`].
-    pub fn generated_run_count(&self) -> u64 {
-        self.finished_work_by_strategy[SearchStrategy::GeneratedRun as usize].0
-    }
-
-    /// Updates the statistics, the corpus and the list of faults to try with `result`, which must belong to the oldest pending
-    /// job. Then plans one more job, and returns the outcome of the finished one.
+    /// Learns from `result`, which must belong to the oldest pending job. Then plans one more job, and returns the outcome of the
+    /// finished one.
     pub fn record_result(&mut self, result: SearchJobResult) -> SearchAttemptResult {
-        let SearchJobResult { attempt_result, exploration_record, base_run_single_faults } = result;
-        let strategy = self.strategies_of_pending_jobs.pop_front().unwrap_or(SearchStrategy::GeneratedRun);
-        let (jobs, events) = &mut self.finished_work_by_strategy[strategy as usize];
-        (*jobs, *events) = (*jobs + 1, *events + attempt_result.events);
-        self.single_fault_coverage.tried_fault_count += u64::from(strategy == SearchStrategy::SingleFault);
-        self.single_fault_coverage.total_fault_count += base_run_single_faults.len() as u64;
-        self.untried_single_faults.extend(base_run_single_faults);
-        if let Some(ExplorationRecord {
-            run,
-            branch_point: start_point,
-            adversary_policy_seed,
-            mut visited_states,
-        }) = exploration_record
-        {
-            let own = &self.candidate_generator.base_run.commands;
-            // A branch from the very end of a run would have nothing left to do.
-            visited_states.retain(|visit| visit.run_position.at + Span::millis(100) < run.end);
-            self.corpus.record_explored_run(visited_states, adversary_policy_seed, |at| {
-                // What the adversary did later is forgotten, but a node that is down must still restart.
-                let mut run = run.clone();
-                let mut down = Vec::new();
-                run.commands.retain(|timed| {
-                    is_command_kept_when_branching(timed, at, &mut down) || own.contains(timed)
+        let SearchJobResult { attempt_result, findings, .. } = result;
+        let base = &self.candidates.base_run;
+        match (self.pending_jobs.pop_front(), findings) {
+            _ if attempt_result.found.is_some() => {}
+            (Some(PendingJob::Candidate), Findings::Requests(requests)) => {
+                self.small_cases =
+                    SmallCases::new(base, &self.candidates.variation, attempt_result.events, &requests);
+            }
+            (Some(PendingJob::SmallCase(placement)), Findings::NextFaults(faults)) => {
+                self.small_cases.record(&placement, faults);
+            }
+            (
+                Some(PendingJob::Exploration { origin, policy_seed }),
+                Findings::States { commands, mut visits, tenures, keeps_origin },
+            ) => {
+                // A branch from the very end of a run would have nothing left to do.
+                visits.retain(|visit| visit.run_position.at + Span::millis(100) < origin.run.end);
+                self.corpus.record_explored_run(visits, policy_seed, |at| {
+                    // What the adversary did later is forgotten, but a node that is down must still restart.
+                    let (mut run, mut down) = (origin.run.clone(), Vec::new());
+                    let is_kept = |timed: &&TimedCommand| {
+                        is_command_kept_when_branching(timed, at, &mut down) || base.commands.contains(timed)
+                    };
+                    run.commands = commands.iter().filter(is_kept).cloned().collect();
+                    BranchPoint::new(
+                        run,
+                        at,
+                        super::novelty::latest_tenures(&tenures, at),
+                        keeps_origin.then(|| Arc::clone(&origin)),
+                    )
                 });
-                BranchPoint::new(run, at, Some(start_point.clone()))
-            });
+            }
+            _ => {}
         }
         self.plan_next_job();
         attempt_result
     }
 
-    /// Chooses the strategy for the next job: the one that is furthest below its target share of the simulated events. Unfinished
-    /// jobs count at their strategy's average cost.
-    fn next_strategy(&self) -> SearchStrategy {
-        let load = |strategy: SearchStrategy, share: u64| {
-            let (jobs, events) = self.finished_work_by_strategy[strategy as usize];
-            let pending =
-                self.strategies_of_pending_jobs.iter().filter(|other| **other == strategy).count() as u64;
-            ((events + pending * (events + 1_000) / (jobs + 1)) * 100 / share, strategy)
-        };
-        let is_early = self.generated_run_count() < self.generated_runs_to_prioritize;
-        let candidates = if is_early { 150 } else { 15 };
-        let shares = [
-            (SearchStrategy::GeneratedRun, candidates),
-            (SearchStrategy::AdversarialExploration, 85),
-            (SearchStrategy::SingleFault, 100),
-        ];
-        let available = shares.into_iter().take(if self.untried_single_faults.is_empty() { 2 } else { 3 });
-        let loads = available.map(|(strategy, share)| load(strategy, share));
-        loads.min_by_key(|(load, _)| *load).map_or(SearchStrategy::GeneratedRun, |(_, strategy)| strategy)
-    }
-
     fn plan_next_job(&mut self) {
-        let strategy = self.next_strategy();
-        let plan = match self.untried_single_faults.pop_if(|_| strategy == SearchStrategy::SingleFault) {
-            Some(fault) => JobPlan::SingleFault(fault),
-            None if strategy == SearchStrategy::AdversarialExploration => {
-                JobPlan::AdversarialExploration(self.plan_exploration())
-            }
-            None => {
-                self.next_candidate_number += 1;
-                JobPlan::GeneratedRun(self.candidate_generator.clone(), self.next_candidate_number - 1)
-            }
-        };
-        self.planned_jobs.push_back(SearchJob::new(
-            self.planned_job_count,
-            self.candidate_generator.goal,
-            plan,
-        ));
-        self.strategies_of_pending_jobs.push_back(strategy);
-        self.planned_job_count += 1;
-    }
-
-    fn plan_exploration(&mut self) -> ExplorationPlan {
-        let base = &self.candidate_generator.base_run;
-        let mut rng = KeyedRng::new(
-            base.seed,
-            RandomPurpose::RandomFaultInjection,
-            sim::digest::hash_of("explore"),
-            self.planned_job_count,
-            0,
-        );
-        let earlier = if rng.chance_in_basis_points(RESUME_FROM_CORPUS_BASIS_POINTS) {
-            self.corpus.choose_state_to_explore(&mut rng)
+        let (number, base) = (self.planned_job_count, &self.candidates.base_run);
+        let mut rng = rng_for(base.seed, "plan", number);
+        let (pending, plan) = if number.is_multiple_of(self.runs_per_test) {
+            (
+                PendingJob::Candidate,
+                JobPlan::Candidate(self.candidates.candidate_run(number / self.runs_per_test)),
+            )
+        } else if number % 2 == 1
+            && let Some((placement, run, listing)) = self.small_cases.take(&mut rng)
+        {
+            (PendingJob::SmallCase(placement), JobPlan::SmallCase(run, listing))
         } else {
-            None
+            let earlier = rng
+                .chance_in_basis_points(RESUMED_SHARE)
+                .then(|| self.corpus.choose_state_to_explore(&mut rng))
+                .flatten();
+            let (origin, policy_seed, max_ms) = match earlier {
+                Some((origin, seed)) => {
+                    (origin, if rng.one_in(2) { seed } else { rng.random_u64() }, MAX_RESUMED_FAULT_PHASE_MS)
+                }
+                None => {
+                    let seeded = base.with_seed((base.seed + number) % crate::run::SEED_UPPER_BOUND);
+                    let run = self.candidates.variation.draw(&seeded, &mut rng);
+                    (
+                        BranchPoint::new(run, RunPosition::START, Vec::new(), None),
+                        rng.random_u64(),
+                        MAX_FRESH_FAULT_PHASE_MS,
+                    )
+                }
+            };
+            let plan = ExplorationPlan {
+                policy_seed,
+                fault_phase: Span::millis(rng.random_between(max_ms / 4, max_ms)),
+                seed: rng.random_u64(),
+            };
+            (
+                PendingJob::Exploration { origin: Arc::clone(&origin), policy_seed },
+                JobPlan::Exploration(origin, plan),
+            )
         };
-        let (start_point, adversary_policy_seed, adversary_active_duration) = match earlier {
-            Some((start_point, adversary_policy_seed)) => (
-                start_point,
-                if rng.chance_in_basis_points(5_000) { adversary_policy_seed } else { rng.random_u64() },
-                MAX_RESUMED_FAULT_PHASE_MS,
-            ),
-            None => {
-                let run = base.with_seed((base.seed + self.planned_job_count) % crate::run::SEED_UPPER_BOUND);
-                (BranchPoint::new(run, RunPosition::START, None), rng.random_u64(), MAX_FRESH_FAULT_PHASE_MS)
-            }
-        };
-        let adversary_active_duration =
-            Span::millis(rng.random_between(adversary_active_duration / 3, adversary_active_duration));
-        let workload_duration_after_heal = Span::millis(pick_random(&[0, 0, 1_500], &mut rng));
-        ExplorationPlan {
-            branch_point: start_point,
-            adversary_policy_seed,
-            rng,
-            adversary_active_duration,
-            workload_duration_after_heal,
-        }
+        self.planned_jobs.push_back(SearchJob::new(number, &self.candidates, plan));
+        self.pending_jobs.push_back(pending);
+        self.planned_job_count += 1;
     }
 }
 

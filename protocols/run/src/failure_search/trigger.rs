@@ -20,16 +20,9 @@ pub(super) struct FaultTrigger {
     pub actor: ActorId,
     /// Whether the actor performed the same activity within [`RECENT_REPEAT_WINDOW`], as it does with heartbeats.
     pub is_routine: bool,
-    /// The message, if this trigger is the sending of one.
-    pub sent_message: Option<SentMessage>,
-}
-
-/// A message that has just been sent.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct SentMessage {
-    pub from: ActorId,
-    pub to: ActorId,
-    pub kind: &'static str,
+    pub is_role_change: bool,
+    /// The index in the trace of the message, if this trigger is the sending of one.
+    pub sent_message: Option<usize>,
 }
 
 /// A kind of node or client action after which the adversary may inject a fault. A specific action, such as "becomes a leader",
@@ -84,6 +77,7 @@ impl TriggerWatcher {
                 activity_kind_hash: mix_u64(kind, is_routine.into()),
                 actor,
                 is_routine,
+                is_role_change: matches!(activity, TriggeringActivityKind::ChangesRole),
                 sent_message,
             });
         };
@@ -105,14 +99,16 @@ impl TriggerWatcher {
         for fact in trace.facts.range(self.processed_trace_fact_count..).filter(|fact| fact.actor.is_node()) {
             add(TriggeringActivityKind::RecordsTraceFact, fact.name, fact.actor, None);
         }
-        for arrow in trace.story.arrows.range(self.processed_message_count..) {
+        for (index, arrow) in
+            (self.processed_message_count..).zip(trace.story.arrows.range(self.processed_message_count..))
+        {
             let kind = trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
             let activity = match (arrow.from.is_node(), arrow.to.is_node()) {
                 (true, true) => TriggeringActivityKind::SendsToNode,
                 (true, false) => TriggeringActivityKind::RepliesToClient,
                 (false, _) => TriggeringActivityKind::SendsRequest,
             };
-            add(activity, kind, arrow.from, Some(SentMessage { from: arrow.from, to: arrow.to, kind }));
+            add(activity, kind, arrow.from, Some(index));
         }
         (self.processed_message_count, self.processed_trace_fact_count) =
             (trace.story.arrows.len(), trace.facts.len());

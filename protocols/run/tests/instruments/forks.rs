@@ -5,7 +5,7 @@ use run::compare::RunComparison;
 use run::failure_forecast::{
     self, FailureForecaster, FailureProbabilityEstimate, ForecastSamplingPlan, ViolationOnsetEstimate,
 };
-use run::failure_search::{CandidateRunGenerator, SearchGoal};
+use run::failure_search::{FailureSearch, SearchGoal};
 use run::{Playback, Run};
 use sim::command::parse_command;
 use sim::{RunPosition, Time};
@@ -66,9 +66,9 @@ fn lost_write() -> Playback {
     run.end = Time::millis(3_000);
     run.parameters.assign("ack_early=on").unwrap();
     let goal = SearchGoal::parse(&run, "linearizable").unwrap();
-    let hunt = CandidateRunGenerator::new(&run, goal);
-    let mut found = (0..400).filter_map(|number| hunt.run_candidate(number).found);
-    let (found, broken) = found.find(|(run, _)| run.chaos == sim::chaos::ChaosLevel::None).unwrap();
+    let mut search = FailureSearch::new(&run, goal);
+    while !search.advance_and_check_done(u64::MAX) {}
+    let (found, broken, _) = search.smallest_failure().unwrap();
     let mut playback = Playback::new(found);
     playback.jump_to(RunPosition::end_of(broken.at));
     while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}

@@ -599,6 +599,18 @@ impl<P: Protocol> Running for World<P> {
         P::program_state(self.actor(node)?)
     }
 
+    fn sketch(&self, node: ActorId) -> Option<crate::search_support::StateSketch> {
+        P::sketch(self.actor(node)?)
+    }
+
+    fn interruptible_sends(&self, node: ActorId) -> u32 {
+        self.actor(node).map_or(0, P::interruptible_sends)
+    }
+
+    fn refuses(&self, command: &Command) -> bool {
+        self.monitor.refusal(self.kernel.now(), command).is_some()
+    }
+
     fn standings(&self) -> &[InvariantStatus] {
         &self.invariant_statuses
     }

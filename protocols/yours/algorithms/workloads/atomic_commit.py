@@ -10,7 +10,7 @@ class Client:
         self.name = name
 
     def next(self, last: Op | None) -> str:
-        return f"veto {random.choice(nodes())}" if random.random() < 0.15 else "transact"
+        return f"veto {random.choice(nodes())}" if random.random() < vary("vetoes", 0.15, 0, 0.6) else "transact"
 
 
 class Checker(BaseChecker):

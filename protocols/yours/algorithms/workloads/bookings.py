@@ -8,11 +8,19 @@ from workload import *
 class Client:
     def __init__(self, name: str) -> None:
         self.value = int(name[1:])  # no two writes have the same value
+        self.writes = vary(f"{name}'s writes", 0.4, 0, 0.4, 1)
 
     def next(self, last: Op | None) -> str:
+        if setting("request_mix"):
+            keys = range(1, vary("keys", 4, 2, 3) + 1)
+            return "txn " + " ".join(self.step(key) for key in random.choices(keys, k=random.randint(1, 5)))
         a, b = random.sample(range(1, 5), 2)
         self.value += 100
         return "txn " + random.choice([f"r {a} r {b}", f"r {a} w {a} {self.value}", f"r {a} r {b} w {a} {self.value}"])
+
+    def step(self, key: int) -> str:
+        self.value += 100
+        return f"w {key} {self.value}" if random.random() < self.writes else f"r {key}"
 
 
 def keys(op: Op, action: str) -> set[int]:

@@ -10,6 +10,9 @@ class Client:
         self.name, self.count = name, 0
 
     def next(self, last: Op | None) -> str:
+        if setting("request_mix"):
+            key = random.choice(["photo", "album", "profile"][: vary("keys", 2, 3)])
+            return self.request(key, random.random() < vary(f"{self.name}'s puts of {key}", 0, 0, 0.3, 0.7))
         key = "album" if last and last.request["key"] == "photo" else "photo"
         # Concurrent puts hide reordering, so at first only c1 writes photos and only c2 writes albums.
         # Then all clients write, and finally none does, so that convergence can be seen.
@@ -18,6 +21,9 @@ class Client:
             is_put = (self.name, key) in [("c1", "photo"), ("c2", "album")]
         else:
             is_put = time < 15_000 and random.random() < 0.4
+        return self.request(key, is_put)
+
+    def request(self, key: str, is_put: bool) -> str:
         if not is_put:
             return f"get {key}"
         self.count += 1

@@ -10,11 +10,12 @@ FAILOVER_TIME = 1000
 class Client:
     def __init__(self, name: str) -> None:
         self.value = int(name[1:])  # no two writes have the same value
+        self.keys, self.reads = vary("keys", 2, 1, 4), vary(f"{name}'s reads", 0.7, 0.3, 1)
 
     def next(self, last: Op | None) -> str:
         self.value += 100
-        key = random.randint(1, 2)
-        return f"read {key}" if random.random() < 0.7 else f"write {key} {self.value}"
+        key = random.randint(1, self.keys)
+        return f"read {key}" if random.random() < self.reads else f"write {key} {self.value}"
 
 
 class Checker(BaseChecker):

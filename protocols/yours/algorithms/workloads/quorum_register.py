@@ -8,9 +8,10 @@ from workload import *
 class Client:
     def __init__(self, name: str) -> None:
         self.value = int(name[1:])  # no two writes have the same value
+        self.reads = vary(f"{name}'s reads", 0.65, 0.2, 1)
 
     def next(self, last: Op | None) -> str:
-        if random.random() < 0.65:
+        if random.random() < self.reads:
             return "read 1"
         self.value += 100
         return f"write 1 {self.value}"

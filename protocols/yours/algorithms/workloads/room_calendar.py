@@ -11,10 +11,10 @@ class Client:
 
     def next(self, last: Op | None) -> str:
         # Bookings pause regularly, so that convergence can be seen.
-        if now() % 10_000 > 4000 or random.random() < 0.5:
+        if now() % 10_000 > vary("booking time", 4000, 1000, 10_000) or random.random() < 0.5:
             return "agenda"
         self.count += 1
-        slot = 9 + now() // 1000
+        slot = 9 + now() // vary("slot time", 1000, 5000)
         return f"book {self.name}m{self.count} {slot} {slot + random.randint(1, 5)}"
 
 

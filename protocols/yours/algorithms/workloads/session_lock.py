@@ -13,22 +13,27 @@ class Client:
         if last is not None and not last.ok:
             return last.type
         if last is None or last.type == "leave":
-            self.stay = random.choice([0, 0, 6])  # some turns outlast a session timeout
+            self.stay = random.choice(vary("stays", [0, 0, 6], [0], [0, 1, 2]))  # some turns outlast a session timeout
             return "enter"
         self.stay -= 1
         return "leave" if self.stay < 0 else None
 
 
+def may_be_in_flight(sent: int) -> bool:
+    """A request that is still on its way can reach a server after its restart."""
+    return now() - sent <= 6 * setting("latency_max")
+
+
 class Checker(BaseChecker):
     def __init__(self) -> None:
         self.inside: set[tuple[str, str]] = set()  # (client, server)
-        self.unsure: set[tuple[str, str]] = set()  # these may hold the lock without knowing it
+        self.unsure: dict[tuple[str, str], int] = {}  # these may hold the lock without knowing it, and asked at this time
         self.waiting: dict[str, Op] = {}
         self.free_since = 0
 
     def invoked(self, op: Op) -> None:
         pair = (op.client, op.node)
-        self.unsure.discard(pair)
+        self.unsure.pop(pair, None)
         if op.type == "enter" and op.node in live_nodes() and op.node != "n1":
             self.waiting[op.client] = op
         elif op.type == "leave":
@@ -37,7 +42,7 @@ class Checker(BaseChecker):
 
     def crashed(self, node: str) -> None:
         self.inside = {pair for pair in self.inside if pair[1] != node}
-        self.unsure = {pair for pair in self.unsure if pair[1] != node}
+        self.unsure = {pair: sent for pair, sent in self.unsure.items() if pair[1] != node or may_be_in_flight(sent)}
         self.waiting = {client: op for client, op in self.waiting.items() if op.node != node}
 
     def completed(self, op: Op) -> None:
@@ -52,8 +57,9 @@ class Checker(BaseChecker):
             self.free_since = now()
         elif was_waiting and op.response is not None:
             violation("lock-progress", f"{op.node} refused {op.client}'s request for the lock")
-        elif op.node in live_nodes() and (op.response is None or op.ok and op.type == "enter"):
-            self.unsure.add((op.client, op.node))
+        elif op.response is None or op.ok and op.type == "enter":
+            if op.node in live_nodes() or may_be_in_flight(op.start):
+                self.unsure[op.client, op.node] = op.start
 
     def tick(self) -> None:
         if self.inside or self.unsure:

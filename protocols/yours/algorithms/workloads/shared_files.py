@@ -8,10 +8,11 @@ from workload import *
 class Client:
     def __init__(self, name: str) -> None:
         self.name, self.count = name, 0
+        self.reads = vary(f"{name}'s reads", 0.7, 0.3, 1)
 
     def next(self, last: Op | None) -> str:
         file = random.choice(["essay", "essay", "notes"])
-        if random.random() < 0.7:
+        if random.random() < self.reads:
             return f"open {file}"
         self.count += 1
         return f"save {file} {self.name}edit{self.count}"

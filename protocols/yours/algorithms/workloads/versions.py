@@ -10,7 +10,7 @@ class Client:
         self.name = name
 
     def next(self, last: Op | None) -> str:
-        file = random.choice(["routes", "certs", "flags", "quotas", "hosts", "users"])
+        file = random.choice(["routes", "certs", "flags", "quotas", "hosts", "users"][: vary("files", 6, 1, 2)])
         return f"publish {file} {now() // 100 + 1}"
 
 

@@ -14,8 +14,18 @@ use sim::rules::RuleCard;
 use sim::{Parameter, ProgramSource};
 
 /// The settings of the `yours` lab that every algorithm shows.
-pub(super) const SHARED_SETTINGS: [&str; 8] =
-    ["nodes", "clients", "latency_min", "latency_max", "load", "think", "timeout", "settle"];
+pub(super) const SHARED_SETTINGS: [&str; 10] = [
+    "nodes",
+    "clients",
+    "latency_min",
+    "latency_max",
+    "load",
+    "think",
+    "timeout",
+    "settle",
+    "request_mix",
+    "vary_nodes",
+];
 /// The guarantees of the `yours` lab that every algorithm has. The first two keep their indices, and the algorithm's own follow.
 pub(super) const SHARED_GUARANTEES: [&str; 3] = ["no mistake", "answers fit", OWN_INVARIANTS];
 pub(super) const OWN_INVARIANTS: &str = "own-invariants";
@@ -64,6 +74,8 @@ pub(super) struct Header {
     pub layout: ClusterLayout,
     /// Whether the requests are those of a Maelstrom workload, whose history the consistency checkers can read.
     pub has_standard_history: bool,
+    /// The most clients that a search may use, if that is more than the default.
+    pub max_clients: Option<u16>,
     node_range: Option<(i64, i64)>,
     settings: Vec<Parameter>,
     invariants: Vec<Invariant>,
@@ -155,6 +167,7 @@ impl Header {
             }
             "set" => assign(base, value)?,
             "nodes" => self.node_range = Some(range(value)?),
+            "max_clients" => self.max_clients = Some(parsed(value)?),
             "contacts" => self.contacts = nodes(value)?,
             "kind" => {
                 let [members, name, icon] = columns(value, "NODES | name | icon")?;

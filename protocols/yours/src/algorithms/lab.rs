@@ -127,6 +127,15 @@ impl Lab for Algorithm {
         self.header.scripts.iter().filter(|script| script.iter().all(fits)).cloned().collect()
     }
 
+    fn load_limits(&self, parameters: &Parameters) -> sim::search_support::LoadLimits {
+        let count = |id| u16::try_from(self.base.get_integer(id)).unwrap_or_default();
+        let has_client_per_node = count("clients") == count("nodes");
+        let usual = u16::try_from(parameters.get_integer("clients")).ok().filter(|_| !has_client_per_node);
+        let timely_guarantees =
+            self.header.guarantees.iter().filter(|it| it.is_liveness).map(|it| it.id).collect();
+        sim::search_support::LoadLimits { max_clients: self.header.max_clients.or(usual), timely_guarantees }
+    }
+
     fn trivial_programs(&self, _: &Parameters) -> Vec<TrivialProgram> {
         let source = "class Node:\n    def request(self, r: dict) -> None:\n        pass\n";
         vec![TrivialProgram::new("never responds", source, "Require a liveness guarantee")]

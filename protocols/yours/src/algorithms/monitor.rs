@@ -24,6 +24,8 @@ pub(crate) struct AlgorithmMonitor {
     script: Result<WorkloadScript, String>,
     budget: InvariantBudget,
     uncharged_steps: u64,
+    /// Some of the undeclared guarantees that the workload has reported, and that are known not to be typos.
+    ignored_guarantees: Vec<String>,
     down: SortedSet<ActorId>,
     /// Since when no fault has been active and no node has crashed or restarted.
     pub calm_since: Option<Time>,
@@ -39,6 +41,7 @@ impl AlgorithmMonitor {
             configured,
             budget: InvariantBudget::new(settings),
             uncharged_steps: 0,
+            ignored_guarantees: Vec::new(),
             down: SortedSet::new(),
             calm_since: None,
             last_event_at: Time::ZERO,
@@ -132,7 +135,12 @@ impl AlgorithmMonitor {
                 [0, 1].map(|index: usize| violation[index].as_str().unwrap_or_default());
             match self.index_of(guarantee) {
                 Some(index) => report.violation(index, sentence.to_owned()),
-                None => self.configured.algorithm.check_undeclared(guarantee)?,
+                None if self.ignored_guarantees.iter().any(|id| id == guarantee) => {}
+                None => {
+                    self.configured.algorithm.check_undeclared(guarantee)?;
+                    self.ignored_guarantees
+                        .extend((self.ignored_guarantees.len() < 16).then(|| guarantee.to_owned()));
+                }
             }
         }
         // Ticks after a run's last event can be ahead of a command that is added later.

@@ -110,12 +110,11 @@ impl PythonNode {
 
     /// The node's attributes, as the map that a Rhai node would have. Very large or deep values are cut short.
     pub fn state(&self) -> lang::Value {
-        snapshot::attributes(self, None)
+        snapshot::attributes(self)
     }
 
-    /// Like [`Self::state`], but with only as much of each value as it takes to compare this node with `other`.
-    pub fn state_to_compare_with(&self, other: &Self) -> lang::Value {
-        snapshot::attributes(self, Some(other))
+    pub fn shaped(&self) -> impl crate::compare::Shaped {
+        snapshot::Object { machine: &self.machine, value: self.instance }
     }
 
     /// The role and the term that the program declares, under the lab's names or those of the Raft paper.

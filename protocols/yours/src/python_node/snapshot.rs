@@ -3,35 +3,25 @@
 //! No Python code runs, so looking at a node never changes a run. The work is bounded, whatever cycles the node's objects form.
 
 use super::PythonNode;
+use crate::compare::{Shape, Shaped};
 use crate::lang::{self, Map};
 use crate::value_conversion::describe_value;
 use python::{Machine, Value, View};
+use sim::digest::hash_of;
 
 const MAX_ATTRIBUTES: usize = 200;
 const MAX_DEPTH: usize = 20;
 const MAX_STRING_CHARS: usize = 1_000;
 /// The number of values that are converted for a whole node. One attribute may use half of those that are left.
 const MAX_VALUES: usize = 100_000;
-const MAX_COMPARED_VALUES: usize = 4_000;
-/// Two lists are compared by this many items before the end of the shorter one.
-const COMPARED_ITEMS: usize = 6;
+const MAX_VALUES_OF_CONSTANT: usize = 4_000;
 
-/// Converts the attributes of `node`. Given an `other` node, it shortens the lists that both have, and keeps them aligned.
-pub(super) fn attributes(node: &PythonNode, other: Option<&PythonNode>) -> lang::Value {
-    let values_left = if other.is_some() { MAX_COMPARED_VALUES } else { MAX_VALUES };
-    let mut walk = Walk { machine: &node.machine, ancestors: vec![node.instance], values_left };
+pub(super) fn attributes(node: &PythonNode) -> lang::Value {
+    let mut walk = Walk { machine: &node.machine, ancestors: vec![node.instance], values_left: MAX_VALUES };
     let fields = node.attributes().into_iter().take(MAX_ATTRIBUTES).map(|(name, value)| {
         let reserve = walk.values_left / 2;
         walk.values_left -= reserve;
-        let theirs = || other.and_then(|it| as_list(&it.machine, it.machine.attribute(it.instance, name)?));
-        let converted = match as_list(&node.machine, value).and_then(|ours| Some((ours, theirs()?))) {
-            Some((ours, theirs)) => {
-                let (common, extra) = ours.split_at(ours.len().min(theirs.len()));
-                let window = &common[common.len().saturating_sub(COMPARED_ITEMS)..];
-                walk.list(&Vec::from_iter(window.iter().chain(extra.last()).copied())).into()
-            }
-            None => walk.convert(value),
-        };
+        let converted = walk.convert(value);
         walk.values_left += reserve;
         (shorten(name), converted)
     });
@@ -45,13 +35,47 @@ impl super::PythonProgram {
         let value = machine
             .global(super::program::MODULE_NAME, name)
             .or_else(|| machine.attribute(self.class, name))?;
-        Some(Walk { machine, ancestors: Vec::new(), values_left: MAX_COMPARED_VALUES }.convert(value))
+        Some(Walk { machine, ancestors: Vec::new(), values_left: MAX_VALUES_OF_CONSTANT }.convert(value))
     }
 }
 
-fn as_list(machine: &Machine, value: Value) -> Option<&[Value]> {
-    let view = (machine.type_name(value) == "list").then(|| machine.view(value));
-    if let Some(View::List(items)) = view { Some(items) } else { None }
+#[derive(Clone, Copy)]
+pub(super) struct Object<'a> {
+    pub machine: &'a Machine,
+    pub value: Value,
+}
+
+impl Shaped for Object<'_> {
+    fn shape(&self, max_parts: usize) -> Shape<'_, Self> {
+        fn last<T>(items: &[T], count: usize) -> impl Iterator<Item = &T> {
+            items[items.len().saturating_sub(count)..].iter()
+        }
+        let wrap = |value: &Value| Self { value: *value, ..*self };
+        let key = |key: &Value| match self.machine.view(*key) {
+            View::Str(text) => hash_of(shorten(text)),
+            View::Int(number) => number as u64,
+            _ => 0,
+        };
+        match self.machine.view(self.value) {
+            View::Int(number) => Shape::Number(number),
+            View::Bool(flag) => Shape::Number(flag.into()),
+            View::Str(text) | View::Enum { name: text, .. } => Shape::Text(text),
+            View::List(items) | View::Tuple(items) => {
+                Shape::List(items.len(), last(items, max_parts).map(wrap).collect())
+            }
+            View::Deque(items) => Shape::List(items.len(), last(&items, max_parts).map(wrap).collect()),
+            View::Set(items) => {
+                Shape::Map(last(&items, max_parts).map(|it| (key(it), wrap(&Value::None))).collect())
+            }
+            View::Dict(entries) => {
+                Shape::Map(last(&entries, max_parts).map(|it| (key(&it.0), wrap(&it.1))).collect())
+            }
+            View::Instance { fields, .. } => {
+                Shape::Map(last(&fields, max_parts).map(|it| (hash_of(it.0), wrap(&it.1))).collect())
+            }
+            _ => Shape::Nil,
+        }
+    }
 }
 
 fn shorten(text: &str) -> &str {

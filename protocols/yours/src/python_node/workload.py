@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textbook import setting
 
-__all__ = ["Op", "BaseChecker", "nodes", "live_nodes", "now", "calm_for", "is_overdue", "violation", "setting"]
+__all__ = ["Op", "BaseChecker", "nodes", "live_nodes", "now", "calm_for", "is_overdue", "violation", "setting", "vary"]
 
 _MAX_SENTENCE_CHARS = 400
 
@@ -80,6 +80,12 @@ def calm_for() -> int:
 def is_overdue(since: int) -> bool:
     """Returns whether the cluster has been calm for the convergence time, counting from `since` at the earliest."""
     return min(calm_for(), now() - since) >= setting("settle")
+
+
+def vary(name: str, usual: object, *others: object) -> object:
+    """Returns `usual`, unless a search has set `request_mix`. That number and `name` then choose among all the options."""
+    mix = setting("request_mix")
+    return (usual, *others)[hash(f"{name} {mix}") % (1 + len(others))] if mix else usual
 
 
 def violation(guarantee: str, sentence: str) -> None:
