@@ -42,7 +42,7 @@ use crate::server_requests::{self, ServerResponse};
 use crate::state::saved_state;
 #[cfg(not(target_arch = "wasm32"))]
 use crate::state::user_lessons::UserLessonContent;
-use crate::state::{AppShellRequest, State, lesson as course};
+use crate::state::{AppShellRequest, State};
 use crate::theme::{self, spacing};
 use crate::timeline::Timeline;
 use crate::within::Within;
@@ -342,9 +342,9 @@ impl App {
             context.request_repaint();
             return;
         }
-        let hint = self.state.lesson.as_ref().and_then(course::ActiveLesson::seconds_until_next_hint);
+
         let soon =
-            [toast, hint, self.state.search.seconds_until_next_poll()].into_iter().flatten().reduce(f64::min);
+            [toast, self.state.search.seconds_until_next_poll()].into_iter().flatten().reduce(f64::min);
         if let Some(soon) = soon {
             context.request_repaint_after(Duration::from_secs_f64(soon.within(0.05, 3_600.0)));
         }

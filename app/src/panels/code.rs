@@ -15,6 +15,7 @@ use crate::command::Command;
 use crate::icons::Icon;
 use crate::state::State;
 use crate::state::language::language_setting;
+use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, CodeEditor};
 use lines::ExecutedLineHighlights;
@@ -31,8 +32,7 @@ const LOG_HEIGHT_FRACTION: f32 = 0.4;
 struct EditorBuffer {
     /// The program that the nodes were running when this text was loaded.
     running_program_at_load: String,
-    /// The key under which the text is saved as a draft. It identifies the open lesson step or assignment, and is `None` if
-    /// neither is open.
+    /// The key under which the text is saved as a draft. It identifies the open lesson step, assignment or lab.
     draft_storage_key: Option<String>,
     text: String,
     syntax_error: Option<ProgramError>,
@@ -42,6 +42,7 @@ struct EditorBuffer {
 #[derive(Clone, Copy)]
 enum EditorButtonAction {
     RunProgram,
+    TestProgram,
     DiscardChanges,
     SaveToFile,
 }
@@ -148,7 +149,7 @@ impl ProgramPanel {
         }
         let mut request = None;
         ui.horizontal(|ui| {
-            request = show_program_run_buttons(ui, &buffer, actions);
+            request = show_program_run_buttons(ui, &buffer);
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 let more = widgets::icon_button(ui, Icon::More, "More program actions", "");
                 Popup::menu(&more).show(|ui| {
@@ -173,8 +174,15 @@ impl ProgramPanel {
             Some(EditorButtonAction::RunProgram) if buffer.can_run() => {
                 actions.push(UiAction::Edit(RunEdit::Code(buffer.text.clone())))
             }
+            Some(EditorButtonAction::TestProgram) if buffer.syntax_error.is_none() => {
+                actions
+                    .extend(buffer.is_modified().then(|| UiAction::Edit(RunEdit::Code(buffer.text.clone()))));
+                actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+                actions.push(UiAction::Search(ViolationSearchAction::StartSearch));
+            }
             Some(EditorButtonAction::DiscardChanges) => {
-                (buffer.text, buffer.syntax_error) = (running.to_owned(), None)
+                (buffer.text, buffer.syntax_error) = (running.to_owned(), None);
+                self.text_edited_this_frame = Some(buffer.text.clone());
             }
             Some(EditorButtonAction::SaveToFile) => {
                 actions.push(UiAction::Save(
@@ -182,7 +190,7 @@ impl ProgramPanel {
                     buffer.text.clone().into_bytes(),
                 ));
             }
-            Some(EditorButtonAction::RunProgram) | None => {}
+            Some(EditorButtonAction::RunProgram | EditorButtonAction::TestProgram) | None => {}
         }
         self.buffer = Some(buffer);
     }
@@ -347,20 +355,14 @@ impl EditorBuffer {
     }
 }
 
-fn show_program_run_buttons(
-    ui: &mut Ui,
-    buffer: &EditorBuffer,
-    actions: &mut Vec<UiAction>,
-) -> Option<EditorButtonAction> {
-    let run = if buffer.can_run() { Button::primary("Run it") } else { Button::secondary("Run it") };
+fn show_program_run_buttons(ui: &mut Ui, buffer: &EditorBuffer) -> Option<EditorButtonAction> {
+    let test = Button::primary("Test").tooltip("Search for a run in which this program fails.");
+    let tests = ui.add_enabled_ui(buffer.syntax_error.is_none(), |ui| test.show(ui)).inner.clicked();
     let tip =
         "Replay the same run with this program (Ctrl+Enter). The first difference is marked on the timeline.";
-    let runs = ui.add_enabled_ui(buffer.can_run(), |ui| run.tooltip(tip).show(ui)).inner.clicked();
-    if !buffer.is_modified() && Button::primary("Try to break it").show(ui).clicked() {
-        actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        actions.push(UiAction::Search(ViolationSearchAction::StartSearch));
-    }
-    runs.then_some(EditorButtonAction::RunProgram)
+    let run = Button::secondary("Run it").tooltip(tip);
+    let runs = ui.add_enabled_ui(buffer.can_run(), |ui| run.show(ui)).inner.clicked();
+    tests.then_some(EditorButtonAction::TestProgram).or(runs.then_some(EditorButtonAction::RunProgram))
 }
 
 fn show_program_menu(
@@ -381,12 +383,15 @@ fn show_program_menu(
         }
     }
     if let Some(other) = state.other_language() {
-        // Outside a lesson, only a program that has been run is saved.
-        let is_saved = !buffer.is_modified() || buffer.draft_storage_key.is_some();
-        let switch = ui.add_enabled_ui(is_saved, |ui| ui.button(format!("Switch to {}", other.name()))).inner;
-        let switch = switch.on_disabled_hover_text("Run or discard your changes first");
+        let switch = ui.button(format!("Switch to {}", other.name()));
         if switch.on_hover_text("Your work in each language is kept").clicked() {
             actions.push(UiAction::Edit(RunEdit::Parameter(language_setting(other))));
+        }
+    }
+    // A lesson offers these in its own panel.
+    for draft in state.earlier_drafts().into_iter().filter(|_| state.lesson.is_none()) {
+        if ui.button(earlier_draft_label(draft)).clicked() {
+            actions.push(UiAction::Edit(RunEdit::Code(draft.to_owned())));
         }
     }
     let save =
@@ -394,9 +399,13 @@ fn show_program_menu(
     save.clicked().then_some(EditorButtonAction::SaveToFile)
 }
 
+pub(super) fn earlier_draft_label(draft: &str) -> String {
+    format!("Load my earlier draft ({})", format_count_with_noun(draft.lines().count() as u64, "line"))
+}
+
 fn editor_hint_text(state: &State, shows_running_program: bool) -> String {
     if !shows_running_program {
-        return "The nodes are still running the previous version. Press “Run it” to apply your changes."
+        return "The nodes are still running the previous version. “Test” and “Run it” both apply your changes."
             .to_owned();
     }
     let variable = state.program_language().state_variable();

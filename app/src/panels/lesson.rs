@@ -284,7 +284,23 @@ impl LessonStepRenderer<'_> {
         let has_button = !active_lesson.current_step().button.is_empty();
         self.show_saved_program_links(ui, actions);
         let mut lists = Vec::new();
-        for hint in active_lesson.hints_due_after_idle_time() {
+        // Hints without a delay are the step's specification. The others wait until the learner asks.
+        let session = active_lesson.session();
+        let is_useful = |hint: &&HintKind| !has_button || **hint != HintKind::OfferSolution;
+        let hints = Vec::from_iter(session.due_hints(sim::Span(u64::MAX)).filter(is_useful));
+        let id = Id::unique(("hints shown", active_lesson.lesson_id(), active_lesson.step_index()));
+        let asked_for: usize = ui.data(|data| data.get_temp(id)).unwrap_or(0);
+        let is_asked_for =
+            |index: usize| index < session.due_hints(sim::Span::ZERO).filter(is_useful).count() + asked_for;
+        for (index, hint) in hints.into_iter().enumerate() {
+            if !is_asked_for(index) {
+                if widgets::text_link(ui, if asked_for == 0 { "Show a hint" } else { "Show another hint" })
+                    .clicked()
+                {
+                    ui.data_mut(|data| data.insert_temp(id, asked_for + 1));
+                }
+                break;
+            }
             match hint {
                 HintKind::Words(words) => match words.split_once('\n') {
                     Some(list) => lists.push(list),
@@ -293,7 +309,7 @@ impl LessonStepRenderer<'_> {
                 HintKind::Point(name) => {
                     ui.label(theme::secondary_text(ui, format!("Look for “{name}”.")));
                 }
-                HintKind::OfferSolution if has_button => {}
+
                 HintKind::OfferSolution => {
                     if Button::secondary("Do it for me").show(ui).clicked() {
                         actions.push(UiAction::Lesson(LessonAction::PerformStepAutomatically));
@@ -368,9 +384,8 @@ impl LessonStepRenderer<'_> {
                 (None, Some(_)) => {}
             }
         }
-        for backup in state.draft_backups() {
-            let lines = format_count_with_noun(backup.lines().count() as u64, "line");
-            offer(ui, &format!("Load my earlier draft ({lines})"), backup);
+        for draft in state.earlier_drafts() {
+            offer(ui, &super::code::earlier_draft_label(draft), draft);
         }
     }
 
@@ -406,14 +421,9 @@ impl LessonStepRenderer<'_> {
             }
         }
         let survived = state.playback.violation_free_search_run_count();
-        if survived > 0
-            && active_lesson.session().base_run_for_testing_program(state.playback.run()).is_some()
-        {
-            widgets::verdict_heading(
-                ui,
-                theme::Verdict::Holds,
-                &format!("Passed {}", format_count_with_noun(survived, "test run")),
-            );
+        if survived > 0 && state.is_program_challenge() {
+            let passed = format!("Your program passed {}", format_count_with_noun(survived, "test"));
+            widgets::verdict_heading(ui, theme::Verdict::Holds, &passed);
         }
         for paragraph in active_lesson.session().render_closing_text(&state.playback) {
             // Announce the outcome to screen reader users, who cannot watch the canvas.
@@ -446,7 +456,11 @@ impl LessonStepRenderer<'_> {
                 }
                 return;
             }
+            let test = state.search.latest_search().filter(|search| search.is_running() && search.is_test());
             let words = match (active_lesson.phase(), session.current_step_status_message()) {
+                _ if let Some(test) = test.filter(|test| test.smallest_failing_run().is_none()) => {
+                    test.describe_progress()
+                }
                 (StepPhase::AutoPlaying, Some(meanwhile)) => meanwhile.to_owned(),
                 (StepPhase::AutoPlaying, None) => "The simulation is running".to_owned(),
                 (_, Some(waiting)) => format!("Waiting for: {waiting}"),

@@ -35,9 +35,7 @@ impl State {
                 self.lesson.as_mut().and_then(|course| course.check_goal(&self.playback, &mut self.saved));
             self.handle_lesson_phase_change(signal);
         }
-        if let Some(course) = &mut self.lesson {
-            course.add_learner_idle_seconds(frame_seconds.within(0.0, 3_600.0));
-        }
+
         self.recovery_link_refresh_timer.refresh_link_if_due(frame_seconds, &self.playback);
         self.shown_alerts.warn_of_version_mismatch(&self.playback, &mut self.toasts);
         self.shown_alerts.warn_of_stopped_program(&self.playback, &mut self.toasts);

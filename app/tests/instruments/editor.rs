@@ -208,7 +208,7 @@ fn the_editor_stays_whatever_is_selected_and_can_be_hidden_and_shown() {
         ] {
             apply(&mut window, action);
             assert_eq!((text(&window), editor(&window).width()), before);
-            window.get_by_label("Try to break it");
+            window.get_by_label("Test");
         }
         click(&mut window, "Hide the program");
         assert!(window.query_by_role(Role::MultilineTextInput).is_none());

@@ -65,7 +65,10 @@ impl State {
         let has_new_proof = told.zip(harm).is_some_and(|(told, harm)| {
             told.kind == harm.kind && told.witnesses.is_empty() && !harm.witnesses.is_empty()
         });
-        if has_new_proof || self.story().is_none() {
+        // Until a run has been replayed and checked, the harm may still be that of the previous run.
+        let is_settled = self.working.is_none() && self.playback.seek_target().is_none();
+        let has_moved = is_settled && told.zip(harm).is_some_and(|(told, harm)| told.event != harm.event);
+        if has_new_proof || has_moved || self.story().is_none() {
             self.narration.story_of_open_run = harm.and_then(|harm| start_story(self.playback.run(), harm));
         }
         let story = self.narration.story_of_open_run.as_mut().filter(|story| !story.is_done());

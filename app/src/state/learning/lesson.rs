@@ -1,4 +1,4 @@
-//! The open lesson: a [`LessonSession`] plus the window's own state, such as the selected answer and the idle time that triggers hints.
+//! The open lesson: a [`LessonSession`] plus the window's own state, such as the selected answer.
 //! It also records the learner's progress.
 
 use lessons::session::{AnswerFeedback, LearnerAnswer};
@@ -102,12 +102,10 @@ impl ActiveLesson {
     }
 
     /// Whether the caller should now replace the lesson's starter code with the learner's own program. Returns true only on the
-    /// first call after entering an unfinished step that builds on an earlier step's program.
+    /// first call after entering an unfinished step.
     pub(super) fn take_program_load_request(&mut self) -> bool {
         let is_new = self.last_step_that_loaded_program.replace(self.step_index()) != Some(self.step_index());
-        is_new
-            && self.phase() != StepPhase::Done
-            && self.current_step().step_supplying_starting_program(self.lesson()).is_some()
+        is_new && self.phase() != StepPhase::Done
     }
 
     /// Records that the learner issued a command while working on the step's goal. Schedules a pause for the time when the step's
@@ -352,7 +350,8 @@ impl ActiveLesson {
         self.session.answer_feedback(playback)
     }
 
-    /// The current step's hints that should be visible, given how long the learner has been idle.
+    /// The current step's hints that should be visible, given how long the learner has been idle. The window does not use
+    /// this, because it shows hints on request.
     pub fn hints_due_after_idle_time(&self) -> Vec<&HintKind> {
         self.session.due_hints(self.idle_duration()).collect()
     }

@@ -133,7 +133,7 @@ impl State {
     /// run. If it is, saves the progress and pauses playback.
     pub(super) fn check_lesson_goal(&mut self) {
         let Some(active_lesson) = &mut self.lesson else { return };
-        active_lesson.reset_idle_time();
+
         let signal = active_lesson.check_goal(&self.playback, &mut self.saved);
         self.handle_lesson_phase_change(signal);
     }
@@ -163,7 +163,7 @@ impl State {
         }
         self.pause_playback();
         // The step is complete, so any search that it needed can stop.
-        if phase_change == Some(StepPhaseChange::StepDone) {
+        if phase_change == Some(StepPhaseChange::StepDone) && self.passed_search().is_none() {
             self.apply_search_action(crate::action::ViolationSearchAction::StopSearch);
         }
         self.reveal_panels_for_lesson_step();

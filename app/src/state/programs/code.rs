@@ -99,6 +99,11 @@ impl State {
     pub(super) fn run_program(&mut self, text: &str) {
         let before = self.playback.current_branch_index();
         let is_own = self.is_program_challenge() || self.built_in_program_source() != Some(text);
+        let language = self.program_language();
+        // Outside an exercise, each language has its own draft.
+        if self.exercise_id().is_some() || Language::detect(text).is_none_or(|new| new == language) {
+            self.replace_draft(text);
+        }
         self.playback.set_program(is_own.then(|| ProgramSource::new(text)));
         self.save_program();
         self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));

@@ -1,8 +1,11 @@
-//! Drafts: the text in the program editor, saved for each lesson step and assignment as it is typed.
+//! Drafts: the text in the program editor, saved for each lesson step, assignment and lab as it is typed.
 //!
 //! A draft need not compile. Drafts are stored in `SavedState::programs`, so they are merged between tabs and recovered from damaged
 //! storage in the same way as a lab's program. A stage of a challenge starts from the draft of the stage before it
 //! ([`lessons::staged_challenges`]), and never writes to that draft.
+//!
+//! The editor shows the draft while the nodes run a program that it descends from, so Back, Forward, Undo and a reload all keep it
+//! in view. Any other program, such as a solution or one from a link, is shown in its place. Editing that one backs the draft up.
 
 use lessons::{StepPhase, editions};
 use run::sorting::SharedSort;
@@ -20,6 +23,9 @@ const MAX_PROGRAM_FILE_BYTES: usize = sim::code::MAX_PROGRAM_BYTES;
 const MAX_DRAFT_BACKUPS: u32 = 4;
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
 const DRAFT_BACKUP_THRESHOLD_BYTES: usize = 100;
+
+/// The number of earlier versions that a draft is known to descend from.
+const MAX_DRAFT_ANCESTORS: usize = 64;
 
 /// Whether `new` replaces at least half of `old` in one edit, as when the user opens a file or starts editing the sample
 /// solution. Small edits never count.
@@ -42,8 +48,22 @@ fn backup_key(draft_key: &str, slot: u32) -> String {
     format!("backup {slot} of {draft_key}")
 }
 
+/// The key of the [`program_digest`]s of the programs that were running while a draft was edited, newest first.
+fn ancestors_key(draft_key: &str) -> String {
+    format!("ancestors of {draft_key}")
+}
+
+/// The key of the latest program that passed a lesson step's tests.
+fn passed_program_key(draft_key: &str) -> String {
+    format!("passed {draft_key}")
+}
+
+fn program_digest(text: &str) -> String {
+    format!("{:x}", sim::digest::hash_of(text))
+}
+
 impl State {
-    /// The key under which the editor's text is saved, if a lesson or an assignment is open.
+    /// The key under which the editor's text is saved.
     pub fn editor_draft_storage_key(&self) -> Option<String> {
         match (&self.assignment, &self.lesson) {
             _ if self.is_counterexample_open() => None,
@@ -52,17 +72,46 @@ impl State {
                 &open.current_step().id,
                 editions::language_of(open.lesson()),
             )),
+            (None, None) => {
+                Some(format!("draft of lab {} in {}", self.lab().about().id, self.program_language().name()))
+            }
             _ => self.exercise_id().map(|exercise| format!("draft of {exercise}")),
         }
     }
 
-    /// Saves the editor's text for the open lesson step or assignment.
+    /// Saves the editor's text for the open lesson step, assignment or lab.
     pub fn save_program_draft(&mut self, text: &str) {
+        let is_continued =
+            self.restorable_program_draft().is_some() || self.saved_program_draft() == self.program_text();
+        self.store_draft(text, is_continued);
+    }
+
+    /// Makes `text`, which is about to run, the draft. If it does not come from the editor, the old draft is backed up.
+    pub(super) fn replace_draft(&mut self, text: &str) {
+        if self.saved_program_draft() != Some(text) {
+            self.store_draft(text, false);
+        }
+    }
+
+    fn draft_ancestors(&self) -> impl Iterator<Item = &str> {
+        let saved =
+            self.editor_draft_storage_key().and_then(|key| self.saved.programs.get(&ancestors_key(&key)));
+        saved.into_iter().flat_map(|saved| saved.run.split(' '))
+    }
+
+    /// `is_continued` says whether `text` is an edit of the old draft.
+    fn store_draft(&mut self, text: &str, is_continued: bool) {
         let Some(key) = self.editor_draft_storage_key() else { return };
+        let running = program_digest(self.program_text().unwrap_or_default());
+        let older = self.draft_ancestors().filter(|digest| is_continued && *digest != running);
+        let ancestors =
+            Vec::from_iter([running.as_str()].into_iter().chain(older).take(MAX_DRAFT_ANCESTORS)).join(" ");
+        self.saved.store_program(&ancestors_key(&key), ancestors);
         let saved = self.saved.programs.entry(key.clone()).or_default();
         let edition = saved.edition.saturating_add(1);
         let old = std::mem::replace(saved, SavedUserProgram { run: text.to_owned(), edition });
-        if is_mostly_rewritten(&old.run, text) && !self.draft_backups().contains(&old.run.as_str()) {
+        let is_replaced = !is_continued && !old.run.is_empty() || is_mostly_rewritten(&old.run, text);
+        if is_replaced && !self.draft_backups().contains(&old.run.as_str()) {
             let age = |key: &String| self.saved.programs.get(key).map(|backup| backup.edition);
             if let Some(oldest) = (0..MAX_DRAFT_BACKUPS).map(|slot| backup_key(&key, slot)).min_by_key(age) {
                 self.saved.programs.insert(oldest, old);
@@ -70,8 +119,8 @@ impl State {
         }
     }
 
-    /// Returns the backups of the open lesson step's or assignment's draft program, newest first. A backup is made when a single
-    /// edit replaces most of the text.
+    /// Returns the backups of the current draft, newest first. A backup is made when another program takes the draft's place, or a
+    /// single edit replaces most of the text.
     pub fn draft_backups(&self) -> Vec<&str> {
         let Some(key) = self.editor_draft_storage_key() else { return Vec::new() };
         let mut backups: Vec<&SavedUserProgram> = (0..MAX_DRAFT_BACKUPS)
@@ -81,7 +130,15 @@ impl State {
         backups.into_iter().map(|backup| backup.run.as_str()).collect()
     }
 
-    /// The saved draft of the open lesson step or assignment.
+    /// The learner's programs that the editor can load: the draft if another program hides it, and then the backups.
+    pub(crate) fn earlier_drafts(&self) -> Vec<&str> {
+        let hidden = self.saved_program_draft().filter(|_| self.restorable_program_draft().is_none());
+        let mut drafts = Vec::from_iter(hidden.into_iter().chain(self.draft_backups()));
+        drafts.retain(|draft| Some(*draft) != self.program_text());
+        drafts
+    }
+
+    /// The saved draft of the open lesson step, assignment or lab.
     pub fn saved_program_draft(&self) -> Option<&str> {
         Some(&self.saved.programs.get(&self.editor_draft_storage_key()?)?.run)
     }
@@ -99,9 +156,18 @@ impl State {
     }
 
     /// Replaces the starter program with the learner's own on entering a lesson step that builds on an earlier one. A program
-    /// that does not compile is not run, and appears only in the editor.
+    /// that does not compile is not run, and appears only in the editor. A step that the learner has passed gets the program that
+    /// passed, and needs no new tests.
     pub(super) fn load_previous_step_program(&mut self) {
-        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_program_load_request) {
+        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_program_load_request)
+            || self.try_restore_pass()
+        {
+            return;
+        }
+        let builds_on_earlier_step = |course: &ActiveLesson| {
+            course.current_step().step_supplying_starting_program(course.lesson()).is_some()
+        };
+        if !self.lesson.as_ref().is_some_and(builds_on_earlier_step) {
             return;
         }
         let program = self.saved_program_draft().or_else(|| self.program_from_previous_step());
@@ -111,14 +177,33 @@ impl State {
         }
     }
 
-    /// If the learner's program has completed the lesson step but the step has no draft, saves it as the draft so that the next
-    /// step can build on it. Programs supplied by the lesson are not saved.
+    fn try_restore_pass(&mut self) -> bool {
+        let passed = self
+            .editor_draft_storage_key()
+            .and_then(|key| self.saved.programs.get(&passed_program_key(&key)));
+        let Some((passed, tests)) = passed.zip(self.required_test_count()) else { return false };
+        self.playback.set_program(Some(ProgramSource::new(&passed.run)));
+        self.playback.jump_to(self.position_after_pending_seek());
+        self.playback.record_violation_free_runs(&self.playback.parameters().clone(), tests);
+        true
+    }
+
+    /// If the learner's program has completed the lesson step, remembers that it passed. If the step has no draft, also saves it as
+    /// the draft so that the next step can build on it. Programs supplied by the lesson are not saved.
     pub(super) fn save_solution_as_draft(&mut self) {
         let Some(course) = self.lesson.as_ref().filter(|course| course.phase() == StepPhase::Done) else {
             return;
         };
         let Some(code) = self.playback.run().parameters.code().cloned() else { return };
         let is_provided = course.lesson().programs.iter().any(|(_, text)| text == code.text());
+        let is_own =
+            self.saved_program_draft() == Some(code.text()) || self.restorable_program_draft().is_some();
+        if let Some(key) =
+            self.editor_draft_storage_key().filter(|_| is_own && self.passed_search().is_some())
+        {
+            self.saved.store_program(&passed_program_key(&key), code.text().to_owned());
+        }
+        let Some(course) = &self.lesson else { return };
         if !is_provided
             && self.saved_program_draft().is_none()
             && course.current_step().is_programming_exercise()
@@ -127,15 +212,20 @@ impl State {
         }
     }
 
-    /// Returns the learner's unused work that the editor can restore, if the nodes are running the starter program. That happens
-    /// after a reload, a visit to another lesson or a restart of the step. The result is the saved draft or, without one, the
-    /// previous step's program if it could not be loaded because it does not compile.
+    /// Returns the learner's work that the editor should show, if the nodes are running the starter program or an earlier version
+    /// of that work. The result is the saved draft or, without one, the previous step's program if it could not be loaded because
+    /// it does not compile.
     pub fn restorable_program_draft(&self) -> Option<&str> {
         let start = match (&self.assignment, &self.lesson) {
-            (Some(open), _) => &open.definition().given.as_ref()?.run,
-            (None, course) => course.as_ref()?.session().run_at_step_start()?,
+            (Some(open), _) => open.definition().given.as_ref().map(|given| &given.run),
+            (None, course) => course.as_ref().and_then(|course| course.session().run_at_step_start()),
         };
-        let is_starter = start.parameters.code() == self.playback.run().parameters.code();
+        let is_starter =
+            start.is_some_and(|start| start.parameters.code() == self.playback.run().parameters.code());
+        let running = program_digest(self.program_text()?);
+        if self.draft_ancestors().any(|digest| digest == running) {
+            return self.saved_program_draft();
+        }
         let unfinished =
             || self.program_from_previous_step().filter(|text| self.lab().read_code(text).is_err());
         self.saved_program_draft().or_else(unfinished).filter(|_| is_starter)
@@ -160,7 +250,6 @@ impl State {
                 *catalog::labs().iter().find(takes_programs).ok_or("none of the labs can run a program")?,
             );
         }
-        self.save_program_draft(&text);
         self.run_program(&text);
         (self.home, self.page) = (None, None);
         self.show_tab(SidePanelTab::CodeEditor);
@@ -244,6 +333,36 @@ mod tests {
         state.check_lesson_goal();
         open(&mut state, "build-raft-persistence~implement");
         assert_eq!(state.program_text(), Some(program.as_str()));
+    }
+
+    #[test]
+    fn an_edit_after_a_run_is_shown_beside_each_earlier_version() {
+        for in_lesson in [true, false] {
+            let mut state = at(ELECTION);
+            if !in_lesson {
+                state.apply_action(UiAction::OpenLab("yours"));
+            }
+            let first = format!("{}\n# one", state.program_text().unwrap());
+            let second = format!("{first}\n# two");
+            state.save_program_draft(&first);
+            state.run_program(&first);
+            state.save_program_draft(&second);
+            assert_eq!(state.restorable_program_draft(), Some(second.as_str()));
+            state.apply_action(UiAction::Window(crate::command::Command::Undo));
+            assert_ne!(state.program_text(), Some(first.as_str()));
+            assert_eq!(state.restorable_program_draft(), Some(second.as_str()));
+        }
+    }
+
+    #[test]
+    fn another_program_hides_the_draft_without_losing_it() {
+        let mut state = at(ELECTION);
+        let (solution, own) = (model("build-raft-election").unwrap(), "# mine");
+        state.save_program_draft(own);
+        state.playback.set_program(Some(ProgramSource::new(solution)));
+        assert_eq!((state.restorable_program_draft(), state.earlier_drafts()), (None, vec![own]));
+        state.save_program_draft(&format!("{solution}#"));
+        assert_eq!(state.earlier_drafts(), [own]);
     }
 
     #[test]

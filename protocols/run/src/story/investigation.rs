@@ -147,9 +147,11 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     let margin = margin(&run, &harm);
     let mut reruns = Reruns::new(meter, &harm, run.end.min(harm.at + margin));
     let Some(mut original) = reproduce(&mut reruns, &run, &harm).await else {
-        story.unknown.push(
-            "The causes are unknown, because this run is too long to rerun within the budget.".to_owned(),
-        );
+        let reason = match reruns.is_exhausted() {
+            true => "this run is too long to rerun within the budget",
+            false => "a rerun did not fail in the same way",
+        };
+        story.unknown.push(format!("The causes are unknown, because {reason}."));
         return story;
     };
     let mut keep = None;

@@ -176,6 +176,14 @@ impl Page {
         self.call_devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source })).map(drop)
     }
 
+    /// Makes the page's CPU this many times slower.
+    ///
+    /// # Errors
+    /// Fails if the browser rejects the command.
+    pub fn slow_down_cpu(&self, factor: u32) -> Result<()> {
+        self.call_devtools("Emulation.setCPUThrottlingRate", json!({ "rate": factor })).map(drop)
+    }
+
     /// Starts measuring the page's CPU time. See [`cpu_seconds`](Self::cpu_seconds).
     ///
     /// # Errors

@@ -138,7 +138,7 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     })?;
     page.press_key("a", CTRL_MODIFIER)?;
     page.type_text("class Node: request = lambda self, r: reply(r, {'echo': r['echo']})")?;
-    press(&page, &["Run it", "Try to break it", "Continue", "It may or may not", "Confirm my prediction"])?;
+    press(&page, &["Test", "Continue", "It may or may not", "Confirm my prediction"])?;
     wait_for_takeaway(&page)
 }
 

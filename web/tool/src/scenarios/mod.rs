@@ -6,6 +6,7 @@
 mod accessibility;
 mod analysis_tools;
 mod article;
+mod attempts;
 mod classroom;
 mod crash;
 mod deferred_labs;
@@ -57,6 +58,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 15] = [
     &classroom::SCENARIOS,
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,
+    &attempts::SCENARIOS,
     &crash::SCENARIOS,
     &offline::SCENARIOS,
     &deferred_text::SCENARIOS,

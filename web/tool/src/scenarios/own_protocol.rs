@@ -89,11 +89,13 @@ fn completes_programming_challenge(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Continue")?;
     type_request_handler(&page, "reply(r, {'echo': r['echo'])")?;
     page.find_element("Line 3")?;
-    ensure(!page.is_element_shown("Try to break it")?, || "what cannot be read can be searched".to_owned())?;
+    page.click_on("Test")?;
+    ensure(!page.is_element_shown("Test your program")?, || {
+        "a program that does not compile is tested".to_owned()
+    })?;
     type_request_handler(&page, "reply(r, {'echo': r['echo']})")?;
-    page.click_on("Run it")?;
+    page.click_on("Test")?;
     page.wait_until_app_state_satisfies("s.run.code?.includes(`r['echo']`)")?;
-    page.click_on("Try to break it")?;
     page.find_element_with_timeout("Continue", FAILURE_SEARCH_TIMEOUT)?;
     env.save_screenshot(&page, "passed")?;
     let state = page.app_state()?;
@@ -115,7 +117,7 @@ fn challenge_retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> 
         page.wait_until_app_state_satisfies(&format!("s.run.code?.includes({})", json!(text))).map(drop)
     };
     let search_fails = || {
-        page.click_on("Try to break it")?;
+        page.click_on("Test")?;
         page.find_element_with_timeout("Replay the failure", FAILURE_SEARCH_TIMEOUT)?;
         ensure(!page.is_element_shown("Continue")?, || "a broken program passed the challenge".to_owned())
     };
