@@ -84,13 +84,15 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
     }
     let report_coverage = generate_report_coverage_method(&goals);
     let earlier = attribute_args(&input.attrs, "continues");
-    let list = |name: TokenStream, item: TokenStream, own: TokenStream| match &earlier {
-        Some(earlier) => concat_lists(item, quote!(<#earlier>::#name), own),
-        None => own,
+    let list = |name: TokenStream, item: TokenStream, own: Vec<TokenStream>| match &earlier {
+        Some(earlier) if own.is_empty() => quote!(<#earlier>::#name),
+        Some(earlier) => concat_lists(item, quote!(<#earlier>::#name), quote!(&[#(#own),*])),
+        None => quote!(&[#(#own),*]),
     };
-    let all = list(quote!(ALL), quote!(::sim::lab::Invariant), quote!(&[#(#all),*]));
-    let once_mended = list(quote!(ONCE_MENDED), quote!(&str), quote!(&[#(#once_mended),*]));
-    let only_claimed = list(quote!(ONLY_CLAIMED), quote!(&str), quote!(&[#(#only_claimed),*]));
+    let tokens = |names: &[LitStr]| names.iter().map(|name| quote!(#name)).collect();
+    let all = list(quote!(ALL), quote!(::sim::lab::Invariant), all);
+    let once_mended = list(quote!(ONCE_MENDED), quote!(&str), tokens(&once_mended));
+    let only_claimed = list(quote!(ONLY_CLAIMED), quote!(&str), tokens(&only_claimed));
     let offset = earlier.as_ref().map(|earlier| quote!(+ <#earlier>::ALL.len()));
     Ok(quote! {
         impl #this {

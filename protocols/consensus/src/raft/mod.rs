@@ -109,6 +109,7 @@ mod persistence;
 mod phrases;
 mod planted_bugs;
 mod pre_vote;
+mod premises;
 mod progress;
 pub mod reads;
 mod scan;
@@ -164,6 +165,7 @@ pub enum Timer {
 #[sim::protocol(
     standard_layout,
     without(arrangement, plots),
+    invariants = premises::Premise,
     spares = settings.spares,
     lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["leader"],

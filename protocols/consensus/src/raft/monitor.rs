@@ -108,6 +108,9 @@ impl sim::Monitor<RaftStore> for Monitor {
         report: &mut MonitorReport,
     ) {
         self.check_fact(id, fact, log_of_actor(state), report);
+        if let Some(node) = state.and_then(Actor::server) {
+            super::premises::check(id, node, report);
+        }
     }
 
     fn on_start(&mut self, _: Time, actor: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {

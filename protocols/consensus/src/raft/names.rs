@@ -77,6 +77,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     .with_alias("state-machine-safety"),
     Name::guarantee("at most one vote a term", "One vote per term", "Node voted twice in one term")
         .with_alias("one-vote-per-term"),
+    Name::guarantee("fresh-read-confirmations", "Fresh read confirmations", "Leader counted an old reply"),
     Name::guarantee("an acknowledged write survives", "Durability", "Lost write")
         .with_alias("durability")
         .with_lost_write_detection(),

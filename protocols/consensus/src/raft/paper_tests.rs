@@ -349,6 +349,22 @@ fn the_same_vote_twice_is_one_vote() {
 }
 
 #[test]
+fn a_reply_to_a_round_that_was_never_sent_breaks_the_premise_of_reads() {
+    for (round, expected) in [(0, 0), (99, 1)] {
+        let mut bench = cluster_with_leader(3, &[1], 2, &[]);
+        bench.inject_message(
+            node_id(2),
+            node_id(1),
+            2,
+            MessageBody::Matched { index: LogIndex(1), round, idle: false },
+        );
+        let mut report = sim::prelude::MonitorReport::default();
+        super::premises::check(node_id(1), bench.node(node_id(1)), &mut report);
+        assert_eq!(report.all_violations().count(), expected, "round {round}");
+    }
+}
+
+#[test]
 fn figure_8_old_term_entry_not_committed() {
     for (pothole, expected) in [("off", [0, 0, 3]), ("on", [1, 2, 3])] {
         let set = format!("commit_old_terms={pothole}");

@@ -1,0 +1,28 @@
+//! Premises of Raft's safety argument that the monitor checks directly. A bug breaks a premise long before it harms a client.
+
+use super::invariants::Invariant;
+use super::node::{RaftNode, Role};
+use sim::prelude::*;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
+#[continues(Invariant)]
+pub(super) enum Premise {
+    /// A leader confirms a read only with replies to heartbeats that it sent after the read arrived (Ongaro 2014, §6.4).
+    #[always("fresh-read-confirmations")]
+    FreshReadConfirmations,
+}
+
+/// A read waits for the leader's next heartbeat round. If a follower already counts as having answered that round, its reply is
+/// older than any read that it will confirm.
+pub(super) fn check(id: ActorId, node: &RaftNode, report: &mut MonitorReport) {
+    let Role::Leader(leader) = node.role() else { return };
+    if let Some((follower, progress)) =
+        leader.progress.iter().find(|(_, progress)| progress.round > leader.round)
+    {
+        let (answered, sent) = (progress.round, leader.round);
+        report.violation(
+            Premise::FreshReadConfirmations,
+            format!("{id} counts {follower} as having answered heartbeat round {answered}, but has sent only {sent} in this term"),
+        );
+    }
+}
