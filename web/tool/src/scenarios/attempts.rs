@@ -82,7 +82,7 @@ fn perform(page: &Page, action: Action) -> Result<()> {
 /// Types a new comment before each action. Each round makes every action once, in an order that its seed determines.
 fn newest_text_survives_navigation(env: &TestEnvironment<'_>) -> Result<()> {
     use Action::{BackAndForward, Reload, RestartStep, Run, Test, VisitPreviousStep};
-    let page = env.open_app(EmulatedScreen::DESKTOP, "#lesson=causal-broadcast~rule")?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, "lesson=causal-broadcast~rule")?;
     let (mut typed, mut history) = (String::new(), Vec::new());
     for seed in 0..testkit::pick_by_test_depth(2, 8) {
         let mut actions = [Run, Test, BackAndForward, Reload, VisitPreviousStep, RestartStep];
@@ -124,7 +124,7 @@ fn fail_and_repair(
     (right, wrong): (&str, &str),
 ) -> Result<()> {
     ensure(solution.contains(right), || format!("the solution of {step} has no {right:?}"))?;
-    let page = env.open_app(EmulatedScreen::DESKTOP, &format!("#lesson={step}"))?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, &format!("lesson={step}"))?;
     page.slow_down_cpu(testkit::pick_by_test_depth(1, 4))?;
     paste(&page, &solution.replace(right, wrong))?;
     perform(&page, Action::Test)?;

@@ -11,7 +11,7 @@ use super::module::ParsedModule;
 
 /// The methods of `sim::Lab` that get a placeholder. Menus and search call the other methods for every lab, so those stay.
 /// Every method that computes a lab's settings must be listed, because the settings of `yours` include its compiled program.
-const DEFERRED_METHODS: [&str; 21] = [
+const DEFERRED_METHODS: [&str; 22] = [
     "arrangement",
     "by_hand",
     "cast",
@@ -23,6 +23,7 @@ const DEFERRED_METHODS: [&str; 21] = [
     "figures",
     "history_guarantees",
     "initial_value",
+    "load_limits",
     "measure",
     "model",
     "population",
