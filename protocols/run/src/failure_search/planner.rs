@@ -10,6 +10,7 @@ use super::origin::BranchPoint;
 use super::small_cases::{Placement, SmallCases};
 use super::{CandidateRunGenerator, Draw, SearchAttemptResult, rng_for};
 use sim::command::{Command, TimedCommand};
+use sim::ordered::SortedMap;
 use sim::time::{RunPosition, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -37,7 +38,8 @@ enum PendingJob {
 
 pub(super) struct SearchJobPlanner {
     candidates: CandidateRunGenerator,
-    corpus: ExplorationCorpus,
+    /// One for each number of nodes. A larger cluster has more kinds of state, and would crowd a smaller one out of a shared corpus.
+    corpora: SortedMap<i64, ExplorationCorpus>,
     pub small_cases: SmallCases,
     pub runs_per_test: u64,
     /// Jobs that have been planned but not handed out.
@@ -57,7 +59,7 @@ impl SearchJobPlanner {
         };
         let mut planner = Self {
             candidates,
-            corpus: ExplorationCorpus::default(),
+            corpora: SortedMap::new(),
             small_cases: SmallCases::default(),
             runs_per_test,
             planned_jobs: VecDeque::new(),
@@ -76,7 +78,7 @@ impl SearchJobPlanner {
 
     /// Drops the corpus and all planned work, to free their simulation snapshots. Call this once no more jobs are needed.
     pub fn discard_pending_work(&mut self) {
-        (self.corpus, self.planned_jobs, self.pending_jobs) = Default::default();
+        (self.corpora, self.planned_jobs, self.pending_jobs) = Default::default();
     }
 
     /// Learns from `result`, which must belong to the oldest pending job. Then plans one more job, and returns the outcome of the
@@ -99,20 +101,24 @@ impl SearchJobPlanner {
             ) => {
                 // A branch from the very end of a run would have nothing left to do.
                 visits.retain(|visit| visit.run_position.at + Span::millis(100) < origin.run.end);
-                self.corpus.record_explored_run(visits, policy_seed, |at| {
-                    // What the adversary did later is forgotten, but a node that is down must still restart.
-                    let (mut run, mut down) = (origin.run.clone(), Vec::new());
-                    let is_kept = |timed: &&TimedCommand| {
-                        is_command_kept_when_branching(timed, at, &mut down) || base.commands.contains(timed)
-                    };
-                    run.commands = commands.iter().filter(is_kept).cloned().collect();
-                    BranchPoint::new(
-                        run,
-                        at,
-                        super::novelty::latest_tenures(&tenures, at),
-                        keeps_origin.then(|| Arc::clone(&origin)),
-                    )
-                });
+                self.corpora
+                    .entry(origin.run.parameters.get_integer("nodes"))
+                    .or_default()
+                    .record_explored_run(visits, policy_seed, |at| {
+                        // What the adversary did later is forgotten, but a node that is down must still restart.
+                        let (mut run, mut down) = (origin.run.clone(), Vec::new());
+                        let is_kept = |timed: &&TimedCommand| {
+                            is_command_kept_when_branching(timed, at, &mut down)
+                                || base.commands.contains(timed)
+                        };
+                        run.commands = commands.iter().filter(is_kept).cloned().collect();
+                        BranchPoint::new(
+                            run,
+                            at,
+                            super::novelty::latest_tenures(&tenures, at),
+                            keeps_origin.then(|| Arc::clone(&origin)),
+                        )
+                    });
             }
             _ => {}
         }
@@ -133,23 +139,20 @@ impl SearchJobPlanner {
         {
             (PendingJob::SmallCase(placement), JobPlan::SmallCase(run, listing))
         } else {
-            let earlier = rng
-                .chance_in_basis_points(RESUMED_SHARE)
-                .then(|| self.corpus.choose_state_to_explore(&mut rng))
-                .flatten();
+            let seeded = base.with_seed((base.seed + number) % crate::run::SEED_UPPER_BOUND);
+            let run = self.candidates.variation.draw(&seeded, &mut rng);
+            let corpus = self.corpora.get_mut(&run.parameters.get_integer("nodes"));
+            let corpus = corpus.filter(|_| rng.chance_in_basis_points(RESUMED_SHARE));
+            let earlier = corpus.and_then(|corpus| corpus.choose_state_to_explore(&mut rng));
             let (origin, policy_seed, max_ms) = match earlier {
                 Some((origin, seed)) => {
                     (origin, if rng.one_in(2) { seed } else { rng.random_u64() }, MAX_RESUMED_FAULT_PHASE_MS)
                 }
-                None => {
-                    let seeded = base.with_seed((base.seed + number) % crate::run::SEED_UPPER_BOUND);
-                    let run = self.candidates.variation.draw(&seeded, &mut rng);
-                    (
-                        BranchPoint::new(run, RunPosition::START, Vec::new(), None),
-                        rng.random_u64(),
-                        MAX_FRESH_FAULT_PHASE_MS,
-                    )
-                }
+                None => (
+                    BranchPoint::new(run, RunPosition::START, Vec::new(), None),
+                    rng.random_u64(),
+                    MAX_FRESH_FAULT_PHASE_MS,
+                ),
             };
             let plan = ExplorationPlan {
                 policy_seed,

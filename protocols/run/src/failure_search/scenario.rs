@@ -56,10 +56,11 @@ impl Variation {
             return run;
         }
         if let Some(range) = &self.nodes {
-            // An even number of nodes tolerates no more failures than the odd number below it, so it is drawn less often.
-            let counts = Vec::from_iter(
-                range.clone().flat_map(|n| std::iter::repeat_n(n, if n % 2 == 1 { 3 } else { 1 })),
-            );
+            // Most bugs show in the smallest cluster, which is also the cheapest. An even number of nodes tolerates no more failures
+            // than the odd number below it, so it is drawn least often.
+            let weight = |count: i64| if count == *range.start() { 6 } else { 1 + count as usize % 2 };
+            let counts =
+                Vec::from_iter(range.clone().flat_map(|count| std::iter::repeat_n(count, weight(count))));
             if !counts.is_empty() {
                 let count = rng.pick(&counts);
                 let has_client_per_node =
