@@ -533,9 +533,23 @@ impl LessonSession {
         if self.step_index + 1 >= self.lesson.steps.len() {
             return Ok(false);
         }
+        self.leave_shrunk_failure(playback);
         self.step_index += 1;
         self.enter_step(playback)?;
         Ok(true)
+    }
+
+    /// After a challenge, the run on screen may be an earlier failure with other settings. The lesson must go on from the step's own
+    /// run, with the learner's program.
+    fn leave_shrunk_failure(&self, playback: &mut Playback) {
+        let Some(tested) = self.base_run_for_testing_program(playback.run()) else { return };
+        if tested.parameters != *playback.parameters() || tested.seed != playback.run().seed {
+            self.restore_checkpoint(self.step_index, playback);
+            playback.set_program(tested.parameters.code().cloned());
+            while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET) != run::PlaybackProgress::Done
+            {
+            }
+        }
     }
 
     /// Returns to the start of the previous step. Returns false if this is the first one.

@@ -1,13 +1,10 @@
 //! The staged Raft challenge: each stage starts from the solution to the one before, and that solution does not pass it.
 
 use lessons::{Lesson, LessonSession, StepPhase};
-use run::failure_search::{CandidateRunGenerator, SearchGoal};
+use run::failure_search::{CandidateRunGenerator, FailureSearch, SearchBudget, SearchGoal};
 use run::{Playback, Run};
 use sim::code::Language;
 use sim::{ProgramSource, Time};
-
-/// The number of runs that a stage's program must survive.
-const RUNS: u64 = 100;
 
 fn stages() -> Vec<&'static Lesson> {
     lessons::lessons_on_learning_path("build raft")
@@ -33,6 +30,56 @@ fn challenge(lesson: &'static Lesson) -> Run {
     session.base_run_for_testing_program(playback.run()).unwrap()
 }
 
+fn passes(lesson: &'static Lesson, program: Option<&str>) -> bool {
+    let (mut run, tests) = (challenge(lesson), at(lesson, "implement").0.required_test_count().unwrap());
+    if let Some(program) = program {
+        run.parameters.set_code(Some(ProgramSource::new(program)));
+    }
+    let mut search = FailureSearch::for_challenge(&run, SearchBudget::Tests(tests));
+    while !search.poll_verdict(u64::MAX) {}
+    search.has_passed()
+}
+
+#[testkit::needs(deep)]
+#[test]
+fn the_last_stage_fails_the_known_raft_bugs() {
+    /// It needs a restart between two candidates' requests in one term, and the tests often end before they find one.
+    const MAY_PASS: &str = "vote-lost-in-restart";
+    let read = |name| {
+        std::fs::read_to_string(format!(
+            "{}/../protocols/yours/tests/bugs/{name}",
+            env!("CARGO_MANIFEST_DIR")
+        ))
+        .unwrap()
+    };
+    let (bugs, raft, mut tried, mut passed) = (read("bugs.txt"), read("raft.py"), 0, Vec::new());
+    for bug in bugs.split("\n\n") {
+        let value = |key| bug.lines().find_map(|line| line.strip_prefix(key)).unwrap().trim();
+        if value("program:") == "raft" && value("bug:") != MAY_PASS {
+            let program = raft.replace(value("correct in Python:"), value("buggy in Python:"));
+            passed.extend(passes(stages()[3], Some(&program)).then(|| value("bug:")));
+            tried += 1;
+        }
+    }
+    assert!(tried >= 14 && passed.is_empty(), "{passed:?} of {tried}");
+}
+
+#[test]
+fn the_step_after_a_challenge_starts_from_the_challenges_own_run() {
+    let (mut session, mut playback) = at(stages()[1], "implement");
+    let (start, own) = (playback.run().clone(), ProgramSource::new("fn request(r) {}"));
+    let mut failure = start.with_seed(99);
+    failure.parameters.assign("clients=1").unwrap();
+    failure.parameters.set_code(Some(own.clone()));
+    playback = Playback::new(failure);
+    assert!(session.advance_to_next_step(&mut playback).unwrap());
+    let run = playback.run();
+    assert_eq!(
+        (run.seed, run.parameters.get_integer("clients"), run.parameters.code()),
+        (start.seed, 3, Some(&own))
+    );
+}
+
 #[test]
 fn each_stage_continues_the_one_before() {
     assert_eq!(stages().len(), 4);
@@ -51,10 +98,7 @@ fn no_stage_is_passed_by_its_starter() {
     let in_rhai =
         stages().into_iter().map(|stage| lessons::editions::find(&stage.id, Language::Rhai).unwrap());
     for stage in stages().into_iter().chain(testkit::every_nth_unless_deep(in_rhai, 4)) {
-        let hunt = CandidateRunGenerator::new(&challenge(stage), SearchGoal::AnyViolation);
-        let failure = (0..RUNS).find(|number| hunt.run_candidate(*number).found.is_some());
-        assert!(failure.is_some(), "{}", stage.id);
-        println!("{}: the starter fails in run {failure:?}", stage.id);
+        assert!(!passes(stage, None), "{}", stage.id);
     }
 }
 
