@@ -40,8 +40,7 @@ enum Action {
 }
 
 fn editor_contains(text: &str) -> String {
-    let editor = "[...document.querySelectorAll('#mirror > *')].filter((e) => e.role === 'textbox')";
-    format!("{editor}.some((e) => (e.value ?? e.textContent).includes({}))", json!(text))
+    format!("[...document.querySelectorAll('textarea')].some((e) => e.value.includes({}))", json!(text))
 }
 
 fn wait_until_stored(page: &Page, text: &str) -> Result<()> {
@@ -82,7 +81,7 @@ fn perform(page: &Page, action: Action) -> Result<()> {
 /// Types a new comment before each action. Each round makes every action once, in an order that its seed determines.
 fn newest_text_survives_navigation(env: &TestEnvironment<'_>) -> Result<()> {
     use Action::{BackAndForward, Reload, RestartStep, Run, Test, VisitPreviousStep};
-    let page = env.open_app(EmulatedScreen::DESKTOP, "lesson=causal-broadcast~rule")?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, "lesson=causal-broadcast.2")?;
     let (mut typed, mut history) = (String::new(), Vec::new());
     for seed in 0..testkit::pick_by_test_depth(2, 8) {
         let mut actions = [Run, Test, BackAndForward, Reload, VisitPreviousStep, RestartStep];
@@ -137,7 +136,7 @@ fn fail_and_repair(
     ensure(shown.contains("|1. ") && !shown.contains("causes are unknown"), || {
         format!("{step} has no story: {shown}")
     })?;
-    let name = step.split('~').next().unwrap_or_default();
+    let name = step.split('.').next().unwrap_or_default();
     env.save_screenshot(&page, &format!("{name}-story"))?;
 
     paste(&page, solution)?;
@@ -153,7 +152,7 @@ fn fail_and_repair(
 
 fn repair_passes(env: &TestEnvironment<'_>) -> Result<()> {
     let causal = include_str!("../../../../protocols/yours/algorithms/causal-broadcast.py");
-    fail_and_repair(env, "causal-broadcast~rule", causal, ("stamp[node] > self.vector[node]", "False"))?;
+    fail_and_repair(env, "causal-broadcast.2", causal, ("stamp[node] > self.vector[node]", "False"))?;
     if !testkit::is_deep_test_run() {
         return Ok(());
     }
@@ -161,7 +160,7 @@ fn repair_passes(env: &TestEnvironment<'_>) -> Result<()> {
     let model = lesson.split("```program model\n").nth(1).and_then(|rest| rest.split("```").next());
     fail_and_repair(
         env,
-        "build-raft-election~implement",
+        "build-raft-election.2",
         model.unwrap_or_default(),
         ("self.voted_for = m[\"src\"]", "pass"),
     )
