@@ -11,10 +11,10 @@ const LANGUAGES: [Language; 2] = [Language::Rhai, Language::Python];
 /// A second Raft, whose leaders append a no-op and whose heartbeats carry entries.
 const OTHER_RAFT: &str = "data/raft.rhai";
 
-/// About as many events as two cores simulate within `potholes break`'s default budget.
-const BUDGET: u64 = 4_000_000;
+/// The default budget of `potholes break` for a program, in events.
+const BUDGET: u64 = 10_000_000;
 
-/// The one bug that the search does not find within its budget. It needs five nodes, three leaders and a reply that is delayed
+/// The one bug that the search finds too seldom to test. It needs five nodes, three leaders and a reply that is delayed
 /// across two elections.
 const HARDEST: &str = "stale-append-reply";
 
@@ -129,6 +129,8 @@ fn the_search_finds_and_shrinks_figure_8() {
 
 #[test]
 fn the_search_finds_the_bugs() {
+    let default = run::failure_search::SearchBudget::default_for(&other_raft_with_figure_8_bug());
+    assert_eq!(default, run::failure_search::SearchBudget::Events(BUDGET));
     let is_tried =
         |bug: &Bug| pick_by_test_depth(bug.value("bug") == "last-promise-wins", bug.value("bug") != HARDEST);
     for bug in Bug::all().into_iter().filter(is_tried) {

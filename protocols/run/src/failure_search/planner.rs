@@ -1,8 +1,8 @@
 //! Decides what each job of a search runs.
 //!
-//! The jobs come in *tests*. Each test ends with a full-length candidate, and all but the first begin with a fixed number of small cases
-//! and explorations. Job `n` is planned when the result of job `n - JOBS_PLANNED_AHEAD` is recorded, and results are recorded in
-//! order. A search therefore makes the same runs on any number of threads.
+//! The jobs come in *tests*. Each test ends with a full-length candidate, and all but the first begin with a fixed number of small
+//! cases and explorations. Job `n` is planned when the result of job `n - JOBS_PLANNED_AHEAD` is recorded, and results are
+//! recorded in order. A search therefore makes the same runs on any number of threads.
 
 use super::corpus::ExplorationCorpus;
 use super::job::{ExplorationPlan, Findings, JobPlan, SearchJob, SearchJobResult};
