@@ -56,7 +56,7 @@ const MISTAKES: [(&str, &str, &str, &str); 19] = [
     ("g-counter", "if r.msg_id > (this.last[r.src] ?? 0) {", "{", "the sum is right"),
     // Every node answers from its local replica.
     ("lin-kv", "me() == \"n1\"", "true", "linearizable"),
-    ("lock", "this.holder = disk.holder;", "", "one holder"),
+    ("lock", "this.holder = disk.state?.holder;", "", "one holder"),
     // A vote is lost in a crash; a candidate wins with only its own vote.
     ("election", "this.vote = disk.vote;", "", "one leader a term"),
     ("election", "this.votes.len() * 2 > nodes().len()", "this.votes.len() > 0", "one leader a term"),
