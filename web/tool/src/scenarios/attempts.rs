@@ -129,13 +129,13 @@ fn fail_and_repair(
     perform(&page, Action::Test)?;
     // The button appears when the story is complete.
     page.find_element_with_timeout("Copy as Markdown", TESTS_TIMEOUT)?;
-    let shown = page.eval_js(
-        "[...document.querySelectorAll('#mirror > *')].map((e) => e.ariaLabel || e.textContent).join('|')",
-    )?;
-    let shown = shown.as_str().unwrap_or_default();
-    ensure(shown.contains("|1. ") && !shown.contains("causes are unknown"), || {
-        format!("{step} has no story: {shown}")
-    })?;
+    // The page's accessible text lags behind the canvas.
+    let text =
+        "[...document.querySelectorAll('#mirror > *')].map((e) => e.ariaLabel || e.textContent).join('|')";
+    let has_story = format!(
+        "((t) => t.includes('Copy as Markdown') && t.includes('|1. ') && !t.includes('causes are unknown'))({text})"
+    );
+    page.wait_until(&has_story, UI_RESPONSE_TIMEOUT, &format!("the story of {step}"))?;
     let name = step.split('.').next().unwrap_or_default();
     env.save_screenshot(&page, &format!("{name}-story"))?;
 
