@@ -1,4 +1,4 @@
-//! Numbered request mixes, for swarm testing: each leaves out or favours some kinds of request, and has its own number of keys.
+//! Workload variations for swarm testing. A mix's number determines the weight of each request type and the number of keys.
 
 use crate::{Workload, WorkloadOptions};
 

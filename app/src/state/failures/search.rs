@@ -23,7 +23,7 @@ const PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 /// The interval for polling a background search, in seconds.
 const POLL_INTERVAL_SECONDS: f64 = 0.1;
 
-/// With no pothole and no program of the learner's, the search gets this fraction of its usual budget, so that it soon reports.
+/// A built-in protocol without potholes is unlikely to fail, so its search budget is divided by this to give a quick answer.
 const CORRECT_LAB_BUDGET_DIVISOR: u64 = 10;
 /// Repeating a search that found nothing makes it this many times longer.
 const LONGER_SEARCH_FACTOR: u64 = 10;
@@ -475,7 +475,7 @@ impl State {
         self.playback.record_violation_free_runs(&parameters, count);
     }
 
-    /// Leaves the run on screen if it has a violation that the tests excuse, because that would hide the pass.
+    /// Switches to the tested run if the open one has a violation that the tests ignore, which would otherwise hide the pass.
     fn show_passed_program(&mut self, tested: Run) {
         if self.playback.has_violation() {
             self.playback.open_on_new_branch(tested, RunPosition::end_of(Time::ZERO), "passed");

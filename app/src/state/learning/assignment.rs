@@ -123,7 +123,7 @@ impl ActiveAssignment {
     }
 
     /// Does one frame's work: grades the run if it appears to meet the goal. Returns whether the assignment was passed in this
-    /// call, and whether more work remains. `has_survived` says that the program has already passed the grader's search.
+    /// call, and whether more work remains. If `has_survived` is true, the grader skips its search, which already passed.
     fn poll_assignment_grading(&mut self, playback: &Playback, has_survived: bool) -> (bool, bool) {
         if self.is_passed() || self.needs_student() || !self.definition.has_run_task() {
             return (false, false);

@@ -221,7 +221,7 @@ impl FailureSearch {
         self.max_tests().map(|tests| (tests - 1).saturating_mul(self.planner.runs_per_test).saturating_add(1))
     }
 
-    /// How much of the budget has been used without a failure, and the whole budget, in tests or in events.
+    /// Returns `(used, total)` in the budget's unit, tests or events, or `None` if the budget is unlimited.
     #[doc(hidden)]
     pub fn budget_used(&self) -> Option<(u64, u64)> {
         match self.budget {

@@ -10,7 +10,7 @@ use sim::trace::Trace;
 /// How many messages before a given one are examined to see whether they are still in flight.
 const MAX_EARLIER_MESSAGES: usize = 2_000;
 
-/// Selects the message with this index in the trace, for a command that runs at `at`, while it is in flight.
+/// Builds a selector for the trace's message `index`, to be used by a command at time `at` while the message is in flight.
 pub(super) fn selector(trace: &Trace, index: usize, at: Time) -> Option<MessageSelector> {
     let arrow = trace.story.arrows.get(index)?;
     let earlier = trace.story.arrows.range(index.saturating_sub(MAX_EARLIER_MESSAGES)..index);

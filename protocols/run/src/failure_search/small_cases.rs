@@ -321,7 +321,7 @@ impl SmallCases {
         Some((placement, run, lists.then_some(Listing { from, until, is_root: depth == 0 })))
     }
 
-    /// Records that a run has passed, and the faults that could follow it, or `None` if they could not be listed.
+    /// Records a passing run and the faults to try after its last one. The faults are `None` if they were not enumerated.
     pub fn record(&mut self, placement: &Placement, next_faults: Option<Vec<Fault>>) {
         let case = &mut self.0[placement.case];
         case.levels[placement.depth].finished += 1;

@@ -78,7 +78,7 @@ fn perform(page: &Page, action: Action) -> Result<()> {
     }
 }
 
-/// Types a new comment before each action. Each round makes every action once, in an order that its seed determines.
+/// Types a new comment before each action. Each round performs every action once, in a seeded random order.
 fn newest_text_survives_navigation(env: &TestEnvironment<'_>) -> Result<()> {
     use Action::{BackAndForward, Reload, RestartStep, Run, Test, VisitPreviousStep};
     let page = env.open_app(EmulatedScreen::DESKTOP, "lesson=causal-broadcast.2")?;
