@@ -311,10 +311,13 @@ fn lost_write<'a>(
     is_lost_write_guarantee(lab, violated.id).then(|| losses.find_map(identify)).flatten()
 }
 
-/// Keeps only the values among `subjects`, if there are any, because an entry's number changes with whatever came before it.
+/// Keeps only the values among `subjects` or, if there are none, the actors. The number of an entry or a probe changes with
+/// whatever came before it.
 fn identifying(mut subjects: Vec<Subject>) -> Vec<Subject> {
     if subjects.iter().any(|it| matches!(it, Subject::Text(_))) {
         subjects.retain(|it| matches!(it, Subject::Text(_)));
+    } else if subjects.iter().any(|it| matches!(it, Subject::Actor(_))) {
+        subjects.retain(|it| matches!(it, Subject::Actor(_)));
     }
     subjects
 }
