@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-/// The web app's files, in one flat folder. A file `x` may have a Brotli-compressed copy `x.br`. That copy alone is enough, as in
+/// The web app's files, in one folder, with the manual in a subfolder. A file `x` may have a Brotli-compressed copy `x.br`. That copy alone is enough, as in
 /// an installed package.
 #[derive(Clone, Debug)]
 pub struct StaticFiles(PathBuf);
@@ -78,8 +78,8 @@ impl AcceptedEncodings {
 
 /// The minimum size in bytes at which a file is worth compressing.
 const MIN_COMPRESSIBLE_BYTES: usize = 1_000;
-/// The maximum number of cached gzip files. The web app has fewer files than this.
-const MAX_CACHED_FILES: usize = 64;
+/// The maximum number of cached gzip files. The web app and its manual have fewer files than this.
+const MAX_CACHED_FILES: usize = 128;
 
 /// A cache entry: the file's name and content hash, and its gzipped bytes.
 type GzipCacheEntry = ((String, u64), Arc<[u8]>);
@@ -103,7 +103,7 @@ impl GzipCache {
             return Some((compressed.into(), Some("br")));
         }
         let compressible_extensions =
-            [".js", ".wasm", ".html", ".svg", ".json", ".webmanifest", ".md", ".txt"];
+            [".js", ".css", ".wasm", ".html", ".svg", ".json", ".webmanifest", ".md", ".txt"];
         if !accepted.accepts_gzip || !compressible_extensions.iter().any(|ending| name.ends_with(ending)) {
             return Some((files.read(name)?.into(), None));
         }

@@ -277,6 +277,11 @@ fn build_response(
             false,
         ));
     }
+    // The manual's relative links need the slash.
+    if *path == "/manual" {
+        let header_lines = "Location: manual/\r\n".to_owned();
+        return Ok(Response { status: "301 Moved Permanently", header_lines, body: Some(Arc::default()) });
+    }
     let found = file_name_for_path(path).and_then(|name| {
         Some((name, gzip_cache.read_in_smallest_encoding(&site.files, name, request.accepted_encodings)?))
     });
@@ -287,13 +292,19 @@ fn build_response(
     Ok(Response::file_or_not_modified(request, name, encoded, is_immutable))
 }
 
-/// The file name for a URL path. The files are in one flat folder, so names with a separator or a leading dot are rejected, and
-/// nothing needs to be decoded.
+/// The file for a URL path. Only the manual has subfolders. Names with a leading dot or an unusual character are rejected, so
+/// nothing needs to be decoded and no path leaves the web app's folder.
 fn file_name_for_path(path: &str) -> Option<&str> {
-    let name = path.strip_prefix('/')?;
-    let name = if name.is_empty() { "index.html" } else { name };
-    let plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
-    (!name.starts_with('.') && name.chars().all(plain)).then_some(name)
+    let is_plain = |name: &str| {
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
+        !name.is_empty() && !name.starts_with('.') && name.chars().all(is_allowed)
+    };
+    match path.strip_prefix('/')? {
+        "" => Some("index.html"),
+        "manual/" => Some("manual/index.html"),
+        name if name.starts_with("manual/") => name.split('/').all(is_plain).then_some(name),
+        name => is_plain(name).then_some(name),
+    }
 }
 
 /// The media type of a file by its name.
@@ -301,6 +312,8 @@ fn media_type(name: &str) -> &'static str {
     match name.rsplit_once('.').map(|(_, extension)| extension) {
         Some("html") => "text/html; charset=utf-8",
         Some("js") => "text/javascript; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("woff2") => "font/woff2",
         Some("wasm") => "application/wasm",
         Some("svg") => "image/svg+xml",
         Some("webmanifest") => "application/manifest+json",
@@ -376,6 +389,28 @@ mod tests {
         assert!(wasm.ends_with("plain"));
         let head = site.ask("HEAD / HTTP/1.1\r\n\r\n");
         assert!(head.contains("Content-Length: 7") && head.ends_with("\r\n\r\n"), "{head}");
+    }
+
+    #[test]
+    fn only_the_manual_has_subfolders() {
+        let site = Website::new();
+        for file in ["manual/index.html", "manual/css/a.css", "manual/.hidden", "other/a.css"] {
+            let path = site.base.join("dist").join(file);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, file).unwrap();
+        }
+        assert!(site.get("/manual", "").contains("\r\nLocation: manual/\r\n"));
+        assert!(site.get("/manual/", "").ends_with("manual/index.html"));
+        assert!(site.get("/manual/css/a.css", "").contains("text/css"));
+        for target in [
+            "/other/a.css",
+            "/manual/.hidden",
+            "/manual/../../secret.txt",
+            "/manual//css/a.css",
+            "/manual/css",
+        ] {
+            assert!(site.get(target, "").starts_with("HTTP/1.1 404"), "{target}");
+        }
     }
 
     #[test]
