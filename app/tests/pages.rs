@@ -12,11 +12,12 @@ use std::process::{Command, Stdio};
 
 use crate::support::{Folder, say_if};
 
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 const PROGRAM: &str = env!("CARGO_BIN_EXE_potholes");
 
 /// Reads a documentation page by its path in the workspace.
 fn page(path: &str) -> String {
-    std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)).unwrap()
+    std::fs::read_to_string(Path::new(ROOT).join(path)).unwrap()
 }
 
 /// A page's fenced code blocks, each with the label after its opening fence.
@@ -165,6 +166,77 @@ fn for_teachers() {
     assert!(follow(&page, &folder) >= 2);
 }
 
+/// The commands of a page's `console` block, which need files that the page does not give.
+fn console_commands(page: &str) -> Vec<String> {
+    let (_, text) = blocks(page).into_iter().find(|(info, _)| *info == "console").unwrap();
+    text.lines().map(str::to_owned).collect()
+}
+
+#[testkit::needs("python3")]
+#[test]
+fn for_those_who_grade_a_class() {
+    let (page, folder) = (page("web/manual/grading.md"), Folder::new());
+    let roster = "Student,ID,SIS Login ID,Section,Week 1: Timeouts and retries (8)\nPoints Possible,,,,10\nAda,1,s1,A,\n";
+    std::fs::write(folder.file("roster.csv"), roster).unwrap();
+    let [write, link, grade] = &console_commands(&page)[..] else { panic!("the example has changed") };
+    let submit = "mkdir submission && potholes run homework/01-retries.md --save submission/ada_1_5_run.txt && \
+                  python3 -m zipfile -c submissions.zip submission/*";
+    for line in [write, link, submit, grade] {
+        type_in(line, &folder.0);
+    }
+    assert!(std::fs::read_to_string(folder.file("grades.csv")).unwrap().contains("Timeouts and retries"));
+
+    let (_, autograder) = blocks(&page).into_iter().find(|(info, _)| *info == "bash").unwrap();
+    let upload = "mkdir source results && ln -s \"$(command -v potholes)\" source && cp homework/01-retries.md source/homework.md";
+    let script = format!("{upload}\n{}", autograder.replace("cd /autograder", ""));
+    let done = shell(&script, &folder.0).output().unwrap();
+    assert!(done.status.success(), "{done:?}");
+}
+
+#[testkit::needs(deep, ptrace, "go")]
+#[test]
+fn for_students_of_mit_6_5840() {
+    let folder = Folder::new();
+    let course = format!(
+        "mkdir 6.5840 && cd {ROOT}/tests/programs/go-raft && CGO_ENABLED=0 go run ./course {} always-truncate",
+        folder.file("6.5840")
+    );
+    assert!(shell(&course, &folder.0).status().unwrap().success());
+    let run = |line: &String| shell(&line.replace("~/", ""), &folder.0).output().unwrap();
+    let results = Vec::from_iter(commands(&page("web/manual/mit-6.5840.md")).iter().map(run));
+    assert_eq!(Vec::from_iter(results.iter().map(|it| it.status.code())), [0, 1, 2].map(Some), "{results:?}");
+    assert!(String::from_utf8_lossy(&results[2].stderr).contains("there is no display"), "{results:?}");
+}
+
+#[testkit::needs(deep, ptrace)]
+#[test]
+fn for_those_who_test_a_library() {
+    let folder = Folder::new();
+    let [line] = &commands(&page("web/manual/libraries.md"))[..] else { panic!("the example has changed") };
+    let done = shell(line, Path::new(ROOT)).env("BUILD", &folder.0).output().unwrap();
+    assert!(
+        done.status.code() == Some(1) && String::from_utf8_lossy(&done.stdout).contains("Lost"),
+        "{done:?}"
+    );
+}
+
+/// A page that gains its first command must be added to a test.
+#[test]
+fn every_page_with_commands_is_followed() {
+    let here = "index workbench command-line practice first-node python algorithms course lectures lessons assignments grading \
+                maelstrom mit-6.5840 libraries histories";
+    // By `cli_external` and `own_lab`.
+    let elsewhere = "programs rust-lab";
+    let followed = Vec::from_iter(here.split(' ').chain(elsewhere.split(' ')));
+    for file in std::fs::read_dir(format!("{ROOT}/web/manual")).unwrap() {
+        let file = file.unwrap().file_name().into_string().unwrap();
+        let Some(name) = file.strip_suffix(".md") else { continue };
+        let text = page(&format!("web/manual/{file}"));
+        let has_commands = blocks(&text).iter().any(|(info, _)| ["sh", "bash", "console"].contains(info));
+        assert_eq!(has_commands, followed.contains(&name), "{file}");
+    }
+}
+
 /// The reference pages are the program's own help. `UPDATE=1` rewrites them.
 #[test]
 fn the_reference_is_up_to_date() {
@@ -192,14 +264,14 @@ fn the_reference_is_up_to_date() {
         (
             "labs",
             format!(
-                "# Labs and settings\n\nThis page is generated from `potholes lab ID`.\n{}",
+                "# Labs and settings\n\nThis page is generated from `potholes lab ID`. The manual's search leaves it out, so use your browser's Find.\n{}",
                 String::from_iter(labs)
             ),
         ),
     ] {
         let path = format!("web/manual/{name}.md");
         if std::env::var_os("UPDATE").is_some() {
-            std::fs::write(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(&path), &text).unwrap();
+            std::fs::write(Path::new(ROOT).join(&path), &text).unwrap();
         }
         assert!(
             text.matches("\n## ").count() > 10 && page(&path) == text,
@@ -214,7 +286,7 @@ fn the_reference_in_the_window_is_the_manuals() {
     for name in ["python", "rhai"] {
         let (text, copy) = (page(&format!("web/manual/{name}.md")), format!("app/reference/{name}.txt"));
         if std::env::var_os("UPDATE").is_some() {
-            std::fs::write(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(&copy), &text).unwrap();
+            std::fs::write(Path::new(ROOT).join(&copy), &text).unwrap();
         }
         assert!(page(&copy) == text, "{copy} is out of date; rerun with UPDATE=1");
     }

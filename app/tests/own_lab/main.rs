@@ -46,6 +46,8 @@ fn main() -> ExitCode {
     let filters: Vec<String> = std::env::args().skip(1).filter(|arg| !arg.starts_with('-')).collect();
     let tests = [
         ("own_lab::commands", commands as fn(&Path)),
+        #[cfg(all(unix, not(target_os = "macos")))]
+        ("own_lab::commands_of_the_guide", commands_of_the_guide),
         ("own_lab::links_and_run_files", links_and_run_files),
         ("own_lab::lessons_and_grading", lessons_and_grading),
         ("own_lab::added_pothole", added_pothole),
@@ -95,6 +97,29 @@ fn commands(folder: &Path) {
     run(folder, &["replay", "broken.txt"], 1);
     let report = run(folder, &["run", "backup", "--for", "2s", "--at", "1s partition n1 | n2"], 1);
     assert!(report.contains("a bug in the lab “backup”") && !report.contains("bug in Potholes"), "{report}");
+}
+
+/// There is no display, so a command that would open the window passes if it reports that.
+#[cfg(all(unix, not(target_os = "macos")))]
+fn commands_of_the_guide(folder: &Path) {
+    std::fs::create_dir_all(folder.join("src")).unwrap();
+    std::fs::write(folder.join("src/stale-read.md"), LESSON).unwrap();
+    let guide = concat!(env!("CARGO_MANIFEST_DIR"), "/../web/manual/rust-lab.md");
+    let guide = std::fs::read_to_string(guide).unwrap();
+    let run = |arguments: &str| {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("unset DISPLAY WAYLAND_DISPLAY WAYLAND_SOCKET; \"$0\" {arguments}")]);
+        let shell = shell.arg(std::env::current_exe().unwrap()).env(ROLE, "program").current_dir(folder);
+        let output = shell.output().unwrap();
+        let code = output.status.code().unwrap();
+        assert!(
+            code != 2 || String::from_utf8_lossy(&output.stderr).contains("there is no display"),
+            "{output:?}"
+        );
+        code
+    };
+    let codes = Vec::from_iter(guide.lines().filter_map(|line| line.strip_prefix("cargo run -- ")).map(run));
+    assert_eq!(codes, [2, 0, 1, 1, 1, 0, 0, 2, 2]);
 }
 
 fn links_and_run_files(folder: &Path) {
