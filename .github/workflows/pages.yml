@@ -32,7 +32,6 @@ jobs:
       - run: cargo web build --lessons --url "$URL"
         env:
           URL: ${{ steps.pages.outputs.base_url }}
-      - run: cargo install mdbook --version 0.5.2 --locked && mdbook build web/manual
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: web/dist

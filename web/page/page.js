@@ -481,6 +481,8 @@
   // The error is reported where the promise is awaited.
   compiled?.catch(() => {});
   if (compiled && startsWithReading()) download = fetchRest('default');
+  // A new visitor can read the first lesson's first step during the download.
+  root.toggleAttribute('data-first-visit', !startsWithReading());
 
   async function start() {
     if (!compiled) { show('no-wasm'); return; }

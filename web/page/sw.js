@@ -59,6 +59,8 @@ async function source(request) {
 self.addEventListener('fetch', (event) => {
   const { request } = event;
   if (request.method !== 'GET' || !request.url.startsWith(self.registration.scope)) return;
+  // The manual is not cached, and the app's page could not stand in for it.
+  if (request.url.startsWith(`${self.registration.scope}manual/`)) return;
   if (request.mode === 'navigate') event.respondWith(page(request));
   else if (isSource(request.url)) event.respondWith(source(request));
   else event.respondWith((async () => (await caches.match(request, { cacheName: CACHE })) ?? fetch(request))());

@@ -181,4 +181,4 @@ pub(super) fn save_run(
 /// The hint that a report prints instead of a link when the nodes run an external program. A link would be too long if it
 /// included the program's output, and useless if it did not.
 pub(super) const OPEN_EXTERNAL_RUN_HINT: &str =
-    "Open:    Add --save FILE, then run `potholes FILE`. Add --bin there to try other faults.";
+    "Open:    `potholes FILE` opens the file that --save FILE writes. Add --bin there to try other faults.";

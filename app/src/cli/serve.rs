@@ -16,17 +16,12 @@ use server::{GeneratedResponse, PageRequest, ResponseGenerator, Server, StaticFi
 use super::submissions::SubmissionCollector;
 use super::terminal::Console;
 use super::{CliError, EXIT_OK, link_previews, run_spec};
-use crate::files::local_lessons;
+use crate::files::{local_lessons, web_app};
 use crate::state::learning::user_lessons::UserLessonContent;
 use crate::state::links::link_params::percent_encode;
 use crate::widgets::qr::{self, QUIET_ZONE_MODULES};
 use args::ServeArgs;
 
-/// The location of an installed web app, relative to the executable's folder.
-const INSTALLED_WEB_APP_FOLDER: &str = "../share/potholes/page";
-/// Folders that may contain the web app: its build output in the workspace, and a copy shipped beside the executable. Each is
-/// tried relative to the working directory and to the executable's folder.
-const WEB_APP_FOLDERS: [&str; 2] = ["web/dist", "page"];
 /// How often the server checks for Ctrl-C.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The HTML tag that tells the web app that this server accepts assignment submissions, followed by the closing `</head>` tag.
@@ -184,19 +179,13 @@ fn find_web_app(requested_folder: Option<&Path>) -> Result<StaticFiles, CliError
         };
         return files.has_index_html().then_some(files).ok_or_else(none);
     }
-    let program = std::env::current_exe().and_then(std::fs::canonicalize).ok();
-    let beside = program.as_deref().and_then(Path::parent);
-    let installed = beside.map(|folder| folder.join(INSTALLED_WEB_APP_FOLDER));
-    let places = [Some(Path::new("")), beside].into_iter().flatten();
-    let copied = places.flat_map(|place| WEB_APP_FOLDERS.map(|folder| place.join(folder)));
-    installed
+    web_app::candidate_folders()
         .into_iter()
-        .chain(copied)
         .map(StaticFiles::in_folder)
         .find(StaticFiles::has_index_html)
         .ok_or_else(|| {
             CliError::Other(
-            "the web app is not installed. It is included in the Debian package and the release archive. \
+            "the web app is not installed. It is included in the wheel, the Debian package and the archive. \
              You can also build it with `cargo web build` in the source folder and pass --folder web/dist"
                 .to_owned(),
         )

@@ -8,6 +8,7 @@
 //! | `export` | pictures and logs of a run |
 //! | `saving` | any file that the user saves or downloads |
 //! | `persistence` | the state that is kept between visits |
+//! | `web_app` | the web app and the manual that come with the program |
 
 pub(crate) mod dropped;
 pub(crate) mod export;
@@ -16,6 +17,7 @@ pub(crate) mod hosted;
 pub(crate) mod local_lessons;
 pub(crate) mod persistence;
 mod saving;
+pub(crate) mod web_app;
 
 pub use saving::{PlatformCapabilities, download_folder, platform_capabilities, save_user_file};
 

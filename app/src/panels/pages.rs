@@ -3,11 +3,14 @@
 mod terms;
 
 use eframe::egui::Key::{ArrowDown, ArrowUp, PageDown, PageUp};
-use eframe::egui::{FocusDirection, Frame, Grid, Id, Margin, Modal, Modifiers, ScrollArea, Ui, vec2};
+use eframe::egui::{
+    FocusDirection, Frame, Grid, Id, Margin, Modal, Modifiers, OpenUrl, ScrollArea, Ui, vec2,
+};
 
 use super::{assignment, consistency_models, figures, submission};
 use crate::action::{AppPage, AppStateBackupAction, UiAction};
 use crate::command::{Command as Key, CommandCategory};
+use crate::files::web_app;
 use crate::icons::Icon;
 use crate::state::State;
 use crate::state::storage::saved_state::{Preferences, ThemeChoice};
@@ -64,6 +67,7 @@ pub fn show_current_modal_page(
                 AppPage::Glossary => pages.glossary.show(ui, state.lab()),
                 AppPage::Settings => {
                     show_session_recovery_options(ui, state, actions);
+                    show_manual_link(ui);
                     show_preferences(ui, &mut preferences);
                 }
                 AppPage::Figures => pages.figures.show(ui, state, actions),
@@ -155,6 +159,22 @@ fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<U
         }
     });
     ui.add_space(spacing::STANDARD_GAP);
+}
+
+fn show_manual_link(ui: &mut Ui) {
+    match web_app::manual_url() {
+        Some(url) if widgets::text_link(ui, "Read the manual").clicked() => {
+            ui.ctx().open_url(OpenUrl::new_tab(url))
+        }
+        Some(_) => {}
+        None => {
+            ui.label(theme::muted_text(
+                ui,
+                "This build has no manual. Read it in web/manual in Potholes' source, or install a package.",
+            ));
+        }
+    }
+    ui.add_space(spacing::TIGHT_GAP);
 }
 
 const THEME_CHOICES: &[(ThemeChoice, &str)] =

@@ -2,11 +2,13 @@
 
 use eframe::egui::text::LayoutJob;
 use eframe::egui::{
-    Align, Layout, Popup, Response, RichText, ScrollArea, TextStyle, TextWrapMode, Ui, WidgetText, vec2,
+    Align, Layout, OpenUrl, Popup, Response, RichText, ScrollArea, TextStyle, TextWrapMode, Ui, WidgetText,
+    vec2,
 };
 
 use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
 use crate::command::Command as Key;
+use crate::files::web_app;
 use crate::icons::{self, Icon};
 use crate::state::State;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
@@ -173,6 +175,7 @@ pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<UiAction>) {
             for key in MENU_COMMANDS {
                 show_menu_entry(ui, *key, actions);
             }
+            show_manual_entry(ui);
         });
     });
 }
@@ -284,7 +287,8 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
     Popup::menu(&picker).show(|ui| {
         show_scrollable_menu(ui, &picker, |ui| {
             let row = theme::control_height(ui) + ui.spacing().item_spacing.y;
-            let rows = ((max_menu_height(ui, &picker) / row) as usize).saturating_sub(1).max(1);
+            // A column may also hold "About this lab" and "Manual".
+            let rows = ((max_menu_height(ui, &picker) / row) as usize).saturating_sub(2).max(1);
             let columns = MENU_COMMANDS.len().div_ceil(rows);
             // The labs go on the left and the commands on the right, or below the labs in a narrow window.
             let left = bar_width - (MENU_COLUMN_WIDTH + MENU_COLUMN_GAP) * columns as f32 - MENU_MARGIN;
@@ -296,6 +300,7 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
                 ui.separator();
                 show_about_entry(ui, actions);
                 MENU_COMMANDS.iter().for_each(|key| show_menu_entry(ui, *key, actions));
+                show_manual_entry(ui);
                 return;
             }
             ui.horizontal_top(|ui| {
@@ -315,7 +320,10 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
                         if index == 0 {
                             show_about_entry(ui, actions);
                         }
-                        part.iter().for_each(|key| show_menu_entry(ui, *key, actions))
+                        part.iter().for_each(|key| show_menu_entry(ui, *key, actions));
+                        if index == columns - 1 {
+                            show_manual_entry(ui);
+                        }
                     });
                 }
             });
@@ -330,6 +338,15 @@ pub(super) const DESCRIBE_LAB: [UiAction; 2] =
 fn show_about_entry(ui: &mut Ui, actions: &mut Vec<UiAction>) {
     if ui.button("About this lab").clicked() {
         actions.extend(DESCRIBE_LAB);
+        ui.close();
+    }
+}
+
+fn show_manual_entry(ui: &mut Ui) {
+    if let Some(url) = web_app::manual_url()
+        && ui.button("Manual").clicked()
+    {
+        ui.ctx().open_url(OpenUrl::new_tab(url));
         ui.close();
     }
 }

@@ -12,7 +12,7 @@ use crate::optimise::{self, WasmOpt};
 use crate::split::{self, Modules};
 use crate::toolchain::{self, HostMachine, Toolchain, WASM_TARGET};
 use crate::workspace::Workspace;
-use crate::{deferred_text, function_order, sources};
+use crate::{deferred_text, function_order, manual, sources};
 
 /// Selects between an optimised build for publishing and a fast build for development.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,6 +69,7 @@ pub fn build_web_app(
         }
         BuildProfile::Development => dist::replace_dist_folder_contents(&workspace.dist_dir, &files, None)?,
     };
+    manual::build_manual(workspace)?;
     println!("{}", dist::format_size_table(&sizes));
     println!("built web/dist in {:.0} s", began.elapsed().as_secs_f64());
     if build_profile == BuildProfile::Release { dist::check_first_load_size(&sizes) } else { Ok(()) }

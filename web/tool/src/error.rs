@@ -46,6 +46,9 @@ pub enum Error {
     /// The module could not be split into the first load and the rest.
     #[error("cannot split the WebAssembly module: {0}")]
     SplitFailed(String),
+    /// mdBook could not build the manual.
+    #[error("cannot build the manual: {0}")]
+    ManualFailed(String),
     /// The files needed for the first screen exceed the download size limit.
     #[error("the bundle is {brotli} bytes after brotli compression, which exceeds the limit of {limit}")]
     BundleTooLarge {

@@ -1,6 +1,7 @@
 //! `cargo web`: builds, serves, tests and screenshots the web app, and packages it with the desktop app.
 //!
-//! - [`build`] compiles, binds, optimises and splits the module ([`toolchain`], [`optimise`], [`split`]), and writes the page ([`dist`]).
+//! - [`build`] compiles, binds, optimises and splits the module ([`toolchain`], [`optimise`], [`split`]), and writes the page ([`dist`])
+//!   and the [`manual`].
 //! - [`server`] serves it locally.
 //! - [`browser`] drives it in Chromium with real mouse, touch and key events, and [`scenarios`] holds the tests.
 //! - [`package`] builds the installable packages.
@@ -14,6 +15,7 @@ mod deferred_text;
 mod dist;
 mod error;
 mod function_order;
+mod manual;
 mod optimise;
 mod package;
 mod scenarios;
@@ -43,7 +45,7 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum WebCommand {
-    /// Build the web app into web/dist and print its size. Fails if the bundle is too large
+    /// Build the web app and the manual into web/dist, and print the app's size. Fails if the bundle is too large
     Build(BuildArguments),
     /// Serve the web app on localhost
     Serve {
@@ -74,7 +76,7 @@ enum WebCommand {
     },
     /// Take a screenshot of the web app in web/dist
     Shot(screenshot::ScreenshotArguments),
-    /// Package the desktop app and the web app as a Debian package and a Linux archive
+    /// Package the desktop app and the web app as a Python wheel, an archive and, on Linux, a Debian package
     Package(package::PackageArguments),
 }
 
@@ -181,6 +183,8 @@ mod tests {
     use super::*;
 
     const PAGES: [&str; 2] = [include_str!("../../../README.md"), include_str!("../../README.md")];
+    const MANUAL_PAGES: [&str; 2] =
+        [include_str!("../../manual/index.md"), include_str!("../../manual/lectures.md")];
 
     #[test]
     fn the_pages_name_the_port() {
@@ -199,7 +203,7 @@ mod tests {
     #[test]
     fn the_pages_name_commands_that_there_are() {
         let mut count = 0;
-        for rest in PAGES.iter().flat_map(|page| page.split("cargo web ").skip(1)) {
+        for rest in PAGES.iter().chain(&MANUAL_PAGES).flat_map(|page| page.split("cargo web ").skip(1)) {
             let line = rest.split(['`', '#', '\n']).next().unwrap_or_default();
             let words = std::iter::once("cargo web").chain(line.split_whitespace());
             if let Err(wrong) = Arguments::try_parse_from(words) {

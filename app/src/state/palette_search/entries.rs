@@ -34,7 +34,9 @@ const fn command_synonyms(key: Key) -> &'static str {
         Key::CreateAssignment => "make an assignment, homework, exercise, teacher, classroom",
         Key::ShowGlossary => "glossary, dictionary, definitions, terminology",
         Key::ToggleTheme => "dark mode, light mode, theme",
-        Key::ShowPreferences => "keyboard shortcuts, hotkeys, preferences, text size, font size, help",
+        Key::ShowPreferences => {
+            "keyboard shortcuts, hotkeys, preferences, text size, font size, help, manual, documentation"
+        }
         Key::ShowWelcomeScreen => "start over",
         _ => "",
     }

@@ -143,7 +143,7 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 /// Runs axe-core, whose code is `axe`, and fails with its findings.
-fn audit(page: &Page, axe: &str, what: &str) -> Result<()> {
+pub fn audit(page: &Page, axe: &str, what: &str) -> Result<()> {
     const FINDINGS: &str = "axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], preload: false })\
         .then((result) => result.violations.map((it) => `${it.id}: ${it.nodes[0].html}`))";
     page.eval_js(&format!("{axe}; true"))?;
@@ -151,7 +151,8 @@ fn audit(page: &Page, axe: &str, what: &str) -> Result<()> {
     ensure(findings == json!([]), || format!("{what}: {findings}"))
 }
 
-fn passes_audit(env: &TestEnvironment<'_>) -> Result<()> {
+/// Returns the code of axe-core, which is downloaded on first use.
+pub fn load_axe(env: &TestEnvironment<'_>) -> Result<String> {
     let folder = env.workspace.target_dir.join("axe");
     let script = folder.join("node_modules/axe-core/axe.min.js");
     if !script.is_file() {
@@ -159,7 +160,11 @@ fn passes_audit(env: &TestEnvironment<'_>) -> Result<()> {
         npm.and_then(|npm| install_npm_package(&npm, AXE_PACKAGE, &folder))
             .map_err(Error::BrowserTestFailed)?;
     }
-    let axe = fs::read_to_string(&script).map_err(Error::for_file_operation("reading", &script))?;
+    fs::read_to_string(&script).map_err(Error::for_file_operation("reading", &script))
+}
+
+fn passes_audit(env: &TestEnvironment<'_>) -> Result<()> {
+    let axe = load_axe(env)?;
     let audit_when_shown = |page: &Page, selector: &str, what: &str| {
         page.wait_until(
             &format!("Boolean(document.querySelector({}))", json!(selector)),
@@ -180,7 +185,7 @@ fn passes_audit(env: &TestEnvironment<'_>) -> Result<()> {
         audit_when_shown(&page, "#mirror [aria-label=Crash]", "a lab")?;
     }
 
-    let pages = folder.join("pages");
+    let pages = env.workspace.target_dir.join("axe/pages");
     fs::create_dir_all(&pages).map_err(Error::for_file_operation("making", &pages))?;
     build::write_lesson_pages(env.workspace, "test", &pages, "", &["quorum-overlap"])?;
     fs::write(pages.join("icon.svg"), include_bytes!("../../../page/icon.svg"))

@@ -1,4 +1,4 @@
-//! Completes two lessons by performing their steps through the UI.
+//! Completes lessons by performing their steps through the UI.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::browser::page::Page;
 use crate::dist::DEFERRED_WASM_FILE;
 use crate::error::Result;
 
-pub const SCENARIOS: [BrowserTestScenario; 2] = [
+pub const SCENARIOS: [BrowserTestScenario; 3] = [
     BrowserTestScenario {
         name: "lost-write",
         description: "the first lesson is finished by doing its steps, from the first screen, without the other labs",
@@ -23,6 +23,12 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
         description: "a lesson from the home page is finished by doing its steps, with the keyboard where there is a key",
         chromium_flags: &[],
         run: completes_partitioned_leader_lesson,
+    },
+    BrowserTestScenario {
+        name: "real-bug",
+        description: "a lesson plays a real library's failure, its story and its fix from recordings",
+        chromium_flags: &[],
+        run: plays_recorded_library,
     },
 ];
 
@@ -155,4 +161,17 @@ fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> 
     )?;
     let verdict = page.app_state()?["verdict"]["guarantee"].clone();
     ensure(verdict == json!("linearizable"), || format!("the verdict is about {verdict}"))
+}
+
+fn plays_recorded_library(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "lesson=real-yrs.1")?;
+    raise_playback_speed(&page)?;
+    let answers = ["Only 1 and 2", "When update 2 arrived and was applied", "When update 2 arrives"];
+    for (step, answer) in (0..).zip(answers) {
+        if step == 1 {
+            page.wait_until_app_state_satisfies("s.verdict.holds === false")?;
+        }
+        complete_lesson_step(env, &page, step, &[LearnerAction::ChooseAnswer(answer)], false)?;
+    }
+    page.find_element("Your program").map(drop)
 }

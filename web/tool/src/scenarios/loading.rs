@@ -4,12 +4,13 @@ use std::time::Duration;
 
 use serde_json::json;
 
+use super::faulty_host::{DownloadBehaviour, FaultyStaticHost};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
 use crate::browser::page::UI_RESPONSE_TIMEOUT;
 use crate::error::{Error, Result};
 
-pub const SCENARIOS: [BrowserTestScenario; 6] = [
+pub const SCENARIOS: [BrowserTestScenario; 7] = [
     BrowserTestScenario {
         name: "loads",
         description: "the page loads, its progress goes away, the program draws",
@@ -21,6 +22,12 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
         description: "the first screen needs few bytes, few requests and little memory",
         chromium_flags: &[],
         run: first_load_fits_resource_budget,
+    },
+    BrowserTestScenario {
+        name: "while-loading",
+        description: "a new visitor reads the first lesson's first step during the download, and one with a link does not",
+        chromium_flags: &[],
+        run: shows_first_step_while_loading,
     },
     BrowserTestScenario {
         name: "themes",
@@ -152,6 +159,27 @@ fn first_load_fits_resource_budget(env: &TestEnvironment<'_>) -> Result<()> {
         by_the_clock.as_f64().unwrap_or(f64::NAN)
     );
     cost.check_within_budget()
+}
+
+fn shows_first_step_while_loading(env: &TestEnvironment<'_>) -> Result<()> {
+    const SHOWN_TEXTS: &str = "[...document.querySelectorAll('#first-step :is(h2, p)')].filter((it) => it.checkVisibility()).map((it) => it.textContent)";
+    let host = FaultyStaticHost::start_for_file(env, crate::dist::WASM_FILE, DownloadBehaviour::Stall)?;
+    let open = |screen, link: &str, name: &str| {
+        let page = env.open_blank_page(screen)?;
+        page.navigate_to(&format!("{}{link}", host.server.url()))?;
+        env.save_screenshot(&page, name)?;
+        page.eval_js(SHOWN_TEXTS).map(|texts| (page, texts))
+    };
+    let (_, texts) = open(EmulatedScreen::DESKTOP, "#lesson=leader-nobody-hears.1", "link")?;
+    ensure(texts == json!([]), || format!("a link shows {texts}"))?;
+    open(EmulatedScreen { prefers_dark: true, ..EmulatedScreen::PHONE }, "", "phone")?;
+    let (page, texts) = open(EmulatedScreen { prefers_dark: false, ..EmulatedScreen::DESKTOP }, "", "desk")?;
+    ensure(texts.as_array().map(Vec::len) == Some(3), || format!("a first visit shows {texts}"))?;
+    host.set_behaviour(DownloadBehaviour::ServeNormally);
+    page.wait_until_app_started()?;
+    let is_same =
+        format!("{texts}.every((text) => document.getElementById('mirror').innerHTML.includes(text))");
+    page.wait_until(&is_same, UI_RESPONSE_TIMEOUT, "the app to show the same words").map(drop)
 }
 
 fn follows_system_theme(env: &TestEnvironment<'_>) -> Result<()> {

@@ -15,6 +15,7 @@ mod faulty_host;
 mod headless_runs;
 mod lessons;
 mod loading;
+mod manual;
 mod offline;
 mod own_protocol;
 mod sharing;
@@ -46,7 +47,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 16] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 17] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -55,6 +56,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 16] = [
     &analysis_tools::SCENARIOS,
     &lessons::SCENARIOS,
     &accessibility::SCENARIOS,
+    &manual::SCENARIOS,
     &classroom::SCENARIOS,
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,

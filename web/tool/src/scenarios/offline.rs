@@ -160,7 +160,7 @@ fn copy_app_as_new_version(
         fs::read_dir(env.dist_dir()).map_err(Error::for_file_operation("reading", env.dist_dir()))?;
     for entry in entries.flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
-        if name.ends_with(".br") {
+        if name.ends_with(".br") || entry.path().is_dir() {
             continue;
         }
         let mut bytes =
