@@ -5,7 +5,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use ar::{Builder, Header};
 use md5::{Digest, Md5};
 
-use super::executable::Executable;
+use super::executable::LinuxRequirements;
 use super::tree::{FileTree, gzip};
 use super::{PACKAGE_VERSION, archive, to_hex};
 use crate::error::{Error, Result};
@@ -45,7 +45,12 @@ pub fn add_changelog(
 
 /// Returns the bytes of a `.deb` package that installs `tree`, whose paths are relative to `/`. `unix_time` is the modification
 /// time of every entry.
-pub fn build_deb(tree: &FileTree, program: &Executable, maintainer: &str, unix_time: u64) -> Result<Vec<u8>> {
+pub fn build_deb(
+    tree: &FileTree,
+    program: &LinuxRequirements,
+    maintainer: &str,
+    unix_time: u64,
+) -> Result<Vec<u8>> {
     let mut about = FileTree::default();
     about.add("control", format_debian_control_file(tree, program, maintainer).into_bytes());
     let sums = tree.files().map(|(path, file)| format!("{}  {path}\n", to_hex(&Md5::digest(&file.bytes))));
@@ -67,7 +72,7 @@ pub fn build_deb(tree: &FileTree, program: &Executable, maintainer: &str, unix_t
         .map_err(|error| Error::InvalidInvocation(format!("cannot create the Debian package: {error}")))
 }
 
-fn format_debian_control_file(tree: &FileTree, program: &Executable, maintainer: &str) -> String {
+fn format_debian_control_file(tree: &FileTree, program: &LinuxRequirements, maintainer: &str) -> String {
     let bytes: usize = tree.files().map(|(_, file)| file.bytes.len()).sum();
     format!(
         "Package: potholes\nVersion: {PACKAGE_VERSION}\nArchitecture: {}\nMaintainer: {maintainer}\nInstalled-Size: {}\n\

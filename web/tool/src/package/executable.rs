@@ -1,5 +1,6 @@
 //! The executable to package: builds it, gets its manual and shell completions, and detects its system requirements.
 
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,13 +21,29 @@ pub struct CpuArchitecture {
     pub debian_name: &'static str,
 }
 
-/// The `potholes` desktop executable that is being packaged, with the CPU architecture and glibc version that it needs.
-pub struct Executable {
-    path: PathBuf,
-    pub bytes: Vec<u8>,
+/// What an executable for Linux needs.
+#[derive(Clone, Copy)]
+pub struct LinuxRequirements {
     pub architecture: CpuArchitecture,
     /// The minimum glibc minor version: 34 means 2.34.
     pub min_glibc_minor_version: u32,
+}
+
+impl LinuxRequirements {
+    fn of(program: &[u8]) -> Option<Self> {
+        Some(Self {
+            architecture: elf_architecture(program)?,
+            min_glibc_minor_version: required_glibc_minor_version(program)?,
+        })
+    }
+}
+
+/// The `potholes` desktop executable that is being packaged.
+pub struct Executable {
+    path: PathBuf,
+    pub bytes: Vec<u8>,
+    /// `None` on other systems.
+    pub linux: Option<LinuxRequirements>,
 }
 
 impl Executable {
@@ -51,26 +68,35 @@ impl Executable {
             return Err(failed(status.to_string()));
         }
         let target = metadata["target_directory"].as_str().unwrap_or("target");
-        Self::read(&workspace.root.join(target).join("release").join("potholes"))
+        Self::read(&workspace.root.join(target).join("release").join(file_name()))
     }
 
-    /// Reads the executable at `path` and detects its CPU architecture and the glibc version that it needs.
+    /// Reads the executable at `path`, which must be for this system.
     pub fn read(path: &Path) -> Result<Self> {
         let path = path.canonicalize().map_err(Error::for_file_operation("finding", path))?;
         let bytes = fs::read(&path).map_err(Error::for_file_operation("reading", &path))?;
-        let (Some(architecture), Some(min_glibc_minor_version)) =
-            (elf_architecture(&bytes), required_glibc_minor_version(&bytes))
-        else {
+        let linux = LinuxRequirements::of(&bytes);
+        if cfg!(target_os = "linux") && linux.is_none() {
             let what =
-                "only executables for Linux with the GNU C library, on x86-64 or 64-bit Arm, can be packaged";
+                "on Linux, only executables for the GNU C library, on x86-64 or 64-bit Arm, can be packaged";
             return Err(Error::InvalidInvocation(format!("{}: {what}", path.display())));
-        };
-        Ok(Self { path, bytes, architecture, min_glibc_minor_version })
+        }
+        Ok(Self { path, bytes, linux })
+    }
+
+    /// The system that it runs on, as in the archive's name.
+    pub fn platform(&self) -> String {
+        format!("{OS}-{}", self.linux.map_or(ARCH, |linux| linux.architecture.name))
     }
 
     /// Returns the completion script for `shell`.
     pub fn completion_script(&self, shell: &str) -> Result<Vec<u8>> {
         self.run_capturing_stdout(&["completions", shell].map(OsString::from))
+    }
+
+    /// Returns the `potholes` module, which runs a Python node in CPython.
+    pub fn python_module(&self) -> Result<Vec<u8>> {
+        self.run_capturing_stdout(&["--python-module".into()])
     }
 
     /// Returns the name and contents of each manual page, using `scratch_dir` for temporary files.
@@ -92,6 +118,11 @@ impl Executable {
         let output = output.map_err(|error| failed(error.to_string()))?;
         if output.status.success() { Ok(output.stdout) } else { Err(failed(output.status.to_string())) }
     }
+}
+
+/// The executable's file name on this system.
+pub fn file_name() -> String {
+    format!("potholes{EXE_SUFFIX}")
 }
 
 /// Reads the architecture from the header of a 64-bit little-endian ELF file.
@@ -126,17 +157,12 @@ fn required_glibc_minor_version(program: &[u8]) -> Option<u32> {
 pub mod tests {
     use super::*;
 
-    /// A fake executable for other tests.
-    pub fn program() -> Executable {
+    /// The requirements of a fake executable, for other tests.
+    pub fn program() -> LinuxRequirements {
         let mut bytes = b"\x7fELF\x02\x01".to_vec();
         bytes.resize(18, 0);
         bytes.extend(b"\x3e\0..GLIBC_2.2.5\0GLIBC_2.34\0GLIBC_2.4\0");
-        Executable {
-            path: PathBuf::new(),
-            architecture: elf_architecture(&bytes).unwrap(),
-            min_glibc_minor_version: required_glibc_minor_version(&bytes).unwrap(),
-            bytes,
-        }
+        LinuxRequirements::of(&bytes).unwrap()
     }
 
     #[test]

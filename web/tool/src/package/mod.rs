@@ -1,16 +1,17 @@
-//! `cargo web package`: packages the desktop app with the web app, as a Debian package and as a generic Linux archive.
+//! `cargo web package`: packages the desktop app with the web app, as an archive, a Python wheel and a Debian package.
 //!
-//! Both contain the same files in `bin` and `share`, laid out as in `/usr` and `~/.local` ([`tree`]). The build is reproducible:
+//! All contain the same files in `bin` and `share`, laid out as in `/usr` and `~/.local` ([`tree`]). The build is reproducible:
 //! the same commit, compiler and directory give the same bytes, regardless of when or by whom it is run.
 //!
 //! | file | purpose |
 //! |-|-|
-//! | `program` | builds the executable, and gets its manual and its system requirements |
+//! | `executable` | builds the executable, and gets its manual and its system requirements |
 //! | `commit` | identifies the commit |
 //! | `third_party_notices` | lists third-party code and its licences |
 //! | `tree` | lays out the installed files |
 //! | `archive` | writes a tree as `.tar.gz` |
 //! | `debian` | writes a tree as `.deb` |
+//! | `wheel` | has maturin write a tree as `.whl` |
 
 mod archive;
 mod commit;
@@ -18,6 +19,7 @@ mod debian;
 mod executable;
 mod third_party_notices;
 mod tree;
+mod wheel;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,7 +28,8 @@ use sha2::{Digest, Sha256};
 
 use crate::build::{self, BuildProfile};
 use crate::error::{Error, Result};
-use crate::workspace::Workspace;
+use crate::manual;
+use crate::workspace::{Workspace, find_on_path};
 use commit::GitCommit;
 use executable::Executable;
 use tree::FileTree;
@@ -40,7 +43,7 @@ pub struct PackageArguments {
     /// Use the existing build in web/dist without rebuilding
     #[arg(long)]
     no_build: bool,
-    /// Package this executable instead of building one
+    /// Package this executable instead of building one. This leaves out the wheel
     #[arg(long, value_name = "FILE")]
     program: Option<PathBuf>,
     /// The package's maintainer [default: the author of the current commit]
@@ -51,11 +54,11 @@ pub struct PackageArguments {
     output: Option<PathBuf>,
 }
 
-/// Writes the Debian package, the portable `.tar.gz` archive and their checksums. It first builds the web app and the desktop
+/// Writes the packages for this system, and their checksums. It first builds the web app and the desktop
 /// executable, unless `arguments` says to use existing builds.
 ///
 /// # Errors
-/// Fails if a build or a write fails, or if the executable is not for Linux.
+/// Fails if a build or a write fails, or if the executable is not for this system.
 pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Result<()> {
     let commit = GitCommit::head_of_checkout(&workspace.root);
     let maintainer = arguments.maintainer.clone().or_else(|| commit.as_ref().map(|it| it.author.clone()));
@@ -67,7 +70,8 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
     if !arguments.no_build {
         build::build_web_app(workspace, BuildProfile::Release, "", None)?;
     }
-    let page = collect_brotli_files(&workspace.dist_dir)?;
+    let mut page = collect_brotli_files(&workspace.dist_dir)?;
+    add_folder(&mut page, &workspace.dist_dir, manual::FOLDER)?;
     let metadata = third_party_notices::cargo_metadata(&workspace.root)?;
     let program = match &arguments.program {
         Some(file) => Executable::read(file)?,
@@ -81,28 +85,27 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
         third_party_notices: &credits,
     };
     let seconds = commit::package_timestamp(commit.as_ref());
-    let name = format!("potholes-{PACKAGE_VERSION}-linux-{}", program.architecture.name);
-    let mut installed = tree::collect_debian_package_files(&parts)?;
-    debian::add_changelog(
-        &mut installed,
-        commit.as_ref().map(|it| it.revision_label.as_str()),
-        &maintainer,
-        seconds,
-    )?;
-    let packages = [
-        (
-            format!("potholes_{PACKAGE_VERSION}_{}.deb", program.architecture.debian_name),
-            debian::build_deb(&installed, &program, &maintainer, seconds)?,
+    let name = format!("potholes-{PACKAGE_VERSION}-{}", program.platform());
+    let portable = tree::collect_portable_archive_files(&parts)?;
+    let mut packages =
+        vec![(format!("{name}.tar.gz"), archive::pack_tar_gz(&portable, &format!("{name}/"), seconds)?)];
+    if let Some(linux) = &program.linux {
+        let mut installed = tree::collect_debian_package_files(&parts)?;
+        let revision = commit.as_ref().map(|it| it.revision_label.as_str());
+        debian::add_changelog(&mut installed, revision, &maintainer, seconds)?;
+        let name = format!("potholes_{PACKAGE_VERSION}_{}.deb", linux.architecture.debian_name);
+        packages.push((name, debian::build_deb(&installed, linux, &maintainer, seconds)?));
+    }
+    match (find_on_path(&["maturin"]), &arguments.program) {
+        (Some(maturin), None) => {
+            let data = tree::collect_wheel_data(&parts)?;
+            packages.push(wheel::build_wheel(&maturin, workspace, &data, commit.as_ref(), seconds)?);
+        }
+        (None, None) => eprintln!(
+            "The wheel is left out, because it needs maturin. Install that with `pip install maturin`."
         ),
-        (
-            format!("{name}.tar.gz"),
-            archive::pack_tar_gz(
-                &tree::collect_portable_archive_files(&parts)?,
-                &format!("{name}/"),
-                seconds,
-            )?,
-        ),
-    ];
+        (_, Some(_)) => {}
+    }
     let folder = arguments.output.clone().unwrap_or_else(|| workspace.root.join("target/packages"));
     fs::create_dir_all(&folder).map_err(Error::for_file_operation("making", &folder))?;
     let mut sums = String::new();
@@ -143,6 +146,20 @@ fn collect_brotli_files(dist: &Path) -> Result<FileTree> {
         return Err(Error::InvalidInvocation(why.to_owned()));
     }
     Ok(page)
+}
+
+/// Adds every file under `root/folder`, by its path from `root`.
+fn add_folder(tree: &mut FileTree, root: &Path, folder: &str) -> Result<()> {
+    let path = root.join(folder);
+    for entry in fs::read_dir(&path).map_err(Error::for_file_operation("reading", &path))?.flatten() {
+        let (name, path) = (format!("{folder}/{}", entry.file_name().to_string_lossy()), entry.path());
+        if path.is_dir() {
+            add_folder(tree, root, &name)?;
+        } else {
+            tree.add(&name, fs::read(&path).map_err(Error::for_file_operation("reading", &path))?);
+        }
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Generates the third-party notices: each library in the app with its licence, and the licence texts.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::env;
+
 use std::fs;
 use std::path::Path;
 
@@ -16,13 +16,13 @@ const LICENCE_FILE_PREFIXES: [&str; 6] = ["licen", "copying", "copyright", "noti
 const ELLE_NOTICE: &str = "\nIts tables of consistency models and anomalies are adapted from Elle (github.com/jepsen-io/elle), copyright \
     Jepsen, LLC, under EPL-2.0. Their source is in protocols/check/src/isolation/lattice of the Potholes repository.\n";
 
-/// Returns the output of `cargo metadata` for this machine's Linux target.
+/// Returns the output of `cargo metadata` for this machine's target.
 pub fn cargo_metadata(root: &Path) -> Result<Value> {
     let failed = |how: String| Error::SubprocessFailed { program: "cargo metadata".to_owned(), how };
-    let host = format!("{}-unknown-linux-gnu", env::consts::ARCH);
+
     let output = workspace::cargo_command()
         .current_dir(root)
-        .args(["metadata", "--format-version", "1", "--filter-platform", &host])
+        .args(["metadata", "--format-version", "1", "--filter-platform", "host-tuple"])
         .output()
         .map_err(|error| failed(error.to_string()))?;
     if !output.status.success() {

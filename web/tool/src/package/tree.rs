@@ -7,7 +7,7 @@ use std::io::Write;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-use super::executable::Executable;
+use super::executable::{self, Executable};
 use crate::error::{Error, Result};
 use crate::workspace::Workspace;
 
@@ -48,7 +48,7 @@ impl FileTree {
     }
 }
 
-/// The build outputs and source files from which the Debian package and the portable archive are assembled.
+/// The build outputs and source files from which the packages are assembled.
 pub struct PackageInputs<'a> {
     pub workspace: &'a Workspace,
     pub executable: &'a Executable,
@@ -59,24 +59,34 @@ pub struct PackageInputs<'a> {
 
 /// The files of the Debian package, under `usr`.
 pub fn collect_debian_package_files(inputs: &PackageInputs<'_>) -> Result<FileTree> {
-    common_package_files(inputs, "share/zsh/vendor-completions").map(|tree| tree.with_path_prefix("usr"))
+    let mut tree = shared_files(inputs, "share/zsh/vendor-completions")?;
+    tree.add_executable("bin/potholes", inputs.executable.bytes.clone());
+    Ok(tree.with_path_prefix("usr"))
 }
 
 /// Returns the files for the portable archive, which runs from whatever folder it is unpacked in.
 pub fn collect_portable_archive_files(inputs: &PackageInputs<'_>) -> Result<FileTree> {
-    let mut tree = common_package_files(inputs, "share/zsh/site-functions")?;
+    let mut tree = shared_files(inputs, "share/zsh/site-functions")?;
+    tree.add_executable(&format!("bin/{}", executable::file_name()), inputs.executable.bytes.clone());
     tree.add("README", include_bytes!("README").to_vec());
     Ok(tree)
 }
 
-fn common_package_files(inputs: &PackageInputs<'_>, zsh_completions_dir: &str) -> Result<FileTree> {
+/// Returns the wheel's data folder. pip installs `data` in the environment's root, and `purelib` among its modules.
+pub fn collect_wheel_data(inputs: &PackageInputs<'_>) -> Result<FileTree> {
+    let mut tree = shared_files(inputs, "share/zsh/site-functions")?.with_path_prefix("data");
+    tree.add("purelib/potholes.py", inputs.executable.python_module()?);
+    Ok(tree)
+}
+
+/// The files in `share`.
+fn shared_files(inputs: &PackageInputs<'_>, zsh_completions_dir: &str) -> Result<FileTree> {
     let PackageInputs { workspace, executable, web_files, third_party_notices } = inputs;
     let source = |path: &str| {
         let path = workspace.root.join(path);
         fs::read(&path).map_err(Error::for_file_operation("reading", &path))
     };
     let mut tree = FileTree::default();
-    tree.add_executable("bin/potholes", executable.bytes.clone());
     for (name, file) in web_files.files() {
         // `potholes serve` looks for the web app here.
         tree.add(&format!("share/potholes/page/{name}"), file.bytes.clone());
