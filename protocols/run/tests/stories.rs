@@ -1,6 +1,5 @@
 //! Checks what stories claim, by rerunning with code that shares nothing with the investigation.
 
-use rayon::prelude::*;
 use run::report::RunExecution;
 use run::story::{DEFAULT_BUDGET, Harm, Story, StoryBuilder};
 use run::{Run, RunReport, execute_run};
@@ -156,33 +155,38 @@ fn scrambling_a_labs_wording_changes_neither_the_events_nor_the_blame() {
         let conditions = story.conditions.clone().map(|it| (it.commands, it.settings));
         (steps, story.mechanism.clone(), conditions, story.fix.clone().map(|fix| fix.set))
     };
-    let is_reworded = |(line, run): &(String, Run)| {
+    let mut reworded = 0;
+    for (line, run) in pothole_runs(13) {
         let [plain, scrambled] = [None, Some(scramble)].map(|rewording| {
-            let (harm, card) = (harm_of(run).unwrap(), RuleCard::parse(run.lab().card()).unwrap());
-            let mut builder = StoryBuilder::with_rewording(run, harm, card, DEFAULT_BUDGET, rewording);
+            let (harm, card) = (harm_of(&run).unwrap(), RuleCard::parse(run.lab().card()).unwrap());
+            let mut builder = StoryBuilder::with_rewording(&run, harm, card, DEFAULT_BUDGET, rewording);
             while !builder.advance(u64::MAX) {}
             builder.story().clone()
         });
         assert_eq!(findings(&plain), findings(&scrambled), "{line}");
-        plain.steps != scrambled.steps
-    };
-    let reworded = pothole_runs(13).into_par_iter().with_max_len(1).filter(is_reworded).count();
+        reworded += usize::from(plain.steps != scrambled.steps);
+    }
     assert!(reworded > 8, "the scrambled sentences must reach the stories");
 }
 
 #[test]
 fn reruns_confirm_the_story_of_every_pothole() {
-    let check = |(line, run): (String, Run)| {
+    let mut wrong = Vec::new();
+    for (line, run) in pothole_runs(20) {
         let (story, pothole) = (tell(&run), line.split([' ', '=']).nth(1).unwrap());
         let card = RuleCard::parse(run.lab().card()).unwrap();
         let rule = story.mechanism.as_ref().filter(|it| it.step.is_some()).and_then(|it| card.rule(&it.rule));
         let is_right = rule.is_some_and(|rule| rule.is_changed_by_pothole(pothole));
         let rule = if is_right { Ok(()) } else { Err(format!("it names {:?}", story.mechanism)) };
-        let result =
-            check_conditions(&story, true).and(check_blame(&story)).and(check_form(&story)).and(rule);
-        result.err().map(|it| format!("{line}: {it}"))
-    };
-    let wrong: Vec<String> = pothole_runs(20).into_par_iter().with_max_len(1).filter_map(check).collect();
+        wrong.extend(
+            check_conditions(&story, true)
+                .and(check_blame(&story))
+                .and(check_form(&story))
+                .and(rule)
+                .err()
+                .map(|it| format!("{line}: {it}")),
+        );
+    }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
@@ -451,4 +455,14 @@ fn a_crash_that_an_algorithm_does_not_assume_is_no_bug_in_potholes() {
          at 730ms crash n1; at 731ms restart n1",
     );
     assert!(story.cause.contains("outside the algorithm's assumptions"), "{story:#?}");
+}
+
+#[test]
+fn a_question_gets_no_full_stop() {
+    let mut run = parse("potholes 1\nlab yours\nfor 1s\n");
+    run.parameters.set_code(Some(ProgramSource::new(
+        "class Node:\n    def request(self, r):\n        while True: pass\n",
+    )));
+    let story = tell(&run);
+    assert!(story.cause.ends_with("infinite loop?") && !says(&story, "?."), "{story:#?}");
 }

@@ -141,7 +141,7 @@ impl Conclusion<'_> {
             .filter(|_| !self.failure.has_proof());
         cause.extend(
             rest.filter(|_| self.failure.runs_program())
-                .map(|rest| format!(" {}.", rest.trim_end_matches('.'))),
+                .map(|rest| format!(" {}", super::steps::with_full_stop(rest))),
         );
         let is_setting = self.remedy.is_some_and(|remedy| remedy.change.pothole.is_none());
         let has_entry = is_setting && card.pothole_explanation(&self.misfire.entry).is_some();

@@ -136,7 +136,12 @@ pub(super) fn polish(roster: &Roster, clause: &str) -> String {
         _ => word.to_owned(),
     };
     let words: Vec<String> = clause.trim_end_matches('.').split(' ').map(shorten).collect();
-    capitalized(&roster.label_ids_with_actor_kinds(&words.join(" "))) + "."
+    with_full_stop(&capitalized(&roster.label_ids_with_actor_kinds(&words.join(" "))))
+}
+
+/// Ends `text` with a full stop, unless it is a question.
+pub(super) fn with_full_stop(text: &str) -> String {
+    format!("{}{}", text.trim_end_matches('.'), if text.ends_with('?') { "" } else { "." })
 }
 
 /// The requests of `failure` that `minimal` keeps.
