@@ -32,10 +32,19 @@ pub fn truncate_with_ellipsis(text: &str, max_chars: usize) -> String {
 
 /// Names the anomaly that violates a checked guarantee, such as `Fractured read`.
 pub(crate) fn violation_name(result: &check::check::GuaranteeResult) -> String {
+    if is_read_of_unwritten_value(result) {
+        return "Read of unwritten value".to_owned();
+    }
     let basic = result.evidence.as_ref().and_then(|proof| run::guarantees::basic_anomaly(&proof.sentence));
     let usual =
         || run::guarantees::describe_standard_guarantee(result.guarantee.name()).violation_name.into_owned();
     basic.map_or_else(usual, str::to_owned)
+}
+
+/// It takes two reads to go back in time, so a single read violates monotonic reads only if nobody wrote its value.
+pub(crate) fn is_read_of_unwritten_value(result: &check::check::GuaranteeResult) -> bool {
+    result.guarantee == check::names::Guarantee::MonotonicReads
+        && result.evidence.as_ref().is_some_and(|proof| proof.operations.len() == 1)
 }
 
 /// Splits `text` into its `https://` addresses and the text between them.

@@ -255,6 +255,13 @@ fn format_report(
     if attempts == 0 {
         return "Inconclusive: the search ended before it could try any runs.".to_owned();
     }
+    if is_withdrawn(base_run, goal) {
+        return format!(
+            "These settings do not offer {}, so the search does not count its violations.\n\
+             To see one, script a fault with `potholes run --at`.",
+            goal.title(lab)
+        );
+    }
     let verdict = match goal {
         _ if interrupted => "No violation was found before the search was interrupted.".to_owned(),
         SearchGoal::AnyViolation => "No violation was found.".to_owned(),
@@ -268,6 +275,13 @@ fn format_report(
     potholes_to_enable_table(base_run, goal)
         .append_to(&mut lines, "To see a violation, enable one of these potholes (planted bugs)");
     lines.join("\n")
+}
+
+/// Whether the goal is a guarantee that the lab offers by default, but not with the run's settings.
+fn is_withdrawn(run: &Run, goal: SearchGoal) -> bool {
+    let (lab, id) = (run.lab(), goal.guarantee_id(run.lab()));
+    let is_offered = |run: &Run| lab.claims(&run.parameters).iter().any(|claim| claim.guarantee == id);
+    is_offered(&Run::new(lab)) && !is_offered(run)
 }
 
 /// Returns a table of the potholes (planted bugs) that could cause the violation being searched for, each with the `--set` option

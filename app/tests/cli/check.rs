@@ -171,3 +171,13 @@ fn a_runs_violation_is_found_in_its_history_in_all_three_formats() {
         }
     }
 }
+
+#[test]
+fn a_value_that_nobody_wrote_is_not_called_a_lost_write() {
+    let folder = Folder::new();
+    let history = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
+                   {:process 1, :type :invoke, :f :read}\n{:process 1, :type :ok, :f :read, :value 7}\n";
+    std::fs::write(folder.file("history.edn"), history).unwrap();
+    let said = say(&["check", &folder.file("history.edn")]);
+    assert!(said.out.starts_with("Violation: Read of unwritten value\n"), "{}", said.out);
+}

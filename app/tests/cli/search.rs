@@ -83,3 +83,11 @@ fn a_search_without_a_violation_reports_its_effort() {
         assert!(said.err.contains(told), "{}", said.err);
     }
 }
+
+#[test]
+fn a_guarantee_that_the_settings_do_not_offer_is_not_said_to_hold() {
+    let search =
+        |acks| say(&["break", "log", "--set", acks, "--guarantee", "durability", "--budget", "10k"]).out;
+    assert!(search("acks=1").starts_with("These settings do not offer Durability"));
+    assert!(search("acks=all").starts_with("No violation of Durability"));
+}

@@ -1,6 +1,6 @@
 //! Formats the checker's verdicts and proofs for `potholes check` and `potholes node`.
 
-use crate::text_format::violation_name;
+use crate::text_format::{is_read_of_unwritten_value, violation_name};
 use ::check::check::{Counterexample, CounterexampleOperation, GuaranteeResult};
 use ::check::names::Guarantee;
 use ::run::guarantees;
@@ -25,7 +25,10 @@ pub(in crate::cli) fn guarantee_title(claim: &GuaranteeResult) -> String {
 pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
     let violated = || claims.iter().filter(|claim| claim.holds == Some(false));
     let find = |guarantee| violated().find(|claim| claim.guarantee == guarantee);
-    if let Some(mut claim) = violated().next_back() {
+    // A value that nobody wrote violates every model, but is neither lost nor stale.
+    if let Some(mut claim) =
+        violated().find(|claim| is_read_of_unwritten_value(claim)).or_else(|| violated().next_back())
+    {
         // A reader that goes back in time also sees writes out of order, although no write was reordered.
         if matches!(claim.guarantee, Guarantee::MonotonicWrites | Guarantee::WritesFollowReads) {
             claim = find(Guarantee::MonotonicReads).unwrap_or(claim);
