@@ -591,6 +591,7 @@ def _main(arguments: list[str]) -> None:
     _add_builtins(sys.modules[__name__])
     source = Path(arguments[0]).read_bytes()
     _expects_topology = b'"topology"' in source or b"'topology'" in source
+    sys.path.insert(0, str(Path(arguments[0]).resolve().parent))
     program = runpy.run_path(arguments[0], run_name="node")
     if "Node" not in program:
         sys.exit(f"{arguments[0]} has no class Node")
