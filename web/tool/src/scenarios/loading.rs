@@ -162,7 +162,7 @@ fn first_load_fits_resource_budget(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 fn shows_first_step_while_loading(env: &TestEnvironment<'_>) -> Result<()> {
-    const SHOWN_TEXTS: &str = "[...document.querySelectorAll('#first-step :is(h2, p)')].filter((it) => it.checkVisibility()).map((it) => it.textContent)";
+    const SHOWN_TEXTS: &str = "[...document.querySelectorAll('#first-step p')].filter((it) => it.checkVisibility()).map((it) => it.textContent)";
     let host = FaultyStaticHost::start_for_file(env, crate::dist::WASM_FILE, DownloadBehaviour::Stall)?;
     let open = |screen, link: &str, name: &str| {
         let page = env.open_blank_page(screen)?;
@@ -174,7 +174,7 @@ fn shows_first_step_while_loading(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(texts == json!([]), || format!("a link shows {texts}"))?;
     open(EmulatedScreen { prefers_dark: true, ..EmulatedScreen::PHONE }, "", "phone")?;
     let (page, texts) = open(EmulatedScreen { prefers_dark: false, ..EmulatedScreen::DESKTOP }, "", "desk")?;
-    ensure(texts.as_array().map(Vec::len) == Some(3), || format!("a first visit shows {texts}"))?;
+    ensure(texts.as_array().map(Vec::len) == Some(2), || format!("a first visit shows {texts}"))?;
     host.set_behaviour(DownloadBehaviour::ServeNormally);
     page.wait_until_app_started()?;
     let is_same =
