@@ -7,7 +7,7 @@ use serde_json::json;
 use super::accessibility::{audit, load_axe};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{LOAD_TIMEOUT, UI_RESPONSE_TIMEOUT};
+use crate::browser::page::{LOAD_TIMEOUT, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::error::{Error, Result};
 use crate::manual::FOLDER;
 
@@ -43,12 +43,11 @@ const BROKEN_LINKS: &str = "(async () => {
 })()";
 
 fn opens_and_searches(env: &TestEnvironment<'_>) -> Result<()> {
-    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
+    let page = super::window::open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.eval_js(
         "window.open = (url) => { window.opened = new URL(url, location).href; return null; }; true",
     )?;
-    page.click_on("Lessons")?;
-    page.click_on("Shortcuts and preferences")?;
+    page.press_key("?", SHIFT_MODIFIER)?;
     page.click_on("Read the manual")?;
     let url = page.wait_until("window.opened", UI_RESPONSE_TIMEOUT, "the manual to open")?;
     page.navigate_to(url.as_str().unwrap_or_default())?;
