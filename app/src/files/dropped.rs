@@ -31,9 +31,17 @@ thread_local! {
 }
 
 /// Opens the browser's file picker, because a phone cannot drop files. [`take_dropped_files`] returns the chosen file later.
-/// Returns `None` if the page cannot show a picker.
+/// Returns false if there is no picker, as on the desktop.
+#[cfg_attr(not(target_arch = "wasm32"), expect(unused_variables, reason = "only a browser has a picker"))]
+pub(crate) fn try_open_file_picker(context: &Context) -> bool {
+    #[cfg(target_arch = "wasm32")]
+    return open_file_picker(context).is_some();
+    #[cfg(not(target_arch = "wasm32"))]
+    false
+}
+
 #[cfg(target_arch = "wasm32")]
-pub(crate) fn open_file_picker(context: &Context) -> Option<()> {
+fn open_file_picker(context: &Context) -> Option<()> {
     use wasm_bindgen::JsCast;
     const INPUT_ID: &str = "file-picker";
     let document = web_sys::window()?.document()?;

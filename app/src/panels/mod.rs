@@ -48,6 +48,7 @@ pub mod loading;
 mod notes;
 pub mod pages;
 mod practice;
+mod progress_file;
 mod recap;
 pub mod rules;
 pub mod run_summary;

@@ -68,6 +68,8 @@ pub fn show_current_modal_page(
                 AppPage::Settings => {
                     show_session_recovery_options(ui, state, actions);
                     show_manual_link(ui);
+                    super::progress_file::show_links(ui, state, actions);
+                    ui.add_space(spacing::TIGHT_GAP);
                     show_preferences(ui, &mut preferences);
                 }
                 AppPage::Figures => pages.figures.show(ui, state, actions),
@@ -174,7 +176,6 @@ fn show_manual_link(ui: &mut Ui) {
             ));
         }
     }
-    ui.add_space(spacing::TIGHT_GAP);
 }
 
 const THEME_CHOICES: &[(ThemeChoice, &str)] =

@@ -198,7 +198,7 @@ fn show_menu_entry(ui: &mut Ui, key: Key, actions: &mut Vec<UiAction>) {
     // Only a browser has a file picker. Its entry goes above “Export”.
     #[cfg(target_arch = "wasm32")]
     if key == Key::Export && ui.button("Open a file…").clicked() {
-        if crate::files::dropped::open_file_picker(ui.ctx()).is_none() {
+        if !crate::files::dropped::try_open_file_picker(ui.ctx()) {
             actions.push(UiAction::Say(
                 "This browser has no file picker. Drop the file on the window instead".to_owned(),
             ));

@@ -85,11 +85,14 @@ impl State {
     }
 
     /// Opens a file that was dropped on the window or named on the command line: a lesson, an assignment, a program, a run, a
-    /// link or a history.
+    /// link, a history or a progress file.
     pub fn open_file(&mut self, name: &str, bytes: &[u8]) {
-        if let Ok(text) = lessons::text_decoding::decode_text_file(bytes)
-            && CourseFileKind::detect(name, &text).is_some()
-        {
+        let decoded = lessons::text_decoding::decode_text_file(bytes);
+        let (is_text, text) = (decoded.is_ok(), decoded.unwrap_or_default());
+        if self.try_load_progress_file(name, &text) {
+            return;
+        }
+        if is_text && CourseFileKind::detect(name, &text).is_some() {
             return match UserLessonContent::parse(name, &text) {
                 Ok(Some(own)) => self.open_user_lesson_content(own),
                 Ok(None) => self.toasts.show_message(format!(
@@ -99,12 +102,7 @@ impl State {
             };
         }
         // Longer files can only be histories.
-        let text = if bytes.len() <= 2 * run::link::MAX_LINK_CHARS {
-            lessons::text_decoding::decode_text_file(bytes).ok()
-        } else {
-            None
-        };
-        let text = text.unwrap_or_default();
+        let text = if bytes.len() <= 2 * run::link::MAX_LINK_CHARS { text } else { String::new() };
         let is_run = run::text_format::has_run_header(&text);
         let opened = if [".py", ".rhai"].iter().any(|ending| name.to_lowercase().ends_with(ending)) && !is_run
         {

@@ -6,7 +6,7 @@ use super::thumbnail::{ThumbnailCache, ThumbnailSubject};
 use super::tile::{self, LessonProgressMark, ThumbnailTile, TileGrid};
 use super::{show_section_heading, show_tile_groups};
 use crate::action::{AppPage, UiAction};
-use crate::panels::loading;
+use crate::panels::{loading, progress_file};
 use crate::state::State;
 use crate::state::learning::practice::{Problem, problems};
 
@@ -50,6 +50,7 @@ pub(super) fn show(
         format!("{solved} of {} solved", problems().len())
     };
     let top = show_section_heading(ui, "Practice", &note);
+    progress_file::show_links(ui, state, actions);
     loading::check_downloaded_or_show_status(ui, "the problems");
     let mut topics: Vec<(&str, Vec<&Problem>)> = Vec::new();
     for problem in problems() {

@@ -80,7 +80,7 @@ impl SavedState {
         self.progress.get(&progress_key(problem))?.done.iter().filter_map(|score| score.parse().ok()).min()
     }
 
-    pub(super) fn record_win(&mut self, problem: &Assignment, score: usize) {
+    pub(in crate::state) fn record_win(&mut self, problem: &Assignment, score: usize) {
         let progress = self.progress.entry(progress_key(problem)).or_default();
         progress.finished = true;
         progress.done.insert(score.to_string());

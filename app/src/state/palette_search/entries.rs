@@ -35,7 +35,7 @@ const fn command_synonyms(key: Key) -> &'static str {
         Key::ShowGlossary => "glossary, dictionary, definitions, terminology",
         Key::ToggleTheme => "dark mode, light mode, theme",
         Key::ShowPreferences => {
-            "keyboard shortcuts, hotkeys, preferences, text size, font size, help, manual, documentation"
+            "keyboard shortcuts, hotkeys, preferences, text size, font size, help, manual, documentation, save progress, load progress"
         }
         Key::ShowWelcomeScreen => "start over",
         _ => "",

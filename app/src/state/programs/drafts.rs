@@ -15,7 +15,8 @@ use crate::action::SidePanelTab;
 use crate::state::State;
 use crate::state::learning::challenge::step_exercise_id;
 use crate::state::learning::lesson::ActiveLesson;
-use crate::state::storage::saved_state::SavedUserProgram;
+use crate::state::storage::saved_state::{SavedState, SavedUserProgram};
+use sim::ordered::SortedMap;
 
 /// The largest program file that can be opened, in bytes. No larger program fits in a run.
 const MAX_PROGRAM_FILE_BYTES: usize = sim::code::MAX_PROGRAM_BYTES;
@@ -23,6 +24,10 @@ const MAX_PROGRAM_FILE_BYTES: usize = sim::code::MAX_PROGRAM_BYTES;
 const MAX_DRAFT_BACKUPS: u32 = 4;
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
 const DRAFT_BACKUP_THRESHOLD_BYTES: usize = 100;
+
+/// The keys in [`SavedState::programs`] of drafts and of their backups start with these.
+const DRAFT_KEY_PREFIX: &str = "draft of ";
+const BACKUP_KEY_PREFIX: &str = "backup ";
 
 /// The number of earlier versions that a draft is known to descend from.
 const MAX_DRAFT_ANCESTORS: usize = 64;
@@ -41,11 +46,11 @@ fn is_mostly_rewritten(old: &str, new: &str) -> bool {
 pub(super) fn step_draft_key(lesson: &str, step: &str, edition: Language) -> String {
     let suffix =
         if edition == Language::Python && editions::has_editions(lesson) { " in Python" } else { "" };
-    format!("draft of {}{suffix}", step_exercise_id(lesson, step))
+    format!("{DRAFT_KEY_PREFIX}{}{suffix}", step_exercise_id(lesson, step))
 }
 
 fn backup_key(draft_key: &str, slot: u32) -> String {
-    format!("backup {slot} of {draft_key}")
+    format!("{BACKUP_KEY_PREFIX}{slot} of {draft_key}")
 }
 
 /// The key of the [`program_digest`]s of the programs that were running while a draft was edited, newest first.
@@ -62,6 +67,45 @@ fn program_digest(text: &str) -> String {
     format!("{:x}", sim::digest::hash_of(text))
 }
 
+impl SavedState {
+    /// Keeps `old` in place of the draft's oldest backup, unless it is a backup already.
+    fn back_up_draft(&mut self, draft_key: &str, old: SavedUserProgram) {
+        let slots = || (0..MAX_DRAFT_BACKUPS).map(|slot| backup_key(draft_key, slot));
+        if slots().filter_map(|key| self.programs.get(&key)).any(|backup| backup.run == old.run) {
+            return;
+        }
+        if let Some(oldest) = slots().min_by_key(|key| self.programs.get(key).map(|backup| backup.edition)) {
+            self.programs.insert(oldest, old);
+        }
+    }
+
+    /// The programs that go with the learner to another device.
+    pub(in crate::state) fn programs_without_backups(&self) -> SortedMap<String, SavedUserProgram> {
+        let programs = self.programs.iter().filter(|(key, _)| !key.starts_with(BACKUP_KEY_PREFIX));
+        programs.map(|(key, program)| (key.clone(), program.clone())).collect()
+    }
+
+    /// Makes another device's programs the newest editions. Returns whether any replaced a draft, which is then backed up.
+    pub(in crate::state) fn adopt_programs(
+        &mut self,
+        programs: &SortedMap<String, SavedUserProgram>,
+    ) -> bool {
+        let mut has_replaced_draft = false;
+        for (key, theirs) in programs.iter().filter(|(key, _)| !key.starts_with(BACKUP_KEY_PREFIX)) {
+            let ours = self.programs.get(key).cloned().unwrap_or_default();
+            if ours.run == theirs.run {
+                continue;
+            }
+            self.store_program(key, theirs.run.clone());
+            if key.starts_with(DRAFT_KEY_PREFIX) && !ours.run.is_empty() {
+                self.back_up_draft(key, ours);
+                has_replaced_draft = true;
+            }
+        }
+        has_replaced_draft
+    }
+}
+
 impl State {
     /// The key under which the editor's text is saved.
     pub fn editor_draft_storage_key(&self) -> Option<String> {
@@ -72,10 +116,12 @@ impl State {
                 &open.current_step().id,
                 editions::language_of(open.lesson()),
             )),
-            (None, None) => {
-                Some(format!("draft of lab {} in {}", self.lab().about().id, self.program_language().name()))
-            }
-            _ => self.exercise_id().map(|exercise| format!("draft of {exercise}")),
+            (None, None) => Some(format!(
+                "{DRAFT_KEY_PREFIX}lab {} in {}",
+                self.lab().about().id,
+                self.program_language().name()
+            )),
+            _ => self.exercise_id().map(|exercise| format!("{DRAFT_KEY_PREFIX}{exercise}")),
         }
     }
 
@@ -111,11 +157,8 @@ impl State {
         let edition = saved.edition.saturating_add(1);
         let old = std::mem::replace(saved, SavedUserProgram { run: text.to_owned(), edition });
         let is_replaced = !is_continued && !old.run.is_empty() || is_mostly_rewritten(&old.run, text);
-        if is_replaced && !self.draft_backups().contains(&old.run.as_str()) {
-            let age = |key: &String| self.saved.programs.get(key).map(|backup| backup.edition);
-            if let Some(oldest) = (0..MAX_DRAFT_BACKUPS).map(|slot| backup_key(&key, slot)).min_by_key(age) {
-                self.saved.programs.insert(oldest, old);
-            }
+        if is_replaced {
+            self.saved.back_up_draft(&key, old);
         }
     }
 

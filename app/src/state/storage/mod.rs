@@ -2,6 +2,7 @@
 
 pub mod backup;
 pub mod deferred;
+pub(crate) mod progress_file;
 pub mod run_navigation;
 pub mod saved_state;
 pub(super) mod startup;

@@ -18,7 +18,7 @@ pub const STATE_BACKUP_STORAGE_KEY: &str = "potholes-unread";
 /// The storage key for the number of times in a row that the app has crashed on startup. `page.js` also writes this value.
 pub const STARTUP_CRASH_COUNT_KEY: &str = "potholes-stops";
 /// The maximum size of the saved state's JSON, in bytes. The app never writes a larger document, and refuses to load one.
-const MAX_SAVED_BYTES: usize = 4 << 20;
+pub(super) const MAX_SAVED_BYTES: usize = 4 << 20;
 
 /// The colour theme: a serialisable equivalent of [`ThemePreference`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

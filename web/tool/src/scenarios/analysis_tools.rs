@@ -254,7 +254,7 @@ fn search_finds_violation(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 /// A script that records the text of every download in `window.saved`.
-const JS_TO_CAPTURE_DOWNLOADS: &str = "window.saved = []; { const make = URL.createObjectURL; \
+pub const JS_TO_CAPTURE_DOWNLOADS: &str = "window.saved = []; { const make = URL.createObjectURL; \
     URL.createObjectURL = (blob) => { blob.text().then((text) => window.saved.push(text)); return make.call(URL, blob); }; } true";
 
 fn zooms_and_exports_diagram(env: &TestEnvironment<'_>) -> Result<()> {

@@ -7,11 +7,11 @@ use serde_json::json;
 use super::faulty_host::{DownloadBehaviour, FaultyStaticHost};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::Page;
+use crate::browser::page::{Page, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::dist::DEFERRED_WASM_FILE;
 use crate::error::Result;
 
-pub const SCENARIOS: [BrowserTestScenario; 3] = [
+pub const SCENARIOS: [BrowserTestScenario; 4] = [
     BrowserTestScenario {
         name: "lost-write",
         description: "the first lesson is finished by doing its steps, from the first screen, without the other labs",
@@ -29,6 +29,12 @@ pub const SCENARIOS: [BrowserTestScenario; 3] = [
         description: "a lesson plays a real library's failure, its story and its fix from recordings",
         chromium_flags: &[],
         run: plays_recorded_library,
+    },
+    BrowserTestScenario {
+        name: "progress-file",
+        description: "progress is saved to a file, and a new visitor who loads that file keeps it",
+        chromium_flags: &[],
+        run: carries_progress_in_a_file,
     },
 ];
 
@@ -174,4 +180,33 @@ fn plays_recorded_library(env: &TestEnvironment<'_>) -> Result<()> {
         complete_lesson_step(env, &page, step, &[LearnerAction::ChooseAnswer(answer)], false)?;
     }
     page.find_element("Your program").map(drop)
+}
+
+fn carries_progress_in_a_file(env: &TestEnvironment<'_>) -> Result<()> {
+    const HAS_PROGRESS: &str =
+        "Boolean(JSON.parse(localStorage.getItem('potholes'))?.progress['leader-nobody-hears']?.done.length)";
+    let page = env.open_app(EmulatedScreen::DESKTOP, "lesson=leader-nobody-hears.1")?;
+    raise_playback_speed(&page)?;
+    let partition = [LearnerAction::ClickCanvasElement("Node n1"), LearnerAction::PressKey("x")];
+    complete_lesson_step(env, &page, 0, &partition, false)?;
+    page.eval_js(super::analysis_tools::JS_TO_CAPTURE_DOWNLOADS)?;
+    page.press_key("?", SHIFT_MODIFIER)?;
+    page.click_on("Save progress to a file")?;
+    let file = page.wait_until("window.saved[0]", UI_RESPONSE_TIMEOUT, "the download")?;
+
+    let other = super::window::open_paused_lab(env, EmulatedScreen::DESKTOP)?;
+    ensure(other.eval_js(HAS_PROGRESS)? == false, || "a new visitor has progress".to_owned())?;
+    other.press_key("?", SHIFT_MODIFIER)?;
+    other.click_on("Load progress")?;
+    other.wait_until(
+        "Boolean(document.getElementById('file-picker'))",
+        UI_RESPONSE_TIMEOUT,
+        "the file picker",
+    )?;
+    other.eval_js(&format!(
+        "(() => {{ const chosen = new DataTransfer(), input = document.getElementById('file-picker'); \
+         chosen.items.add(new File([{file}], 'mine.json')); input.files = chosen.files; \
+         return input.dispatchEvent(new Event('change')) }})()"
+    ))?;
+    other.wait_until(HAS_PROGRESS, UI_RESPONSE_TIMEOUT, "the loaded progress to be saved").map(drop)
 }
