@@ -68,7 +68,10 @@ pub fn show_current_modal_page(
                 AppPage::Settings => {
                     show_session_recovery_options(ui, state, actions);
                     show_manual_link(ui);
-                    super::progress_file::show_links(ui, state, actions);
+                    // The dialog would hide the message that reports the result.
+                    if super::progress_file::show_links(ui, state, actions) {
+                        actions.push(UiAction::Open(None));
+                    }
                     ui.add_space(spacing::TIGHT_GAP);
                     show_preferences(ui, &mut preferences);
                 }

@@ -5,19 +5,22 @@ use eframe::egui::Ui;
 use crate::action::UiAction;
 use crate::state::State;
 use crate::state::storage::progress_file::FILE_NAME;
+use crate::theme::spacing;
 use crate::{files, widgets};
 
-pub(super) fn show_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    ui.horizontal_wrapped(|ui| {
-        if widgets::text_link(ui, "Save progress to a file").clicked() {
-            let (Ok(message) | Err(message)) =
-                files::save_user_file(FILE_NAME, &state.saved.to_progress_file());
-            actions.push(UiAction::Say(message));
-        }
-        if widgets::text_link(ui, "Load progress").clicked()
-            && !files::dropped::try_open_file_picker(ui.ctx())
-        {
-            actions.push(UiAction::Say(format!("Drop {FILE_NAME} on this window to load it")));
-        }
+/// Returns whether a link was clicked.
+pub(super) fn show_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> bool {
+    let links = ui.horizontal_wrapped(|ui| {
+        ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
+        ["Save progress to a file", "Load progress"].map(|label| widgets::text_link(ui, label).clicked())
     });
+    let [is_saving, is_loading] = links.inner;
+    if is_saving {
+        let (Ok(message) | Err(message)) = files::save_user_file(FILE_NAME, &state.saved.to_progress_file());
+        actions.push(UiAction::Say(message));
+    }
+    if is_loading && !files::dropped::try_open_file_picker(ui.ctx()) {
+        actions.push(UiAction::Say(format!("Drop {FILE_NAME} on this window to load it")));
+    }
+    is_saving || is_loading
 }

@@ -208,5 +208,6 @@ fn carries_progress_in_a_file(env: &TestEnvironment<'_>) -> Result<()> {
          chosen.items.add(new File([{file}], 'mine.json')); input.files = chosen.files; \
          return input.dispatchEvent(new Event('change')) }})()"
     ))?;
+    other.find_element("Loaded your lessons, scores and programs")?;
     other.wait_until(HAS_PROGRESS, UI_RESPONSE_TIMEOUT, "the loaded progress to be saved").map(drop)
 }
