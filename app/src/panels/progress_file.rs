@@ -3,10 +3,11 @@
 use eframe::egui::Ui;
 
 use crate::action::UiAction;
+use crate::files;
 use crate::state::State;
 use crate::state::storage::progress_file::FILE_NAME;
 use crate::theme::spacing;
-use crate::{files, widgets};
+use crate::widgets;
 
 /// Returns whether a link was clicked.
 pub(super) fn show_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> bool {
