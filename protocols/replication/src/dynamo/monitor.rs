@@ -65,6 +65,13 @@ struct TrackedKeyState {
 }
 
 impl TrackedKeyState {
+    /// The entry of `latest_acks` for the write `dot`.
+    fn latest_ack_of(&self, dot: Dot) -> Option<(&ActorId, &(Dot, Arc<str>))> {
+        self.latest_acks.iter().find(|(_, (acked, _))| *acked == dot)
+    }
+}
+
+impl TrackedKeyState {
     /// Returns the IDs of the writes to this key that have not been lost. These are the versions that any node stores, as a
     /// replica or as a hint, and the writes that those versions supersede.
     fn writes_held_anywhere(&self) -> VectorClock {
@@ -256,10 +263,7 @@ impl Monitor {
         }
         let ((clock, _), purged) = (result, self.deliberately_purged_writes(key));
         let first_missed = |due: &VectorClock| due.dots_missing_from(clock).find(|it| !purged.contains(*it));
-        let request_of = |dot: Dot| {
-            let mut acks = self.key_histories.get(key).into_iter().flat_map(|it| it.latest_acks.values());
-            acks.find(|(acked, _)| *acked == dot).map(|(_, text)| text)
-        };
+        let request_of = |dot: Dot| Some(&self.key_histories.get(key)?.latest_ack_of(dot)?.1.1);
         let describe_miss = |dot: Dot, reason: &str| {
             let covered = format!("the read's vector clock covers {clock}");
             let request = request_of(dot).map(|text| format!(" (“{text}”)")).unwrap_or_default();
@@ -396,7 +400,7 @@ impl Monitor {
         unread().for_each(|claimed| history.blindly_overwritten_writes.insert(claimed));
         history.last_blind_write = unread().next().map(|_| dot).or(history.last_blind_write);
         if let Some(lost) = unread().filter(|it| history.acked_writes.contains(*it)).last() {
-            let ack = history.latest_acks.iter().find(|(_, (acked, _))| *acked == lost);
+            let ack = history.latest_ack_of(lost);
             let request = ack.map(|(_, (_, request))| format!(" (“{request}”)")).unwrap_or_default();
             let sentence = format!(
                 "write {dot} to key “{key}” overwrites the acknowledged write {lost}{request}, which its \
@@ -471,10 +475,7 @@ impl Monitor {
             "{write} was acknowledged, but reads return “{newest}”, an earlier write with a higher timestamp"
         );
         report.violation(AckedWriteSurvives, sentence);
-        report.concerns(&(
-            dot,
-            self.key_history_mut(key).latest_acks.values().find(|(acked, _)| *acked == dot),
-        ));
+        report.concerns(&(dot, self.key_history_mut(key).latest_ack_of(dot).map(|(_, ack)| ack)));
     }
 
     /// Rechecks every key when a node starts, because it may have lost unsynced writes.
@@ -509,13 +510,13 @@ impl Monitor {
         for dot in missing.filter(|dot| !history.purged_writes.contains(*dot)) {
             let replaced = by_timestamp && times.get(&dot).is_some_and(|(first, _)| newest >= *first);
             report.violation_if(!replaced, AckedWriteSurvives, || {
-                let write = match history.latest_acks.iter().find(|(_, (acked, _))| *acked == dot) {
+                let write = match history.latest_ack_of(dot) {
                     Some((client, (_, request))) => format!("{client}'s “{request}” (version {dot})"),
                     None => describe_write(dot, key),
                 };
                 format!("{write} was acknowledged, but no node has it any more")
             });
-            report.concerns(&(dot, history.latest_acks.values().find(|(acked, _)| *acked == dot)));
+            report.concerns(&(dot, history.latest_ack_of(dot).map(|(_, ack)| ack)));
         }
         if by_timestamp {
             // Stop tracking the writes that were legitimately superseded, whatever happens to their successors.
