@@ -170,7 +170,7 @@ impl sim::Message for Message {
         }
         // As a label, this option of a service's `cas` would read like its result.
         let is_payload = |key: &str| !ENVELOPE_FIELDS.contains(&key) && key != "create_if_not_exists";
-        match self.body.iter().find(|(key, _)| is_payload(key)) {
+        match self.body.iter().find(|(key, value)| is_payload(key) && !(value.is_null() && self.asks())) {
             Some((_, value)) if kind != "error" => format!("{kind} {}", summarize_json_for_display(value)),
             _ => kind,
         }

@@ -164,7 +164,7 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
         }
     }
     let needs_hint = is_external && grid.rows.len() == 1;
-    let mut panel = Panel::new("Each node's state in your program", Diagram::Grid(grid));
+    let mut panel = Panel::new("Each node's state in the program", Diagram::Grid(grid));
     panel.notes.extend(needs_hint.then(|| DiagramItem::new(super::view::STATE_LINE_HINT, ItemStyle::Faint)));
     panel
 }

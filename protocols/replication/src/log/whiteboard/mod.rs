@@ -93,7 +93,9 @@ impl WhiteboardScene<'_> {
         grid.rows.extend(settings.broker_ids().map(|id| self.broker_row(id, partition, &shown_offsets)));
         grid.rows.extend(settings.consumer_ids().map(|id| self.consumer_row(id, partition, &shown_offsets)));
 
-        let watermark = self.leader_of(partition).map(|leader| self.log_and_watermark(leader, partition).1);
+        // A crashed leader's disk has only an old checkpoint of the watermark.
+        let leader = self.leader_of(partition).filter(|leader| self.cluster.actor_state(*leader).is_some());
+        let watermark = leader.map(|leader| self.log_and_watermark(leader, partition).1);
         let mut mark = |offset: u64, name: &str, style, detail| {
             let item = DiagramItem::new(&format!("{name} {offset}"), style).tooltip(detail);
             grid.column_markers.push((column_of_offset(&shown_offsets, offset), item));
