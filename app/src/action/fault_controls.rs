@@ -179,7 +179,7 @@ pub(crate) fn for_disk(id: ActorId, is_faulty: bool) -> Vec<Control> {
         disk(FailWritesAndSyncs).card("Fail every write").menu(DISK, "fail"),
         disk(Full).card("Fill the disk").menu(DISK, "full"),
         disk(CorruptLatestDurableWrite).card("Corrupt the latest write").menu(DISK, "corrupt"),
-        disk(Wipe).card("Wipe the disk").menu(DISK, "wipe"),
+        disk(Wipe).card("Crash and wipe the disk").menu(DISK, "wipe"),
         disk(Healthy).card("Repair the disk").menu_if(is_faulty, DISK, "repair"),
     ]
 }

@@ -136,7 +136,15 @@ pub fn show_fault_menu(
     lab_entries: LabMenuEntries<'_>,
     actions: &mut Vec<UiAction>,
 ) -> bool {
-    show_menu_in_lab_terms(ui, menu, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, actions)
+    show_menu_in_lab_terms(
+        ui,
+        menu,
+        view,
+        lab_entries,
+        DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
+        &|_| true,
+        actions,
+    )
 }
 
 /// Like [`show_fault_menu`], but takes the titles of messages, timers and Byzantine behaviours from the lab's `names`.
@@ -146,9 +154,12 @@ pub(super) fn show_menu_in_lab_terms(
     view: &ClusterView,
     lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
+    is_allowed: &dyn Fn(&Command) -> bool,
     actions: &mut Vec<UiAction>,
 ) -> bool {
-    let rows = menu_rows_in_lab_terms(menu.target, view, lab_entries, names);
+    let mut rows = menu_rows_in_lab_terms(menu.target, view, lab_entries, names);
+    rows.iter_mut().for_each(|row| row.choices.retain(|choice| is_allowed(&choice.command)));
+    rows.retain(|row| !row.choices.is_empty());
     let title = menu_title_in_lab_terms(menu.target, view, names);
     if rows.is_empty() {
         return false;

@@ -220,6 +220,9 @@ impl CanvasPainter<'_> {
         };
         let corner = rect.center() - pill.galley.size() / 2.0;
         self.shapes.push(labels.galley_shape(corner, pill.galley.clone(), ink_colour));
+        // Icons are painted last, so a link's icon would cover the label.
+        self.icons
+            .retain(|(icon, at, size, _)| *icon != Icon::Hand || !rect.expand(size / 2.0).contains(*at));
         if message.place == DeliveryState::Held {
             self.icons.push((
                 Icon::Hand,

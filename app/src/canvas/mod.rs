@@ -221,6 +221,16 @@ impl Canvas {
 
     /// Paints the canvas, handles input and returns the actions that the user requested.
     pub fn show(&mut self, ui: &mut Ui, inputs: CanvasInputs<'_>) -> Vec<UiAction> {
+        self.show_with_menu_filter(ui, inputs, &|_| true)
+    }
+
+    /// Like [`Self::show`], with only the allowed commands in the fault menu.
+    pub(crate) fn show_with_menu_filter(
+        &mut self,
+        ui: &mut Ui,
+        inputs: CanvasInputs<'_>,
+        is_allowed: &dyn Fn(&Command) -> bool,
+    ) -> Vec<UiAction> {
         let mut actions = Vec::new();
         let (rect, background) = ui.allocate_exact_size(ui.available_size(), Sense::CLICK | Sense::DRAG);
         let count = inputs.view.actors.len();
@@ -327,6 +337,7 @@ impl Canvas {
                 inputs.view,
                 inputs.extras,
                 self.lab_display_names,
+                is_allowed,
                 &mut actions,
             )
         {

@@ -55,6 +55,11 @@ pub fn show_assignment_bar(
                 if let Some(title) = label_if_it_fits(ui, theme::body_text(assignment.title.as_str())) {
                     title.on_hover_text(assignment.describe_requirements().join("\n"));
                 }
+                if let Some(par) = active_assignment.scheme.practice.par.filter(|_| !done) {
+                    let used = active_assignment.command_count(state.playback.run()) as u64;
+                    let text = format!("{}, par {par}", sim::kit::pluralize(used, "command"));
+                    label_if_it_fits(ui, theme::secondary_text(ui, text));
+                }
             });
         });
     });

@@ -24,13 +24,18 @@ pub fn show_status_chip_row(
     branch_menu: &mut BranchMenu,
     actions: &mut Vec<UiAction>,
 ) {
-    // While a prediction question is open, a pothole's chip could give away the answer.
-    let is_visible = |fault: &&ActiveFault| !(fault.pothole && state.is_prediction_pending());
+    // While a prediction question is open, a pothole's chip could give away the answer. A puzzle's task names its pothole,
+    // which must stay on.
+    let is_puzzle = state.unsolved_puzzle().is_some();
+    let is_visible = |fault: &&ActiveFault| !(fault.pothole && (is_puzzle || state.is_prediction_pending()));
     let faults: Vec<&ActiveFault> = state.playback.view().broken.iter().filter(is_visible).collect();
     let (has_two_rows, mut shown) = (ui.available_height() >= 2.0 * theme::control_height(ui), 0);
     ui.spacing_mut().item_spacing.y = theme::spacing::TIGHT_GAP;
     ui.horizontal(|ui| {
         ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
+            if is_puzzle && Button::secondary("Wait 1 s").show(ui).clicked() {
+                actions.extend(state.wait_a_second_actions());
+            }
             show_undo_button(ui, state, actions);
             branch_menu.show(ui, state, actions);
             ui.with_layout(Layout::left_to_right(Align::Min), |ui| {

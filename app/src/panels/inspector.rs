@@ -380,8 +380,11 @@ pub(super) fn show_fault_buttons(
     if actor.id.is_client() {
         show_client_fault_buttons(ui, state, actor.id, actions);
     }
-    let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
-    attach_fault_menu(&more, faults::advanced_actor_fault_menu(actor.id, lab), state, actions);
+    let others = faults::advanced_actor_fault_menu(actor.id, lab);
+    if others.iter().any(|it| state.offers_command(&it.command)) {
+        let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
+        attach_fault_menu(&more, others, state, actions);
+    }
 }
 
 /// Shows a button for each of the lab's own faults that acts on a client, such as a surge of requests.
@@ -453,7 +456,7 @@ fn attach_fault_menu(
 ) {
     let entries = |ui: &mut Ui| {
         for FaultMenuItem { label, command } in
-            choices.into_iter().filter(|it| !state.is_forbidden_by_puzzle(&it.command))
+            choices.into_iter().filter(|it| state.offers_command(&it.command))
         {
             let allowed = state.playback.validate_command(&command).is_ok();
             let entry = ui.add_enabled(allowed, eframe::egui::Button::new(label));
@@ -615,7 +618,7 @@ fn show_command_buttons(
     actions: &mut Vec<UiAction>,
 ) {
     for FaultMenuItem { label, command } in choices {
-        if state.playback.validate_command(&command).is_err() || state.is_forbidden_by_puzzle(&command) {
+        if state.playback.validate_command(&command).is_err() || !state.offers_command(&command) {
             continue;
         }
         let response = Button::secondary(&label).full_width().show(ui);

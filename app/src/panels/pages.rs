@@ -83,7 +83,11 @@ pub fn show_current_modal_page(
             }
         });
     });
-    if modal.should_close() {
+    // A problem's result opens by itself, so a click that was meant for the workbench must not dismiss it.
+    let is_result = page == AppPage::AssignmentInstructions
+        && (state.is_puzzle_out_of_time()
+            || state.assignment.as_ref().is_some_and(|it| it.winning_score().is_some()));
+    if modal.should_close() && !(is_result && modal.backdrop_response.clicked()) {
         actions.push(UiAction::Open(None));
     }
     (preferences != state.saved.preferences).then_some(preferences)

@@ -5,10 +5,11 @@ use lessons::assignment::practice::Practice;
 use sim::kit::pluralize;
 
 use crate::action::{LessonAction, UiAction};
+use crate::state::State;
 use crate::state::learning::assignment::ActiveAssignment;
 use crate::state::learning::practice::{ProblemKind, start_action};
 use crate::state::pages::practice::PracticeSection;
-use crate::state::pages::routes::{self, Route};
+use crate::state::pages::routes::{self, Route, Stop};
 use crate::state::storage::saved_state::SavedState;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
@@ -33,11 +34,18 @@ pub(super) fn leave(open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
 }
 
 /// Tells a newcomer which controls a problem in the workbench needs.
-pub(super) fn show_controls_help(ui: &mut Ui, open: &ActiveAssignment) {
+pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssignment) {
+    let partition = sim::Command::Cut { groups: Vec::new(), span: None };
     let help = match open.kind() {
         _ if !open.scheme.practice.is_problem() => return,
         ProblemKind::FindTheBug => {
             "Press “Test” to find a failing run. Its story comes with hints, if you want them."
+        }
+        _ if open.definition().faults == Some(0) => {
+            "Select a client or a node to see what it can do. Press Play to let time pass."
+        }
+        _ if state.is_forbidden_by_puzzle(&partition) => {
+            "Select a node, a client, a link or a message to inject a fault or send a request. Press Play to let time pass."
         }
         _ => {
             "Select a node, a client, a link or a message to inject a fault or send a request, or drag across links to partition them. \
@@ -46,6 +54,47 @@ pub(super) fn show_controls_help(ui: &mut Ui, open: &ActiveAssignment) {
     };
     ui.add_space(spacing::TIGHT_GAP);
     ui.label(theme::muted_text(ui, help));
+}
+
+/// Says why an attempt at a puzzle has not won, and offers to continue it or to start again.
+pub(super) fn show_puzzle_attempt(
+    ui: &mut Ui,
+    state: &State,
+    open: &ActiveAssignment,
+    actions: &mut Vec<UiAction>,
+) {
+    let (verdict, heading, resume, restart) = match state.is_puzzle_out_of_time() {
+        true => (
+            Verdict::Violated,
+            "Time is up",
+            Button::secondary("Look at the run"),
+            Button::primary("Start again"),
+        ),
+        false => (
+            Verdict::Undecided,
+            "Not solved yet",
+            Button::primary("Continue"),
+            Button::secondary("Start again"),
+        ),
+    };
+    ui.add_space(spacing::STANDARD_GAP);
+    let heading = widgets::verdict_heading(ui, verdict, heading);
+    ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(accesskit::Live::Polite));
+    // A run that appears to win may still have failed its grading.
+    let shortfalls = open.definition().describe_shortfalls(&state.playback);
+    for reason in if shortfalls.is_empty() { open.unmet_requirements() } else { &shortfalls } {
+        ui.label(theme::body_text(format!("{}.", sim::kit::capitalized(reason))));
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+    ui.horizontal_wrapped(|ui| {
+        if resume.show(ui).clicked() {
+            actions.push(UiAction::Open(None));
+        }
+        if restart.show(ui).clicked() {
+            actions.extend([start_action(open.definition()), UiAction::Open(None)]);
+        }
+    });
+    show_clues(ui, &open.scheme.practice);
 }
 
 /// Shows the clues that the learner has asked for, and a link to the next one.
@@ -96,9 +145,11 @@ pub(super) fn show_debrief(
     let practice = &open.scheme.practice;
     let heading = widgets::verdict_heading(ui, Verdict::Holds, &describe_score(open, score));
     ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(accesskit::Live::Polite));
-    ui.label(theme::body_text(practice.debrief.as_str()));
-    if !practice.source.is_empty() {
+    for paragraph in practice.debrief.lines() {
+        ui.label(theme::body_text(paragraph));
         ui.add_space(spacing::TIGHT_GAP);
+    }
+    if !practice.source.is_empty() {
         super::recap::show_sources(ui, &format!("Source: {}", practice.source));
     }
     if let Some(lesson) = practice.lesson.as_deref().and_then(lessons::find) {
@@ -107,7 +158,10 @@ pub(super) fn show_debrief(
             actions.extend([UiAction::Open(None), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))]);
         }
     }
-    show_next_stops(ui, routes::short_routes(), &open.definition().title, actions);
+    let is_begun = |stop: &Stop| matches!(stop, Stop::Lesson(lesson) if saved.progress.get(&lesson.id).is_some_and(|it| !it.done.is_empty()));
+    let mut begun = routes::short_routes();
+    begun.retain(|route| route.stops.iter().any(is_begun));
+    show_next_stops(ui, begun, &open.definition().title, actions);
     ui.add_space(spacing::STANDARD_GAP);
     ui.horizontal_wrapped(|ui| {
         if let Some(next) = saved.next_problem(Some(open.kind()))

@@ -39,11 +39,16 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
         ui.label(theme::body_text(asked));
     }
     if let Some(par) = open.scheme.practice.par {
+        let end = sim::Span(state.playback.run().end.0).seconds();
+        ui.label(theme::body_text(format!("Finish before the run ends, at {end} s")));
         ui.label(theme::body_text(format!(
             "Par is {par}. Every fault, repair and request counts as one command."
         )));
+        if state.is_puzzle_out_of_time() || open.command_count(state.playback.run()) > 0 {
+            return super::practice::show_puzzle_attempt(ui, state, open, actions);
+        }
     }
-    super::practice::show_controls_help(ui, open);
+    super::practice::show_controls_help(ui, state, open);
     if !open.unmet_requirements().is_empty() {
         ui.add_space(spacing::TIGHT_GAP);
         widgets::heading(ui, 3, theme::heading_text("Not met yet"));

@@ -105,7 +105,7 @@ impl App {
         });
         with_clipped_ui(ui, line, "story", |ui| {
             let message = match &state.preview {
-                Some((_, message)) => message.clone(),
+                Some((_, message)) => format!("Preview: {message}"),
                 None if state.is_prediction_pending() || is_told_by_story(state) => String::new(),
                 None if let Some(text) = suggestion => text.to_owned(),
                 None => state.isolated_leader_hint().unwrap_or_else(|| state.narration_line()),
@@ -170,5 +170,5 @@ pub(super) fn canvas_ui(
     } else {
         state.playback.actor_roles()
     });
-    actions.extend(canvas.show(ui, shown));
+    actions.extend(canvas.show_with_menu_filter(ui, shown, &|command| state.offers_command(command)));
 }

@@ -17,8 +17,10 @@ fn place_card(size: Vec2, subject: Rect, obstacles: &[Rect], (stage, aside): (Re
     let (near, far) = (subject.min - size, subject.max);
     let middle = subject.center() - size / 2.0;
     let corners = [far.x, near.x, middle.x].map(|x| [middle.y, far.y, near.y].map(|y| Pos2::new(x, y)));
+    let around = corners.into_iter().flatten();
+    let clear_of_picture = around.clone().map(|corner| Pos2::new(corner.x.min(aside - size.x), corner.y));
     // A picture rarely reaches the bottom of its pane.
-    let corners = corners.into_iter().flatten().chain([Pos2::new(aside, stage.bottom())]);
+    let corners = clear_of_picture.chain(around).chain([Pos2::new(aside, stage.bottom())]);
     let inside = corners.map(|corner| corner.min(stage.max - size).max(stage.min));
     let cost = |corner: &Pos2| {
         let card = Rect::from_min_size(*corner, size);
@@ -96,12 +98,13 @@ mod tests {
     fn a_card_avoids_other_actors_and_stays_on_the_stage() {
         let actor = |x, y| Rect::from_center_size(pos2(x, y), Vec2::splat(40.0));
         let (stage, size) = (Rect::from_min_size(Pos2::ZERO, vec2(1_000.0, 400.0)), vec2(200.0, 300.0));
-        assert_eq!(place_card(size, actor(500.0, 200.0), &[], (stage, 700.0)), pos2(520.0, 50.0));
+        assert_eq!(place_card(size, actor(500.0, 200.0), &[], (stage, 800.0)), pos2(520.0, 50.0));
         assert_eq!(
             place_card(size, actor(500.0, 200.0), &[actor(600.0, 200.0)], (stage, 700.0)),
             pos2(280.0, 50.0)
         );
-        assert_eq!(place_card(size, actor(970.0, 30.0), &[], (stage, 700.0)), pos2(800.0, 50.0));
+        assert_eq!(place_card(size, actor(970.0, 30.0), &[], (stage, 1_000.0)), pos2(800.0, 50.0));
+        assert_eq!(place_card(size, actor(500.0, 200.0), &[], (stage, 600.0)), pos2(280.0, 50.0));
         let crowd = [actor(250.0, 200.0), actor(450.0, 200.0)];
         assert_eq!(place_card(size, actor(350.0, 200.0), &crowd, (stage, 700.0)), pos2(700.0, 100.0));
     }

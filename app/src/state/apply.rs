@@ -134,6 +134,9 @@ impl State {
     /// Runs a command at the current moment.
     pub(super) fn run_sim_command(&mut self, command: Command) {
         self.preview = None;
+        if self.is_puzzle_out_of_time() {
+            return self.show_assignment_task();
+        }
         if self.is_forbidden_by_puzzle(&command) {
             return self
                 .toasts
@@ -162,6 +165,7 @@ impl State {
                     let command = self.lab().names().reformat_with_aliases(&idle.command);
                     self.toasts.show_message(format!("“{command}” had no effect: {}", idle.why));
                 }
+                self.warn_of_broken_puzzle_rule();
                 self.check_lesson_goal();
                 self.play_or_pause_for_lesson();
             }

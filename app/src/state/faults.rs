@@ -149,12 +149,45 @@ pub fn disk_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
     card_items(fault_controls::for_disk(actor, true))
 }
 
-/// Returns the menu of an actor's less common faults. Examples are a crash in the middle of a write, firing a timer, a timed
+/// Returns the menu of an actor's administrative commands and less common faults. Examples are a crash in the middle of a write, firing a timer, a timed
 /// pause, holding back messages, and Byzantine behaviour. Clock and disk faults have their own menus.
 pub fn advanced_actor_fault_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
     let mut items = card_items(fault_controls::for_actor(actor, None, LabFaults::of(lab)));
     items.retain(|item| !matches!(item.command, Command::Clock { .. } | Command::Disk { .. }));
-    items
+    operator_commands(actor, lab).chain(items).collect()
+}
+
+/// The lab's own commands that need no argument but the node, such as `leave n3`.
+fn operator_commands(actor: ActorId, lab: &dyn Lab) -> impl Iterator<Item = FaultMenuItem> {
+    let specs = lab
+        .verbs()
+        .iter()
+        .filter(move |it| actor.is_node() && !it.client && it.usage.split(' ').count() == 2);
+    specs.map(move |spec| FaultMenuItem {
+        label: sim::kit::capitalized(&lab.names().title(sim::names::NameKind::LabCommand, spec.name)),
+        command: Command::Verb {
+            verb: spec.name.into(),
+            who: actor_selector(actor),
+            words: Default::default(),
+        },
+    })
+}
+
+impl super::State {
+    /// Whether menus list `command`. They leave out what a puzzle forbids, and repairs for a kind of fault that is not active.
+    pub(crate) fn offers_command(&self, command: &Command) -> bool {
+        let mut faults = self.playback.view().broken.iter().filter(|fault| !fault.pothole);
+        match command {
+            Command::Release(_)
+            | Command::Link { quality: None, .. }
+            | Command::Disk { change: DiskFaultOrRepair::Healthy, .. } => {
+                faults.any(|fault| std::mem::discriminant(&fault.mend) == std::mem::discriminant(command))
+            }
+            Command::Heal(_) => faults.next().is_some(),
+            Command::Verb { .. } => self.playback.validate_command(command).is_ok(),
+            _ => !self.is_forbidden_by_puzzle(command),
+        }
+    }
 }
 
 /// The menu of faults for a link.

@@ -93,6 +93,9 @@ impl State {
             && shown >= self.playback.trace().story.end;
         if shown >= end || is_halted {
             self.pause_playback();
+            if self.is_puzzle_out_of_time() {
+                self.show_assignment_task();
+            }
             return;
         }
         let stop = self.next_lecture_stop();

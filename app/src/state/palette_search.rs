@@ -112,7 +112,14 @@ impl SearchEntry {
 
     /// The category that is shown beside the entry in search results, such as "Lesson" or "Guarantee".
     pub fn category_label(&self) -> &'static str {
-        if self.is_guarantee() { "Guarantee" } else { self.kind.display_name() }
+        match self.kind {
+            _ if self.is_guarantee() => "Guarantee",
+            // The released kinds have no variant for a practice problem, which ranks like a lesson but opens as a link.
+            SearchEntryKind::Lesson if matches!(self.actions_when_chosen()[..], [UiAction::OpenText(_)]) => {
+                "Problem"
+            }
+            kind => kind.display_name(),
+        }
     }
 }
 

@@ -33,6 +33,12 @@ impl ToastQueue {
         self.show_with_buttons(text, Vec::new());
     }
 
+    /// Shows a message in place of all others without buttons, which it makes out of date.
+    pub(super) fn replace_messages(&mut self, text: String) {
+        self.visible_toasts.retain(|toast| !toast.ways.is_empty());
+        self.show_message(text);
+    }
+
     /// Shows a message with buttons, each given as a label and an action.
     pub fn show_with_buttons(&mut self, text: impl Into<String>, buttons: Vec<(&'static str, UiAction)>) {
         let text = text.into();

@@ -133,7 +133,7 @@ impl State {
                 self.pause_playback();
                 self.rearm_alerts_after_run_edit();
                 let command_text = self.lab().names().reformat_with_aliases(&command_text);
-                self.toasts.show_message(format!(
+                self.toasts.replace_messages(format!(
                     "Undid “{command_text}”. The previous run is still available as a branch"
                 ));
             }

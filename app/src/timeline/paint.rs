@@ -454,13 +454,25 @@ impl<'a> TimelinePainter<'a> {
                     || it.starts_with('@')
                     || it.split(['-', '→', '↔']).any(|end| end.parse::<sim::ActorId>().is_ok())
             };
-            // A partition is known by its smaller side.
+            // A partition is known by its smaller side, and a single link by both ends.
             let sides = mark.text.split('|').map(|side| {
                 Vec::from_iter(side.split(' ').skip_while(|it| !is_target(it)).take_while(is_target))
             });
-            let targets = sides.min_by_key(Vec::len).filter(|side| side.len() <= 3).into_iter().flatten();
+            let targets = match &Vec::from_iter(sides)[..] {
+                [a, b] if a.len() == 1 && b.len() == 1 => vec![a[0], "|", b[0]],
+                sides => sides
+                    .iter()
+                    .min_by_key(|side| side.len())
+                    .filter(|side| side.len() <= 3)
+                    .cloned()
+                    .unwrap_or_default(),
+            };
             let has_room = (shown.len() as f32) < self.room.width() / MIN_WIDTH_PER_FLAG_WITH_TARGET;
-            let word = &[word].into_iter().chain(targets.filter(|_| has_room)).collect::<Vec<_>>().join(" ");
+            let word = &[word]
+                .into_iter()
+                .chain(targets.into_iter().filter(|_| has_room))
+                .collect::<Vec<_>>()
+                .join(" ");
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
             let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;

@@ -48,7 +48,7 @@ use std::ops::Range;
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: &[&str] = &[
     "at", "solution", "vary", "partial", "exercise", "answer", "clue", "scenario", "require", "trap",
-    "rival", "remedy",
+    "rival", "remedy", "debrief",
 ];
 /// The header keys whose lines students never receive.
 const TEACHER_ONLY_KEYS: [&str; 2] = ["solution", "trap"];

@@ -44,6 +44,7 @@ pub struct Grader {
     pending_checks: VecDeque<GradingCheck>,
     running_check: Option<GradingCheckInProgress>,
     grade: Grade,
+    has_undecided_check: bool,
     /// The number of tests that the program has passed.
     pub(super) survived_runs: u64,
 }
@@ -126,6 +127,7 @@ impl Grader {
             pending_checks,
             running_check: None,
             grade,
+            has_undecided_check: false,
             survived_runs: 0,
         }
     }
@@ -216,7 +218,7 @@ impl Grader {
             None => {
                 if self.grade.done.is_none() {
                     self.grade.done =
-                        Some(self.grade.why.is_empty()).filter(|done| *done || !self.has_undecided_check());
+                        Some(self.grade.why.is_empty()).filter(|done| *done || !self.has_undecided_check);
                 }
                 true
             }
@@ -243,14 +245,15 @@ impl Grader {
             ));
             self.grade.remarks.push(how_to_replay(&run, found.at));
         } else if search.has_undecided_run() {
-            self.grade.why.push(format!(
-                "{UNDECIDED_REASON_PREFIX}the checker could not tell whether another run of the same program violates a guarantee"
-            ));
+            self.record_undecided(
+                "the checker could not tell whether another run of the same program violates a guarantee",
+            );
         }
     }
 
-    fn has_undecided_check(&self) -> bool {
-        self.grade.why.iter().any(|reason| reason.starts_with(UNDECIDED_REASON_PREFIX))
+    fn record_undecided(&mut self, reason: &str) {
+        self.has_undecided_check = true;
+        self.grade.why.push(format!("not decided: {reason}"));
     }
 
     fn record_failure_reason(&mut self, reason: String) {
@@ -279,7 +282,7 @@ impl Grader {
                     self.grade.done = is_wrong.then_some(false);
                 }
                 self.grade.why.extend(outcome.unmet_requirements);
-                self.grade.why.extend(outcome.undecided_requirements);
+                outcome.undecided_requirements.iter().for_each(|reason| self.record_undecided(reason));
             }
         }
     }
@@ -291,9 +294,6 @@ fn how_to_replay(run: &Run, failed_at: sim::Time) -> String {
     let program = if run.has_external_program() { " --bin PROGRAM" } else { "" };
     format!("to see that run, use `potholes run '#{link}'{program}`")
 }
-
-/// The prefix that marks an entry of [`Grade::why`] as a requirement that could not be decided, as opposed to one that failed.
-const UNDECIDED_REASON_PREFIX: &str = "not decided: ";
 
 impl RequirementCheckingReplay {
     /// Continues the replay for about `event_budget` events. The replay runs to `submitted_at`, and on to the end of the run if
@@ -347,9 +347,9 @@ impl RequirementCheckingReplay {
             match guarantee_holds(&self.playback, id) {
                 Ok(Some(false)) => {}
                 Ok(Some(true)) => outcome.unmet_requirements.push(format!("“{name}” is not violated")),
-                Ok(None) => outcome.undecided_requirements.push(format!(
-                    "{UNDECIDED_REASON_PREFIX}the checker could not tell whether “{name}” is violated"
-                )),
+                Ok(None) => outcome
+                    .undecided_requirements
+                    .push(format!("the checker could not tell whether “{name}” is violated")),
                 // A guarantee that cannot be checked yet is not violated.
                 Err(_) => outcome.unmet_requirements.push(format!("“{name}” is not violated")),
             }
@@ -359,16 +359,16 @@ impl RequirementCheckingReplay {
             match guarantee_holds(&self.playback, id) {
                 Ok(Some(true)) => {}
                 Ok(Some(false)) => outcome.unmet_requirements.push(format!("“{name}” is violated")),
-                Ok(None) => outcome.undecided_requirements.push(format!(
-                    "{UNDECIDED_REASON_PREFIX}the checker could not tell whether “{name}” holds"
-                )),
+                Ok(None) => outcome
+                    .undecided_requirements
+                    .push(format!("the checker could not tell whether “{name}” holds")),
                 Err(reason) => {
                     outcome.unmet_requirements.push(format!("“{name}” cannot be checked, because {reason}"))
                 }
             }
         }
         if let Some(stopped) = self.playback.stop_reason() {
-            outcome.undecided_requirements.push(format!("{UNDECIDED_REASON_PREFIX}{stopped}"));
+            outcome.undecided_requirements.push(stopped.to_owned());
         }
         outcome
     }
@@ -410,6 +410,18 @@ impl Assignment {
             && !self.keeps.iter().any(broken)
             && playback.violation_free_search_run_count() >= self.survives
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
+    }
+
+    /// What keeps the run from passing at the playback's current position, one sentence each.
+    #[doc(hidden)]
+    pub fn describe_shortfalls(&self, playback: &Playback) -> Vec<String> {
+        let is_unmet =
+            self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));
+        let goal = is_unmet.then(|| "The goal is not met".to_owned());
+        let intact = self.breaks.iter().filter(|id| playback.violation_time_and_event(id).is_none());
+        let intact = intact.map(|id| format!("“{}” has not been violated", self.guarantee_title(id)));
+        let rules = self.broken_rules(playback.run()).into_iter().map(|rule| sim::kit::capitalized(&rule));
+        rules.chain(goal).chain(intact).collect()
     }
 
     /// Checks that a student cannot pass by submitting the starting run unchanged. It grades that run twice: as if submitted at

@@ -29,8 +29,24 @@ pub struct LogLine {
 pub struct ObservedChart {
     pub title: String,
     pub unit: String,
-    /// Each curve's name and its `(seconds, value)` points.
-    pub curves: Vec<(String, Vec<(f64, f64)>)>,
+    pub curves: Vec<ObservedCurve>,
+}
+
+/// A curve, or several that are identical and would hide each other.
+#[derive(Clone, Debug)]
+pub struct ObservedCurve {
+    pub name: String,
+    /// The first actor that it describes, if the chart has a curve for each actor.
+    pub actor: Option<ActorId>,
+    /// Its `(seconds, value)` points.
+    pub points: Vec<(f64, f64)>,
+}
+
+impl ObservedCurve {
+    fn coincides_with(&self, other: &Self) -> bool {
+        let bits = |(at, value): &(f64, f64)| (at.to_bits(), value.to_bits());
+        self.points.iter().map(bits).eq(other.points.iter().map(bits))
+    }
 }
 
 /// What a node reports about itself at one moment.
@@ -45,7 +61,7 @@ pub struct NodeReport {
 /// The visible parts of one run of an incident.
 pub struct Observations {
     playback: Playback,
-    /// The IDs of the facts and fields that are left out.
+    /// The IDs of the facts, fields and charts that are left out.
     hidden: Vec<String>,
     log: Vec<LogLine>,
     charts: Vec<ObservedChart>,
@@ -81,8 +97,12 @@ impl Observations {
                 "the incident has more than {MAX_EVENTS} events. Shorten the run or reduce its load"
             ));
         }
-        let mut observations =
-            Self { charts: charts(&playback), playback, hidden: scheme.incident.hidden, log: Vec::new() };
+        let mut observations = Self {
+            charts: charts(&playback, &scheme.incident.hidden),
+            playback,
+            hidden: scheme.incident.hidden,
+            log: Vec::new(),
+        };
         observations.log = observations.read_log();
         Ok(observations)
     }
@@ -114,14 +134,18 @@ impl Observations {
         condition.holds(&self.playback, ConditionEventWindow { since: event })
     }
 
-    /// The first name in the `hide:` line that is neither a fact of this run nor a field of its nodes.
+    /// The first name in the `hide:` line that is not a fact, a field or a chart of this run.
     pub(super) fn unknown_hidden_name(&self) -> Option<&str> {
         let fields = self.playback.view().actors.iter().flat_map(|actor| &actor.fields);
         let fields = fields.map(|field| (NameKind::Field, field.id));
         let facts = self.playback.trace().facts.iter().map(|fact| (NameKind::Fact, fact.name));
         let present: Vec<_> = fields.chain(facts).collect();
         let is_known = |name: &&String| present.iter().any(|(kind, id)| self.is_named(name, *kind, id));
-        self.hidden.iter().find(|name| !is_known(name)).map(String::as_str)
+        let plots = plot::default_plots(self.playback.lab());
+        self.hidden
+            .iter()
+            .find(|name| !is_known(name) && plots.iter().all(|plot| plot.id != **name))
+            .map(String::as_str)
     }
 
     fn is_named(&self, name: &str, kind: NameKind, id: &str) -> bool {
@@ -175,10 +199,8 @@ impl Observations {
         add("clock reads", format!("{:.3} s", now.seconds() + node.clock_offset as f64 / 1e9));
         add("writes awaiting fsync", node.unsynced.to_string());
         add("queued events", node.queue.to_string());
-        let heard = self.last_heard_by(node.id, now);
-        let ago = |(from, at): &(ActorId, Time)| format!("{from} {:.2} s ago", now.since(*at).seconds());
-        if !heard.is_empty() {
-            add("last message from", heard.iter().map(ago).collect::<Vec<_>>().join(", "));
+        for (from, at) in self.last_heard_by(node.id, now) {
+            add(&format!("last message from {from}"), format!("{:.2} s ago", now.since(at).seconds()));
         }
         NodeReport { node: node.id, summary, fields }
     }
@@ -229,7 +251,7 @@ fn history_line(operation: &OperationRecord) -> LogLine {
     }
 }
 
-fn charts(playback: &Playback) -> Vec<ObservedChart> {
+fn charts(playback: &Playback, hidden: &[String]) -> Vec<ObservedChart> {
     let (plots, mut cache) = (plot::default_plots(playback.lab()), PlotDataCache::default());
     while cache.update_incrementally(playback, &plots, MAX_EVENTS) {}
     let chart = |plot: &plot::Plot| {
@@ -241,14 +263,24 @@ fn charts(playback: &Playback) -> Vec<ObservedChart> {
                 points.extend(previous.map(|(_, value)| (point.0, *value)).into_iter().chain([point]));
             }
 
-            points.iter().any(|(_, value)| value.is_finite()).then_some((line.name, points))
+            points.iter().any(|(_, value)| value.is_finite()).then_some(ObservedCurve {
+                name: line.name,
+                actor: line.actor,
+                points,
+            })
         };
-        let curves: Vec<_> = cache.lines(plot).into_iter().filter_map(curve).collect();
+        let mut curves: Vec<ObservedCurve> = Vec::new();
+        for curve in cache.lines(plot).into_iter().filter_map(curve) {
+            match curves.iter_mut().find(|earlier| earlier.coincides_with(&curve)) {
+                Some(earlier) => earlier.name += &format!(" = {}", curve.name),
+                None => curves.push(curve),
+            }
+        }
         (!curves.is_empty()).then(|| ObservedChart {
             title: plot.title.clone(),
             unit: plot.unit.clone(),
             curves,
         })
     };
-    plots.iter().filter_map(chart).collect()
+    plots.iter().filter(|plot| !hidden.contains(&plot.id)).filter_map(chart).collect()
 }

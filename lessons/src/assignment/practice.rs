@@ -3,13 +3,15 @@
 /// What a practice problem's header says about it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Practice {
-    /// What the learner reads after winning. An assignment without one is not a practice problem.
+    /// What the learner reads after winning, with a line for each paragraph. An assignment without one is not a practice problem.
     pub debrief: String,
     pub topic: String,
     /// An estimate of how long it takes.
     pub minutes: Option<u32>,
     /// The number of commands in the shortest known solution.
     pub par: Option<usize>,
+    /// The time at which the learner takes over the run, for example after the first election.
+    pub opens_at: sim::Time,
     /// The ID of the built-in lesson that explains it.
     pub lesson: Option<String>,
     /// Hints that the learner can ask for, one at a time.
@@ -27,7 +29,14 @@ impl Practice {
     pub(super) fn read(&mut self, key: &str, value: &str) -> Result<(), String> {
         let not_a_number = |what| format!("“{key}: {value}” must be a number of {what}, as in “{key}: 5”");
         match key {
+            "debrief" if self.is_problem() => self.debrief += &format!("\n{}", crate::header::unquote(value)),
             "debrief" => self.debrief = crate::header::unquote(value),
+            "opens" => {
+                let span: sim::Span = value
+                    .parse()
+                    .map_err(|_| format!("“opens: {value}” must be a time, as in “opens: 2s”"))?;
+                self.opens_at = sim::Time::ZERO + span;
+            }
             "clue" => self.clues.push(crate::header::unquote(value)),
             "source" => self.source = crate::header::unquote(value),
             "topic" => self.topic = crate::header::unquote(value),
@@ -66,6 +75,7 @@ mod tests {
     #[test]
     fn a_wrong_line_is_named() {
         assert!(problem("par: few").unwrap_err().contains("a number of commands"));
+        assert!(problem("opens: soon").unwrap_err().contains("must be a time"));
         assert!(problem("lesson: none").unwrap_err().contains("no built-in lesson"));
     }
 

@@ -132,7 +132,21 @@ impl Assignment {
             .unwrap_or_else(|| learner_run.clone())
     }
 
-    fn starting_run_with_learner_program(&self, learner_run: &Run) -> Option<Run> {
+    /// The rules that `run` breaks, each as a clause.
+    #[doc(hidden)]
+    pub fn broken_rules(&self, run: &Run) -> Vec<String> {
+        self.check_submission_rules(run).broken_rules
+    }
+
+    /// The number of commands that `run` adds to the starting run.
+    #[doc(hidden)]
+    pub fn learner_command_count(&self, run: &Run) -> usize {
+        self.check_submission_rules(run).student_command_indices.len()
+    }
+
+    /// Returns `None` if `learner_run` is from another lab.
+    #[doc(hidden)]
+    pub fn starting_run_with_learner_program(&self, learner_run: &Run) -> Option<Run> {
         let mut run =
             self.given.as_ref().filter(|given| given.run.lab_id() == learner_run.lab_id())?.run.clone();
         run.parameters.set_code(learner_run.parameters.code().cloned());

@@ -64,7 +64,7 @@ pub(super) fn show_tiles(
                 Stop::Problem(problem) => {
                     let Some(given) = &problem.assignment.given else { return };
                     (
-                        ThumbnailSubject::Lab(given.run.lab()),
+                        ThumbnailSubject::Problem(stop.title(), &given.run),
                         problem_note(state, problem, is_ordered),
                         problem.kind.title(),
                     )

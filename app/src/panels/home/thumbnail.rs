@@ -20,6 +20,8 @@ pub enum ThumbnailSubject<'a> {
     Lab(&'static dyn Lab),
     /// The run of the lesson with this ID, after its first step.
     Lesson(&'a str),
+    /// The cluster of the problem with this title and starting run, without any faults.
+    Problem(&'a str, &'a Run),
     /// The run that is currently open, at its playback position.
     CurrentRun(&'a State),
 }
@@ -76,6 +78,8 @@ impl ThumbnailCache {
         let name = match subject {
             ThumbnailSubject::Lab(lab) if crate::downloads::is_lab_code_missing(lab) => return,
             ThumbnailSubject::Lab(lab) => format!("lab {}", lab.about().id),
+            ThumbnailSubject::Problem(_, run) if crate::downloads::is_lab_code_missing(run.lab()) => return,
+            ThumbnailSubject::Problem(title, _) => format!("problem {title}"),
             ThumbnailSubject::Lesson(name) => format!("lesson {name}"),
             ThumbnailSubject::CurrentRun(state) => {
                 let now = Some((state.run_navigation_index(), state.playback.shown_moment()));
@@ -117,6 +121,13 @@ impl ThumbnailScene {
         match subject {
             ThumbnailSubject::Lab(lab) => {
                 Self::from_playback_at_time(Playback::new(Run::new(lab)), THUMBNAIL_SNAPSHOT_TIME)
+            }
+            ThumbnailSubject::Problem(_, run) => {
+                let mut run = run.clone();
+                run.commands.clear();
+                // Requests show which actors are connected. Not every lab has this setting.
+                _ = run.parameters.set("load", "on");
+                Self::from_playback_at_time(Playback::new(run), THUMBNAIL_SNAPSHOT_TIME)
             }
             ThumbnailSubject::Lesson(name) => match ActiveLesson::open_built_in_at_step(name, 0, true) {
                 Ok((_, playback)) => Self::from_playback(&playback),

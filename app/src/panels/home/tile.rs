@@ -181,7 +181,7 @@ pub fn show_tile(
     thumbnails.paint(ui, frame, tile.thumbnail_subject);
     if tile.progress_mark == LessonProgressMark::Done {
         let at = frame.right_top() + vec2(-12.0, 12.0);
-        ui.painter().circle_filled(at, 8.0, palette.soft);
+        ui.painter().circle_filled(at, 8.0, palette.holds);
         icons::paint_icon(ui.painter(), Icon::Check, at, 11.0, palette.panel);
     }
     paint_focus_ring(

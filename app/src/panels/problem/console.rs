@@ -1,7 +1,7 @@
 //! The on-call console: an incident's charts, client history, logs and nodes.
 
 use eframe::egui::{Key, Role, Ui, WidgetInfo};
-use lessons::assignment::observations::{LogLine, ObservedChart};
+use lessons::assignment::observations::{LogLine, ObservedChart, ObservedCurve};
 use sim::Time;
 
 use super::{announce, show_step_heading};
@@ -93,17 +93,14 @@ impl Console {
     fn show_chart(&mut self, ui: &mut Ui, chart: &ObservedChart) {
         show_step_heading(ui, &chart.title);
         // Number each badge after its node, so that n4's curve is labelled 4.
-        let nodes =
-            Option::<Vec<sim::ActorId>>::from_iter(chart.curves.iter().map(|(name, _)| name.parse().ok()));
-        let series = chart.curves.iter().enumerate().map(|(number, (name, points))| Series {
-            name: if name.is_empty() { &chart.title } else { name },
-            number: nodes
-                .as_ref()
-                .map_or(number, |nodes| usize::from(nodes[number].number()).saturating_sub(1)),
-            published: false,
-            kind: SeriesInterpolation::Linear,
-            points,
-        });
+        let series =
+            chart.curves.iter().enumerate().map(|(index, ObservedCurve { name, actor, points })| Series {
+                name: if name.is_empty() { &chart.title } else { name },
+                number: actor.map_or(index, |actor| usize::from(actor.number()).saturating_sub(1)),
+                published: false,
+                kind: SeriesInterpolation::Linear,
+                points,
+            });
         let drawn = Chart {
             title: &chart.title,
             x: ChartAxis { name: "time", unit: "s", log: false },
@@ -167,6 +164,7 @@ impl Console {
             listing
         });
         new_time.into_iter().for_each(|time| listing.turn_to(log, time));
+        let first = listing.first;
         show_pager(ui, listing);
         for line in listing.matches.iter().skip(listing.first).take(LINES_PER_PAGE).map(|index| &log[*index])
         {
@@ -177,6 +175,9 @@ impl Console {
         }
         if listing.matches.len() > LINES_PER_PAGE {
             show_pager(ui, listing);
+        }
+        if listing.first != first {
+            actions.push(ProblemAction::LookAt(log[listing.matches[listing.first]].at));
         }
     }
 
@@ -284,7 +285,7 @@ fn passes_filter(text: &str, filter: &str) -> bool {
 
 /// Lists a sample of each curve's values, for screen readers.
 fn describe_chart(chart: &ObservedChart) -> String {
-    let describe = |(name, points): &(String, Vec<(f64, f64)>)| {
+    let describe = |ObservedCurve { name, points, .. }: &ObservedCurve| {
         let sample = points.iter().step_by(points.len().div_ceil(SPOKEN_POINTS).max(1)).map(|(at, value)| {
             format!(
                 "{} at {at:.1} s",

@@ -216,10 +216,18 @@ impl ProblemPage {
     }
 }
 
-/// Returns a setting's description, with each quoted option replaced by its label in the picker.
+/// Returns a setting's description, in which options and other settings have the labels that the form gives them.
 fn help_text(lab: &dyn Lab, setting: &Parameter) -> String {
-    let ParameterKind::Choice(choices) = setting.kind else { return setting.doc.to_owned() };
-    choices.iter().fold(setting.doc.to_owned(), |text, choice| {
+    let titled = |(index, part): (usize, &str)| {
+        let id = lab.names().id_for_alias(NameKind::Setting, part);
+        match index % 2 == 1 && lab.parameters().iter().any(|other| other.id == id) {
+            true => format!("“{}”", lab.names().title(NameKind::Setting, id)),
+            false => part.to_owned(),
+        }
+    };
+    let text: String = setting.doc.split('`').enumerate().map(titled).collect();
+    let ParameterKind::Choice(choices) = setting.kind else { return text };
+    choices.iter().fold(text, |text, choice| {
         let title = format!("“{}”", lab.names().choice_title(setting.id, choice));
         let alias = lab.names().choice_alias_or_id(setting.id, choice);
         text.replace(&format!("“{alias}”"), &title)
@@ -278,9 +286,7 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
         let (names, chosen) = (attempt.design.lab().names(), &attempt.design.parameters);
         for setting in open.definition().changeable_settings() {
             let value = setting.format_value(chosen.get(setting.id).unwrap_or(setting.default));
-            let (title, value) =
-                (names.title(NameKind::Setting, setting.id), names.choice_title(setting.id, &value));
-            ui.label(theme::body_text(format!("{title}: {value}")));
+            ui.label(theme::body_text(names.setting_heading(setting.id, &value)));
         }
     }
     let incident = open.definition().given.as_ref().filter(|_| attempt.investigation.is_some());
@@ -300,14 +306,13 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
     }
 }
 
-/// Lists what the scenarios require, each requirement once.
 fn show_requirements(ui: &mut Ui, scenarios: &[Scenario]) {
     show_step_heading(ui, "Requirements");
-    let mut listed = Vec::new();
-    for requirement in scenarios.iter().flat_map(|scenario| &scenario.requirements) {
-        if !listed.contains(&&requirement.text) {
-            listed.push(&requirement.text);
-            ui.label(theme::body_text(requirement.text.as_str()));
+    for scenario in scenarios {
+        ui.add_space(spacing::TIGHT_GAP);
+        ui.label(theme::secondary_text(ui, scenario.title.as_str()));
+        for requirement in &scenario.requirements {
+            widgets::indented_label(ui, spacing::WIDE_GAP, theme::body_text(requirement.text.as_str()));
         }
     }
 }

@@ -101,11 +101,9 @@ impl State {
         let lesson_waits =
             self.lesson.as_ref().is_some_and(|course| course.phase() != lessons::StepPhase::Done);
         // A violation on the way to a puzzle's goal would look like the end of the attempt.
-        let puzzle_waits = self.assignment.as_ref().is_some_and(|open| {
-            open.scheme.practice.par.is_some()
-                && !open.is_passed()
-                && !open.definition().appears_to_meet_requirements(&self.playback)
-        });
+        let puzzle_waits = self
+            .unsolved_puzzle()
+            .is_some_and(|open| !open.definition().appears_to_meet_requirements(&self.playback));
         if lesson_waits || puzzle_waits || self.has_lecture_stops() {
             record_user_caused_violation(&mut self.saved, &self.playback);
             return;

@@ -157,6 +157,13 @@ impl State {
             headline.words = "No data lost".to_owned();
             headline.short.clone_from(&headline.words);
         }
+        // A puzzle may call for faults that the lab does not tolerate, so a warning about them would read like a broken rule.
+        if self.unsolved_puzzle().is_some()
+            && headline.verdict == Verdict::NotGuaranteed
+            && self.playback.harm().is_none()
+        {
+            return VerdictHeadline::new(Verdict::Holds, "No violation yet", "", headline.about);
+        }
         headline
     }
 

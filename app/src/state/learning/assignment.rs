@@ -152,25 +152,19 @@ impl ActiveAssignment {
     }
 
     /// Whether this is a practice problem that asks only for a repaired program.
-    pub(super) fn is_repair(&self) -> bool {
+    pub(in crate::state) fn is_repair(&self) -> bool {
         self.scheme.practice.is_problem() && self.kind() == ProblemKind::FindTheBug
     }
 
     /// A repair is judged on the problem's own run, whichever failure the learner is looking at.
     fn run_to_grade(&self, shown: &Run) -> Run {
-        match self
-            .definition
-            .given
-            .as_ref()
-            .filter(|it| self.is_repair() && it.run.lab_id() == shown.lab_id())
-        {
-            Some(given) => {
-                let mut run = given.run.clone();
-                run.parameters.set_code(shown.parameters.code().cloned());
-                run
-            }
-            None => self.definition.run_to_submit(shown),
-        }
+        let repaired = self.is_repair().then(|| self.definition.starting_run_with_learner_program(shown));
+        repaired.flatten().unwrap_or_else(|| self.definition.run_to_submit(shown))
+    }
+
+    /// The number of commands for which `run` is scored.
+    pub(crate) fn command_count(&self, run: &Run) -> usize {
+        self.definition.learner_command_count(run) + super::practice::timed_fault_count(&self.definition, run)
     }
 
     /// Does one frame's work: grades the run if it appears to meet the goal. Returns whether the assignment was passed in this
@@ -195,8 +189,7 @@ impl ActiveAssignment {
                 if mark.done == Some(true) {
                     self.status = GradingStatus::Passed(self.run_to_grade(&run), shown);
                     self.unmet_requirements.clear();
-                    self.score =
-                        Some(mark.commands + super::practice::timed_fault_count(&self.definition, &run));
+                    self.score = Some(self.command_count(&self.run_to_grade(&run)));
                     return (true, false);
                 }
                 self.unmet_requirements.clone_from(&mark.why);
@@ -241,9 +234,10 @@ impl State {
             let run =
                 if open.scheme.incident.is_defined() { Run::new(given.run.lab()) } else { given.run.clone() };
             // By the end of time zero the nodes have started, so they can be crashed.
-            let shown = RunPosition::end_of(sim::Time::ZERO);
+            let shown = RunPosition::end_of(open.scheme.practice.opens_at.min(run.end));
             self.show_opened_run(run::ParsedRun { run, shown, digest: None, warning: None });
             if open.scheme.practice.is_problem() && open.kind() == ProblemKind::Puzzle {
+                self.pace.factor = self.pace.factor.min(1.0);
                 // A puzzle is solved on the cluster, even if the lab has a program.
                 let layout = &mut self.saved.layout;
                 (layout.inspector, layout.drawer) = (false, false);
@@ -262,12 +256,6 @@ impl State {
         if let Some(attempt) = open.and_then(|open| open.attempt.as_mut()) {
             (attempt.is_run_shown, self.page) = (false, None);
         }
-    }
-
-    /// Whether the open puzzle's rules forbid this kind of fault.
-    pub(crate) fn is_forbidden_by_puzzle(&self, command: &sim::Command) -> bool {
-        let open = self.assignment.as_ref().filter(|it| it.scheme.practice.par.is_some() && !it.is_passed());
-        open.is_some_and(|open| open.definition.forbids(self.playback.run(), command))
     }
 
     /// The design brief or incident whose page takes the place of the workbench, if any.
@@ -316,6 +304,7 @@ impl State {
         let (done, working) = open.poll_assignment_grading(&self.playback, has_survived);
         if let Some(score) = open.winning_score().filter(|_| done) {
             self.saved.record_win(&open.definition, score);
+            self.is_selected_by_user = false;
             self.show_assignment_task();
         } else if done {
             let message = match open.unanswered_count() {

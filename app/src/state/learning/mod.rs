@@ -10,6 +10,7 @@ pub(super) mod lesson_control;
 pub(super) mod lesson_pauses;
 pub(super) mod narration;
 pub(crate) mod practice;
+mod puzzle;
 pub mod shopping_lists;
 pub(crate) mod study;
 pub(crate) mod things_to_try;

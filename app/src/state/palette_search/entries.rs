@@ -73,6 +73,14 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     }));
     entries.extend(lessons::all().iter().map(lesson_entry));
     entries.extend(lessons::all().iter().flat_map(note_entries));
+    entries.extend(crate::state::learning::practice::problems().iter().map(|problem| {
+        SearchEntry::new(
+            SearchEntryKind::Lesson,
+            problem.assignment.title.as_str(),
+            vec![problem.open_action()],
+        )
+        .with_description(problem.kind.description())
+    }));
     entries.extend(catalog::labs().iter().map(|lab| lab_entry(*lab)));
     add_actor_entries(state, &mut entries);
     let open_lab = state.lab();

@@ -106,7 +106,9 @@ impl State {
         }
         self.playback.set_program(is_own.then(|| ProgramSource::new(text)));
         self.save_program();
-        self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));
+        if !self.assignment.as_ref().is_some_and(|open| open.is_repair()) {
+            self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));
+        }
         // There is nothing to see this early in the run, so start playing.
         if self.playback.shown_moment().at < PROGRAM_LOAD_AUTOPLAY_CUTOFF {
             self.pace.motion = PlaybackDirection::Forwards;
