@@ -494,6 +494,13 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("race-across-await", "after another handler has changed the state"),
         ("retry-after-timeout", "stops waiting at 0.514 s"),
         ("version-reset", "self.version = 0"),
+        ("reordered-value-ignored", r#"if m["seq"] > self.highest[peer]"#),
+        ("reply-before-flush", "responds before it calls flush()"),
+        ("write-instead-of-cas", r#""type": "write""#),
+        ("timeout-is-permanent", "except TimeoutError"),
+        ("first-ack-ends-retries", "del self.pending[value]"),
+        ("timer-not-set-again", "if not missing"),
+        ("tuple-comes-back-as-list", r#"= disk["state"]"#),
     ] {
         let story = tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))));
         let mut texts =

@@ -11,6 +11,7 @@ use sim::chaos::ChaosLevel;
 use sim::command::TimedCommand;
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::names::{Name, NameKind};
+use sim::subject::Subject;
 use sim::time::{RunPosition, Time};
 use sim::timeline_data::{ExecutedCommand, MessageArrow, OperationOutcome, RoleCategory, TimelineActorState};
 use sim::trace::{EventKind, Trace};
@@ -94,8 +95,7 @@ impl Failure {
 
     /// Whether the harm is that something has not happened in time, so that the event at which it is noticed is arbitrary.
     pub fn is_deadline(&self) -> bool {
-        let is_by_client =
-            self.trace.event(self.harm.event).and_then(|it| it.actor).is_some_and(ActorId::is_client);
+        let is_by_client = self.delivered(self.harm.event).is_some_and(|(_, arrow)| arrow.to.is_client());
         let is_due = |id| guarantee_applies_only_after_healing(self.run.lab(), id) && !is_by_client;
         // A textbook workload's checker also runs between events.
         let is_between_events = self.runs_program() && self.time_of(self.harm.event) < self.harm.at;
@@ -110,13 +110,26 @@ impl Failure {
 
     /// The first related invariant that failed on the way to the harm.
     pub fn first_internal_violation<'a>(&'a self, remedy: &'a Remedy) -> Option<&'a Violated> {
-        // In a busy run, one that failed long before belongs to another incident.
-        let is_recent =
-            |it: &&Violated| !self.is_busy() || it.violation.at + super::faults::REACH >= self.harm.at;
+        // In a busy run, one that failed long before, or for another order or slot, belongs to another incident.
+        let things_at = |event| {
+            let named = self
+                .trace
+                .violations
+                .iter()
+                .filter(|it| it.event == event)
+                .flat_map(|it| self.trace.subjects_of(it));
+            Vec::from_iter(named.filter(|it| !matches!(it, Subject::Actor(_))))
+        };
+        let ours = things_at(self.harm.event);
+        let is_same_incident = |it: &&Violated| {
+            let theirs = things_at(it.violation.event);
+            it.violation.at + super::faults::REACH >= self.harm.at
+                && (ours.is_empty() || theirs.is_empty() || theirs.iter().any(|it| ours.contains(it)))
+        };
         let earlier = self
             .related_violations(remedy)
             .filter(|it| it.violation.event < self.harm.event)
-            .filter(is_recent);
+            .filter(|it| !self.is_busy() || is_same_incident(it));
         earlier.filter(|it| it.violation.operations.is_empty()).min_by_key(|it| it.violation.event)
     }
 

@@ -362,7 +362,8 @@ impl<'a> Fault<'a> {
                 (clause, event) =
                     (format!("the network drops {}'s {noun} to {receivers}", first.from), first.end_event);
             } else {
-                clause += &format!(", so {}'s {noun}{when} never reaches {receivers}", first.from);
+                let fails = if when.is_empty() { "never reaches" } else { "will not reach" };
+                clause += &format!(", so {}'s {noun}{when} {fails} {receivers}", first.from);
             }
         }
         let (actors, messages) = (self.actors.clone(), lost.iter().map(|(id, _)| *id).collect());
@@ -407,7 +408,8 @@ pub(super) async fn add_crashes(
     remedy: Option<&Remedy>,
     beats: &mut Vec<Beat>,
 ) {
-    let is_disk = |it: &TimedCommand| matches!(it.command, Command::Disk { .. }) && !failure.runs_program();
+    let is_disk =
+        |it: &TimedCommand| matches!(it.command, Command::Disk { .. }) && !failure.run.has_external_program();
     let is_hit = |node: ActorId| {
         beats.iter().any(|beat| beat.faults.iter().any(is_disk) && beat.actors.contains(&node))
     };

@@ -190,6 +190,11 @@ impl<'a> Narrator<'a> {
         operations.filter(|it| it.input.is_empty() && !self.failure.harm.witnesses.contains(&it.id))
     }
 
+    /// The witnesses, and the other requests that the failure needs. A request may occur twice.
+    pub fn told_requests(&self) -> impl Iterator<Item = &'a OperationRecord> {
+        self.witnesses.iter().copied().chain(self.requests.iter().filter_map(|(.., it)| *it))
+    }
+
     pub fn subjects_of(&self, event: EventId) -> Vec<Subject> {
         subjects_of_event(self.failure, self.evidence, event)
     }
@@ -312,8 +317,6 @@ impl<'a> Narrator<'a> {
     /// Puts the beats in order, and words each as a step.
     pub fn steps(&self, beats: &mut [Beat]) -> Vec<Step> {
         beats.order_by(|beat| (beat.event, beat.purpose));
-        let operations =
-            || self.witnesses.iter().copied().chain(self.requests.iter().filter_map(|(.., it)| *it));
         let step = |beat: &Beat| {
             let own = self.failure.trace.event(beat.event).and_then(|record| record.actor);
             let mut actors = Vec::new();
@@ -328,7 +331,7 @@ impl<'a> Narrator<'a> {
                     || subjects_of_operation(it).iter().any(|it| subjects.contains(it))
             };
             // A number would match too much in the lab's picture.
-            let values = operations().filter(is_in_event).filter_map(written_text);
+            let values = self.told_requests().filter(is_in_event).filter_map(written_text);
             let mut values = Vec::from_iter(values.filter(|value| value.contains(char::is_alphabetic)));
             values.order_with(Ord::cmp);
             values.dedup();

@@ -3,7 +3,7 @@
 //! Backwards from the event that shows the harm, it finds the last change of each field that the handler read, and the message behind
 //! that change. Forwards from an acknowledged request, it finds where the request's effect stopped or was overwritten.
 
-use super::calls::{Call, State, states_at};
+use super::calls::{Call, State, holds, states_at};
 use super::changes::{Change, How, entry_at, is_lower, name_entry};
 use super::inquiry::Inquiry;
 use crate::causal_cone::compute_causal_past;
@@ -84,11 +84,25 @@ impl<'a> Inquiry<'a> {
     pub(super) fn trace_back(&mut self, event: EventId, points: u32, depth: u32) {
         let Some(node) = self.node_of(event).filter(|_| depth < MAX_DEPTH) else { return };
         let start = self.start_of(event);
-        let sender = self
-            .narrator
-            .failure
-            .delivered(start)
-            .map(|(_, arrow)| self.narrator.deciding_event(arrow.sent_by));
+        let sender_of =
+            |event| Some(self.narrator.deciding_event(self.narrator.failure.delivered(event)?.1.sent_by));
+        let sender = sender_of(start);
+        // A service, such as lin-kv, has no code to show, so the trail continues at the request that it answers.
+        let is_response = self.narrator.failure.delivered(start).is_some_and(|(_, arrow)| !arrow.asks);
+        if let Some(asked) =
+            sender.filter(|it| is_response && self.node_of(*it).is_none()).and_then(sender_of)
+        {
+            self.accuse(
+                asked,
+                if self.narrator.failure.delivered(asked).is_some_and(|(_, it)| it.asks) {
+                    0
+                } else {
+                    points - 1
+                },
+                None,
+            );
+            self.trace_back(asked, points - 1, depth + 1);
+        }
         if let Some(sender) = sender.filter(|it| self.node_of(*it).is_some()) {
             // An event that only passes something on is not worth a step.
             let is_origin = self.narrator.failure.delivered(sender).is_none();
@@ -108,11 +122,19 @@ impl<'a> Inquiry<'a> {
         let mut followed = SortedSet::new();
         for call in self.before(event).rev().filter(|call| call.node == node) {
             let all = call.entry_changes();
-            let mut read = all.iter().filter(|it| self.reads(event, it.field()) && self.is_on_topic(it));
+            let mut read = all.iter().filter(|it| {
+                self.reads(event, it.field())
+                    && self.is_on_topic(it)
+                    && !self.only_records_request_id(call.event, it)
+            });
             let Some(change) = read.find(|it| !followed.contains(&it.field().to_owned())) else { continue };
             self.accuse(call.event, points - followed.len() as u32, None);
             self.point_at(call.event, change.field());
-            if followed.is_empty() {
+            // Earlier calls of the very same code would only repeat this one.
+            if followed.is_empty()
+                && !(self.lines_run(event).next().is_some()
+                    && self.lines_run(event).eq(self.lines_run(call.event)))
+            {
                 self.trace_back(call.event, points - 2, depth + 1);
             }
             followed.extend(
@@ -209,6 +231,9 @@ impl<'a> Inquiry<'a> {
         }) {
             self.accuse(loss.event, 17, [format!("that undoes “{label}”")]);
             self.point_at(loss.event, field);
+            if loss.is_restart && loss.node == origin.node {
+                self.explain_missing_flush(origin.event);
+            }
             return Some(write);
         }
         // The first node may have dropped the value from a list of what it still has to pass on.
@@ -224,7 +249,7 @@ impl<'a> Inquiry<'a> {
         if let Some((event, field)) = dropped {
             self.accuse(event, 16, [format!("{reader} has not stored “{label}”")]);
             self.point_at(event, field);
-        } else if let Some((event, is_response)) = self.first_delivery(origin, reader, answer) {
+        } else if let Some((event, is_response)) = self.first_delivery((origin, write), reader, answer) {
             // If the reader gets only responses, the first node may have noted that it has nothing more to send there.
             let is_note = |change: &Change<'_>| change.path.contains(&&*reader.to_string());
             let note = since().filter(|call| is_response && call.node == origin.node);
@@ -246,22 +271,7 @@ impl<'a> Inquiry<'a> {
                 ),
             }
         } else if origin.node != reader && !is_register {
-            let (failure, node) = (narrator.failure, origin.node);
-            let restart = failure
-                .trace
-                .facts_by_name_up_to(answer, "started")
-                .find(|it| it.actor == node && it.event > origin.event);
-            if let Some(restart) = restart.filter(|it| {
-                failure
-                    .sent_between(it.at, failure.harm.at)
-                    .all(|(_, arrow)| arrow.from != node || arrow.sent < it.at || arrow.to.is_client())
-            }) {
-                self.accuse(
-                    restart.event,
-                    15,
-                    [format!("from now on, {node} sends nothing to any other node")],
-                );
-            }
+            self.explain_silence(origin, reader, answer);
             self.accuse(
                 answer,
                 0,
@@ -276,6 +286,70 @@ impl<'a> Inquiry<'a> {
                 .then(|| format!("its {} does not reflect “{label}”", name_entry(&effect.path_in(state)))),
         );
         Some(write)
+    }
+
+    /// Accuses the call after which the node of `origin` no longer tries to reach `reader`.
+    fn explain_silence(&mut self, origin: &'a Call, reader: ActorId, until: EventId) -> Option<()> {
+        let (failure, node) = (self.narrator.failure, origin.node);
+        let restart = failure
+            .trace
+            .facts_by_name_up_to(until, "started")
+            .find(|it| it.actor == node && it.event > origin.event);
+        let is_silent_from = |at| {
+            failure
+                .sent_between(at, failure.harm.at)
+                .all(|(_, it)| it.from != node || it.sent < at || it.to.is_client())
+        };
+        if let Some(restart) = restart.filter(|it| is_silent_from(it.at)) {
+            self.accuse(restart.event, 15, [format!("from now on, {node} sends nothing to any other node")]);
+            return Some(());
+        }
+        let added = origin.entry_changes();
+        let is_removal =
+            |change: &Change<'_>| change.is_regression() && added.iter().any(|it| it.path == change.path);
+        let mut later = self.before(until).filter(|call| call.node == node && call.event > origin.event);
+        if let Some((event, change)) =
+            later.find_map(|call| Some((call.event, call.entry_changes().into_iter().find(is_removal)?)))
+        {
+            self.accuse(event, 15, None);
+            self.point_at(event, change.field());
+            return Some(());
+        }
+        let is_timer =
+            |event| failure.trace.event(event).is_some_and(|it| matches!(it.kind, EventKind::Timer(_)));
+        let timer = self
+            .narrator
+            .evidence
+            .firings
+            .iter()
+            .rfind(|it| it.actor == node && it.event < until && is_timer(it.event))?;
+        let has_stopped = timer.at + SPREAD_TIME < failure.time_of(until);
+        let remark = if has_stopped {
+            format!("no timer of {node} fires after this")
+        } else {
+            format!("nothing goes to {reader}")
+        };
+        failure
+            .sent_in(timer.event)
+            .all(|(_, it)| has_stopped || it.to != reader)
+            .then(|| self.accuse(timer.event, 13, [remark]))
+    }
+
+    /// Says so if the call in `event` responds to a client without waiting for the disk.
+    fn explain_missing_flush(&mut self, event: EventId) {
+        let responds_at_once = self.start_of(event) == event
+            && self.narrator.failure.sent_in(event).any(|(_, it)| it.to.is_client());
+        let Some(line) = self.lines_run(event).find(|line| responds_at_once && self.source.responds(*line))
+        else {
+            return;
+        };
+        let remark = if self.fired(event, "flush") {
+            "it responds before it calls flush()"
+        } else {
+            "it does not call flush()"
+        };
+        self.accuse(event, 0, [remark.to_owned()]);
+        self.suspects.entry(event).or_default().lines.push(line);
     }
 
     /// Accuses a call that acknowledges an addition at once, but changes nothing.
@@ -314,11 +388,11 @@ impl<'a> Inquiry<'a> {
         Some(())
     }
 
-    /// If a handler timed out and retried before sending `response`, flags the original request and the retry.
-    pub(super) fn follow_timeout(&mut self, response: EventId) -> Option<()> {
-        let (failure, node) = (self.narrator.failure, self.node_of(response)?);
-        let request =
-            self.narrator.witnesses.iter().find(|it| self.narrator.response_event(it) == Some(response))?;
+    /// If the handler of `request` timed out and retried before it responded, flags its first attempt and the retry.
+    pub(super) fn follow_timeout(&mut self, request: &OperationRecord) -> Option<()> {
+        let failure = self.narrator.failure;
+        let response = self.narrator.response_event(request).filter(|it| *it <= failure.harm.event)?;
+        let node = self.node_of(response)?;
         let chain = failure.triggers(response).take_while(|it| *it > request.invoked_by);
         let own = Vec::from_iter(chain.filter(|it| self.node_of(*it) == Some(node)));
         let kind_sent =
@@ -379,18 +453,26 @@ impl<'a> Inquiry<'a> {
         effects
     }
 
-    /// The event in which `to` first handles a message that the node of `call` sent from then on, and whether all those are responses.
-    fn first_delivery(&self, call: &Call, to: ActorId, until: EventId) -> Option<(EventId, bool)> {
+    /// The event in which `to` first handles a message that the node of `call` sent from then on, preferably one that carries `write`.
+    /// Also returns whether that message is a mere response.
+    fn first_delivery(
+        &self,
+        (call, write): (&Call, &OperationRecord),
+        to: ActorId,
+        until: EventId,
+    ) -> Option<(EventId, bool)> {
         let failure = self.narrator.failure;
         let sent =
-            failure.sent_between(failure.time_of(call.event), failure.time_of(until)).map(|(_, arrow)| arrow);
-        let sent = sent.filter(|it| {
-            (it.from, it.to) == (call.node, to)
-                && it.sent_by >= call.event
-                && !it.end.is_lost()
-                && it.end_event < until
-        });
-        sent.map(|it| (!it.asks, it.end_event)).min().map(|(is_response, event)| (event, is_response))
+            failure.sent_between(failure.time_of(call.event), failure.time_of(until)).filter(|(_, it)| {
+                (it.from, it.to) == (call.node, to)
+                    && it.sent_by >= call.event
+                    && !it.end.is_lost()
+                    && it.end_event < until
+            });
+        let lacks_write = |id| self.body(id).is_none_or(|body| !holds(&body, write));
+        let (lacks_write, is_response, event) =
+            sent.map(|(id, it)| (lacks_write(id), !it.asks, it.end_event)).min()?;
+        Some((event, is_response && lacks_write))
     }
 
     /// If the harm is in what a node logs, accuses the other nodes' last calls that log something, which are the other side of it.

@@ -5,10 +5,11 @@
 
 use super::super::steps::Narrator;
 use super::calls::Call;
+use super::changes::{Change, How};
 use super::source::{Source, uses_field};
 use crate::sorting::SharedSort;
 use sim::ids::{ActorId, EventId};
-use sim::ordered::SortedMap;
+use sim::ordered::{SortedMap, SortedSet};
 use sim::timeline_data::{OperationRecord, Value};
 use sim::trace::EventKind;
 
@@ -23,6 +24,8 @@ pub(super) struct Suspect {
     pub remarks: Vec<String>,
     /// The fields whose changes make it suspect.
     pub fields: Vec<String>,
+    /// The lines that make it suspect, other than those that change these fields.
+    pub lines: Vec<u32>,
 }
 
 pub(super) struct Inquiry<'a> {
@@ -30,9 +33,15 @@ pub(super) struct Inquiry<'a> {
     pub calls: &'a [Call],
     pub source: &'a Source<'a>,
     pub suspects: SortedMap<EventId, Suspect>,
+    /// The lines that run in a rerun without faults, if the failure needs a fault.
+    pub fault_free_lines: Option<SortedSet<u32>>,
 }
 
 impl<'a> Inquiry<'a> {
+    pub fn new(narrator: &'a Narrator<'a>, calls: &'a [Call], source: &'a Source<'a>) -> Self {
+        Self { narrator, calls, source, suspects: SortedMap::new(), fault_free_lines: None }
+    }
+
     /// Returns the suspects, most telling first, and the request whose effect was lost, if it finds one.
     pub fn rank(&mut self) -> (Vec<Suspect>, Option<&'a OperationRecord>) {
         let failure = self.narrator.failure;
@@ -71,9 +80,11 @@ impl<'a> Inquiry<'a> {
             let count = if writes.is_empty() && victim.is_none() { 2 } else { 1 };
             for (anchor, points) in anchors.iter().zip(points).take(count) {
                 self.trace_back(*anchor, points, 0);
-                self.follow_timeout(*anchor);
             }
+            self.narrator.told_requests().for_each(|request| _ = self.follow_timeout(request));
             self.find_reused_numbers();
+            self.find_fault_handling(victim);
+            self.find_recovery();
         }
         if !is_explained && (anchors.is_empty() || failure.harm.is_about_progress()) {
             self.describe_standstill();
@@ -113,6 +124,11 @@ impl<'a> Inquiry<'a> {
         self.narrator.failure.trace.event(event)?.actor.filter(|actor| actor.is_node())
     }
 
+    /// Whether a node starts or restarts in `event`.
+    pub fn is_start(&self, event: EventId) -> bool {
+        self.narrator.failure.trace.event(event).is_some_and(|it| it.kind == EventKind::ActorStarted)
+    }
+
     pub fn fired(&self, event: EventId, rule: &str) -> bool {
         self.narrator.evidence.rules_in(event).iter().any(|firing| firing.rule_id == rule)
     }
@@ -138,6 +154,18 @@ impl<'a> Inquiry<'a> {
     pub fn reads(&self, event: EventId, field: &str) -> bool {
         let mut lines = self.lines_run(event).chain(self.lines_run(self.start_of(event))).peekable();
         lines.peek().is_none() || lines.any(|line| uses_field(self.source.line(line), field))
+    }
+
+    /// Whether `change` only advances a client's entry to the ID of the request that `event` handles, as duplicate detection does.
+    pub fn only_records_request_id(&self, event: EventId, change: &Change<'_>) -> bool {
+        let (How::Set { now, .. }, [_, client]) = (&change.how, &change.path[..]) else { return false };
+        let Some(body) = self.narrator.failure.delivered(event).and_then(|(id, _)| self.body(id)) else {
+            return false;
+        };
+        let mut requests = body.as_object().into_iter().flat_map(|fields| fields.values()).chain([&body]);
+        client.parse().is_ok_and(ActorId::is_client)
+            && !change.is_regression()
+            && requests.any(|it| it.get("msg_id") == Some(now))
     }
 
     /// The first line that the program logs in `event`.

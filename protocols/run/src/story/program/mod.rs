@@ -3,6 +3,8 @@
 
 mod calls;
 pub(super) mod changes;
+mod excerpt;
+mod fault_handling;
 mod flow;
 mod inquiry;
 mod raft_reports;
@@ -19,13 +21,14 @@ use calls::{Call, holds};
 use changes::{Change, shorten, show};
 use inquiry::{Inquiry, Suspect};
 use serde_json::Value as Json;
+use sim::command::{Command, TimedCommand};
 use sim::ids::{EventId, MessageId};
 use sim::kit::join_as_prose_list;
 use sim::ordered::SortedMap;
 use sim::subject::MessageContents;
 use sim::timeline_data::Value;
 use sim::trace::EventKind;
-use source::{Source, stores_field, writes_field};
+use source::{Source, uses_field, writes_field};
 
 const MAX_CALLS_TOLD: usize = 6;
 const MAX_CHANGES_PER_CALL: usize = 2;
@@ -56,7 +59,8 @@ impl Narrator<'_> {
 /// Adds a beat for each call of a handler that explains the harm.
 pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
     let (source, calls) = (&Source::of(&narrator.failure.run), &calls::record(narrator, meter).await);
-    let mut inquiry = Inquiry { narrator, calls, source, suspects: Default::default() };
+    let mut inquiry = Inquiry::new(narrator, calls, source);
+    inquiry.fault_free_lines = fault_handling::fault_free_lines(meter, narrator).await;
     beats.iter().flat_map(|beat| &beat.messages).for_each(|lost| _ = inquiry.follow_retry(*lost));
     let (suspects, victim) = inquiry.rank();
     if let Some(victim) = victim.filter(|it| {
@@ -93,7 +97,16 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
     });
     for suspect in suspects {
         beats.extend(narrator.odd_arrival_beat(suspect.event).filter(|_| !strikes.contains(&suspect.event)));
-        beats.push(inquiry.beat(&suspect));
+        let mut beat = inquiry.beat(&suspect);
+        // One step tells a restart and what the node recovers.
+        let is_its_restart = |it: &Beat| {
+            matches!(it.faults[..], [TimedCommand { command: Command::Restart(_), .. }])
+                && it.event.0 + 1 == beat.event.0
+        };
+        if let Some(index) = beats.iter().position(is_its_restart).filter(|_| inquiry.is_start(beat.event)) {
+            beat.faults = beats.remove(index).faults;
+        }
+        beats.push(beat);
     }
     add_lost_copy(narrator, beats);
     beats.extend(inquiry.logged_exception());
@@ -103,7 +116,7 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
 /// a sentence on that change.
 pub(super) async fn suspect_lines(meter: &Meter, narrator: &Narrator<'_>) -> SortedMap<u32, Option<String>> {
     let (source, calls) = (&Source::of(&narrator.failure.run), &calls::record(narrator, meter).await);
-    let mut inquiry = Inquiry { narrator, calls, source, suspects: Default::default() };
+    let mut inquiry = Inquiry::new(narrator, calls, source);
     let mut lines = SortedMap::<u32, Option<String>>::new();
     for suspect in inquiry.rank().0.iter().take(MAX_CALLS_TOLD) {
         let changes = inquiry.call_at(suspect.event).map_or_else(Vec::new, Call::entry_changes);
@@ -125,9 +138,7 @@ pub(super) async fn suspect_lines(meter: &Meter, narrator: &Narrator<'_>) -> Sor
 /// Describes what the handler does in `event`, as a story would.
 pub(super) async fn describe_call(meter: &Meter, narrator: &Narrator<'_>, event: EventId) -> String {
     let (source, calls) = (&Source::of(&narrator.failure.run), &calls::record(narrator, meter).await);
-    Inquiry { narrator, calls, source, suspects: Default::default() }
-        .beat(&Suspect { event, ..Suspect::default() })
-        .clause
+    Inquiry::new(narrator, calls, source).beat(&Suspect { event, ..Suspect::default() }).clause
 }
 
 impl Inquiry<'_> {
@@ -144,19 +155,21 @@ impl Inquiry<'_> {
             self.narrator.failure.delivered(start).and_then(|(id, arrow)| Some((self.body(id)?, arrow)));
         match (message, rule) {
             (Some((body, arrow)), _) => {
-                let (from, to, body) = (arrow.from, arrow.to, show(&body, self.source.language));
-                match (arrow.asks && !run.has_external_program(), from.is_client()) {
+                let (to, body) = (arrow.to, show(&body, self.source.language));
+                let from = if arrow.from == to { "itself".to_owned() } else { arrow.from.to_string() };
+                match (arrow.asks && !run.has_external_program(), arrow.from.is_client()) {
                     (true, true) => format!("{to}'s request() handles {body} from {from}"),
                     (true, false) => format!("{to}'s message() handles {body} from {from}"),
                     (false, _) => format!("{to} receives {body} from {from}"),
                 }
             }
-            (None, Some(rule))
-                if record.kind != EventKind::ActorStarted
-                    || !self.calls.is_empty() && self.call_at(start).is_none() =>
+            _ if record.kind == EventKind::ActorStarted
+                && record.at > sim::Time::ZERO
+                && let Some(node) = record.actor =>
             {
-                format!("{} {}", rule.actor, rule.explanation)
+                format!("{node} restarts")
             }
+            (None, Some(rule)) => format!("{} {}", rule.actor, rule.explanation),
             _ => TraceExplainer::new(trace).describe_event_kind(record),
         }
     }
@@ -224,8 +237,18 @@ impl Inquiry<'_> {
         // A restart is meant to reset whatever the program does not store.
         let is_pointed_at = |change: &Change<'_>| suspect.fields.iter().any(|field| field == change.field());
         changes.retain(|it| {
-            call.is_some_and(|call| !call.is_restart) || self.source.stores(it.field()) || is_pointed_at(it)
+            let is_missed = || {
+                it.is_regression()
+                    && self.anchors().first().is_some_and(|anchor| {
+                        self.lines_run(*anchor).any(|line| uses_field(self.source.line(line), it.field()))
+                    })
+            };
+            call.is_some_and(|call| !call.is_restart)
+                || self.source.stores(it.field())
+                || is_pointed_at(it)
+                || is_missed()
         });
+        changes.retain(|it| !self.only_records_request_id(event, it));
         changes.order_by(|it| {
             (!is_pointed_at(it), !it.is_regression(), it.path.len() > 1, !self.source.stores(it.field()))
         });
@@ -270,46 +293,8 @@ impl Inquiry<'_> {
             clause.extend(self.describe_tally(call).map(|tally| format!(", with {tally}")));
         }
         clause.extend(suspect.remarks.last().map(|remark| format!("; {remark}")));
-        let writer = |change: &Change<'_>| {
-            self.lines_run(event).filter(|line| writes_field(self.source.line(*line), change.field())).last()
-        };
-        let mut lines = Vec::from_iter(changes.iter().filter_map(writer));
-        // What is stored matters if the node restarts later.
-        let restarts = self
-            .calls
-            .iter()
-            .any(|it| it.is_restart && it.event > event && Some(it.node) == self.node_of(event));
-        let stores =
-            |line: &u32| suspect.fields.iter().any(|field| stores_field(self.source.line(*line), field));
-        lines.extend(self.lines_run(event).find(stores).filter(|_| restarts));
-        // Without a change to point at, the handler's last condition and last line say what it decided. If it only dispatches,
-        // those of the function that responds do.
-        let is_condition =
-            |line: &u32| ["if ", "elif "].iter().any(|it| self.source.line(*line).starts_with(it));
-        let is_in_handler =
-            |line: &u32| matches!(self.source.function_of(*line), Some((_, "request" | "message" | "timer")));
-        let decisions = self.lines_run(event).filter(is_condition).filter(is_in_handler);
-        let responses = self.lines_run(event).filter(|line| self.source.responds(*line));
-        let handler = decisions
-            .chain(responses)
-            .chain(self.lines_run(event))
-            .find_map(|line| self.source.function_of(line));
-        let own = self.lines_run(event).filter(|line| {
-            changes.is_empty() && handler.is_some() && self.source.function_of(*line) == handler
-        });
-        let own = own.filter(|line| self.source.line(*line).contains(char::is_alphabetic));
-        let (condition, last) = (own.clone().filter(is_condition).last(), own.last());
-        // Without its `else`, the last line would seem to be in the other branch.
-        let opener = last.and_then(|last| {
-            (condition?..last).rfind(|it| {
-                !self.source.line(*it).is_empty() && self.source.indent(*it) < self.source.indent(last)
-            })
-        });
-        lines.extend([condition, opener, last].into_iter().flatten());
-        lines.order_with(Ord::cmp);
-        lines.dedup();
         let actors = Vec::from_iter(self.narrator.failure.delivered(event).map(|(_, arrow)| arrow.from));
-        Beat { actors, code: self.source.excerpt(&lines), ..Beat::new(event, Purpose::Link, clause) }
+        Beat { actors, code: self.excerpt(suspect, &changes), ..Beat::new(event, Purpose::Link, clause) }
     }
 }
 

@@ -175,7 +175,7 @@ impl Inquiry<'_> {
             Some((leaders().find(is_rival)?, second))
         })?;
         let (field, number) = epoch(&second.after)?;
-        self.accuse(first.event, 15, None);
+        self.accuse(first.event, 15, [format!("its `{field}` is {number}")]);
         self.accuse(
             second.event,
             16,

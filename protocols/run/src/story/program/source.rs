@@ -82,6 +82,43 @@ impl<'a> Source<'a> {
         self.line(number).split(' ').any(|word| word.starts_with("reply(") || word.starts_with("fail("))
     }
 
+    /// Whether line `number` appears to send a request or a message.
+    pub fn sends(&self, number: u32) -> bool {
+        self.line(number).split(' ').any(|word| word.starts_with("send(") || word.starts_with("rpc("))
+    }
+
+    pub fn is_condition(&self, number: u32) -> bool {
+        ["if ", "elif ", "} else if "].iter().any(|it| self.line(number).starts_with(it))
+    }
+
+    /// Whether line `number` tests nothing but a message's type.
+    pub fn is_dispatch(&self, number: u32) -> bool {
+        let has_any = |parts: &[&str]| parts.iter().any(|it| self.line(number).contains(it));
+        has_any(&["\"type\"] ==", "'type'] ==", ".type =="]) && !has_any(&[" and ", " or ", "&&", "||"])
+    }
+
+    /// Sorts `numbers`, and adds the lines without which an excerpt would mislead: the `else` or `except` that a line is under, and the `return` of a guard.
+    pub fn with_structure(&self, numbers: &[u32]) -> Vec<u32> {
+        let mut all = SortedSet::from_iter(numbers.iter().copied());
+        for &number in numbers {
+            let opener =
+                (1..number).rfind(|it| !self.line(*it).is_empty() && self.indent(*it) < self.indent(number));
+            let is_after_decision = |opener: u32| {
+                numbers.iter().any(|it| {
+                    *it < opener
+                        && self.is_condition(*it)
+                        && (self.indent(*it) >= self.indent(opener) || !self.line(opener).contains("else"))
+                        && self.function_of(*it) == self.function_of(opener)
+                })
+            };
+            all.extend(opener.filter(|it| is_after_decision(*it) || self.line(*it).starts_with("except")));
+            let is_guard = self.is_condition(number)
+                && ["return", "continue", "break"].iter().any(|it| self.line(number + 1).starts_with(it));
+            all.extend(is_guard.then_some(number + 1));
+        }
+        all.into_iter().collect()
+    }
+
     /// Whether the program writes a field to disk anywhere.
     pub fn stores(&self, field: &str) -> bool {
         self.lines.iter().any(|line| stores_field(line, field))
@@ -118,6 +155,17 @@ pub(super) fn uses_field(line: &str, field: &str) -> bool {
     !after_field(line, field).is_empty()
 }
 
+/// Whether `line` assigns or adds to a local variable that `user` mentions.
+pub(super) fn changes_local_of(line: &str, user: &str) -> bool {
+    let is_separator = |it: char| !it.is_alphanumeric() && it != '_';
+    let line = line.trim_start_matches("let ");
+    let (name, rest) = line.split_at(line.find(is_separator).unwrap_or(0));
+    let is_change = [" = ", " += ", "[", ".append(", ".push("].iter().any(|it| rest.starts_with(it));
+    // A mere alias, such as `peer = m["src"]`, explains nothing.
+    let is_alias = rest.strip_prefix(" = ").is_some_and(|value| !value.contains([' ', '(']));
+    is_change && !is_alias && !name.is_empty() && user.split(is_separator).any(|word| word == name)
+}
+
 /// Whether a line looks as if it assigns to a field or changes it in place.
 pub(super) fn writes_field(line: &str, field: &str) -> bool {
     const CHANGES: &str = "= ,+= ,-= ,|= ,.push(,.pop(,.append(,.insert(,.remove(,.truncate(,.clear(,.shift(,.pad(,\
@@ -127,8 +175,14 @@ pub(super) fn writes_field(line: &str, field: &str) -> bool {
     let targets = deleted.or(line.split_once(" = ").map(|(targets, _)| targets)).unwrap_or_default();
     targets.split([',', ':']).any(|target| target.trim().strip_prefix("self.") == Some(field))
         || after_field(line, field).into_iter().any(|rest| {
-            let rest =
-                rest.strip_prefix('[').and_then(|rest| rest.split_once(']')).map_or(rest, |(_, rest)| rest);
+            // Skip the subscripts, as in `self.pending[m["src"]].clear()`.
+            let mut depth = 0;
+            let rest = rest.trim_start_matches(|letter| {
+                depth += i32::from(letter == '[');
+                let is_subscript = depth > 0;
+                depth -= i32::from(letter == ']');
+                is_subscript
+            });
             CHANGES.split(',').any(|change| rest.trim_start().starts_with(change))
         })
 }
