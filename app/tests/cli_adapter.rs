@@ -200,6 +200,12 @@ fn accepting_without_storing_is_a_bug_only_if_the_leader_is_misled() {
 
 #[testkit::needs(deep, ptrace, "go")]
 #[test]
+fn a_stale_reply_that_fits_next_index_is_found() {
+    Node::build("stale-append-reply").assert_breaks("Match Index", "");
+}
+
+#[testkit::needs(deep, ptrace, "go")]
+#[test]
 fn variadic_parameters_are_accepted() {
     Node::build("variadic").assert_no_alarm(2, "--chaos none");
 }
