@@ -145,8 +145,8 @@ fn connected_components(links: &[ActorPair], crossed_links: &SortedSet<ActorPair
     groups.into_values().collect()
 }
 
-/// Adds each client to the partition side in `groups` that it can still reach. This requires that the client has both cut links
-/// (`crossed_links`) and intact ones, and that the intact ones, and only those, lead to that side. Other clients are left out.
+/// Adds each client with a crossed link to the side that its intact links lead to, provided that no crossed link leads there. If all
+/// its links are crossed and lead to one of two sides, it joins the other. Any other client is left out.
 fn add_clients_to_groups(
     mut groups: Vec<Vec<ActorId>>,
     links: &[ActorPair],
@@ -162,10 +162,11 @@ fn add_clients_to_groups(
             mine.map(move |&(a, b)| if a == client { b } else { a }).collect::<Vec<_>>()
         };
         let (cut, kept) = (others(true), others(false));
-        if cut.is_empty() || kept.is_empty() {
-            continue;
-        }
-        let home = groups.iter().position(|group| group.contains(&kept[0]));
+        let home = match kept.first() {
+            _ if cut.is_empty() => None,
+            Some(peer) => groups.iter().position(|group| group.contains(peer)),
+            None => groups.iter().position(|group| groups.len() == 2 && !group.contains(&cut[0])),
+        };
         let Some(home) = home else { continue };
         let all_kept_here = kept.iter().all(|actor| groups[home].contains(actor));
         if all_kept_here && cut.iter().all(|actor| !groups[home].contains(actor)) {
@@ -446,5 +447,13 @@ mod tests {
         for link in links {
             assert!(lines.iter().any(|line| first_crossing_fraction(link, line).is_some()), "{link:?}");
         }
+    }
+
+    #[test]
+    fn a_client_whose_only_link_is_crossed_joins_the_other_side() {
+        let ([n1, n2, n3], c1) = ([1, 2, 3].map(ActorId::node), ActorId::client(1));
+        let crossed = [(n1, n3), (n2, n3), (n1, c1)];
+        let commands = partition_commands(&[&crossed[..], &[(n1, n2)]].concat(), &crossed);
+        assert_eq!(commands, [partition_command(vec![vec![n1, n2], vec![n3, c1]])]);
     }
 }

@@ -44,6 +44,11 @@ pub fn show_assignment_bar(
             {
                 actions.push(UiAction::Open(Some(Over::AssignmentInstructions)));
             }
+            if let Some(par) = active_assignment.scheme.practice.par.filter(|_| !done) {
+                let used = active_assignment.command_count(state.playback.run()) as u64;
+                let text = format!("{} (par {par})", sim::kit::pluralize(used, "command"));
+                label_if_it_fits(ui, theme::secondary_text(ui, text));
+            }
             if let Some(max_faults) = assignment.faults.filter(|count| *count > 0) {
                 let faults = crate::text_format::format_count_with_noun(u64::from(max_faults), "fault");
                 let given = assignment.given.as_ref().map_or(0, |given| fault_count(&given.run));
@@ -54,11 +59,6 @@ pub fn show_assignment_bar(
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                 if let Some(title) = label_if_it_fits(ui, theme::body_text(assignment.title.as_str())) {
                     title.on_hover_text(assignment.describe_requirements().join("\n"));
-                }
-                if let Some(par) = active_assignment.scheme.practice.par.filter(|_| !done) {
-                    let used = active_assignment.command_count(state.playback.run()) as u64;
-                    let text = format!("{}, par {par}", sim::kit::pluralize(used, "command"));
-                    label_if_it_fits(ui, theme::secondary_text(ui, text));
                 }
             });
         });

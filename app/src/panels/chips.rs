@@ -33,7 +33,10 @@ pub fn show_status_chip_row(
     ui.spacing_mut().item_spacing.y = theme::spacing::TIGHT_GAP;
     ui.horizontal(|ui| {
         ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
-            if is_puzzle && Button::secondary("Wait 1 s").show(ui).clicked() {
+            // The button stays after a win, or a further click would land on Undo.
+            if state.assignment.as_ref().is_some_and(|open| open.scheme.practice.par.is_some())
+                && Button::secondary("Wait 1 s").show(ui).clicked()
+            {
                 actions.extend(state.wait_a_second_actions());
             }
             show_undo_button(ui, state, actions);

@@ -42,14 +42,14 @@ pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssign
             "Press “Test” to find a failing run. Its story comes with hints, if you want them."
         }
         _ if open.definition().faults == Some(0) => {
-            "Select a client or a node to see what it can do. Press Play to let time pass."
+            "Select a client or a node to see what it can do. Press Play or “Wait 1 s” to let time pass."
         }
         _ if state.is_forbidden_by_puzzle(&partition) => {
-            "Select a node, a client, a link or a message to inject a fault or send a request. Press Play to let time pass."
+            "Select a node, a client, a link or a message to inject a fault or send a request. Press Play or “Wait 1 s” to let time pass."
         }
         _ => {
             "Select a node, a client, a link or a message to inject a fault or send a request, or drag across links to partition them. \
-              Press Play to let time pass."
+              Press Play or “Wait 1 s” to let time pass."
         }
     };
     ui.add_space(spacing::TIGHT_GAP);

@@ -26,7 +26,9 @@ pub fn show_toasts(
     }
     let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, 460.0);
     let offset = vec2(0.0, -bottom_inset - spacing::WIDE_GAP);
-    let area = Area::new(Id::unique("toasts")).anchor(Align2::CENTER_BOTTOM, offset);
+    let area = Area::new(Id::unique("toasts"))
+        .anchor(Align2::CENTER_BOTTOM, offset)
+        .order(eframe::egui::Order::Foreground);
     area.show(ui.ctx(), |ui| {
         for (index, toast) in shown.iter().enumerate() {
             Frame::popup(ui.style()).show(ui, |ui| {

@@ -45,7 +45,9 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
             show_verdict_summary(ui, state);
             ui.add_space(spacing::STANDARD_GAP);
             show_story(ui, state, "", actions);
-            if Button::secondary("Break it for me").full_width().show(ui).clicked() {
+            if state.unsolved_puzzle().is_none()
+                && Button::secondary("Break it for me").full_width().show(ui).clicked()
+            {
                 actions.extend(super::violation_search::BREAK_IT);
             }
         }

@@ -187,7 +187,10 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
             let detail = if !value.is_finite() {
                 "This could not be measured, because what it measures never completed".to_owned()
             } else {
-                format!("Worst run: {}", super::scenarios::with_unit(&round_for_display(value), measure.unit))
+                format!(
+                    "In the worst run: {}",
+                    super::scenarios::with_unit(&round_for_display(value), measure.unit)
+                )
             };
             Outcome { excess: limit.excess(value), detail, shown: end }
         }
@@ -277,7 +280,7 @@ mod tests {
         let mut playback = Playback::new(run);
         playback.jump_to(shown);
         let (_, value) = playback.measure_values().into_iter().find(|(it, _)| it.id == "write_east").unwrap();
-        assert_eq!(requirement.detail, format!("Worst run: {} ms", round_for_display(value)));
+        assert_eq!(requirement.detail, format!("In the worst run: {} ms", round_for_display(value)));
     }
 
     #[test]

@@ -15,6 +15,7 @@ use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 
 const LINES_PER_PAGE: usize = 40;
+const MIN_LINES_SHOWN: usize = 10;
 const CHART_HEIGHT: f32 = 150.0;
 /// The number of values of each curve that a screen reader is given.
 const SPOKEN_POINTS: usize = 15;
@@ -53,10 +54,10 @@ struct Listing {
 }
 
 impl Listing {
-    /// Turns to the page that starts at `time`, or to the last page.
+    /// Turns to the page that starts at `time`, or to the last few lines.
     fn turn_to(&mut self, log: &[LogLine], time: Time) {
         let first = self.matches.partition_point(|index| log[*index].at < time);
-        self.first = first.min(self.matches.len().saturating_sub(LINES_PER_PAGE));
+        self.first = first.min(self.matches.len().saturating_sub(MIN_LINES_SHOWN));
     }
 }
 
@@ -262,12 +263,16 @@ fn show_nodes(ui: &mut Ui, investigation: &Investigation) {
             for (ui, node) in cells.iter_mut().zip(row) {
                 let summary =
                     if node.summary.is_empty() { String::new() } else { format!(": {}", node.summary) };
-                show_step_heading(ui, &format!("{}{summary}", node.node));
-                for (label, value) in &node.fields {
-                    ui.label(
-                        theme::secondary_text(ui, format!("{label}: {value}")).color(theme::palette(ui).text),
-                    );
-                }
+                // A column would justify the text.
+                ui.vertical(|ui| {
+                    show_step_heading(ui, &format!("{}{summary}", node.node));
+                    for (label, value) in &node.fields {
+                        ui.label(
+                            theme::secondary_text(ui, format!("{label}: {value}"))
+                                .color(theme::palette(ui).text),
+                        );
+                    }
+                });
             }
         });
     }

@@ -107,7 +107,7 @@ impl ProblemPage {
         let position = (
             &inputs.open.definition().title,
             tab,
-            stage,
+            (tab == Tab::Task).then_some(stage),
             self.console.page_key().filter(|_| tab != Tab::Task),
         );
         if tab == Tab::Task && !inputs.open.is_passed() {
@@ -218,14 +218,22 @@ impl ProblemPage {
 
 /// Returns a setting's description, in which options and other settings have the labels that the form gives them.
 fn help_text(lab: &dyn Lab, setting: &Parameter) -> String {
-    let titled = |(index, part): (usize, &str)| {
-        let id = lab.names().id_for_alias(NameKind::Setting, part);
-        match index % 2 == 1 && lab.parameters().iter().any(|other| other.id == id) {
-            true => format!("“{}”", lab.names().title(NameKind::Setting, id)),
-            false => part.to_owned(),
+    let names = lab.names();
+    let titled = |word: &str| {
+        let name = word.trim_end_matches([',', '.', ';']);
+        let (alias, value) = name.split_once('=').unwrap_or((name, ""));
+        let id = names.id_for_alias(NameKind::Setting, alias);
+        // A plain word, such as "nodes", is not meant as a setting's name.
+        if !name.contains(['_', '=']) || lab.parameters().iter().all(|other| other.id != id) {
+            return word.to_owned();
         }
+        let title = match value {
+            "" => names.title(NameKind::Setting, id).into_owned(),
+            _ => names.setting_heading(id, value),
+        };
+        format!("“{title}”{}", &word[name.len()..])
     };
-    let text: String = setting.doc.split('`').enumerate().map(titled).collect();
+    let text = Vec::from_iter(setting.doc.split(' ').map(titled)).join(" ");
     let ParameterKind::Choice(choices) = setting.kind else { return text };
     choices.iter().fold(text, |text, choice| {
         let title = format!("“{}”", lab.names().choice_title(setting.id, choice));
