@@ -41,19 +41,21 @@ pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssign
         ProblemKind::FindTheBug => {
             "Press “Test” to find a failing run. Its story comes with hints, if you want them."
         }
-        _ if open.definition().faults == Some(0) => {
-            "Select a client or a node to see what it can do. Press Play or “Wait 1 s” to let time pass."
-        }
+        _ if open.definition().faults == Some(0) => "Select a client or a node to see what it can do.",
         _ if state.is_forbidden_by_puzzle(&partition) => {
-            "Select a node, a client, a link or a message to inject a fault or send a request. Press Play or “Wait 1 s” to let time pass."
+            "Select a node, a client, a link or a message to inject a fault or send a request."
         }
         _ => {
-            "Select a node, a client, a link or a message to inject a fault or send a request, or drag across links to partition them. \
-              Press Play or “Wait 1 s” to let time pass."
+            "Select a node, a client, a link or a message to inject a fault or send a request, or drag across links to partition them."
         }
     };
+    let time = if state.unsolved_puzzle().is_some() {
+        " Press Play or “Wait 1 s” to let time pass."
+    } else {
+        ""
+    };
     ui.add_space(spacing::TIGHT_GAP);
-    ui.label(theme::muted_text(ui, help));
+    ui.label(theme::muted_text(ui, format!("{help}{time}")));
 }
 
 /// Says why an attempt at a puzzle has not won, and offers to continue it or to start again.
@@ -63,6 +65,9 @@ pub(super) fn show_puzzle_attempt(
     open: &ActiveAssignment,
     actions: &mut Vec<UiAction>,
 ) {
+    if open.is_being_graded() || state.working.is_some() {
+        return drop(ui.label(theme::body_text("Checking …")));
+    }
     let (verdict, heading, resume, restart) = match state.is_puzzle_out_of_time() {
         true => (
             Verdict::Violated,

@@ -44,11 +44,13 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
         ui.label(theme::body_text(format!(
             "Par is {par}. Every fault, repair and request counts as one command."
         )));
-        if state.is_puzzle_out_of_time() || open.command_count(state.playback.run()) > 0 {
-            return super::practice::show_puzzle_attempt(ui, state, open, actions);
-        }
     }
     super::practice::show_controls_help(ui, state, open);
+    if state.is_puzzle_out_of_time()
+        || state.unsolved_puzzle().is_some() && open.command_count(state.playback.run()) > 0
+    {
+        return super::practice::show_puzzle_attempt(ui, state, open, actions);
+    }
     if !open.unmet_requirements().is_empty() {
         ui.add_space(spacing::TIGHT_GAP);
         widgets::heading(ui, 3, theme::heading_text("Not met yet"));

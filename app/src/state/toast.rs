@@ -33,7 +33,7 @@ impl ToastQueue {
         self.show_with_buttons(text, Vec::new());
     }
 
-    /// Shows a message in place of all others without buttons, which it makes out of date.
+    /// Shows a message and removes the earlier ones that have no buttons.
     pub(super) fn replace_messages(&mut self, text: String) {
         self.visible_toasts.retain(|toast| !toast.ways.is_empty());
         self.show_message(text);

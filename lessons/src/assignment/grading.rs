@@ -412,16 +412,15 @@ impl Assignment {
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 
-    /// What keeps the run from passing at the playback's current position, one sentence each.
+    /// What keeps the run from passing at the playback's current position, one clause each.
     #[doc(hidden)]
     pub fn describe_shortfalls(&self, playback: &Playback) -> Vec<String> {
         let is_unmet =
             self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));
-        let goal = is_unmet.then(|| "The goal is not met".to_owned());
+        let goal = is_unmet.then(|| "the goal is not met".to_owned());
         let intact = self.breaks.iter().filter(|id| playback.violation_time_and_event(id).is_none());
         let intact = intact.map(|id| format!("“{}” has not been violated", self.guarantee_title(id)));
-        let rules = self.broken_rules(playback.run()).into_iter().map(|rule| sim::kit::capitalized(&rule));
-        rules.chain(goal).chain(intact).collect()
+        self.broken_rules(playback.run()).into_iter().chain(goal).chain(intact).collect()
     }
 
     /// Checks that a student cannot pass by submitting the starting run unchanged. It grades that run twice: as if submitted at

@@ -495,7 +495,7 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("retry-after-timeout", "stops waiting at 0.514 s"),
         ("version-reset", "self.version = 0"),
         ("reordered-value-ignored", r#"if m["seq"] > self.highest[peer]"#),
-        ("reply-before-flush", "responds before it calls flush()"),
+        ("reply-before-flush", "responds without waiting for flush()"),
         ("write-instead-of-cas", r#""type": "write""#),
         ("timeout-is-permanent", "except TimeoutError"),
         ("first-ack-ends-retries", "del self.pending[value]"),

@@ -24,7 +24,7 @@ impl State {
             && self.unsolved_puzzle().is_some_and(|open| !open.is_being_graded())
     }
 
-    /// The actions that let a second pass. At the end of the run, they also show the result.
+    /// The actions that advance the run by one second. At the end of the run, they also show the result.
     pub(crate) fn wait_a_second_actions(&self) -> impl Iterator<Item = UiAction> + use<> {
         let then = self.playback.shown_moment().at + Span::secs(1);
         let result = (then >= self.playback.run().end)

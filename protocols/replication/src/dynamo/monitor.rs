@@ -69,9 +69,7 @@ impl TrackedKeyState {
     fn latest_ack_of(&self, dot: Dot) -> Option<(&ActorId, &(Dot, Arc<str>))> {
         self.latest_acks.iter().find(|(_, (acked, _))| *acked == dot)
     }
-}
 
-impl TrackedKeyState {
     /// Returns the IDs of the writes to this key that have not been lost. These are the versions that any node stores, as a
     /// replica or as a hint, and the writes that those versions supersede.
     fn writes_held_anywhere(&self) -> VectorClock {

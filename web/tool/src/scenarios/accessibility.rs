@@ -157,7 +157,7 @@ fn open_problem(env: &TestEnvironment<'_>, kind: &str, title: &str) -> Result<su
 
 fn wins_problems_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_problem(env, "Break it", "Two bullies")?;
-    press(&page, &["Start", "Play"])?;
+    press(&page, &["Start"])?;
     tab_to(&page, "Node n3, leader")?;
     page.press_key("Enter", 0)?;
     press(&page, &["Partition", "Play"])?;

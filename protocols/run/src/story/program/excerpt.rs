@@ -12,7 +12,7 @@ const DECISIVE_SCORE: u32 = 13;
 const MAX_INPUT_LINES: usize = 2;
 
 impl Inquiry<'_> {
-    /// The lines to quote for `suspect`, whose step tells `changes`.
+    /// The lines to quote for `suspect`, whose step describes `changes`.
     pub(super) fn excerpt(&self, suspect: &Suspect, changes: &[Change<'_>]) -> Vec<(u32, String)> {
         let (source, event) = (self.source, suspect.event);
         let run = SortedSet::from_iter(self.lines_run(self.start_of(event)).chain(self.lines_run(event)));

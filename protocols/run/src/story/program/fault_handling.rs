@@ -18,13 +18,14 @@ pub(super) async fn fault_free_lines(meter: &Meter, narrator: &Narrator<'_>) -> 
     if failure.fault_count() == 0 || failure.is_busy() || run.has_external_program() {
         return None;
     }
+    run.chaos = sim::chaos::ChaosLevel::None;
     run.commands.retain(|timed| is_request(&timed.command) || is_definition(&timed.command));
     let firings = Replay::new(&run, meter).rules_up_to(EventId(MAX_EXPLAINED_EVENTS), failure.harm.at).await;
     Some(firings.iter().flat_map(|it| it.executed_program_line_numbers.iter().copied()).collect())
 }
 
 impl Inquiry<'_> {
-    /// Accuses one call that runs such code, preferably between the nodes that the failure involves.
+    /// Accuses one call whose code runs only under faults, preferably between the nodes that the failure involves.
     pub(super) fn find_fault_handling(&mut self, victim: Option<&OperationRecord>) -> Option<()> {
         let (usual, narrator) = (self.fault_free_lines.take()?, self.narrator);
         let unusual = |event| {

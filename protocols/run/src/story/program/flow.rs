@@ -231,7 +231,7 @@ impl<'a> Inquiry<'a> {
         }) {
             self.accuse(loss.event, 17, [format!("that undoes “{label}”")]);
             self.point_at(loss.event, field);
-            if loss.is_restart && loss.node == origin.node {
+            if loss.is_restart && loss.node == origin.node && self.source.stores(field) {
                 self.explain_missing_flush(origin.event);
             }
             return Some(write);
@@ -325,9 +325,9 @@ impl<'a> Inquiry<'a> {
             .rfind(|it| it.actor == node && it.event < until && is_timer(it.event))?;
         let has_stopped = timer.at + SPREAD_TIME < failure.time_of(until);
         let remark = if has_stopped {
-            format!("no timer of {node} fires after this")
+            format!("none of {node}'s timers fires again before the read")
         } else {
-            format!("nothing goes to {reader}")
+            format!("it sends nothing to {reader}")
         };
         failure
             .sent_in(timer.event)
@@ -335,7 +335,7 @@ impl<'a> Inquiry<'a> {
             .then(|| self.accuse(timer.event, 13, [remark]))
     }
 
-    /// Says so if the call in `event` responds to a client without waiting for the disk.
+    /// Adds a remark if the call in `event` responds to a client without waiting for the disk.
     fn explain_missing_flush(&mut self, event: EventId) {
         let responds_at_once = self.start_of(event) == event
             && self.narrator.failure.sent_in(event).any(|(_, it)| it.to.is_client());
@@ -343,12 +343,7 @@ impl<'a> Inquiry<'a> {
         else {
             return;
         };
-        let remark = if self.fired(event, "flush") {
-            "it responds before it calls flush()"
-        } else {
-            "it does not call flush()"
-        };
-        self.accuse(event, 0, [remark.to_owned()]);
+        self.accuse(event, 0, ["it responds without waiting for flush()".to_owned()]);
         self.suspects.entry(event).or_default().lines.push(line);
     }
 

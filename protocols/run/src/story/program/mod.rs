@@ -98,7 +98,7 @@ pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: 
     for suspect in suspects {
         beats.extend(narrator.odd_arrival_beat(suspect.event).filter(|_| !strikes.contains(&suspect.event)));
         let mut beat = inquiry.beat(&suspect);
-        // One step tells a restart and what the node recovers.
+        // One step describes a restart and what the node recovers.
         let is_its_restart = |it: &Beat| {
             matches!(it.faults[..], [TimedCommand { command: Command::Restart(_), .. }])
                 && it.event.0 + 1 == beat.event.0

@@ -49,12 +49,13 @@ impl<'a> Source<'a> {
         self.indents.get((number as usize).wrapping_sub(1)).copied().unwrap_or(0)
     }
 
-    /// Quotes lines with their numbers. Each level of indentation among them becomes two spaces.
+    /// Quotes lines with their numbers. Each level of indentation among those of one function becomes two spaces.
     pub fn excerpt(&self, numbers: &[u32]) -> Vec<(u32, String)> {
-        let indent = |number: &u32| self.indent(*number);
-        let levels: SortedSet<_> = numbers.iter().map(indent).collect();
         let quote = |number: &u32| {
-            let depth = levels.iter().filter(|level| **level < indent(number)).count();
+            let neighbours =
+                numbers.iter().filter(|other| self.function_of(**other) == self.function_of(*number));
+            let levels = SortedSet::from_iter(neighbours.map(|other| self.indent(*other)));
+            let depth = levels.iter().filter(|level| **level < self.indent(*number)).count();
             (*number, format!("{}{}", "  ".repeat(depth), shorten::after(self.line(*number), MAX_LINE_CHARS)))
         };
         numbers.iter().map(quote).collect()
@@ -113,7 +114,9 @@ impl<'a> Source<'a> {
             };
             all.extend(opener.filter(|it| is_after_decision(*it) || self.line(*it).starts_with("except")));
             let is_guard = self.is_condition(number)
-                && ["return", "continue", "break"].iter().any(|it| self.line(number + 1).starts_with(it));
+                && ["return", "continue", "break"]
+                    .iter()
+                    .any(|it| self.line(number + 1).split([' ', ';']).next() == Some(it));
             all.extend(is_guard.then_some(number + 1));
         }
         all.into_iter().collect()
