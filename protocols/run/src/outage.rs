@@ -43,7 +43,7 @@ pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
     in_vain(&all).or_else(|| is_mixed.then(|| in_vain(&writes)).flatten())
 }
 
-fn is_read(operation: &OperationRecord) -> bool {
+pub(crate) fn is_read(operation: &OperationRecord) -> bool {
     matches!(operation.function, "read" | "get")
 }
 

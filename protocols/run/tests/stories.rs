@@ -519,3 +519,19 @@ fn a_bug_that_strikes_long_before_the_harm_is_told_with_the_faults_around_it() {
         "{story:#?}"
     );
 }
+
+#[test]
+fn a_request_that_is_applied_twice_is_not_said_to_be_undone() {
+    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/log-replayed-over-snapshot.txt")));
+    let restart = story.steps.iter().find(|step| step.text.contains("from `5` to `10`")).unwrap();
+    assert!(!restart.text.contains("undoes"), "{restart:#?}");
+}
+
+#[test]
+fn a_lost_write_is_blamed_on_a_strike_that_concerns_it() {
+    for (seed, pothole, subject) in [(40465, "no_flush=on", "flour"), (10560, "unclean_election=on", "p1")] {
+        let story = chaotic("log", seed, pothole);
+        let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
+        assert!(strike.text.contains(subject), "{story:#?}");
+    }
+}

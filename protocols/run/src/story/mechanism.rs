@@ -11,7 +11,7 @@ use super::fix::{Change, Remedy};
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
 use super::steps::Narrator;
-use super::topic::subjects_of_facts;
+use super::topic::{subjects_of_facts, subjects_of_operation};
 use crate::causal_cone::compute_causal_past;
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::run::Run;
@@ -176,10 +176,20 @@ pub(super) async fn find(
     }
 }
 
-/// Drops the strikes on another order or slot than the violation's. Fixing one may avoid the harm too, but only by shifting the timing.
-fn keep_own_strikes(Narrator { failure, topic, .. }: &Narrator<'_>, strikes: &mut Vec<Strike>) {
+/// Drops the strikes on another write, order or slot than the violation's. Fixing one may avoid the harm too, but only by shifting the timing.
+fn keep_own_strikes(Narrator { failure, topic, witnesses, .. }: &Narrator<'_>, strikes: &mut Vec<Strike>) {
     // Messages are left out, because each may carry a watermark, such as the oldest open order.
     let subjects = |it: &Strike| Vec::from_iter(subjects_of_facts(&failure.trace, it.firing.event));
+    let victim = Vec::from_iter(
+        witnesses
+            .iter()
+            .filter(|_| failure.harm.lost_value.is_some())
+            .flat_map(|it| subjects_of_operation(it)),
+    );
+    let hits_victim = |it: &Strike| subjects(it).iter().any(|subject| victim.contains(subject));
+    if strikes.iter().any(hits_victim) {
+        return strikes.retain(hits_victim);
+    }
     let is_stray = |it: &Strike| topic.is_about_another(&subjects(it));
     let Some(last) = strikes.iter().rfind(|it| !is_stray(it) && topic.is_central(&subjects(it))) else {
         return;

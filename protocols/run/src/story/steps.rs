@@ -231,7 +231,18 @@ impl<'a> Narrator<'a> {
         let mut beats = Vec::new();
         for firing in &misfire.firings {
             beats.extend(self.odd_arrival_beat(firing.event));
-            beats.push(Beat::of_rule(firing, Purpose::Misfire));
+            let mut beat = Beat::of_rule(firing, Purpose::Misfire);
+            // A rule may fire for two partitions in one event, and a firing does not say which of them the failure is about.
+            let is_twin = |it: &&RuleFiring| {
+                it.source_location == firing.source_location && it.explanation != firing.explanation
+            };
+            if self.failure.is_busy()
+                && let [twin] =
+                    Vec::from_iter(self.evidence.rules_in(firing.event).iter().filter(is_twin))[..]
+            {
+                beat.clause += &format!("; it also {}", twin.explanation);
+            }
+            beats.push(beat);
         }
         if let (Some(beat), Some((count, fixed))) = (beats.last_mut(), misfire.repeats) {
             beat.clause += &format!("; this rule fires {count} times, against {fixed} with the fix");

@@ -58,6 +58,14 @@ impl Inquiry<'_> {
                 );
             }
             let inputs = Vec::from_iter(self.inputs_of(&run, response).take(MAX_INPUT_LINES));
+            lines.extend(
+                inputs
+                    .iter()
+                    .chain([&response])
+                    .find_map(|line| self.result_of_helper(&run, *line))
+                    .into_iter()
+                    .flatten(),
+            );
             // The state may have changed since those lines ran.
             lines.extend(inputs.last().and_then(|input| {
                 last(&|it| (*input..response).contains(&it) && source.line(it).starts_with("await "))
@@ -98,6 +106,18 @@ impl Inquiry<'_> {
         self.lines_up_to(run, line)
             .find(|it| self.source.is_condition(*it))
             .filter(|it| !self.source.is_dispatch(*it))
+    }
+
+    /// If `line` calls one of the program's functions, the line that returns its result and the last one that computes it.
+    fn result_of_helper(&self, run: &[u32], line: u32) -> Option<Vec<u32>> {
+        let is_called = |other| {
+            self.source
+                .function_of(other)
+                .is_some_and(|(_, name)| self.source.line(line).contains(&format!(".{name}(")))
+        };
+        let result =
+            run.iter().copied().rfind(|it| self.source.line(*it).starts_with("return ") && is_called(*it))?;
+        Some(self.inputs_of(run, result).take(1).chain([result]).collect())
     }
 
     /// The lines that give values to the local variables in `line`, last first.

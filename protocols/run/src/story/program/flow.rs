@@ -229,9 +229,17 @@ impl<'a> Inquiry<'a> {
                 && effect.is_in(&call.before)
                 && !effect.is_in(&call.after)
         }) {
-            self.accuse(loss.event, 17, [format!("that undoes “{label}”")]);
+            // A wrong value need not be an old one: recovery may also apply a request twice.
+            let now = entry_at(&loss.after, &effect.path_in(&loss.after));
+            let mut earlier =
+                self.before(origin.event).filter(|call| call.node == origin.node).chain([origin]);
+            let is_undone = effect.item.is_some()
+                || now.is_null()
+                || *now == 0
+                || earlier.any(|call| entry_at(&call.before, &effect.path) == now);
+            self.accuse(loss.event, 17, is_undone.then(|| format!("that undoes “{label}”")));
             self.point_at(loss.event, field);
-            if loss.is_restart && loss.node == origin.node && self.source.stores(field) {
+            if is_undone && loss.is_restart && loss.node == origin.node && self.source.stores(field) {
                 self.explain_missing_flush(origin.event);
             }
             return Some(write);

@@ -45,8 +45,9 @@ impl<'a> Inquiry<'a> {
     /// Returns the suspects, most telling first, and the request whose effect was lost, if it finds one.
     pub fn rank(&mut self) -> (Vec<Suspect>, Option<&'a OperationRecord>) {
         let failure = self.narrator.failure;
-        let writes =
-            Vec::from_iter(self.narrator.witnesses.iter().copied().filter(|it| !it.input.is_empty()));
+        // In a textbook workload, a read has its key as an argument.
+        let is_write = |it: &&OperationRecord| !it.input.is_empty() && !crate::outage::is_read(it);
+        let writes = Vec::from_iter(self.narrator.witnesses.iter().copied().filter(is_write));
         let has_conflict =
             self.source.cursor().is_some_and(|cursor| self.find_conflicting_entries(&cursor).is_some());
         let is_explained = self.find_rival_leaders().is_some()

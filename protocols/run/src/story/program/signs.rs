@@ -254,6 +254,9 @@ impl Inquiry<'_> {
                 };
                 let (label, places) = (&write.label, held.iter().map(place).collect::<Vec<_>>().join(", "));
                 remarks.push(match (held.is_empty(), without.is_empty()) {
+                    (true, _) if self.before(event).all(|call| holders(&call.after, write).is_empty()) => {
+                        format!("no node has stored “{label}” yet")
+                    }
                     (true, _) => format!("no node has “{label}” now"),
                     (_, true) => format!("“{label}” is now in {places}"),
                     _ => format!("“{label}” is now only in {places}"),
