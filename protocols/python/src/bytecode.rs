@@ -83,6 +83,16 @@ pub enum Op {
     LoadLocalItem(Slot, Name),
     /// Stands for a `Compare` that is followed by `JumpIf`.
     CompareAndJumpIf(Relation, bool, Label),
+    /// Stands for two consecutive `LoadLocal` instructions.
+    LoadLocals(Slot, Slot),
+    /// Stands for a `LoadLocal` that is followed by `LoadMethod`.
+    LoadLocalMethod(Slot, Name),
+    /// Stands for a constant integer that is followed by `Binary` or `InPlace`.
+    BinaryWith(BinaryOp, i64),
+    /// Stands for a `Constant` that is followed by `Compare` and `JumpIf`.
+    CompareWithAndJumpIf(Relation, bool, Label, Value),
+    /// Stands for a `Constant` that is followed by `Is` and `JumpIf`. The flag says whether it jumps if the values are identical.
+    IsAndJumpIf(bool, Label, Value),
     Other(OtherOp),
 }
 
@@ -189,31 +199,33 @@ pub struct Signature {
     pub has_keywords: bool,
 }
 
-/// A compiled function, class body or module.
+/// A compiled function, class body or module. The fields that the inner loop reads come first, in as few cache lines as possible.
 #[derive(Debug, Default)]
+#[repr(C, align(64))]
 pub struct Code {
+    /// The number of parameters, if a call with that many positional arguments needs nothing but a new frame.
+    pub plain_parameters: Option<u32>,
+    /// Whether the code is from the learner's file.
+    pub is_user: bool,
+    pub ops: Vec<Op>,
+    pub locals: Vec<Name>,
+    /// The instruction that each label stands for.
+    pub labels: Vec<usize>,
     pub name: String,
     pub qualified_name: String,
     pub doc: Option<Name>,
     pub first_line: u32,
-    /// Whether the code is from the learner's file.
-    pub is_user: bool,
     /// Whether the code is from a module of the standard library, which may lack options that CPython's has.
     pub is_library: bool,
     pub is_generator: bool,
     pub is_async: bool,
     pub signature: Signature,
-    /// The number of parameters, if a call with that many positional arguments needs nothing but a new frame.
-    pub plain_parameters: Option<usize>,
-    pub ops: Vec<Op>,
+    pub host_call: Option<HostCall>,
     /// The source line of each instruction.
     pub lines: Vec<u32>,
-    /// The instruction that each label stands for.
-    pub labels: Vec<usize>,
     pub literals: Vec<Literal>,
     /// The first list is empty.
     pub keyword_lists: Vec<Vec<Name>>,
-    pub locals: Vec<Name>,
     /// The variables that inner functions capture.
     pub cells: Vec<Slot>,
     pub captures: Vec<Capture>,
@@ -224,4 +236,12 @@ pub struct Code {
 pub struct Capture {
     pub outer: Slot,
     pub inner: Slot,
+}
+
+/// The whole body of a function that only passes its parameters to `_host`, and so needs no frame.
+#[derive(Clone, Copy, Debug)]
+pub struct HostCall {
+    pub name: Name,
+    /// Whether the function returns the host's result, rather than `None`.
+    pub returns_result: bool,
 }

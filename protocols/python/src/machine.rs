@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use crate::builtins;
 use crate::error::Error;
-use crate::fault::{Outcome, value_error};
+use crate::fault::{Fault, Outcome, value_error};
 use crate::heap::{Dict, Handle, Heap, Object, Value};
 use crate::limits::{DEFAULT_RECURSION_LIMIT, Limits, MAX_INT_DIGITS, Meter, Usage, format_bytes};
-use crate::names::name;
+use crate::names::{Key, name};
 use crate::program::Program;
 use crate::types;
-use crate::vm::{Stack, Vm};
+use crate::vm::{Scratch, Vm};
 
 /// Garbage is collected once this much has been allocated, or twice what is live if that is more.
 const MIN_BYTES_BETWEEN_COLLECTIONS: u64 = 128 << 10;
@@ -64,10 +64,10 @@ impl Host for Detached {
     }
 }
 
-/// What one call leaves for the next: an empty stack, and a reference to the program, whose count threads would otherwise
+/// What one call leaves for the next: its allocations, and a reference to the program, whose count threads would otherwise
 /// contend for. A clone starts without them.
 #[derive(Debug, Default)]
-struct Spare(Option<(Program, Stack)>);
+struct Spare(Option<(Program, Scratch)>);
 
 impl Clone for Spare {
     fn clone(&self) -> Self {
@@ -79,7 +79,7 @@ impl Clone for Spare {
 #[derive(Clone, Debug)]
 pub struct Machine {
     pub(crate) program: Program,
-    pub(crate) heap: Heap,
+    pub(crate) heap: Box<Heap>,
     /// The dictionary of the `builtins` module.
     pub(crate) builtins: Value,
     /// `sys.modules`
@@ -103,7 +103,7 @@ impl Machine {
         heap.meter = Meter::new(limits);
         Self {
             program: program.clone(),
-            heap,
+            heap: Box::new(heap),
             builtins,
             modules,
             recursion_limit: DEFAULT_RECURSION_LIMIT,
@@ -117,23 +117,31 @@ impl Machine {
 
     fn run(&mut self, host: &mut dyn Host, task: &dyn Fn(&mut Vm) -> Outcome) -> Result<Value, Error> {
         let Spare(spare) = std::mem::take(&mut self.spare);
-        let (program, stack) = spare.unwrap_or_else(|| (self.program.clone(), Stack::default()));
-        let mut vm = Vm::new(&program.0, self, host, stack);
+        let (program, scratch) = spare.unwrap_or_else(|| (self.program.clone(), Scratch::default()));
+        let mut vm = Vm::new(&program.0, self, host, scratch);
         let result =
             task(&mut vm).and_then(|value| vm.charge(0).map(|()| value)).map_err(|fault| vm.report(*fault));
-        let stack = vm.into_stack();
-        self.spare = Spare(Some((program, stack)));
+        let scratch = vm.finish();
+        self.spare = Spare(Some((program, scratch)));
         result
     }
 
     /// Runs every module, and the learner's file as the module `name`. What they leave reachable stays valid in every clone.
     pub fn run_top_level(&mut self, host: &mut dyn Host, name: &str) -> Result<(), Error> {
-        self.run(host, &|vm| vm.run_program(name))?;
+        let globals = self.run(host, &|vm| vm.run_program(name))?;
         let constants = types::ALL.len() + self.program.0.names.texts.len();
         let mut roots: Vec<_> = (0..constants as u32).map(|index| Handle(index).into()).collect();
-        roots.extend([self.builtins, self.modules]);
+        roots.extend([self.builtins, self.modules, globals]);
         let bytes = self.heap.arena.collect(&roots);
         self.heap.arena.make_permanent();
+        if let (Value::Object(builtins), Value::Object(globals)) = (self.builtins, globals) {
+            let resolve = |index| {
+                let name = Key::new(self.program.0.names.text_at(Handle(index))?);
+                [globals, builtins].into_iter().find_map(|dict| self.heap.lookup_key(dict.into(), name))
+            };
+            let values = (0..constants as u32).map(|index| resolve(index).unwrap_or(Value::Unset)).collect();
+            self.heap.arena.cache_globals([builtins, globals], values);
+        }
         self.counted_bytes = self.usage().allocated_bytes;
         // Each clone may copy what the top level made, so that is limited too.
         self.check_live_bytes(bytes.saturating_sub(LIBRARY_BYTES))
@@ -151,6 +159,9 @@ impl Machine {
 
     /// May collect garbage, after which only the values reachable from `roots` or from a module are valid.
     pub fn end_event(&mut self, roots: &[Value]) -> Result<(), Error> {
+        if self.heap.arena.end_event(roots) {
+            self.counted_bytes = self.usage().allocated_bytes;
+        }
         self.count_allocations();
         let room = self.heap.meter.limits.max_live_bytes.saturating_sub(self.live_bytes);
         let interval =
@@ -172,6 +183,11 @@ impl Machine {
             )));
         }
         Ok(())
+    }
+
+    /// Whether an object from before the last [`Machine::end_event`] may have been modified since.
+    pub fn is_dirty(&self) -> bool {
+        self.heap.arena.is_dirty
     }
 
     pub fn usage(&self) -> Usage {
@@ -210,14 +226,21 @@ impl Machine {
     /// Builds a value and checks the limits.
     pub(crate) fn build(&mut self, build: impl FnOnce(&mut Heap) -> Outcome) -> Result<Value, Error> {
         let built = build(&mut self.heap).and_then(|value| self.heap.meter.charge(0).map(|()| value));
-        built.map_err(|fault| {
-            Vm::new(&self.program.clone().0, self, &mut Detached, Stack::default()).report(*fault)
-        })
+        built.map_err(|fault| self.report(*fault))
+    }
+
+    #[cold]
+    fn report(&mut self, fault: Fault) -> Error {
+        let (program, host) = (self.program.clone(), &mut Detached);
+        let mut vm = Vm::new(&program.0, self, host, Scratch::default());
+        let error = vm.report(fault);
+        vm.finish();
+        error
     }
 
     #[inline]
     pub fn charge_steps(&mut self, steps: u64) -> Result<(), Error> {
-        self.build(|heap| heap.meter.charge(steps).map(|()| Value::None)).map(drop)
+        self.heap.meter.charge(steps).map_err(|fault| self.report(*fault))
     }
 
     pub fn new_str(&mut self, text: &str) -> Result<Value, Error> {

@@ -53,14 +53,25 @@ impl Machine {
 
     /// Looks in the object, and then in its class and the bases. Methods and properties are returned unbound.
     pub fn attribute(&self, object: Value, name: &str) -> Option<Value> {
-        self.attribute_by_key(object, Key::new(name))
+        self.first_attribute(object, &[Key::new(name)])
     }
 
-    pub fn attribute_by_key(&self, object: Value, name: Key) -> Option<Value> {
-        self.own_attribute(object, name).or_else(|| {
-            let class = self.heap.as_class(object).unwrap_or_else(|| self.heap.class_of(object));
-            self.heap.class(class).mro.iter().find_map(|&class| self.own_attribute(class.into(), name))
+    /// The first of these attributes that the object has.
+    pub fn first_attribute(&self, object: Value, names: &[Key]) -> Option<Value> {
+        let heap = &self.heap;
+        let (own, class) = match heap.get(object) {
+            Object::Instance(instance) => (instance.attributes, instance.class),
+            _ => (heap.attributes(object), heap.as_class(object).unwrap_or_else(|| heap.class_of(object))),
+        };
+        names.iter().find_map(|&name| {
+            let inherited = |&class| heap.lookup_key(heap.class(class).attributes, name);
+            heap.lookup_key(own, name).or_else(|| heap.class(class).mro.iter().find_map(inherited))
         })
+    }
+
+    #[inline]
+    pub fn as_exact_str(&self, value: Value) -> Option<&str> {
+        if let Object::Str(text) = self.heap.get(value) { Some(&text.utf8) } else { None }
     }
 
     /// Whether the value is a string that stays at its address for good, so that no other value will ever be identical to it.
@@ -74,7 +85,9 @@ impl Machine {
 
     fn fields(&self, object: Value) -> Vec<(&str, Value)> {
         let Object::Dict(dict) = self.heap.get(self.heap.attributes(object)) else { return Vec::new() };
-        dict.iter().filter_map(|entry| Some((self.heap.as_str(entry.key)?, entry.value))).collect()
+        let mut fields = Vec::with_capacity(dict.length());
+        fields.extend(dict.iter().filter_map(|entry| Some((self.heap.as_str(entry.key)?, entry.value))));
+        fields
     }
 
     pub fn type_name(&self, value: Value) -> &str {
@@ -88,12 +101,18 @@ impl Machine {
         Some(View::Enum { class: self.type_name(member), name, value })
     }
 
+    #[inline]
     pub fn view(&self, value: Value) -> View<'_> {
-        match self.heap.get(value) {
-            Object::Str(text) => return View::Str(&text.utf8),
-            Object::Instance(_) if let Some(member) = self.view_enum(value) => return member,
-            _ => {}
+        match (value, self.heap.get(value)) {
+            (Value::Int(number), _) => View::Int(number),
+            (_, Object::Str(text)) => View::Str(&text.utf8),
+            (_, Object::List(items)) => View::List(items),
+            (_, Object::Instance(_)) if let Some(member) = self.view_enum(value) => member,
+            _ => self.view_payload(value),
         }
+    }
+
+    fn view_payload(&self, value: Value) -> View<'_> {
         match self.heap.payload(value) {
             Value::None => View::None,
             Value::Bool(truth) => View::Bool(truth),
@@ -107,7 +126,11 @@ impl Machine {
                 Object::Tuple(items) => View::Tuple(items),
                 Object::Deque(deque) => View::Deque(deque.items.iter().copied().collect()),
                 Object::Set(set) => View::Set(set.iter().map(|(_, key)| key).collect()),
-                Object::Dict(dict) => View::Dict(dict.iter().map(|entry| (entry.key, entry.value)).collect()),
+                Object::Dict(dict) => {
+                    let mut entries = Vec::with_capacity(dict.length());
+                    entries.extend(dict.iter().map(|entry| (entry.key, entry.value)));
+                    View::Dict(entries)
+                }
                 Object::Instance(_) | Object::Exception(_) => {
                     View::Instance { class: self.type_name(value), fields: self.fields(value) }
                 }

@@ -108,3 +108,23 @@ fn a_host_function_sees_the_learners_line_and_can_raise_or_abort() {
     assert_eq!((error.kind, error.line), (ErrorKind::Limit, 13));
     assert_eq!(node.machine.recorded_lines(), [11, 12, 13, 14, 15]);
 }
+
+#[test]
+fn an_event_that_changes_nothing_leaves_no_garbage_but_its_roots_survive() {
+    let source = "kept = []\ndef make(n): return [[n]]\ndef keep(n): kept.append(make(n))\ndef show(x): print(kept, x)";
+    let mut machine = Machine::new(&Program::compile(source, &[]).unwrap(), NODE_LIMITS);
+    let mut host = Recorder::default();
+    machine.run_top_level(&mut host, "node").unwrap();
+    machine.end_event(&[]).unwrap();
+    let mut event = |name, argument, root: Option<Value>| {
+        machine.begin_event(NODE_LIMITS);
+        let result = machine.call(&mut host, machine.global("node", name).unwrap(), &[argument]).unwrap();
+        machine.end_event(&[root.unwrap_or(result)]).map(|()| result).unwrap()
+    };
+    let root = event("make", Value::Int(1), None);
+    event("keep", Value::Int(2), Some(root));
+    let addresses = [3, 4].map(|number| event("make", Value::Int(number), Some(root)));
+    assert_eq!(addresses[0], addresses[1]);
+    event("show", root, Some(root));
+    assert_eq!(host.output, "[[[2]]] [[1]]\n");
+}

@@ -26,6 +26,7 @@ pub struct ResourceBudget {
 impl ResourceBudget {
     /// Returns the value that `amount`, an initial capacity or refill rate, has grown to at time `now`. See
     /// [`Self::capacity_growth_period`] for how it grows.
+    #[inline]
     fn scale_for_elapsed_time(&self, amount: u64, now: Time) -> u64 {
         let Some(period) = self.capacity_growth_period else { return amount };
         let (elapsed, period) = (now.0.min(MAX_BUDGET_GROWTH_DURATION.0), period.0.max(1));
@@ -63,21 +64,13 @@ pub(crate) struct TokenBuckets(Vec<TokenBucket>);
 impl TokenBuckets {
     /// Spends `amount` from the budget, and returns the remaining balance. Spending never fails: if too little is available, the
     /// bucket goes into debt, and the balance is 0 until refills have repaid it.
+    #[inline(always)]
     pub fn spend(&mut self, budget: &ResourceBudget, amount: u64, now: Time) -> BudgetBalance {
         let second = u128::from(Span::secs(1).0);
         // Comparing addresses first is quicker, and nearly always enough.
         let by_address =
             self.0.iter().position(|bucket| std::ptr::eq(bucket.resource_name, budget.resource_name));
-        let index = by_address
-            .or_else(|| self.0.iter().position(|bucket| bucket.resource_name == budget.resource_name))
-            .unwrap_or_else(|| {
-                self.0.push(TokenBucket {
-                    resource_name: budget.resource_name,
-                    spent_nanotokens: 0,
-                    updated_at: now,
-                });
-                self.0.len() - 1
-            });
+        let index = by_address.unwrap_or_else(|| self.find_or_add(budget.resource_name, now));
         let bucket = &mut self.0[index];
         let elapsed = u128::from(now.0.saturating_sub(bucket.updated_at.0));
         let refill = elapsed * u128::from(budget.scale_for_elapsed_time(budget.refill_per_second, now));
@@ -90,6 +83,14 @@ impl TokenBuckets {
             Err(_) => u64::try_from(bucket.spent_nanotokens.div_ceil(second)).unwrap_or(u64::MAX),
         };
         BudgetBalance { available: capacity.saturating_sub(spent), capacity }
+    }
+
+    #[cold]
+    fn find_or_add(&mut self, resource_name: &'static str, now: Time) -> usize {
+        self.0.iter().position(|bucket| bucket.resource_name == resource_name).unwrap_or_else(|| {
+            self.0.push(TokenBucket { resource_name, spent_nanotokens: 0, updated_at: now });
+            self.0.len() - 1
+        })
     }
 }
 

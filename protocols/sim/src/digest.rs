@@ -54,7 +54,11 @@ impl HashingSerializer {
             self.mix_word(u64::from_le_bytes(word));
         }
         let rest = words.remainder();
-        if !rest.is_empty() {
+        // Two reads that may overlap are quicker than a loop over the bytes.
+        if let Some((low, high)) = rest.first_chunk().zip(rest.last_chunk()) {
+            let [low, high] = [low, high].map(|half| u64::from(u32::from_le_bytes(*half)));
+            self.mix_word(low | high << (8 * (rest.len() - 4)));
+        } else if !rest.is_empty() {
             self.mix_word(rest.iter().rev().fold(0, |word, byte| word << 8 | u64::from(*byte)));
         }
     }

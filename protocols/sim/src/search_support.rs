@@ -63,7 +63,9 @@ impl StateSketch {
                 _ => (*field, ours.compare(theirs)),
             })
         };
-        self.fields.iter().enumerate().filter_map(compare).collect()
+        let mut relations = Vec::with_capacity(self.fields.len());
+        relations.extend(self.fields.iter().enumerate().filter_map(compare));
+        relations
     }
 }
 

@@ -41,6 +41,7 @@ pub(crate) struct RunBudgets {
 }
 
 impl RunBudgets {
+    #[inline]
     pub fn new(settings: &Settings) -> Self {
         let node_count = u64::from(settings.nodes);
         // The requests per second that clients make if each takes one round trip. Requests by hand count as ten.
@@ -85,6 +86,7 @@ impl RunBudgets {
     ///
     /// # Errors
     /// Fails with a message for the user if the run's step budget is exhausted.
+    #[inline]
     pub fn per_event_limits(&self, context: &mut Context<'_>) -> Result<PerEventLimits, String> {
         let balance = context.spend_shared_resource_budget(&self.step_budget, 0);
         if balance.available == 0 {
@@ -96,6 +98,7 @@ impl RunBudgets {
         Ok(scaled_event_limits(factor))
     }
 
+    #[inline]
     pub fn charge_steps(&self, steps: u64, context: &mut Context<'_>) -> Result<(), String> {
         let is_spent = context.spend_shared_resource_budget(&self.step_budget, steps).available == 0;
         if is_spent { Err(OUT_OF_STEPS_ERROR.to_owned()) } else { Ok(()) }

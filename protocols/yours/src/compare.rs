@@ -65,9 +65,10 @@ fn sketch<V: Shaped>(state: &V) -> StateSketch {
     let Shape::Map(entries) = state.shape(MAX_FIELDS) else { return StateSketch::default() };
     let mut fields = Vec::with_capacity(entries.len() + MAX_NUMBERS_OF_LAST_ITEM);
     for (field, value) in &entries {
-        fields.push((*field, sketch_field(value)));
-        let Shape::List(_, last) = value.shape(1) else { continue };
-        let parts = match last.first().map(|item| item.shape(MAX_ENTRIES)) {
+        let shape = value.shape(MAX_ENTRIES);
+        fields.push((*field, sketch_field(&shape)));
+        let Shape::List(_, items) = shape else { continue };
+        let parts = match items.last().map(|item| item.shape(MAX_ENTRIES)) {
             Some(Shape::Map(parts)) => parts,
             Some(Shape::List(_, parts)) => (0..).zip(parts).collect(),
             _ => continue,
@@ -81,18 +82,18 @@ fn sketch<V: Shaped>(state: &V) -> StateSketch {
     StateSketch { fields }
 }
 
-fn sketch_field<V: Shaped>(value: &V) -> FieldSketch {
-    match value.shape(MAX_ENTRIES) {
+fn sketch_field<V: Shaped>(shape: &Shape<'_, V>) -> FieldSketch {
+    match *shape {
         Shape::Nil => FieldSketch::Nil,
         Shape::Number(number) => FieldSketch::Number(number),
         Shape::Text(text) if text.parse::<ActorId>().is_ok() => FieldSketch::Opaque(hash_of(text)),
         Shape::Text(text) => FieldSketch::Word(hash_of(text)),
-        Shape::List(length, items) => {
+        Shape::List(length, ref items) => {
             let mut hashes = items.iter().rev().map(|item| hash(item, 1));
             let tail: [u64; SKETCHED_ITEMS] = std::array::from_fn(|_| hashes.next().unwrap_or_default());
             FieldSketch::List { length, tail }
         }
-        Shape::Map(entries) => {
+        Shape::Map(ref entries) => {
             let entry = |value: &V| match value.shape(0) {
                 Shape::Number(number) => FieldSketch::Number(number),
                 _ => FieldSketch::Opaque(hash(value, 2)),

@@ -7,6 +7,7 @@ use super::value_conversion::summarize_json_for_display;
 use serde_json::{Map, Value as Json};
 use sim::prelude::*;
 use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::sync::OnceLock;
 
 /// The fields of a message body that Maelstrom's protocol defines. All other fields are payload.
 pub(crate) const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];
@@ -35,6 +36,8 @@ struct Packed {
     in_reply_to: Option<u64>,
     bytes: u32,
     heap_bytes: u32,
+    /// A seed, and the digest for it.
+    digest: OnceLock<(u64, u64)>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -100,7 +103,38 @@ impl Message {
     pub(crate) fn with_packet(self, packet: python::Packet) -> Self {
         use sim::Message as _;
         let (in_reply_to, bytes, heap_bytes) = (self.in_reply_to(), self.bytes(), self.heap_bytes());
-        Self { packed: Some(Arc::new(Packed { packet, in_reply_to, bytes, heap_bytes })), ..self }
+        Self {
+            packed: Some(Arc::new(Packed {
+                packet,
+                in_reply_to,
+                bytes,
+                heap_bytes,
+                digest: OnceLock::new(),
+            })),
+            ..self
+        }
+    }
+
+    /// Makes `packet` this message's body, if the two are equal, or if they have the same shape and no copy of the message is left.
+    /// Returns whether it did, after which the contents of `packet` are unspecified. No size depends on the values of scalars.
+    #[inline]
+    pub(crate) fn try_repack(&mut self, packet: &mut python::Packet) -> bool {
+        let Some(packed) = &mut self.packed else { return false };
+        if packed.packet == *packet {
+            return true;
+        }
+        if packed.packet.has_shape_of(packet)
+            && let Some(packed) = Arc::get_mut(packed)
+            && let Some(body) = Arc::get_mut(&mut self.body)
+        {
+            std::mem::swap(&mut packed.packet, packet);
+            let mut scalars = packed.packet.scalars();
+            body.values_mut().for_each(|value| replace_scalars(value, &mut scalars));
+            packed.in_reply_to = body.get("in_reply_to").and_then(Json::as_u64);
+            packed.digest.take();
+            return true;
+        }
+        false
     }
 
     pub(crate) fn packet(&self) -> Option<&python::Packet> {
@@ -156,6 +190,18 @@ impl sim::Message for Message {
         serde_json::to_string(&*self.body).ok()
     }
 
+    fn trace_digest(&self, seed: u64) -> u64 {
+        let compute = || {
+            let mut digest = seed;
+            sim::digest::mix_into_hash(&mut digest, self);
+            digest
+        };
+        match self.packed.as_ref().map(|packed| packed.digest.get_or_init(|| (seed, compute()))) {
+            Some(&(cached_seed, digest)) if cached_seed == seed => digest,
+            _ => compute(),
+        }
+    }
+
     fn asks(&self) -> bool {
         self.in_reply_to().is_none()
     }
@@ -197,6 +243,17 @@ impl sim::Message for Message {
 
     fn routine(&self) -> bool {
         self.message_kind == "heartbeat"
+    }
+}
+
+/// Overwrites the numbers and booleans in `json`, in pre-order. Its objects are sorted by key, as a packet's are.
+fn replace_scalars(json: &mut Json, scalars: &mut impl Iterator<Item = python::Value>) {
+    match json {
+        Json::Number(old) if let Some(python::Value::Int(new)) = scalars.next() => *old = new.into(),
+        Json::Bool(old) if let Some(python::Value::Bool(new)) = scalars.next() => *old = new,
+        Json::Array(items) => items.iter_mut().for_each(|item| replace_scalars(item, scalars)),
+        Json::Object(fields) => fields.values_mut().for_each(|value| replace_scalars(value, scalars)),
+        _ => {}
     }
 }
 

@@ -58,8 +58,7 @@ pub(crate) enum Input {
     },
     Message {
         message: Message,
-        sender: Value,
-        is_request: bool,
+        sender: Sender,
     },
     Timer(Value),
     /// [`ALARM_TIMER`] has fired.
@@ -68,12 +67,30 @@ pub(crate) enum Input {
     Synced,
 }
 
+#[derive(Clone, Copy)]
+pub(crate) struct Sender {
+    pub id: ActorId,
+    /// Set for one of Maelstrom's services, which have the IDs of clients.
+    service: Option<&'static str>,
+}
+
+impl Sender {
+    pub fn is_client(self) -> bool {
+        self.id.is_client() && self.service.is_none()
+    }
+
+    /// The `src` field that the program sees.
+    pub fn name(self) -> Value {
+        self.service.map_or_else(|| super::host::actor_id_value(self.id), Value::from)
+    }
+}
+
 impl Input {
     /// The name of the handler that gets this input.
     pub fn handler(&self) -> &'static str {
         match self {
             Self::Start { .. } => "start",
-            Self::Message { is_request: true, .. } => "request",
+            Self::Message { sender, .. } if sender.is_client() => "request",
             Self::Message { .. } => "message",
             Self::Timer(_) | Self::Alarm | Self::Synced => "timer",
         }
@@ -82,8 +99,8 @@ impl Input {
     fn into_rhai_argument(self) -> Value {
         match self {
             Self::Start { disk: value, .. } | Self::Timer(value) => value,
-            Self::Message { message, sender, .. } => {
-                let mut body = message.to_map();
+            Self::Message { message, sender } => {
+                let (mut body, sender) = (message.to_map(), sender.name());
                 match body.find_index("src") {
                     Ok(index) => body.update_value_at(index, |claimed| *claimed = sender),
                     Err(index) => body.insert_at(index, "src".into(), sender),
@@ -154,11 +171,11 @@ impl Node {
         let names: Vec<String> = node_ids(1, settings.nodes).iter().map(ToString::to_string).collect();
         let body = workload::Topology::default().topology_message_body(&names);
         let message = Message::client_request("topology", &body, 0);
-        let sender = super::host::actor_id_value(ActorId::client(1));
+        let sender = Sender { id: ActorId::client(1), service: None };
         context.rule("start", || {
             "calls request() with “topology”, which lists each node's neighbours".to_owned()
         });
-        self.run_handler_reporting_errors(Input::Message { message, sender, is_request: true }, context);
+        self.run_handler_reporting_errors(Input::Message { message, sender }, context);
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -169,10 +186,8 @@ impl Node {
         }
         match event {
             Event::Message { from, message } => {
-                let service = context.settings().service_name_of(from);
-                let sender = service.map_or_else(|| super::host::actor_id_value(from), Value::from);
-                let is_request = from.is_client() && service.is_none();
-                let handler = if is_request { "request" } else { "message" };
+                let sender = Sender { id: from, service: context.settings().service_name_of(from) };
+                let handler = if sender.is_client() { "request" } else { "message" };
                 let rule = context.settings().algorithm().and_then(|it| it.rule_named(message.kind()));
                 context.rule(rule.unwrap_or(handler), || {
                     match self.python.is_some() && message.in_reply_to() >= Some(MIN_RPC_ID) {
@@ -180,7 +195,7 @@ impl Node {
                         false => format!("calls {handler}() with “{}” from {from}", message.label()),
                     }
                 });
-                self.run_handler_reporting_errors(Input::Message { message, sender, is_request }, context);
+                self.run_handler_reporting_errors(Input::Message { message, sender }, context);
             }
             Event::Timer(Timer::Own(place)) => {
                 let name = self.timer_names.get(usize::from(place)).map_or("", |name| name);
@@ -421,11 +436,11 @@ impl Node {
         }
     }
 
-    fn declared_role(&mut self) -> Option<Role> {
+    fn declared_role(&self) -> Option<Role> {
         if let Some(reported) = self.reported() {
             return reported.state.role();
         }
-        if let Some(python) = &mut self.python {
+        if let Some(python) = &self.python {
             return python.role();
         }
         let state = self.state.0.as_map()?;

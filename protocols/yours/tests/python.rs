@@ -53,6 +53,49 @@ fn on_start(body: &str) -> String {
 }
 
 #[test]
+fn a_reused_message_is_hashed_like_a_new_one() {
+    // A key that is built at run time keeps a message out of the outbox.
+    let [reused, new] = ["'rows'", "''.join(['ro', 'ws'])"].map(|key| {
+        let body = format!("{{'type': 'm', 'delay': 0, {key}: [{{'b': i % 3 == 0, 'a': -i}}, None, str(i // 4 + 10)], 'response': {{'i': i}}}}");
+        let code = on_start(&format!("for i in range(12):\n  log([r['i'] for r in await gather(*[rpc(n, {body}) for n in ['n2', 'n3']])])"));
+        assert_eq!(logs(&code, &[]), Vec::from_iter((0..12).map(|i| format!("[{i}, {i}]"))));
+        play(&code, &[]).simulation.digest()
+    });
+    assert_eq!(reused, new);
+}
+
+#[test]
+fn dicts_with_the_same_keys_keep_their_own_values_on_disk() {
+    let code = on_start(
+        "if disk: return log(disk['l'])
+for d in [{'b': 1, 'a': 2}, {'b': 3, 'a': 4}, {'a': 5, 'b': 6}, {'b': 7}]: disk_append('l', d)
+flush()",
+    );
+    let stored = "[{'a': 2, 'b': 1}, {'a': 4, 'b': 3}, {'a': 5, 'b': 6}, {'b': 7}]";
+    assert_eq!(logs(&code, &["100ms crash n1", "200ms restart n1"]), [stored]);
+}
+
+#[test]
+fn a_handler_can_rebind_globals_and_handlers() {
+    let code = "LIMIT = 1
+class Node:
+    def start(self, disk):
+        if me() == 'n1':
+            for i, name in enumerate(['look', 'change', 'again']): set_timer(ms=10 * i, name=name)
+    def timer(self, name):
+        global LIMIT
+        if name == 'change':
+            LIMIT, globals()['len'] = 2, str
+            self.timer = lambda name: log('replaced', LIMIT)
+        log(LIMIT, len([]))
+    def request(self, r): pass
+import sys
+sys.modules[__name__].__dict__ = {**globals(), 'LIMIT': 9}
+";
+    assert_eq!(logs(code, &[]), ["1 0", "2 []", "replaced 2"]);
+}
+
+#[test]
 fn the_language_is_recognised_despite_errors_comments_and_strings() {
     for python in [
         "class Node\n  def request(self, r) {",

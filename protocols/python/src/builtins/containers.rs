@@ -95,8 +95,20 @@ pub const LIST: &[Native] = &[
 /// Sorts by the `key` and `reverse` options in `args`.
 pub fn sort(vm: &mut Vm, iterable: Value, args: &Args) -> Outcome<Vec<Value>> {
     let [key, reverse] = args.options(vm, "sort", ["key", "reverse"])?;
+    let mut items = vm.collect(iterable)?;
+    let as_int = |item: &Value| if let Value::Int(number) = *item { Some(number) } else { None };
+    // Equal integers are indistinguishable, so any sort will do.
+    if items.len() <= INSERTION_SORT_ITEMS
+        && !key.is_set()
+        && !reverse.is_set()
+        && items.iter().all(|item| as_int(item).is_some())
+    {
+        vm.charge(items.len() as u64)?;
+        items.sort_unstable_by_key(as_int);
+        return Ok(items);
+    }
     let mut ranked = Vec::new();
-    for item in vm.collect(iterable)? {
+    for item in items {
         vm.heap.meter.record_bytes(2 * ITEM_BYTES);
         ranked.push((vm.apply_key(key, item)?, item));
     }
@@ -108,10 +120,12 @@ pub fn sort(vm: &mut Vm, iterable: Value, args: &Args) -> Outcome<Vec<Value>> {
     Ok(ranked.iter().map(|&(_, item)| item).collect())
 }
 
+const INSERTION_SORT_ITEMS: usize = 64;
+
 /// A stable bottom-up merge sort. The standard library's sort cannot fail, and its comparisons may change between releases.
 fn merge_sort(vm: &mut Vm, ranked: &mut [(Value, Value)]) -> Outcome<()> {
     let mut precedes = |a: Value, b: Value| vm.charge(1).and_then(|()| vm.holds(Relation::Lt, a, b));
-    let (mut width, mut left) = (64, Vec::new());
+    let (mut width, mut left) = (INSERTION_SORT_ITEMS, Vec::new());
     ranked.chunks_mut(width).try_for_each(|run| insertion_sort(run, &mut precedes))?;
     while width < ranked.len() {
         for run in ranked.chunks_mut(2 * width).filter(|run| run.len() > width) {

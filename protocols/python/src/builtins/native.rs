@@ -105,17 +105,19 @@ pub struct NativeId {
 }
 
 impl NativeId {
-    pub(crate) const LEN: Self = Self::function("len");
-    pub(crate) const MIN: Self = Self::function("min");
-    pub(crate) const MAX: Self = Self::function("max");
+    pub(crate) const LEN: Self = Self::named("len");
+    pub(crate) const MIN: Self = Self::named("min");
+    pub(crate) const MAX: Self = Self::named("max");
+    pub(crate) const DICT_GET: Self = Self::named("get");
 
-    /// One of the functions that every program sees, which are the first table.
-    const fn function(name: &str) -> Self {
-        let mut index = 0;
-        while !super::functions::FUNCTIONS[index].name.eq_ignore_ascii_case(name) {
-            index += 1;
+    /// The first function or method with this name.
+    const fn named(name: &str) -> Self {
+        let (mut table, mut index) = (0, 0);
+        while !TABLES[table].1[index].name.eq_ignore_ascii_case(name) {
+            (table, index) =
+                if index + 1 < TABLES[table].1.len() { (table, index + 1) } else { (table + 1, 0) };
         }
-        Self { table: 0, index: index as u8 }
+        Self { table: table as u8, index: index as u8 }
     }
 
     pub(super) fn all() -> impl Iterator<Item = Self> {

@@ -7,6 +7,7 @@ use super::{Handle, Object, Value};
 use crate::limits::ITEM_BYTES;
 
 const CHUNK_OBJECTS: usize = 32;
+const MAX_YOUNG_OBJECTS: usize = 32;
 
 type Chunk = Arc<[Object; CHUNK_OBJECTS]>;
 
@@ -23,6 +24,21 @@ pub struct Arena {
     permanent: Option<Arc<Vec<(Chunk, u64)>>>,
     /// What a collection has to scan besides live objects, in bytes: changed permanent chunks and vacant addresses.
     pub overhead_bytes: u64,
+    /// The objects made since the last [`Arena::end_event`]. Recording stops once `is_dirty` is set.
+    young: Vec<Handle>,
+    /// Whether an older object may have been modified since then, and so may refer to a young one. It is also set when `young` is full.
+    pub is_dirty: bool,
+    /// Dropped at the first write that may change one of its dictionaries.
+    pub globals: Option<Arc<GlobalCache>>,
+}
+
+/// What each interned name means in the learner's module, as the top level left it. Few programs assign to a global later.
+#[derive(Debug)]
+pub struct GlobalCache {
+    /// The dictionaries of the built-ins and of the module.
+    sources: [Handle; 2],
+    /// Indexed by the name's handle. An undefined name is unset.
+    pub values: Vec<Value>,
 }
 
 impl Arena {
@@ -33,20 +49,51 @@ impl Arena {
 
     #[inline]
     pub fn get_mut(&mut self, handle: Handle) -> &mut Object {
-        let chunk = &mut self.chunks[handle.index() / CHUNK_OBJECTS];
+        self.is_dirty = self.is_dirty || !self.young.contains(&handle);
+        self.slot_mut(handle)
+    }
+
+    #[inline(always)]
+    fn slot_mut(&mut self, handle: Handle) -> &mut Object {
+        let index = handle.index() / CHUNK_OBJECTS;
+        let chunk = &mut self.chunks[index];
         if !chunk.is_unique() {
-            unshare(chunk);
+            unshare(chunk, index, &mut self.globals);
         }
         &mut Arc::get_mut(chunk).expect("the chunk has no other owner")[handle.index() % CHUNK_OBJECTS]
     }
 
-    #[inline]
+    /// Inlined, so that the object is built in its slot.
+    #[inline(always)]
     pub fn insert(&mut self, object: Object) -> Handle {
+        let (handle, slot) = self.claim_slot();
+        // A vacancy owns nothing, and dropping it would cost a call.
+        std::mem::forget(std::mem::replace(slot, object));
+        handle
+    }
+
+    fn claim_slot(&mut self) -> (Handle, &mut Object) {
         let handle = self.free.unwrap_or_else(|| self.add_chunk());
-        if let Object::Vacant(next) = std::mem::replace(self.get_mut(handle), object) {
+        if let Object::Vacant(next) = *self.get(handle) {
             self.free = next;
         }
-        handle
+        if !self.is_dirty {
+            self.young.push(handle);
+            self.is_dirty = self.young.len() == MAX_YOUNG_OBJECTS;
+        }
+        (handle, self.slot_mut(handle))
+    }
+
+    /// Frees everything that the event made if nothing can refer to it, and returns whether it did. Many events, such as
+    /// heartbeats, change no state, and reusing their memory at once keeps it in the CPU's cache.
+    pub fn end_event(&mut self, roots: &[Value]) -> bool {
+        let is_young = |root: &Value| matches!(root, Value::Object(handle) if self.young.contains(handle));
+        let is_garbage = !std::mem::take(&mut self.is_dirty) && !roots.iter().any(is_young);
+        while is_garbage && let Some(handle) = self.young.pop() {
+            *self.slot_mut(handle) = Object::Vacant(self.free.replace(handle));
+        }
+        self.young.clear();
+        is_garbage
     }
 
     #[cold]
@@ -70,9 +117,15 @@ impl Arena {
         (self.free, self.permanent, self.overhead_bytes) = (None, Some(Arc::new(chunks.collect())), 0);
     }
 
+    /// Caches the `values` that two dictionaries hold. Both must have just become permanent, so that a write has to copy its chunk.
+    pub fn cache_globals(&mut self, sources: [Handle; 2], values: Vec<Value>) {
+        self.globals = Some(Arc::new(GlobalCache { sources, values }));
+    }
+
     /// Frees what neither `roots` nor a permanent object reaches. Returns by how many bytes the heap has outgrown its
     /// permanent part.
     pub fn collect(&mut self, roots: &[Value]) -> u64 {
+        self.young.clear();
         let first = self.permanent().len() * CHUNK_OBJECTS;
         let mut reached = vec![false; self.chunks.len() * CHUNK_OBJECTS - first];
         let roots = Object::Tuple(roots.to_vec());
@@ -111,7 +164,7 @@ impl Arena {
             if !is_reached {
                 let next = self.free.replace(handle);
                 if !matches!(self.get(handle), Object::Vacant(linked) if *linked == next) {
-                    *self.get_mut(handle) = Object::Vacant(next);
+                    *self.slot_mut(handle) = Object::Vacant(next);
                 }
             }
         }
@@ -120,6 +173,7 @@ impl Arena {
 
 #[cold]
 #[inline(never)]
-fn unshare(chunk: &mut Chunk) {
+fn unshare(chunk: &mut Chunk, index: usize, globals: &mut Option<Arc<GlobalCache>>) {
+    globals.take_if(|cache| cache.sources.iter().any(|dict| dict.index() / CHUNK_OBJECTS == index));
     *chunk = Arc::new((**chunk).clone());
 }

@@ -87,13 +87,13 @@ impl Heap {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn allocate(&mut self, object: Object) -> Handle {
         self.meter.record_bytes(object.bytes());
         self.arena.insert(object)
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn add(&mut self, object: Object) -> Value {
         Value::Object(self.allocate(object))
     }
@@ -348,17 +348,23 @@ impl Heap {
         self.lookup_key(dict, Key::new(text))
     }
 
-    pub fn lookup_key(&self, dict: Value, Key { text, hash }: Key) -> Option<Value> {
+    #[inline(always)]
+    pub fn lookup_key(&self, dict: Value, key: Key) -> Option<Value> {
         let Object::Dict(dict) = self.get(dict) else { return None };
-        let is_match = |entry: &Entry| self.as_str(entry.key) == Some(text);
-        match dict.first_with_hash(hash.into()) {
-            Some(None) => return None,
-            Some(Some((_, entry))) if is_match(entry) => return Some(entry.value),
-            _ => {}
+        match dict.first_with_hash(key.hash.into()) {
+            Some(None) => None,
+            Some(Some((_, entry))) if matches!(self.get(entry.key), Object::Str(text) if *text.utf8 == *key.text) => {
+                Some(entry.value)
+            }
+            _ => self.search_for_key(dict, key),
         }
-        let mut probe = Probe::new(hash.into());
+    }
+
+    #[cold]
+    fn search_for_key(&self, dict: &Dict, key: Key) -> Option<Value> {
+        let mut probe = Probe::new(key.hash.into());
         let mut candidates = std::iter::from_fn(|| dict.next_candidate(&mut probe));
-        candidates.find(|(_, entry)| is_match(entry)).map(|(_, entry)| entry.value)
+        candidates.find(|(_, entry)| self.as_str(entry.key) == Some(key.text)).map(|(_, entry)| entry.value)
     }
 
     pub fn store(&mut self, dict: Value, name: Name, value: Value) {

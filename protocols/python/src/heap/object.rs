@@ -204,7 +204,9 @@ impl Range {
     }
 }
 
+/// The fields that every call reads come first.
 #[derive(Clone, Debug)]
+#[repr(C)]
 pub struct Function {
     pub code: CodeId,
     pub globals: Value,
@@ -400,7 +402,7 @@ impl Object {
     handle_visitor!(visit_handles_mut, mut);
 
     /// The nominal size, which is the same on every platform.
-    #[inline]
+    #[inline(always)]
     pub fn bytes(&self) -> u64 {
         let items = |count: usize| count as u64 * ITEM_BYTES;
         let contents = match self {

@@ -84,12 +84,14 @@ impl Dict {
     }
 
     /// A table of entries whose keys all differ.
-    #[inline]
+    #[inline(always)]
     pub fn of_distinct(entries: Vec<Entry>, meter: &mut Meter) -> Self {
-        let mut dict = Self { length: entries.len() as u32, entries, ..Self::default() };
-        if dict.entries.len() > MIN_TABLE_SIZE {
-            dict.rebuild(meter);
+        let length = entries.len() as u32;
+        if entries.len() <= MIN_TABLE_SIZE {
+            return Self { length, entries, ..Self::default() };
         }
+        let mut dict = Self { length, entries, ..Self::default() };
+        dict.rebuild(meter);
         dict
     }
 

@@ -6,7 +6,7 @@
 use super::interpreter::Exit;
 use super::{Frame, Vm};
 use crate::builtins::{Args, NativeId};
-use crate::bytecode::{Code, CodeId};
+use crate::bytecode::{Code, CodeId, HostCall};
 use crate::fault::{Outcome, limit, raise, type_error, unsupported};
 use crate::heap::{Generator, GeneratorState, Object, Value};
 use crate::limits::MAX_STACK_VALUES;
@@ -103,7 +103,16 @@ impl Vm<'_> {
             let target = match (callable, self.heap.get(callable)) {
                 (Value::Native(native), _) => return self.call_native(native, callee, keywords).map(Some),
                 (_, Object::Function(function)) => {
-                    return self.enter(function.code, function.globals, callee, keywords);
+                    let code = self.program.code(function.code);
+                    return match code.host_call {
+                        Some(call)
+                            if keywords.is_empty() && self.stack.len() == callee + 1 + code.locals.len() =>
+                        {
+                            self.charge(code.ops.len() as u64)?;
+                            self.forward_to_host(call, callee).map(Some)
+                        }
+                        _ => self.enter(function.code, function.globals, callee, keywords),
+                    };
                 }
                 (_, &Object::Method { function, receiver }) => (function, receiver),
                 (Value::Object(handle), Object::Class(class)) if class.metaclass == types::TYPE => {
@@ -119,6 +128,15 @@ impl Vm<'_> {
             };
             self.redirect(callee, target)?;
         }
+    }
+
+    fn forward_to_host(&mut self, call: HostCall, callee: usize) -> Outcome {
+        self.check_call_depth()?;
+        let stack = std::mem::take(&mut self.stack);
+        let result = self.call_host(self.program.names.text(call.name), &stack[callee + 1..]);
+        self.stack = stack;
+        self.stack.truncate(callee);
+        result.map(|result| if call.returns_result { result } else { Value::None })
     }
 
     /// Replaces the callable of a call, and inserts its receiver if it has one.

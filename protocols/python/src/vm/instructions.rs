@@ -202,8 +202,15 @@ impl Vm<'_> {
         const MAX_ENTRIES: usize = 16;
         let pairs = Some(keys_and_values.as_chunks().0).filter(|pairs| pairs.len() <= MAX_ENTRIES)?;
         let mut entries: Vec<Entry> = Vec::with_capacity(pairs.len());
+        // A one-word Bloom filter spares most keys the comparison with all earlier ones.
+        let mut seen = 0_u64;
         for &[key, value] in pairs {
-            let hash = self.heap.quick_hash(key).filter(|hash| entries.iter().all(|it| it.hash != *hash))?;
+            let hash = self.heap.quick_hash(key)?;
+            let bit = 1 << (hash & 63);
+            if seen & bit != 0 && entries.iter().any(|it| it.hash == hash) {
+                return None;
+            }
+            seen |= bit;
             entries.push(Entry { hash, key, value });
         }
         Some(entries)

@@ -89,7 +89,10 @@ impl Vm<'_> {
             self.frame.next_op += 1;
             self.charge(1)?;
             let result = match *op {
-                Op::Constant(value) => value,
+                Op::Constant(value) | Op::CompareWithAndJumpIf(.., value) | Op::IsAndJumpIf(.., value) => {
+                    value
+                }
+                Op::BinaryWith(_, right) => Value::Int(right),
                 Op::Copy(depth) => self.peek(depth),
                 Op::Pop => {
                     self.pop();
@@ -100,7 +103,11 @@ impl Vm<'_> {
                     self.stack.swap(top, top - depth as usize);
                     continue;
                 }
-                Op::LoadLocal(slot) | Op::LoadLocalAttribute(slot, _) | Op::LoadLocalItem(slot, _) => {
+                Op::LoadLocal(slot)
+                | Op::LoadLocalAttribute(slot, _)
+                | Op::LoadLocalItem(slot, _)
+                | Op::LoadLocalMethod(slot, _)
+                | Op::LoadLocals(slot, _) => {
                     let value = *self.local(slot);
                     self.bound(value, slot)?
                 }

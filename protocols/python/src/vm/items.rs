@@ -167,6 +167,14 @@ impl Vm<'_> {
             (Dict(_), _) => {
                 self.dict_get(container, key)?.map_or_else(|| self.raise_with(types::KEY_ERROR, &[key]), Ok)
             }
+            (List(items), _)
+                if let Slice([Value::Int(start @ 0..), Value::Int(stop @ 0..), Value::None]) =
+                    *self.heap.get(key) =>
+            {
+                let stop = stop.min(items.len() as i64);
+                let part = items[start.min(stop) as usize..stop as usize].to_vec();
+                Ok(self.heap.new_list(part))
+            }
             (Range(_), _) => self.length(container).and_then(|_| self.sequence_item(container, key)),
             (List(_) | Tuple(_) | Deque(_) | Str(_) | Bytes(_), _) => self.sequence_item(container, key),
             _ => match self.call_special(container, name!("__getitem__"), &[key])? {

@@ -29,7 +29,7 @@ use crate::heap::{Block, Heap, Value};
 use crate::limits::MAX_NATIVE_DEPTH;
 use crate::machine::{Host, Location, Machine};
 use crate::program::Compiled;
-pub use stack::Stack;
+use stack::Stack;
 
 #[derive(Clone, Copy)]
 pub struct Frame<'a> {
@@ -54,8 +54,8 @@ pub struct Vm<'a> {
     pub program: &'a Compiled,
     pub machine: &'a mut Machine,
     pub host: &'a mut dyn Host,
-    /// The machine's heap, which is moved here to save an indirection, and back when the `Vm` is dropped.
-    pub heap: Heap,
+    /// The machine's heap, which is moved here until [`Vm::finish`].
+    pub heap: Box<Heap>,
     pub frame: Frame<'a>,
     callers: Vec<Frame<'a>>,
     stack: Stack,
@@ -65,18 +65,21 @@ pub struct Vm<'a> {
     printing: Vec<Value>,
 }
 
-impl Drop for Vm<'_> {
-    fn drop(&mut self) {
-        self.swap_heap();
-    }
+/// The allocations that one call leaves for the next.
+#[derive(Debug, Default)]
+pub struct Scratch {
+    stack: Stack,
+    /// The machine holds this while the `Vm` has its heap.
+    empty_heap: Box<Heap>,
 }
 
 impl<'a> Vm<'a> {
+    #[inline(always)]
     pub fn new(
         program: &'a Compiled,
         machine: &'a mut Machine,
         host: &'a mut dyn Host,
-        stack: Stack,
+        Scratch { stack, empty_heap }: Scratch,
     ) -> Self {
         // The outermost frame stands for the embedder, and never runs.
         let id = program.prelude[0];
@@ -89,7 +92,7 @@ impl<'a> Vm<'a> {
             first_block: 0,
             instance: Value::Unset,
         };
-        let heap = std::mem::take(&mut machine.heap);
+        let heap = std::mem::replace(&mut machine.heap, empty_heap);
         Self {
             program,
             machine,
@@ -104,12 +107,15 @@ impl<'a> Vm<'a> {
         }
     }
 
-    /// Ends the call, and returns the stack for reuse.
-    pub fn into_stack(mut self) -> Stack {
+    /// Ends the call, and gives the machine its heap back.
+    #[inline(always)]
+    pub fn finish(mut self) -> Scratch {
+        self.swap_heap();
         self.stack.clear();
-        std::mem::take(&mut self.stack)
+        Scratch { stack: self.stack, empty_heap: self.heap }
     }
 
+    #[inline(always)]
     fn swap_heap(&mut self) {
         std::mem::swap(&mut self.heap, &mut self.machine.heap);
     }

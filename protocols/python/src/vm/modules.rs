@@ -9,6 +9,7 @@ use crate::{library, types};
 
 impl Vm<'_> {
     /// Modules run ahead of the learner's file, so that their classes are the same objects in every clone of the machine.
+    /// Returns the globals of the learner's file.
     pub fn run_program(&mut self, main_name: &str) -> Outcome {
         for &part in &self.program.prelude {
             self.run_in(part, self.machine.builtins)?;
@@ -19,7 +20,7 @@ impl Vm<'_> {
         // Serial numbers decide the order of a set of instances, which must not change when the library does.
         self.heap.instances_made = 0;
         let name = self.heap.new_str(main_name)?;
-        self.run_module(self.attribute_name(name)?, self.program.main)
+        self.run_module(self.attribute_name(name)?, self.program.main).map(|(_, globals)| globals)
     }
 
     fn run_in(&mut self, code: CodeId, globals: Value) -> Outcome {
@@ -35,12 +36,13 @@ impl Vm<'_> {
         self.call(function, &[])
     }
 
-    fn run_module(&mut self, name: Name, code: CodeId) -> Outcome {
+    /// Returns the module and the globals of its functions. A program can give the module another `__dict__`.
+    fn run_module(&mut self, name: Name, code: CodeId) -> Outcome<(Value, Value)> {
         let module = self.heap.new_instance(types::MODULE, Value::Unset);
         let globals = self.heap.attributes(module);
         self.heap.store(globals, name!("__name__"), name.value());
         self.heap.store(self.machine.modules, name, module);
-        self.run_in(code, globals).map(|_| module)
+        self.run_in(code, globals).map(|_| (module, globals))
     }
 
     pub(super) fn import(&mut self, name: Name) -> Outcome {
@@ -50,7 +52,7 @@ impl Vm<'_> {
             return Ok(module);
         }
         match self.program.module(self.heap.name_text(name)) {
-            Some(code) => self.run_module(name, code),
+            Some(code) => self.run_module(name, code).map(|(module, _)| module),
             None => unsupported(&format!("the module '{}'", self.heap.name_text(name))),
         }
     }

@@ -48,6 +48,14 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
         None
     }
 
+    /// Mixes the message into `seed` for the trace hash. An override must return the same value, but may cache it.
+    #[doc(hidden)]
+    #[inline]
+    fn trace_digest(&self, mut seed: u64) -> u64 {
+        crate::digest::mix_into_hash(&mut seed, self);
+        seed
+    }
+
     /// Whether this is background traffic, such as an empty heartbeat, which is drawn fainter.
     fn routine(&self) -> bool {
         false

@@ -250,8 +250,7 @@ impl<P: Protocol> World<P> {
         let (id, sender, sent_by) = self.kernel.remove_delivered_message(message_handle);
         let Some(message) = self.messages_and_disks.take_message(message_handle) else { return };
         let from = self.kernel.actor_id(sender);
-        let mut content = u64::from(from.raw());
-        crate::digest::mix_into_hash(&mut content, &message);
+        let content = crate::Message::trace_digest(&message, from.raw().into());
         let event = self.kernel.record_delivery(slot, (id, sent_by), content, recorder);
         if let Some(whom) =
             self.kernel.byzantine_behaviour_of(slot).and_then(|how| P::overlooked(&message, how))

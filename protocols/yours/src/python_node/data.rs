@@ -1,5 +1,6 @@
 //! Converts between Python values and the JSON data of messages and disks.
 
+use super::key_lists::KeyLists;
 use crate::lang::{self, format_bytes};
 use python::{Error, Machine, Value, View};
 use serde_json::{Map, Value as Json};
@@ -30,19 +31,17 @@ pub(super) fn decode(machine: &mut Machine, json: &Json) -> Result<Value, Error>
     }
 }
 
-/// Converts a JSON object to a dict. A `sender` becomes its `"src"`.
+/// Converts a JSON object to a dict. The `extra` entry is added last.
 pub(super) fn decode_object(
     machine: &mut Machine,
     fields: &Map<String, Json>,
-    sender: Option<&str>,
+    extra: Option<(Value, Value)>,
 ) -> Result<Value, Error> {
     let mut entries = Vec::with_capacity(fields.len() + 1);
     for (key, value) in fields {
         entries.push((machine.new_str(key)?, decode(machine, value)?));
     }
-    if let Some(sender) = sender {
-        entries.push((machine.new_str("src")?, machine.new_str(sender)?));
-    }
+    entries.extend(extra);
     machine.new_dict(&entries)
 }
 
@@ -66,10 +65,11 @@ pub(super) fn encode_for_disk(
     machine: &mut Machine,
     value: Value,
     old: Option<&lang::Value>,
+    keys: &mut KeyLists,
     max_bytes: u64,
 ) -> Result<lang::Value, Error> {
     let mut encoder = Encoder { machine, bytes: 0, max_bytes };
-    let stored = encoder.update(value, old, 0);
+    let stored = encoder.update(value, old, keys, 0);
     let bytes = encoder.bytes;
     machine.charge_steps(bytes.min(max_bytes) / ENCODED_BYTES_PER_STEP)?;
     stored
@@ -98,6 +98,9 @@ fn is_stored_as(machine: &Machine, value: Value, stored: &lang::Value) -> bool {
 
 /// The text of a string, or of an enum member that is also a string.
 pub(super) fn as_text(machine: &Machine, value: Value) -> Option<&str> {
+    if let Some(text) = machine.as_exact_str(value) {
+        return Some(text);
+    }
     if let View::Str(text) = view_as_data(machine, value) { Some(text) } else { None }
 }
 
@@ -116,18 +119,19 @@ struct Encoder<'a> {
 }
 
 impl Encoder<'_> {
+    #[inline]
     fn count(&mut self, bytes: u64) -> Result<(), Error> {
         self.bytes += bytes;
-        if self.bytes > self.max_bytes {
-            let limit = format_bytes(self.max_bytes);
-            return Err(Error::limit(format!(
-                "a message or a value on disk is too large. At this point in the run, the limit is {limit}"
-            )));
-        }
-        Ok(())
+        if self.bytes > self.max_bytes { Err(too_large(self.max_bytes)) } else { Ok(()) }
     }
 
-    fn update(&mut self, value: Value, old: Option<&lang::Value>, depth: u32) -> Result<lang::Value, Error> {
+    fn update(
+        &mut self,
+        value: Value,
+        old: Option<&lang::Value>,
+        keys: &mut KeyLists,
+        depth: u32,
+    ) -> Result<lang::Value, Error> {
         let machine = self.machine;
         match (machine.view(value), old) {
             (View::List(items), Some(lang::Value::Array(old))) => {
@@ -142,7 +146,7 @@ impl Encoder<'_> {
                     array = Arc::new(old.copy_range(0..kept).into());
                 }
                 for item in &items[kept..] {
-                    Arc::make_mut(&mut array).push(self.update(*item, None, depth + 1)?);
+                    Arc::make_mut(&mut array).push(self.update(*item, None, keys, depth + 1)?);
                 }
                 Ok(lang::Value::Array(array))
             }
@@ -150,20 +154,23 @@ impl Encoder<'_> {
                 let old = old.and_then(lang::Value::as_map);
                 self.count(DICT_BYTES + VALUE_BYTES * (entries.len() as u64 + u64::from(old.is_none())))?;
                 let mut fields = Vec::with_capacity(entries.len());
-                for (key, item) in entries {
+                for &(key, item) in &entries {
                     let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
                     self.count(key.len() as u64)?;
-                    fields.push((key, self.update(item, old.and_then(|old| old.get(key)), depth + 1)?));
+                    fields.push((key, self.update(item, old.and_then(|old| old.get(key)), keys, depth + 1)?));
                 }
-                Ok(lang::Map::from_fields(fields).into())
+                Ok(keys.map(machine, &entries, fields).into())
             }
             (View::List(items) | View::Tuple(items), _) if depth < MAX_DEPTH => {
                 self.count(VALUE_BYTES)?;
-                let items = items.iter().map(|item| self.update(*item, None, depth + 1));
+                let items = items.iter().map(|item| self.update(*item, None, keys, depth + 1));
                 Ok(items.collect::<Result<Vec<_>, _>>()?.into())
             }
             (View::Str(text), _) if depth < MAX_DEPTH => {
                 self.count(VALUE_BYTES + text.len() as u64).map(|()| text.into())
+            }
+            (View::Int(number), _) if depth < MAX_DEPTH => {
+                self.count(VALUE_BYTES).map(|()| lang::Value::Int(number))
             }
             _ => Ok(match self.encode(value, depth)? {
                 Json::Number(number) if number.is_f64() => {
@@ -205,6 +212,14 @@ impl Encoder<'_> {
             other => return Err(invalid_value(&other, machine.type_name(value))),
         })
     }
+}
+
+#[cold]
+fn too_large(max_bytes: u64) -> Error {
+    let limit = format_bytes(max_bytes);
+    Error::limit(format!(
+        "a message or a value on disk is too large. At this point in the run, the limit is {limit}"
+    ))
 }
 
 fn invalid_key(type_name: &str) -> Error {

@@ -1,6 +1,7 @@
 //! Implements the `_host` calls of `potholes.py`, by recording the same effects as a Rhai program does.
 
 use super::data::{as_text, charge_for_encoding, decode, encode, encode_for_disk};
+use super::key_lists::KeyLists;
 use super::outbox::Outbox;
 use super::{ALARM_TIMER, Environment};
 use crate::algorithms::Configured;
@@ -39,6 +40,7 @@ pub(super) struct PythonHost<'a> {
     algorithm: Option<&'a Configured>,
     program: &'a Program,
     outbox: &'a mut Outbox,
+    disk_keys: &'a mut KeyLists,
     max_value_bytes: u64,
     bytes_sent: u64,
     pub syncs: &'a mut Syncs,
@@ -112,6 +114,7 @@ impl<'a> PythonHost<'a> {
         Environment { context, clocks, limits, disk, algorithm, program }: Environment<'a>,
         syncs: &'a mut Syncs,
         outbox: &'a mut Outbox,
+        disk_keys: &'a mut KeyLists,
     ) -> Self {
         Self {
             context,
@@ -120,6 +123,7 @@ impl<'a> PythonHost<'a> {
             algorithm,
             program,
             outbox,
+            disk_keys,
             max_value_bytes: limits.max_value_bytes,
             bytes_sent: 0,
             syncs,
@@ -127,6 +131,7 @@ impl<'a> PythonHost<'a> {
         }
     }
 
+    #[inline]
     fn record(&mut self, effect: HostEffect, line: u32) -> Result<(), Error> {
         if self.effects.len() >= MAX_EFFECTS_PER_EVENT {
             return Err(Error::limit(format!(
@@ -164,7 +169,7 @@ impl<'a> PythonHost<'a> {
             ("write" | "disk_append", &[key, value]) => {
                 let old =
                     as_text(machine, key).filter(|_| name == "write").and_then(|key| self.disk.get(key));
-                let value = encode_for_disk(machine, value, old, self.max_value_bytes)?;
+                let value = encode_for_disk(machine, value, old, self.disk_keys, self.max_value_bytes)?;
                 write(
                     machine,
                     key,
@@ -193,14 +198,17 @@ impl<'a> PythonHost<'a> {
     }
 
     fn node_named(&self, machine: &Machine, name: Value) -> Option<ActorId> {
-        let id: ActorId = as_text(machine, name)?.parse().ok()?;
+        let id = match self.program.python()?.node_names.iter().zip(1..).find(|(known, _)| **known == name) {
+            Some((_, number)) => ActorId::node(number),
+            None => as_text(machine, name)?.parse().ok()?,
+        };
         (id.is_node() && id.number() <= self.context.nodes).then_some(id)
     }
 
     /// Sends `body`, which the outbox has just packed.
     fn send_draft(&mut self, machine: &mut Machine, to: ActorId, body: Value) -> Result<HostEffect, Error> {
-        let (message, size_bytes) = match self.outbox.find_draft() {
-            Some(sent) => charge_for_encoding(machine, sent.1).map(|()| sent.clone())?,
+        let (message, size_bytes) = match self.outbox.reuse_for_draft() {
+            Some(sent) => charge_for_encoding(machine, sent.1).map(|()| sent)?,
             None => {
                 let (body, bytes) = self.encode_body(machine, body)?;
                 check_type(&body)?;

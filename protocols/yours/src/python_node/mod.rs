@@ -6,6 +6,7 @@
 mod data;
 mod host;
 mod invariants;
+mod key_lists;
 mod outbox;
 mod program;
 mod scan;
@@ -21,6 +22,7 @@ use crate::storage::Storage;
 use crate::value_conversion::{SerializableValue, to_json};
 use host::{PythonHost, Syncs};
 pub(crate) use invariants::PythonChecker;
+use key_lists::KeyLists;
 use outbox::Outbox;
 pub(crate) use program::PythonProgram;
 use python::{Error, Key, Limits, Machine, Value, View};
@@ -57,6 +59,11 @@ pub(crate) struct PythonNode {
     instance: Value,
     syncs: Syncs,
     outbox: Outbox,
+    disk_keys: KeyLists,
+    /// The name of the last handler, and its method if it is a plain one. Any change of state clears it.
+    last_handler: Option<(&'static str, Option<Value>)>,
+    /// The declared role and term after the latest event.
+    role: Option<Role>,
     /// The interned string from which the role was last read, and that role.
     last_role: Option<(Value, Role)>,
 }
@@ -68,6 +75,9 @@ impl PythonNode {
             instance: Value::None,
             syncs: Syncs::default(),
             outbox: Outbox::default(),
+            disk_keys: KeyLists::default(),
+            last_handler: None,
+            role: None,
             last_role: None,
         }
     }
@@ -80,25 +90,38 @@ impl PythonNode {
         environment: Environment<'_>,
         executed_lines: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
+        let method = self.plain_method(program, input.handler());
         let machine = &mut self.machine;
         machine.begin_event(python_limits(environment.limits));
         if executed_lines.is_some() {
             machine.record_lines();
         }
-        let mut host = PythonHost::new(environment, &mut self.syncs, &mut self.outbox);
-        let outcome = dispatch(machine, &mut host, program, self.instance, input);
+        let mut host = PythonHost::new(environment, &mut self.syncs, &mut self.outbox, &mut self.disk_keys);
+        let outcome = dispatch(machine, &mut host, program, self.instance, method, input);
+        let effects = host.effects;
         if let Some(lines) = executed_lines {
             lines.extend(machine.recorded_lines());
         }
         if matches!(input, Input::Start { .. }) {
             self.instance = machine.global("potholes", "_node").unwrap_or(Value::None);
         }
-        let outcome = outcome.and_then(|_| machine.end_event(&[self.instance]));
+        if machine.is_dirty() {
+            (self.role, self.last_handler) = (self.read_role(), None);
+        }
+        let outcome = outcome.and_then(|_| self.machine.end_event(&[self.instance]));
         HandlerResult {
-            effects: host.effects,
-            steps_used: machine.usage().steps / PYTHON_STEPS_PER_STEP,
+            effects,
+            steps_used: self.machine.usage().steps / PYTHON_STEPS_PER_STEP,
             outcome: outcome.map_err(|error| program_error(&error, program.line_of_handler(input.handler()))),
         }
+    }
+
+    /// The handler with this name, unless the program has wrapped or replaced it.
+    fn plain_method(&mut self, program: &PythonProgram, name: &'static str) -> Option<Value> {
+        self.last_handler.take_if(|(last, _)| !std::ptr::eq(*last, name));
+        let find =
+            || (name, self.machine.attribute(self.instance, name).filter(|it| program.methods.contains(it)));
+        self.last_handler.get_or_insert_with(find).1
     }
 
     /// Records that all but `pending` of the node's syncs have finished. Returns whether a handler may be waiting for that.
@@ -123,12 +146,15 @@ impl PythonNode {
     }
 
     /// The role and the term that the program declares, under the lab's names or those of the Raft paper.
-    pub fn role(&mut self) -> Option<Role> {
+    pub fn role(&self) -> Option<Role> {
+        self.role
+    }
+
+    fn read_role(&mut self) -> Option<Role> {
         const ROLE: [Key; 2] = [Key::new("role"), Key::new("state")];
         const TERM: [Key; 3] = [Key::new("term"), Key::new("current_term"), Key::new("currentTerm")];
         let machine = &self.machine;
-        let attribute = |key| machine.attribute_by_key(self.instance, key);
-        let value = ROLE.into_iter().find_map(attribute)?;
+        let value = machine.first_attribute(self.instance, &ROLE)?;
         let role = match self.last_role {
             Some((last, role)) if last == value => role,
             _ if matches!(machine.type_name(value), "dict" | "set") => return None,
@@ -141,7 +167,7 @@ impl PythonNode {
         };
         self.last_role = machine.is_interned(value).then_some((value, role));
         // A role that the lab does not know has no term.
-        let version = match TERM.into_iter().find_map(attribute) {
+        let version = match machine.first_attribute(self.instance, &TERM) {
             Some(Value::Int(term)) if role != crate::fact::DEFAULT_NODE_ROLE => term.unsigned_abs(),
             _ => 0,
         };
@@ -172,6 +198,7 @@ fn dispatch(
     host: &mut PythonHost<'_>,
     program: &PythonProgram,
     instance: Value,
+    method: Option<Value>,
     input: &Input,
 ) -> Result<Value, Error> {
     let entries = &program.entry_points;
@@ -184,16 +211,19 @@ fn dispatch(
                 &[program.class, disk, Value::Int((*incarnation).into())],
             );
         }
-        Input::Message { message, sender, is_request } => {
-            let body = match message.packet().zip(sender.as_str()) {
-                Some((packet, sender)) => machine.unpack(packet, ("src", sender))?,
-                None => data::decode_object(machine, &message.body, sender.as_str())?,
+        Input::Message { message, sender } => {
+            let entry = if sender.is_client() { entries.request } else { entries.message };
+            let known = program.node_names.get(usize::from(sender.id.number()).wrapping_sub(1));
+            let sender = match known.filter(|_| sender.id.is_node()) {
+                Some(name) => *name,
+                None => machine.new_str(sender.name().as_str().unwrap_or_default())?,
             };
-            (
-                if *is_request { entries.request } else { entries.message },
-                body,
-                message.in_reply_to().is_some(),
-            )
+            let source = (program.source_key, sender);
+            let body = match message.packet() {
+                Some(packet) => machine.unpack(packet, source)?,
+                None => data::decode_object(machine, &message.body, Some(source))?,
+            };
+            (entry, body, message.in_reply_to().is_some())
         }
         Input::Timer(name) => {
             let name = machine.new_str(name.as_str().unwrap_or_default())?;
@@ -206,10 +236,9 @@ fn dispatch(
         }
     };
     // Most events need nothing from the scheduler, and it is quicker to call their handler directly.
-    let method = machine
-        .attribute(instance, input.handler())
-        .filter(|it| !may_answer_rpc && program.methods.contains(it));
-    let Some(method) = method else { return machine.call(host, entry, &[argument]) };
+    let Some(method) = method.filter(|_| !may_answer_rpc) else {
+        return machine.call(host, entry, &[argument]);
+    };
     match machine.call(host, method, &[instance, argument])? {
         Value::None if matches!(machine.view(entries.ready), View::List([])) => Ok(Value::None),
         result => machine.call(host, entries.after_handler, &[result]),

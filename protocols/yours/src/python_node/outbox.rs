@@ -1,34 +1,58 @@
-//! Remembers the messages that a node has sent lately. Heartbeats and broadcasts repeat the same body, which is then converted to JSON
-//! only once.
+//! Remembers the messages that a node has sent lately, so that few need converting to JSON. Heartbeats and broadcasts repeat a
+//! body, and most other messages differ from an earlier one only in their numbers.
 
 use crate::message::Message;
 use python::Packet;
 
-const REMEMBERED_MESSAGES: usize = 6;
+const REMEMBERED_MESSAGES: usize = 24;
+/// The outbox does not count towards a node's memory, so it holds no large messages.
+const MAX_REMEMBERED_BYTES: u64 = 128 << 10;
 
-#[derive(Clone, Debug, Default)]
+/// A clone starts empty, because a message that it shared could not be reused.
+#[derive(Debug, Default)]
 pub(super) struct Outbox {
-    /// Each message has a packet, and comes with the size that the limits count for it.
-    recent: Vec<(Message, u64)>,
-    oldest: usize,
+    /// The most used come first.
+    recent: Vec<Sent>,
     /// The body that is being sent.
     pub draft: Packet,
 }
 
+#[derive(Debug)]
+struct Sent {
+    /// Copied from the message's packet, so that a scan follows no pointers.
+    fingerprint: u32,
+    message: Message,
+    size_bytes: u64,
+}
+
+impl Clone for Outbox {
+    fn clone(&self) -> Self {
+        Self::default()
+    }
+}
+
 impl Outbox {
-    pub fn find_draft(&self) -> Option<&(Message, u64)> {
-        self.recent.iter().find(|(message, _)| message.packet() == Some(&self.draft))
+    /// Returns a recent message, updated to have the draft's body, and the size that the limits count for it.
+    pub fn reuse_for_draft(&mut self) -> Option<(Message, u64)> {
+        let draft = &mut self.draft;
+        let index = self
+            .recent
+            .iter_mut()
+            .position(|it| it.fingerprint == draft.fingerprint && it.message.try_repack(draft))?;
+        self.recent.swap(index, index / 2);
+        let sent = &self.recent[index / 2];
+        Some((sent.message.clone(), sent.size_bytes))
     }
 
     /// Gives `message` the draft as its packet, and remembers it.
     pub fn remember(&mut self, message: Message, size_bytes: u64) -> Message {
         let message = message.with_packet(self.draft.clone());
-        if self.recent.len() < REMEMBERED_MESSAGES {
-            self.recent.push((message.clone(), size_bytes));
-        } else {
-            self.recent[self.oldest] = (message.clone(), size_bytes);
-            self.oldest = (self.oldest + 1) % REMEMBERED_MESSAGES;
+        if size_bytes > MAX_REMEMBERED_BYTES {
+            return message;
         }
+        self.recent.truncate(REMEMBERED_MESSAGES - 1);
+        let sent = Sent { fingerprint: self.draft.fingerprint, message: message.clone(), size_bytes };
+        self.recent.insert(self.recent.len() / 2, sent);
         message
     }
 }

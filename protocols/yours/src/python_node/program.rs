@@ -26,6 +26,8 @@ pub(crate) struct PythonProgram {
     pub(super) methods: Vec<Value>,
     /// The IDs of the first nodes, as strings that are valid in every clone of the machine.
     pub(super) node_names: Vec<Value>,
+    /// The string `"src"`, which is valid in every clone too.
+    pub(super) source_key: Value,
     pub(super) entry_points: EntryPoints,
     pub(super) invariants: Invariants,
 }
@@ -48,6 +50,7 @@ impl PythonProgram {
     pub fn load(source: &str) -> Result<Self, ProgramError> {
         let mut machine = run_top_level(source)?;
         let node_names = NODE_NAMES.iter().map_while(|name| machine.new_str(name).ok()).collect();
+        let source_key = machine.new_str("src").map_err(|error| program_error(&error, 1))?;
         let is_class = |value: &Value| matches!(machine.view(*value), View::Class { .. });
         let class = machine.global(MODULE_NAME, "Node").filter(is_class).ok_or_else(|| {
             error_at(1, "a Python program needs a “class Node” with handlers such as “def request(self, r):”")
@@ -67,7 +70,7 @@ impl PythonProgram {
         let invariants = Invariants::new(&machine, global("_invariants"), source)?;
         let methods = HANDLERS.iter().filter_map(|(name, _)| machine.attribute(class, name));
         let methods = methods.filter(|method| machine.type_name(*method) == "function").collect();
-        let program = Self { machine, class, methods, node_names, entry_points, invariants };
+        let program = Self { machine, class, methods, node_names, source_key, entry_points, invariants };
         program.check_handlers(source)?;
         match scan::find_missing_await(source) {
             Some((line, name)) => Err(error_at(
@@ -137,7 +140,7 @@ fn run_top_level(source: &str) -> Result<Machine, ProgramError> {
     let shared = PYTHON_MODULE.split(CPYTHON_ONLY_MARKER).next().unwrap_or_default();
     // Strings that occur in the source are interned, which makes them quick to pass and to look up.
     let prelude = format!(
-        "import potholes\npotholes._add_builtins(potholes)\n_ids = {:?}\n",
+        "import potholes\npotholes._add_builtins(potholes)\n_ids = 'src', {:?}\n",
         [NODE_NAMES, CLIENT_NAMES]
     );
     let modules = [
