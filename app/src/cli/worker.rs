@@ -89,8 +89,12 @@ pub(super) fn run_job_with_limits(job: WorkerJob, limits: ResourceLimits) -> Res
             let request =
                 serde_json::to_vec(&WorkerRequest { job, limits }).map_err(|error| other(&error))?;
             let timeout = Duration::from_secs(limits.cpu_seconds.into()) * TIMEOUT_TO_CPU_LIMIT_RATIO;
-            run_child_with_timeout(Command::new(program).arg(WORKER_MODE_FLAG), &request, timeout)
-                .map_err(|error| other(&error))?
+            let mut command = Command::new(program);
+            // The allocator's first arena escapes the limit, because the child reserves it earlier. By default it is a gigabyte. The
+            // smallest is 32 MiB, and without arenas, the child is slower.
+            let arena = if limits.memory_bytes < 256 << 20 { "0" } else { "32MiB" };
+            command.arg(WORKER_MODE_FLAG).env("MIMALLOC_ARENA_RESERVE", arena);
+            run_child_with_timeout(&mut command, &request, timeout).map_err(|error| other(&error))?
         }
         Some(Err(error)) => Err(other(error)),
         None => std::panic::catch_unwind(|| execute_job_in_process(&job))
