@@ -53,6 +53,8 @@ struct TrackedNode {
     is_leader: bool,
     commit_index: LogIndex,
     is_transfer_election: bool,
+    /// The last index that a higher term had acknowledged when the node was elected. Only if disks were lost can it still commit.
+    acked_in_higher_term: Option<LogIndex>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -211,8 +213,10 @@ impl Monitor {
     }
 
     fn on_elected(&mut self, node: ActorId, term: Term, report: &mut MonitorReport) {
+        let acked = self.client_acked_index_by_term.last_key_value().filter(|(last, _)| **last > term);
+        let acked = acked.map(|(_, index)| *index);
         let record = self.tracked_node_mut(node);
-        (record.term, record.is_leader) = (term, true);
+        (record.term, record.is_leader, record.acked_in_higher_term) = (term, true, acked);
         report.goal_reached_if(record.is_transfer_election, SometimesLeadershipTransfer);
         let is_replacement = self.leader_by_term.last_key_value().is_some_and(|(_, last)| *last != node);
         report.goal_reached_if(is_replacement, SometimesLeaderReplacement);
@@ -277,6 +281,7 @@ impl Monitor {
                 format!("{id} is “{here}” in {node}'s log, but “{there}” in another log")
             };
             report.violation(LogMatching, sentence);
+            report.concerns(&(index, entry, &other.entry));
         }
         match versions.iter_mut().find(|version| version.entry == *entry) {
             Some(version) => version.holding_nodes_bitmask |= node_bit(node),
@@ -430,6 +435,9 @@ impl Monitor {
     /// from this leader's log.
     fn on_leader_committed(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
+        if let Some(acknowledged) = self.tracked_node_mut(node).acked_in_higher_term.take() {
+            self.check_leader_has_write(node, term, acknowledged, report);
+        }
         if !self.commit_index_by_term.contains_key(&term) {
             for (_, acknowledged) in self.client_acked_index_by_term.range(..term) {
                 self.check_leader_has_write(node, term, *acknowledged, report);
@@ -561,6 +569,27 @@ mod tests {
             [Invariant::LeaderCompleteness.name()],
             "committed once another leads a later term"
         );
+    }
+
+    #[test]
+    fn a_leader_elected_after_a_write_must_have_it_even_in_a_lower_term() {
+        let loses_write = |is_elected_first: bool| {
+            let (mut monitor, mut report) = (monitor(), MonitorReport::default());
+            if is_elected_first {
+                monitor.on_elected(N2, Term(1), &mut report);
+            }
+            for fact in [leader(2), appended(1, 2, 2)] {
+                monitor.check_fact(N1, &fact, Some(&log(&[1, 2])), &mut report);
+            }
+            monitor.on_acknowledged_to_client(N1, EntryId::new(2, 2), &mut report);
+            for fact in &[leader(1), appended(1, 1, 1), committed(1, 1)][usize::from(is_elected_first)..] {
+                monitor.check_fact(N2, fact, Some(&log(&[1])), &mut report);
+            }
+            report
+                .all_violations()
+                .any(|(index, _)| Invariant::ALL[index].name == AcknowledgedWriteSurvives.name())
+        };
+        assert_eq!([false, true].map(loses_write), [true, false]);
     }
 
     #[test]
