@@ -217,6 +217,7 @@ impl Monitor {
                 new.replica, old.replica
             )
         });
+        report.concerns(&(number, first, old.replica));
     }
 
     fn record_execution_result(&mut self, result: &ExecutionResult) {
@@ -278,7 +279,8 @@ impl Monitor {
                      at that number",
                     describe_request(&request_label, digest)
                 );
-                return report.violation(NewViewKeepsExecutedRequests, sentence);
+                report.violation(NewViewKeepsExecutedRequests, sentence);
+                return report.concerns(&(number, digest));
             }
         }
     }

@@ -346,6 +346,7 @@ impl PartitionHistory {
             };
             let sentence = format!("{client} sent {value} once, but it appears {how}");
             report.violation(Invariant::RecordsAppendedOnce, sentence);
+            report.concerns(&Fact::Appended { value: value.to_string().into(), offset, partition });
         }
         self.last_committed_request_ids.insert(producer, number);
         self.committed_records.push(record.clone());

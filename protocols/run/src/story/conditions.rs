@@ -69,6 +69,13 @@ pub(super) fn is_definition(command: &Command) -> bool {
     matches!(command, Command::Site { .. })
 }
 
+pub(super) fn without_faults(run: &Run) -> Run {
+    let mut run = run.clone();
+    run.chaos = sim::chaos::ChaosLevel::None;
+    run.commands.retain(|timed| is_request(&timed.command) || is_definition(&timed.command));
+    run
+}
+
 /// The indices of the settings that differ from their defaults, other than those that only stop the background load, speed up
 /// the simulation or choose a program's task.
 pub(super) fn changed_settings(run: &Run) -> Vec<usize> {
@@ -141,10 +148,9 @@ pub(super) async fn minimize(
     let is_busy = is_busy && needs_faults;
     search.is_busy = is_busy;
     if is_busy {
-        let mut calm = run.clone();
-        calm.commands.retain(|timed| is_request(&timed.command) || is_definition(&timed.command));
         let longer = Reruns { until: run.end.min(harm.at + FAULT_FREE_MARGIN), ..search.reruns.share(25) };
-        search.smallest.fails_without_faults_at = longer.test(&calm).await.and_then(|it| Some(it.harm?.at));
+        search.smallest.fails_without_faults_at =
+            longer.test(&without_faults(run)).await.and_then(|it| Some(it.harm?.at));
     }
     // Removing one command at a time keeps a short run closest to the one that is told.
     let count = search.smallest.run.commands.len();

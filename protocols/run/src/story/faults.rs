@@ -68,15 +68,25 @@ pub(super) async fn test_early_faults(
     minimal: &mut Minimal,
 ) {
     let failure = narrator.failure;
-    let strikes =
-        beats.iter().filter(|it| it.purpose == Purpose::Misfire).map(|it| failure.time_of(it.event));
+    let misfires = beats.iter().filter(|it| it.purpose == Purpose::Misfire).map(|it| it.event);
+    let (strikes, outages) =
+        (misfires.clone().map(|it| failure.time_of(it)), restarts(&failure.trace, failure.harm.event));
     let is_near = |timed: &TimedCommand| {
         let (start, end) = (timed.at.at, end_of_drastic_fault(timed).unwrap_or(timed.at.at));
         strikes.clone().any(|at| at <= end && start <= at + REACH)
     };
-    let early = failure
-        .commands()
-        .filter(|(_, it, _)| is_near(it) && !is_request(&it.command) && minimal.untested.contains(it));
+    // What a strike leaves unsynced or unwritten is lost in the node's next crash, however much later that is.
+    let is_next_crash = |event: EventId| {
+        misfires.clone().any(|strike| {
+            let node = failure.trace.event(strike).and_then(|it| it.actor);
+            outages.iter().find(|it| Some(it.0) == node && it.1 > strike).is_some_and(|it| it.1 == event)
+        })
+    };
+    let early = failure.commands().filter(|(_, it, mark)| {
+        (is_near(it) || is_next_crash(mark.event))
+            && !is_request(&it.command)
+            && minimal.untested.contains(it)
+    });
     let mut faults =
         Vec::from_iter(early.map(|(index, timed, mark)| Fault::new(narrator, index, timed, mark)));
     keep_those_that_bear_on(narrator, beats, &mut faults);

@@ -95,7 +95,7 @@ impl Inquiry<'_> {
         source.excerpt(&source.with_structure(&lines))
     }
 
-    /// The lines of `run` up to `line` that are in the same function, last first.
+    /// The lines of `run` up to `line` that are in the same function, in reverse order.
     fn lines_up_to(&self, run: &[u32], line: u32) -> impl Iterator<Item = u32> {
         let start = self.source.function_of(line).map_or(0, |(start, _)| start);
         run.iter().rev().copied().filter(move |it| (start..=line).contains(it))
@@ -120,7 +120,7 @@ impl Inquiry<'_> {
         Some(self.inputs_of(run, result).take(1).chain([result]).collect())
     }
 
-    /// The lines that give values to the local variables in `line`, last first.
+    /// The lines that give values to the local variables in `line`, in reverse order.
     fn inputs_of(&self, run: &[u32], line: u32) -> impl Iterator<Item = u32> {
         self.lines_up_to(run, line)
             .filter(move |it| changes_local_of(self.source.line(*it), self.source.line(line)))

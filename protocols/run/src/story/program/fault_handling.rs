@@ -1,6 +1,6 @@
 //! Finds the code that runs only because of the faults. If a program works without faults, its bug is often there.
 
-use super::super::conditions::{is_definition, is_request};
+use super::super::conditions::without_faults;
 use super::super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::super::reruns::Meter;
 use super::super::steps::Narrator;
@@ -14,18 +14,16 @@ const MAX_LINES_QUOTED: usize = 3;
 
 /// The lines that run when the failing run's faults are removed, or `None` if that comparison would say nothing.
 pub(super) async fn fault_free_lines(meter: &Meter, narrator: &Narrator<'_>) -> Option<SortedSet<u32>> {
-    let (failure, mut run) = (narrator.failure, narrator.failure.run.clone());
+    let (failure, run) = (narrator.failure, without_faults(&narrator.failure.run));
     if failure.fault_count() == 0 || failure.is_busy() || run.has_external_program() {
         return None;
     }
-    run.chaos = sim::chaos::ChaosLevel::None;
-    run.commands.retain(|timed| is_request(&timed.command) || is_definition(&timed.command));
     let firings = Replay::new(&run, meter).rules_up_to(EventId(MAX_EXPLAINED_EVENTS), failure.harm.at).await;
     Some(firings.iter().flat_map(|it| it.executed_program_line_numbers.iter().copied()).collect())
 }
 
 impl Inquiry<'_> {
-    /// Accuses one call whose code runs only under faults, preferably between the nodes that the failure involves.
+    /// Flags one call whose code runs only under faults, preferably between the nodes that the failure involves.
     pub(super) fn find_fault_handling(&mut self, victim: Option<&OperationRecord>) -> Option<()> {
         let (usual, narrator) = (self.fault_free_lines.take()?, self.narrator);
         let unusual = |event| {
@@ -53,7 +51,7 @@ impl Inquiry<'_> {
         let lines = Vec::from_iter(unusual(event).take(MAX_LINES_QUOTED));
         // A call that is already suspect is quoted for that reason.
         if self.suspects.get(&event).is_none() {
-            self.accuse(event, 9, None);
+            self.flag(event, 9, None);
             self.suspects.entry(event).or_default().lines.extend(lines);
         }
         Some(())
@@ -79,7 +77,7 @@ impl Inquiry<'_> {
         };
         let lines = Vec::from_iter(self.lines_run(restart.event).filter(is_read).take(MAX_LINES_QUOTED));
         lines.first()?;
-        self.accuse(restart.event, 10, None);
+        self.flag(restart.event, 10, None);
         self.suspects.entry(restart.event).or_default().lines.extend(lines);
         Some(())
     }

@@ -80,7 +80,7 @@ impl<'a> Inquiry<'a> {
         own.into_iter().chain(responses.filter(|event| *event <= harm)).collect()
     }
 
-    /// Accuses the calls that gave `event` its message and the values of the fields that it read.
+    /// Flags the calls that gave `event` its message and the values of the fields that it read.
     pub(super) fn trace_back(&mut self, event: EventId, points: u32, depth: u32) {
         let Some(node) = self.node_of(event).filter(|_| depth < MAX_DEPTH) else { return };
         let start = self.start_of(event);
@@ -92,7 +92,7 @@ impl<'a> Inquiry<'a> {
         if let Some(asked) =
             sender.filter(|it| is_response && self.node_of(*it).is_none()).and_then(sender_of)
         {
-            self.accuse(
+            self.flag(
                 asked,
                 if self.narrator.failure.delivered(asked).is_some_and(|(_, it)| it.asks) {
                     0
@@ -106,7 +106,7 @@ impl<'a> Inquiry<'a> {
         if let Some(sender) = sender.filter(|it| self.node_of(*it).is_some()) {
             // An event that only passes something on is not worth a step.
             let is_origin = self.narrator.failure.delivered(sender).is_none();
-            self.accuse(
+            self.flag(
                 sender,
                 if self.call_at(sender).is_some() || is_origin { points - 1 } else { points / 2 },
                 None,
@@ -117,7 +117,7 @@ impl<'a> Inquiry<'a> {
         let is_timeout = |it: &EventRecord| matches!(it.kind, EventKind::Timer(_)) && depth == 0;
         let asked = self.narrator.failure.trace.event(start).filter(is_timeout).map(|it| it.trigger);
         if let Some(asked) = asked.filter(|it| self.narrator.failure.sent_in(*it).next().is_some()) {
-            self.accuse(asked, points - 1, None);
+            self.flag(asked, points - 1, None);
         }
         let mut followed = SortedSet::new();
         for call in self.before(event).rev().filter(|call| call.node == node) {
@@ -128,7 +128,7 @@ impl<'a> Inquiry<'a> {
                     && !self.only_records_request_id(call.event, it)
             });
             let Some(change) = read.find(|it| !followed.contains(&it.field().to_owned())) else { continue };
-            self.accuse(call.event, points - followed.len() as u32, None);
+            self.flag(call.event, points - followed.len() as u32, None);
             self.point_at(call.event, change.field());
             // Earlier calls of the very same code would only repeat this one.
             if followed.is_empty()
@@ -157,7 +157,7 @@ impl<'a> Inquiry<'a> {
             || self.narrator.witnesses.is_empty()
     }
 
-    /// Accuses the last calls before the harm that move a field backwards, if that field usually moves forwards.
+    /// Flags the last calls before the harm that move a field backwards, if that field usually moves forwards.
     pub(super) fn find_regressions(&mut self) {
         let failure = self.narrator.failure;
         let (mut counts, mut regressions) = (SortedMap::<String, (u32, u32)>::new(), Vec::new());
@@ -185,12 +185,12 @@ impl<'a> Inquiry<'a> {
         for (rank, (call, field)) in (0..).zip(telling.take(2)) {
             let is_read =
                 anchors.iter().any(|it| self.node_of(*it) == Some(call.node) && self.reads(*it, field));
-            self.accuse(call.event, if is_read { 13 } else { 8 } - 2 * rank, None);
+            self.flag(call.event, if is_read { 13 } else { 8 } - 2 * rank, None);
             self.point_at(call.event, field);
         }
     }
 
-    /// Finds an acknowledged request whose effect is missing where the last witness reads, and accuses the calls that explain why.
+    /// Finds an acknowledged request whose effect is missing where the last witness reads, and flags the calls that explain why.
     pub(super) fn follow_lost_effect(&mut self) -> Option<&'a OperationRecord> {
         let narrator = self.narrator;
         let read = narrator.witnesses.last().filter(|it| it.input.is_empty())?;
@@ -220,7 +220,7 @@ impl<'a> Inquiry<'a> {
         });
         let Some((write, effect)) = lost else { return self.find_ignored_request(&writes) };
         let (origin, field, label) = (effect.origin, effect.path[0], &write.label);
-        self.accuse(origin.event, 12, None);
+        self.flag(origin.event, 12, None);
         self.point_at(origin.event, field);
         let is_register = matches!(write.function, "write" | "cas");
         let since = || self.before(answer).filter(|call| call.event > origin.event);
@@ -237,7 +237,7 @@ impl<'a> Inquiry<'a> {
                 || now.is_null()
                 || *now == 0
                 || earlier.any(|call| entry_at(&call.before, &effect.path) == now);
-            self.accuse(loss.event, 17, is_undone.then(|| format!("that undoes “{label}”")));
+            self.flag(loss.event, 17, is_undone.then(|| format!("that undoes “{label}”")));
             self.point_at(loss.event, field);
             if is_undone && loss.is_restart && loss.node == origin.node && self.source.stores(field) {
                 self.explain_missing_flush(origin.event);
@@ -255,7 +255,7 @@ impl<'a> Inquiry<'a> {
             ))
         });
         if let Some((event, field)) = dropped {
-            self.accuse(event, 16, [format!("{reader} has not stored “{label}”")]);
+            self.flag(event, 16, [format!("{reader} has not stored “{label}”")]);
             self.point_at(event, field);
         } else if let Some((event, is_response)) = self.first_delivery((origin, write), reader, answer) {
             // If the reader gets only responses, the first node may have noted that it has nothing more to send there.
@@ -268,11 +268,11 @@ impl<'a> Inquiry<'a> {
                 .next()
             {
                 Some((event, field)) => {
-                    self.accuse(event, 16, [format!("{reader} has not stored “{label}”")]);
+                    self.flag(event, 16, [format!("{reader} has not stored “{label}”")]);
                     self.point_at(event, field);
                 }
                 None if is_response => {}
-                None => self.accuse(
+                None => self.flag(
                     event,
                     14,
                     [format!("its {} does not reflect “{label}”", name_entry(&effect.path_in(state)))],
@@ -280,14 +280,14 @@ impl<'a> Inquiry<'a> {
             }
         } else if origin.node != reader && !is_register {
             self.explain_silence(origin, reader, answer);
-            self.accuse(
+            self.flag(
                 answer,
                 0,
                 [format!("nothing that {} has sent since “{label}” has reached {reader}", origin.node)],
             );
             return Some(write);
         }
-        self.accuse(
+        self.flag(
             answer,
             0,
             (!is_register)
@@ -296,7 +296,7 @@ impl<'a> Inquiry<'a> {
         Some(write)
     }
 
-    /// Accuses the call after which the node of `origin` no longer tries to reach `reader`.
+    /// Flags the call after which the node of `origin` no longer tries to reach `reader`.
     fn explain_silence(&mut self, origin: &'a Call, reader: ActorId, until: EventId) -> Option<()> {
         let (failure, node) = (self.narrator.failure, origin.node);
         let restart = failure
@@ -309,7 +309,7 @@ impl<'a> Inquiry<'a> {
                 .all(|(_, it)| it.from != node || it.sent < at || it.to.is_client())
         };
         if let Some(restart) = restart.filter(|it| is_silent_from(it.at)) {
-            self.accuse(restart.event, 15, [format!("from now on, {node} sends nothing to any other node")]);
+            self.flag(restart.event, 15, [format!("from now on, {node} sends nothing to any other node")]);
             return Some(());
         }
         let added = origin.entry_changes();
@@ -319,7 +319,7 @@ impl<'a> Inquiry<'a> {
         if let Some((event, change)) =
             later.find_map(|call| Some((call.event, call.entry_changes().into_iter().find(is_removal)?)))
         {
-            self.accuse(event, 15, None);
+            self.flag(event, 15, None);
             self.point_at(event, change.field());
             return Some(());
         }
@@ -340,7 +340,7 @@ impl<'a> Inquiry<'a> {
         failure
             .sent_in(timer.event)
             .all(|(_, it)| has_stopped || it.to != reader)
-            .then(|| self.accuse(timer.event, 13, [remark]))
+            .then(|| self.flag(timer.event, 13, [remark]))
     }
 
     /// Adds a remark if the call in `event` responds to a client without waiting for the disk.
@@ -351,11 +351,11 @@ impl<'a> Inquiry<'a> {
         else {
             return;
         };
-        self.accuse(event, 0, ["it responds without waiting for flush()".to_owned()]);
+        self.flag(event, 0, ["it responds without waiting for flush()".to_owned()]);
         self.suspects.entry(event).or_default().lines.push(line);
     }
 
-    /// Accuses a call that acknowledges an addition at once, but changes nothing.
+    /// Flags a call that acknowledges an addition at once, but changes nothing.
     fn find_ignored_request(&mut self, writes: &[&'a OperationRecord]) -> Option<&'a OperationRecord> {
         let additions =
             writes.iter().filter(|it| it.function == "add" && it.input.last() != Some(&Value::Int(0)));
@@ -364,7 +364,7 @@ impl<'a> Inquiry<'a> {
         let (write, event) = responses.find(|(write, event)| {
             self.is_request(*event, write) && self.call_at(*event).is_none() && !self.calls.is_empty()
         })?;
-        self.accuse(event, 15, ["its state does not change".to_owned()]);
+        self.flag(event, 15, ["its state does not change".to_owned()]);
         Some(write)
     }
 
@@ -373,7 +373,7 @@ impl<'a> Inquiry<'a> {
         self.narrator.failure.delivered(event).is_some_and(|(_, arrow)| arrow.from == operation.client)
     }
 
-    /// If the `lost` message is a response, accuses the call that sent the request, and the next one that sends such a request again.
+    /// If the `lost` message is a response, flags the call that sent the request, and the next one that sends such a request again.
     pub(super) fn follow_retry(&mut self, lost: MessageId) -> Option<()> {
         let failure = self.narrator.failure;
         let response = failure.trace.story.arrow(lost).filter(|it| !it.asks && it.to.is_node())?;
@@ -387,7 +387,7 @@ impl<'a> Inquiry<'a> {
             .find(|(other, it)| (it.from, it.to) == (request.from, request.to) && kind(*other) == kind(id))?;
         [request, retry]
             .into_iter()
-            .for_each(|it| self.accuse(self.narrator.deciding_event(it.sent_by), 9, None));
+            .for_each(|it| self.flag(self.narrator.deciding_event(it.sent_by), 9, None));
         Some(())
     }
 
@@ -406,8 +406,8 @@ impl<'a> Inquiry<'a> {
             let kind = kind_sent(first).filter(|_| own.contains(&first))?;
             Some((first, timeout, *own[..=index].iter().rfind(|it| kind_sent(**it).as_ref() == Some(&kind))?))
         })?;
-        self.accuse(first, 10, [format!("it stops waiting at {}", failure.time_of(timeout))]);
-        self.accuse(again, 10, None);
+        self.flag(first, 10, [format!("it stops waiting at {}", failure.time_of(timeout))]);
+        self.flag(again, 10, None);
         Some(())
     }
 
@@ -478,7 +478,7 @@ impl<'a> Inquiry<'a> {
         Some((event, is_response && lacks_write))
     }
 
-    /// If the harm is in what a node logs, accuses the other nodes' last calls that log something, which are the other side of it.
+    /// If the harm is in what a node logs, flags the other nodes' last calls that log something, which are the other side of it.
     pub(super) fn find_other_log_lines(&mut self) {
         let (trace, harm) = (&self.narrator.failure.trace, self.narrator.failure.harm.event);
         if self.log_line(harm).is_none() {
@@ -488,17 +488,17 @@ impl<'a> Inquiry<'a> {
         let earlier =
             trace.facts_by_name_up_to(harm, super::LOG_FACT).filter(|fact| nodes.insert(fact.actor));
         for (points, fact) in [11, 6].into_iter().zip(earlier) {
-            self.accuse(fact.event, points, None);
+            self.flag(fact.event, points, None);
         }
     }
 
-    /// For requests that get no response, accuses the last call that such a request led to, and the last changes of state.
+    /// For requests that get no response, flags the last call that such a request led to, and the last changes of state.
     pub(super) fn describe_standstill(&mut self) {
         let failure = self.narrator.failure;
         let mut descendants =
             failure.descendants_of_stuck_request().into_iter().map(|it| self.narrator.deciding_event(it));
         if let Some(last) = descendants.rfind(|event| self.node_of(*event).is_some()) {
-            self.accuse(last, 12, None);
+            self.flag(last, 12, None);
             self.trace_back(last, 9, 1);
         }
         let mut nodes = SortedSet::new();
@@ -506,7 +506,7 @@ impl<'a> Inquiry<'a> {
         let losses = since_fault
             .filter(|call| call.entry_changes().iter().any(Change::is_regression) && nodes.insert(call.node));
         for (points, call) in [10, 7].into_iter().zip(losses) {
-            self.accuse(call.event, points, None);
+            self.flag(call.event, points, None);
         }
     }
 }

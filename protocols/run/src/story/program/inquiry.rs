@@ -68,7 +68,7 @@ impl<'a> Inquiry<'a> {
             .find(|it| it.rule_id == "error" && it.event <= failure.harm.event);
         let anchors = Vec::from_iter(error.map(|it| it.event).into_iter().chain(self.anchors()));
         if let Some(&anchor) = anchors.first().filter(|it| error.is_some() || **it == failure.harm.event) {
-            self.accuse(anchor, 20, None);
+            self.flag(anchor, 20, None);
         }
         let victim = if is_explained { None } else { self.follow_lost_effect() };
         if !is_explained {
@@ -101,14 +101,14 @@ impl<'a> Inquiry<'a> {
         (suspects, victim)
     }
 
-    pub fn accuse(&mut self, event: EventId, points: u32, remarks: impl IntoIterator<Item = String>) {
+    pub fn flag(&mut self, event: EventId, points: u32, remarks: impl IntoIterator<Item = String>) {
         let suspect = self.suspects.entry(event).or_default();
         // A call that is suspect for several reasons gains only a little from each further one.
         (suspect.event, suspect.score) = (event, suspect.score.max(points) + u32::from(suspect.score > 0));
         suspect.remarks.extend(remarks);
     }
 
-    /// Says which of an accused call's changes to tell first.
+    /// Says which of a flagged call's changes to tell first.
     pub fn point_at(&mut self, event: EventId, field: &str) {
         self.suspects.entry(event).or_default().fields.push(field.to_owned());
     }

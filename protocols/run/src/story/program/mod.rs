@@ -120,12 +120,12 @@ pub(super) async fn suspect_lines(meter: &Meter, narrator: &Narrator<'_>) -> Sor
     let mut lines = SortedMap::<u32, Option<String>>::new();
     for suspect in inquiry.rank().0.iter().take(MAX_CALLS_TOLD) {
         let changes = inquiry.call_at(suspect.event).map_or_else(Vec::new, Call::entry_changes);
-        let is_accused = |it: &&Change<'_>| {
+        let is_flagged = |it: &&Change<'_>| {
             suspect.score >= STRONG_SCORE && suspect.fields.iter().any(|field| field == it.field())
         };
         for line in inquiry.lines_run(suspect.event) {
             let change =
-                changes.iter().filter(is_accused).find(|it| writes_field(source.line(line), it.field()));
+                changes.iter().filter(is_flagged).find(|it| writes_field(source.line(line), it.field()));
             let at = narrator.failure.time_of(suspect.event);
             let sign = lines.entry(line).or_default();
             *sign =
@@ -236,11 +236,12 @@ impl Inquiry<'_> {
         let mut changes = call.map_or_else(Vec::new, |call| call.entry_changes());
         // A restart is meant to reset whatever the program does not store.
         let is_pointed_at = |change: &Change<'_>| suspect.fields.iter().any(|field| field == change.field());
+        let anchor = self.anchors().first().copied();
         changes.retain(|it| {
             let is_missed = || {
                 it.is_regression()
-                    && self.anchors().first().is_some_and(|anchor| {
-                        self.lines_run(*anchor).any(|line| uses_field(self.source.line(line), it.field()))
+                    && anchor.is_some_and(|anchor| {
+                        self.lines_run(anchor).any(|line| uses_field(self.source.line(line), it.field()))
                     })
             };
             call.is_some_and(|call| !call.is_restart)

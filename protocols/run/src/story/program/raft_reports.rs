@@ -20,17 +20,17 @@ impl Inquiry<'_> {
         let elections = || self.calls.iter().filter(|it| !leads(&it.before) && leads(&it.after));
         if let Some(last) = elections().next_back() {
             let rival = elections().find(|it| term(&it.after) == term(&last.after) && it.node != last.node);
-            self.accuse_for(last, "role", 10, None);
-            rival.into_iter().for_each(|rival| self.accuse_for(rival, "role", 14, None));
+            self.flag_for(last, "role", 10, None);
+            rival.into_iter().for_each(|rival| self.flag_for(rival, "role", 14, None));
         }
         let Some(anchor) = self.node_of(failure.harm.event).map(|_| failure.harm.event) else { return false };
         self.trace_back(anchor, 9, 2);
         true
     }
 
-    /// Accuses `call` because of what it does to the field that the paper calls `plain`.
-    fn accuse_for(&mut self, call: &Call, plain: &str, points: u32, remark: Option<String>) {
-        self.accuse(call.event, points, remark);
+    /// Flags `call` because of what it does to the field that the paper calls `plain`.
+    fn flag_for(&mut self, call: &Call, plain: &str, points: u32, remark: Option<String>) {
+        self.flag(call.event, points, remark);
         call.after
             .keys()
             .filter(|name| is_named(name, plain))
@@ -56,7 +56,7 @@ impl Inquiry<'_> {
                 },
             )
         })?;
-        self.accuse_for(call, "matchindex", 17, Some(format!("{peer} does not have that entry")));
+        self.flag_for(call, "matchindex", 17, Some(format!("{peer} does not have that entry")));
         self.trace_back(call.event, 14, 2);
         Some(())
     }
@@ -70,7 +70,7 @@ impl Inquiry<'_> {
             .before(restart.event)
             .rfind(|it| it.node == restart.node && it.changes().any(|it| it.0 == name));
         for call in setter.into_iter().chain([restart]) {
-            self.accuse(call.event, 16, None);
+            self.flag(call.event, 16, None);
             self.point_at(call.event, name);
         }
         Some(())
@@ -84,7 +84,7 @@ impl Inquiry<'_> {
             |it: &&Call| term(&it.before) == term(&it.after) && field(&it.before, "votedfor").is_string();
         let second = votes.clone().rfind(is_second)?;
         let first = votes.clone().rfind(|it| it.node == second.node && it.event < second.event);
-        first.into_iter().chain([second]).for_each(|call| self.accuse_for(call, "votedfor", 15, None));
+        first.into_iter().chain([second]).for_each(|call| self.flag_for(call, "votedfor", 15, None));
         Some(())
     }
 
@@ -102,13 +102,13 @@ impl Inquiry<'_> {
                 .find(|(index, it)| entry(last, *index) != Some(it))
                 .map(|(index, _)| (call, index))
         })?;
-        self.accuse_for(commit, "commitindex", 13, None);
+        self.flag_for(commit, "commitindex", 13, None);
         let is_changed = |it: &&Call| {
             entry(&it.before, index) != entry(&it.after, index) && count(&it.after, "snapshotindex") < index
         };
         let overwrite = self.calls.iter().filter(is_changed).find(|it| entry(&it.before, index).is_some());
         let own = self.calls.iter().filter(is_changed).rfind(|it| it.node == node);
-        overwrite.into_iter().chain(own).for_each(|call| self.accuse_for(call, "log", 12, None));
+        overwrite.into_iter().chain(own).for_each(|call| self.flag_for(call, "log", 12, None));
         Some(())
     }
 }

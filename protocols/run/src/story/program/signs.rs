@@ -76,7 +76,7 @@ impl Inquiry<'_> {
             let lacking =
                 join_as_prose_list(others.filter(|(_, state)| !has(state, entry)).map(|(node, _)| node));
             let but = if lacking.is_empty() { String::new() } else { format!(", which is not on {lacking}") };
-            self.accuse(
+            self.flag(
                 call.event,
                 14,
                 [format!("it executes {} at {place}{but}", show(entry, self.source.language))],
@@ -94,7 +94,7 @@ impl Inquiry<'_> {
         };
         if let Some(call) = self.calls.iter().find(|it| Some(it.node) == server && is_past(&it.after)) {
             let entry = entry_at(&call.after, &cursor.list, index);
-            self.accuse(
+            self.flag(
                 call.event,
                 8,
                 entry.map(|it| format!("it executes {place}, which is {}", show(it, self.source.language))),
@@ -111,14 +111,14 @@ impl Inquiry<'_> {
             .before(EventId(origin.event.0 + 1))
             .rfind(|call| call.node == origin.node && call.takes_charge());
         let winner = leaders.into_iter().rfind(|call| has(&call.after, second.1));
-        self.accuse(origin.event, 5, None);
+        self.flag(origin.event, 5, None);
         for (leader, points) in [(winner, 11), (proposer, if winner.is_some() { 7 } else { 11 })] {
-            self.accuse_election(leader, points);
+            self.flag_election(leader, points);
         }
         let loses = |call: &&Call| has(&call.before, first.1) && !has(&call.after, first.1);
         let Some(loss) = self.before(EventId(second.0.event.0 + 1)).find(loses) else { return Some(()) };
         let is_executed = loss.event > first.0.event;
-        self.accuse(
+        self.flag(
             loss.event,
             if is_executed { 9 } else { 6 },
             is_executed.then(|| format!("{} had already executed that entry", first.0.node)),
@@ -126,20 +126,20 @@ impl Inquiry<'_> {
         Some(())
     }
 
-    /// Accuses the call in which a node takes charge, and the one on another node that sent the deciding message.
-    fn accuse_election(&mut self, leader: Option<&Call>, points: u32) {
+    /// Flags the call in which a node takes charge, and the one on another node that sent the deciding message.
+    fn flag_election(&mut self, leader: Option<&Call>, points: u32) {
         let Some(leader) = leader else { return };
-        self.accuse(leader.event, points, describe_lists(&leader.after, self.source.language));
+        self.flag(leader.event, points, describe_lists(&leader.after, self.source.language));
         // The message may have waited for a flush.
         let sent: Vec<EventId> = self.narrator.failure.triggers(leader.event).take(3).collect();
         if let Some(vote) =
             self.before(leader.event).rfind(|call| sent.contains(&call.event) && call.node != leader.node)
         {
-            self.accuse(vote.event, points - 1, describe_lists(&vote.after, self.source.language));
+            self.flag(vote.event, points - 1, describe_lists(&vote.after, self.source.language));
         }
     }
 
-    /// If a majority makes no progress because its nodes are all still campaigning, accuses the last changes of two of them.
+    /// If a majority makes no progress because its nodes are all still campaigning, flags the last changes of two of them.
     pub(super) fn find_stuck_election(&mut self) -> bool {
         const CHANGES_PER_NODE: usize = 3;
         let harm = &self.narrator.failure.harm;
@@ -155,7 +155,7 @@ impl Inquiry<'_> {
             let changes =
                 self.before(harm.event).rev().filter(|it| it.node == *node && it.changes().next().is_some());
             for (age, call) in changes.take(CHANGES_PER_NODE).enumerate() {
-                self.accuse(
+                self.flag(
                     call.event,
                     15,
                     (age == 0).then(|| "that is the last change of its state".to_owned()),
@@ -175,8 +175,8 @@ impl Inquiry<'_> {
             Some((leaders().find(is_rival)?, second))
         })?;
         let (field, number) = epoch(&second.after)?;
-        self.accuse(first.event, 15, [format!("its `{field}` is {number}")]);
-        self.accuse(
+        self.flag(first.event, 15, [format!("its `{field}` is {number}")]);
+        self.flag(
             second.event,
             16,
             [format!("{} took charge with the same `{field}`, {number}", first.node)],
@@ -201,21 +201,21 @@ impl Inquiry<'_> {
             let choice = self
                 .before(second.event)
                 .rfind(|it| it.node == second.node && epoch(&it.before) != epoch(&it.after))?;
-            self.accuse(choice.event, 13, None);
+            self.flag(choice.event, 13, None);
             let mut later = self.calls.iter().filter(|it| it.event > second.event);
             if let Some(clash) = later.find(|it| it.replaces_entries()) {
-                self.accuse(clash.event, 12, None);
+                self.flag(clash.event, 12, None);
             }
             return Some(());
         };
         let between = self.before(later.event).filter(|it| it.node == later.node && it.event > earlier.event);
         for call in between.filter(|call| call.changes().any(|(changed, ..)| changed == field)) {
-            self.accuse(call.event, 18, None);
+            self.flag(call.event, 18, None);
             self.point_at(call.event, &field);
         }
-        self.accuse(earlier.event, 15, None);
+        self.flag(earlier.event, 15, None);
         [earlier, later].into_iter().for_each(|call| self.point_at(call.event, &field));
-        self.accuse(
+        self.flag(
             later.event,
             15,
             [format!("it has now backed both {} and {} with that number", first.node, second.node)],
@@ -223,7 +223,7 @@ impl Inquiry<'_> {
         Some(())
     }
 
-    /// Accuses the calls that answer the witnesses, and says where the written values are at those moments.
+    /// Flags the calls that answer the witnesses, and says where the written values are at those moments.
     pub(super) fn follow_responses(&mut self, writes: &[&OperationRecord], is_explained: bool) {
         let narrator = self.narrator;
         for (index, operation) in narrator.witnesses.iter().enumerate() {
@@ -269,11 +269,11 @@ impl Inquiry<'_> {
                 (_, false, true) => 12,
                 (_, false, false) => 6,
             };
-            self.accuse(event, points, remarks);
+            self.flag(event, points, remarks);
         }
     }
 
-    /// Accuses the calls in which a node loses a written value, applies it again, or takes charge without it.
+    /// Flags the calls in which a node loses a written value, applies it again, or takes charge without it.
     pub(super) fn follow_values(&mut self, writes: &[&OperationRecord], is_explained: bool) {
         let past = compute_causal_past(&self.narrator.failure.trace, self.narrator.failure.harm.event);
         for write in writes {
@@ -292,26 +292,26 @@ impl Inquiry<'_> {
                     continue;
                 }
                 if !before.is_empty() && after.is_empty() {
-                    self.accuse(
+                    self.flag(
                         call.event,
                         if is_explained { 3 } else { 9 },
                         [format!("{} no longer has “{label}” in memory", call.node)],
                     );
                 } else if let Some(field) = again.filter(|_| !is_explained) {
-                    self.accuse(
+                    self.flag(
                         call.event,
                         13,
                         [format!("“{label}” is back in its `{field}`, after it had been overwritten")],
                     );
                 } else if call.takes_charge() && after.is_empty() && is_known && !is_explained {
-                    self.accuse(call.event, 0, [format!("it does not have “{label}”")]);
-                    self.accuse_election(Some(call), 8);
+                    self.flag(call.event, 0, [format!("it does not have “{label}”")]);
+                    self.flag_election(Some(call), 8);
                 }
             }
         }
     }
 
-    /// Accuses each restart that changes a field which the program stores, and the last call to have set that field.
+    /// Flags each restart that changes a field which the program stores, and the last call to have set that field.
     pub(super) fn find_forgetting(&mut self) {
         for restart in self.calls.iter().filter(|call| call.is_restart) {
             for (field, was, now) in restart.changes().filter(|(field, ..)| self.source.stores(field)) {
@@ -324,9 +324,9 @@ impl Inquiry<'_> {
                 if !is_flushed && list_change(was, now).is_none() {
                     continue;
                 }
-                self.accuse(restart.event, 17, None);
+                self.flag(restart.event, 17, None);
                 self.point_at(restart.event, field);
-                self.accuse(
+                self.flag(
                     last.event,
                     if is_flushed { 4 } else { 17 },
                     (!is_flushed).then(|| "it does not call flush()".to_owned()),
@@ -352,22 +352,22 @@ impl Inquiry<'_> {
             Some((restart.event, field))
         }));
         for (event, field) in resets {
-            self.accuse(event, 14, None);
+            self.flag(event, 14, None);
             self.point_at(event, field);
         }
     }
 
-    /// Accuses the late and duplicated messages that are already suspect, and the last of the others that changed a list.
+    /// Flags the late and duplicated messages that are already suspect, and the last of the others that changed a list.
     pub(super) fn find_late_messages(&mut self) {
         let is_odd = |call: &&Call| self.narrator.failure.oddity_of(call.event).is_some();
         let odd: Vec<&Call> = self.calls.iter().filter(is_odd).collect();
         for call in odd.into_iter().filter(|call| call.takes_charge() || call.replaces_entries()) {
             let points = self.suspects.get(&call.event).map_or(6, |it| it.score + 2);
-            self.accuse(call.event, points, None);
+            self.flag(call.event, points, None);
         }
     }
 
-    /// Accuses the first call in which a list gains a second copy of a witness's request.
+    /// Flags the first call in which a list gains a second copy of a witness's request.
     pub(super) fn find_repeated_entry(&mut self) {
         let is_witness =
             |entry: &Json| self.narrator.witnesses.iter().any(|it| !it.input.is_empty() && holds(entry, it));
@@ -383,11 +383,11 @@ impl Inquiry<'_> {
             })
         });
         if let Some((event, field)) = repeat {
-            self.accuse(event, 8, [format!("its `{field}` now has the same request more than once")]);
+            self.flag(event, 8, [format!("its `{field}` now has the same request more than once")]);
         }
     }
 
-    /// Accuses a call in which a node credits another with more entries than that one has, and the call that it answers.
+    /// Flags a call in which a node credits another with more entries than that one has, and the call that it answers.
     pub(super) fn find_false_progress(&mut self) -> Option<()> {
         let list = self.source.cursor()?.list;
         let last_index = |state: &State| Some(state.get(&list)?.as_array()?.len().checked_sub(1)? as u64);
@@ -407,20 +407,20 @@ impl Inquiry<'_> {
         });
         // An error that the other node never makes up for comes first.
         let (call, _, node, field, remark) = errors.min_by_key(|(_, is_lasting, ..)| !is_lasting)?;
-        self.accuse(call.event, 13, [remark]);
+        self.flag(call.event, 13, [remark]);
         self.point_at(call.event, field);
         let mut handled = self.narrator.failure.triggers(call.event).skip(1).take(2);
         let request = handled.find(|event| !self.narrator.evidence.rules_in(*event).is_empty())?;
-        self.accuse(request, 12, None);
+        self.flag(request, 12, None);
         // The response may have been true when it was sent.
         let since = self.before(call.event).filter(|it| it.node == node && it.event > request);
         for loss in since.filter(|it| last_index(&it.after) < last_index(&it.before)) {
-            self.accuse(loss.event, 14, ["it had already acknowledged that".to_owned()]);
+            self.flag(loss.event, 14, ["it had already acknowledged that".to_owned()]);
         }
         Some(())
     }
 
-    /// Accuses the calls that also respond to a witness's request, although the client acts on another response.
+    /// Flags the calls that also respond to a witness's request, although the client acts on another response.
     pub(super) fn find_other_responses(&mut self) {
         for operation in &self.narrator.witnesses {
             let failure = self.narrator.failure;
@@ -431,7 +431,7 @@ impl Inquiry<'_> {
                 sent.find(|it| it.to == operation.client && (operation.invoked_by..end).contains(&it.sent_by))
             {
                 let remark = "that is not the response that the client accepts".to_owned();
-                self.accuse(self.narrator.deciding_event(other.sent_by), 8, [remark]);
+                self.flag(self.narrator.deciding_event(other.sent_by), 8, [remark]);
             }
         }
     }

@@ -44,7 +44,7 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Accuses the calls that receive the client's last request and that grant it.
+    /// Flags the calls that receive the client's last request and that grant it.
     fn follow_client(&mut self, client: ActorId) -> Option<()> {
         let failure = self.narrator.failure;
         let last = failure
@@ -56,14 +56,14 @@ impl Inquiry<'_> {
         let is_granted =
             |event: &EventId| last.outcome == OperationOutcome::Ok && *event <= failure.harm.event;
         if let Some(response) = self.narrator.response_event(last).filter(is_granted) {
-            self.accuse(response, 13, None);
+            self.flag(response, 13, None);
         }
         let (_, request) = failure.sent_in(last.invoked_by).next()?;
-        self.accuse(self.call_at(request.end_event)?.event, 9, None);
+        self.flag(self.call_at(request.end_event)?.event, 9, None);
         Some(())
     }
 
-    /// Accuses the node's last call that handles each of `values`. If the node misses a deadline, also accuses its very last call.
+    /// Flags the node's last call that handles each of `values`. If the node misses a deadline, also flags its very last call.
     fn follow_node(&mut self, node: ActorId, values: &[&str]) {
         let failure = self.narrator.failure;
         let own = self.calls.iter().rev().filter(|call| call.node == node);
@@ -74,7 +74,7 @@ impl Inquiry<'_> {
             let body_of = |call: &Call| self.body(failure.delivered(call.event)?.0);
             let receipt = own.clone().rfind(|call| body_of(call).is_some_and(|body| mentions(&body, value)));
             if let Some(call) = own.clone().find(|call| field_of(call).is_some()).or(receipt) {
-                self.accuse(call.event, 13, None);
+                self.flag(call.event, 13, None);
                 field_of(call).into_iter().for_each(|field| self.point_at(call.event, &field));
             }
         }
@@ -83,7 +83,7 @@ impl Inquiry<'_> {
             .next()
             .filter(|_| self.anchors().is_empty() || values.is_empty() && self.narrator.witnesses.is_empty())
         {
-            self.accuse(call.event, 10, None);
+            self.flag(call.event, 10, None);
         }
     }
 }
