@@ -15,7 +15,7 @@ type Build = (&'static str, &'static [&'static str]);
 
 struct Case {
     recording: &'static str,
-    library: &'static str,
+    package: &'static str,
     original: Build,
     fixed: Build,
     guarantee: &'static str,
@@ -23,35 +23,35 @@ struct Case {
 
 const PYSYNCOBJ: Case = Case {
     recording: "pysyncobj-restart",
-    library: "pysyncobj",
+    package: "pysyncobj",
     original: ("0.3.15", &[]),
     fixed: ("0.3.16", &[]),
     guarantee: "linearizable",
 };
 const SPLIT_VOTE: Case = Case {
     recording: "raft-rs-split-vote",
-    library: "raft-rs",
+    package: "raft-rs",
     original: ("0.3.0", &["pre-vote"]),
     fixed: ("0.3.1", &["pre-vote"]),
     guarantee: "majority-progress",
 };
 const FLAPPING_LINK: Case = Case {
     recording: "raft-rs-flapping-link",
-    library: "raft-rs",
+    package: "raft-rs",
     original: ("0.3.1", &["check-quorum", "stable-leader"]),
     fixed: ("0.3.1", &["check-quorum", "stable-leader", "pre-vote"]),
     guarantee: "own-invariants",
 };
 const FOCA: Case = Case {
     recording: "foca-partition",
-    library: "foca",
+    package: "foca",
     original: ("0.11.0", &[]),
     fixed: ("0.12.0", &[]),
     guarantee: "nothing lost",
 };
 const YRS: Case = Case {
     recording: "yrs-out-of-order",
-    library: "yrs",
+    package: "yrs",
     original: ("0.18.2", &[]),
     fixed: ("0.18.3", &[]),
     guarantee: "nothing lost",
@@ -71,7 +71,7 @@ impl Case {
     /// Runs a command on the real library. Returns its exit code and the JSON documents that it prints.
     fn run(&self, (version, arguments): Build, builds: &Folder, command: &[&str]) -> (i32, Vec<Json>) {
         let output = Command::new(format!("{ROOT}/app/adapters/libraries/run"))
-            .args([self.library, version])
+            .args([self.package, version])
             .args(command)
             .args(arguments.iter().flat_map(|argument| ["--arg", argument]))
             .arg("--json")
