@@ -5,11 +5,11 @@ use crate::command::{Command, parse_command};
 use crate::english::{join_as_prose_list, pluralize};
 use crate::ids::ActorId;
 use crate::time::Time;
-use crate::timeline_data::{MessageArrow, MessageOutcome};
+use crate::timeline_data::{ExecutedCommand, MessageArrow, MessageOutcome};
 
 impl TraceSoFar<'_> {
     /// Adds a bar to each node's lane for every period in which a partition blocked its messages to or from other nodes. A bar
-    /// runs from the first blocked message until the partition ends. A lane's node is taken from the [`ClickAction::SelectActor`]
+    /// runs from the last `cut` before the first such message until the partition ends. A lane's node is taken from the [`ClickAction::SelectActor`]
     /// of its heading, and lanes without one are skipped.
     pub fn add_partition_bars(&self, lanes: &mut Swimlanes) {
         let messages = self.messages((lanes.start_time, lanes.end_time));
@@ -40,7 +40,9 @@ impl TraceSoFar<'_> {
                         if let Some(first) = blocked.first() {
                             let limit = arrow.map_or(self.now(), |delivered| delivered.sent);
                             lane.add_bar(
-                                first.sent,
+                                self.last_cut_at(first.ended)
+                                    .map_or(first.sent, |cut| cut.at)
+                                    .max(lanes.start_time),
                                 self.partition_end_time(last, limit),
                                 partition_bar_label(actor, &blocked),
                             );
@@ -52,6 +54,11 @@ impl TraceSoFar<'_> {
         }
     }
 
+    fn last_cut_at(&self, at: Time) -> Option<&ExecutedCommand> {
+        let marks = &self.trace().story.marks;
+        marks[..marks.partition_point(|mark| mark.at <= at)].iter().rfind(|mark| &*mark.word == "cut")
+    }
+
     /// Returns when the partition that blocked a message at time `blocked_at` ended, or `limit` if it had not ended by then.
     fn partition_end_time(&self, blocked_at: Time, limit: Time) -> Time {
         let marks = &self.trace().story.marks;
@@ -59,13 +66,11 @@ impl TraceSoFar<'_> {
         let mut ends = later.take_while(|mark| mark.at <= limit && mark.event < self.next_event_id());
         let end = ends.find(|mark| matches!(&*mark.word, "mend" | "heal")).map_or(limit, |mark| mark.at);
         // A partition with a duration ends without a command.
-        let started = marks[..marks.partition_point(|mark| mark.at <= blocked_at)]
-            .iter()
-            .rfind(|mark| &*mark.word == "cut");
-        let duration = started.and_then(|mark| match parse_command(&mark.text).ok()? {
-            Command::Cut { span, .. } | Command::CutOneWay { span, .. } => Some(mark.at + span?),
-            _ => None,
-        });
+        let duration =
+            self.last_cut_at(blocked_at).and_then(|mark| match parse_command(&mark.text).ok()? {
+                Command::Cut { span, .. } | Command::CutOneWay { span, .. } => Some(mark.at + span?),
+                _ => None,
+            });
         duration.filter(|expiry| *expiry >= blocked_at).map_or(end, |expiry| expiry.min(end))
     }
 }
