@@ -7,9 +7,10 @@
 //! independent random faults almost never do.
 
 use super::job::ExplorationPlan;
-use super::moves::{self, Aim, Move, next_millisecond};
+use super::moves::{Aim, Move, next_millisecond};
+use super::policy::{Policy, Style};
 use super::trigger::FaultTrigger;
-use super::{Draw, late_messages, rng_for};
+use super::{Draw, late_messages, rng_for, roles};
 use crate::report::RunExecution;
 use sim::command::{ActorSelector, Command, LinkQualityOverrides, LinkSelector, TimedCommand};
 use sim::ids::ActorId;
@@ -22,6 +23,8 @@ const GIVE_UP_TIMER: &str = "give-up";
 const THINK_TIMER: &str = "think";
 /// How often one run may have its past edited, because each time costs a replay.
 const MAX_REVIVALS: u32 = 1;
+/// After a forced failover, other faults resume if no leader is elected within this time.
+const MAX_WAIT_FOR_ELECTION: Span = Span::secs(2);
 
 /// What the adversary does after an event.
 pub(super) enum Reaction {
@@ -29,45 +32,6 @@ pub(super) enum Reaction {
     Commands(Vec<TimedCommand>),
     /// The run must be simulated again with these commands.
     CommandsInThePast(Vec<TimedCommand>),
-}
-
-/// An adversary's habits.
-struct Policy {
-    /// Determines the move that each kind of trigger usually leads to.
-    seed: u64,
-    /// Each move appears as many times as its weight.
-    moves: Vec<Move>,
-    /// The most requests that accompany a fault.
-    max_requests: u64,
-    spares_open_requests: bool,
-    /// The longest pause after a fault, and the longest time without one, in milliseconds.
-    max_rest_ms: u64,
-    max_idle_ms: u64,
-    /// Whether old messages are made to arrive when a node returns to an earlier role.
-    revives_messages: bool,
-}
-
-impl Policy {
-    fn new(seed: u64, classes: &[FaultClass], can_prompt_clients: bool) -> Self {
-        let (mut rng, allowed) = (rng_for(seed, "policy", 0), moves::allowed(classes));
-        // As in swarm testing, each policy omits some moves, so that they cannot mask the others.
-        let mut kept = allowed.clone();
-        let thin = rng.pick(&[2, 12]);
-        kept.retain(|(_, weight)| rng.random_below(weight + thin) < *weight);
-        let weighted = if kept.is_empty() { allowed } else { kept };
-        Self {
-            seed,
-            moves: weighted
-                .into_iter()
-                .flat_map(|(kind, weight)| std::iter::repeat_n(kind, weight as usize))
-                .collect(),
-            max_requests: rng.pick(&[0, 1, 1, 4]) * u64::from(can_prompt_clients),
-            spares_open_requests: rng.one_in(3),
-            max_rest_ms: rng.pick(&[54, 180, 540, 1_080]),
-            max_idle_ms: rng.pick(&[600, 1_200, 2_400]),
-            revives_messages: rng.one_in(3) && classes.contains(&FaultClass::Delay),
-        }
-    }
 }
 
 pub(super) struct Adversary {
@@ -87,6 +51,12 @@ pub(super) struct Adversary {
     begins_with_revival: bool,
     /// The node to strike at once, before the state from which the run continues has passed.
     first_target: Option<ActorId>,
+    /// The event in which the latest leader was elected. Only a policy that forces failovers tracks it.
+    latest_election: Option<sim::EventId>,
+    /// Whether the next move deposes that leader.
+    is_failover_due: bool,
+    /// The predecessor of the leader that was deposed last.
+    previous_leader: Option<ActorId>,
 }
 
 impl Adversary {
@@ -119,11 +89,13 @@ impl Adversary {
                 commands.map(|command| TimedCommand::new(RunPosition::START, command)).collect(),
             );
         }
-        Self {
+        let mut adversary = Self {
+            latest_election: None,
+            is_failover_due: false,
+            previous_leader: None,
             begins_with_revival: !is_fresh && classes.contains(&FaultClass::Delay) && rng.one_in(5),
-
             first_target: latest_actor.filter(|_| rng.random_below(10) < 6),
-            policy: Policy::new(plan.policy_seed, &classes, can_prompt_clients),
+            policy: Policy::new(plan.policy_seed, &classes),
             classes,
             node_count: population.nodes,
             client_count: population.clients,
@@ -133,7 +105,50 @@ impl Adversary {
             next_untriggered_fault_at: now + Span::millis(rng.random_between(1, 1_500)),
             revivals_left: MAX_REVIVALS,
             rng,
+        };
+        adversary.schedule_failover(execution);
+        adversary
+    }
+
+    /// If there is a new leader and the policy forces failovers, decides how long it may lead.
+    fn schedule_failover(&mut self, execution: &RunExecution) {
+        if self.policy.style != Style::Failovers {
+            return;
         }
+        let Some(&(leader, period)) = roles::leaders(execution).first() else { return };
+        if self.latest_election.replace(period.event) != Some(period.event) {
+            // A leader that has just been reinstated gets time to act on what it remembers.
+            let (min_ms, max_ms) = match self.previous_leader == Some(leader) && !self.rng.one_in(4) {
+                true => (100, 300),
+                false => (0, self.rng.pick(&[0, 0, 60, 300])),
+            };
+            self.rests_until = execution.now() + Span::millis(self.rng.random_between(min_ms, max_ms));
+            self.is_failover_due = true;
+        }
+    }
+
+    /// Deposes the latest leader, with some requests in flight, and waits for the next one.
+    fn force_failover(&mut self, execution: &mut RunExecution) -> Reaction {
+        let leaders = roles::leaders(execution);
+        let Some((&(leader, _), earlier)) = leaders.split_first() else { return Reaction::Nothing };
+        self.previous_leader = earlier.first().map(|(node, _)| *node);
+        let successor =
+            self.previous_leader.filter(|_| self.classes.contains(&FaultClass::Pause) && self.rng.one_in(2));
+        let (kind, requests) = match successor {
+            Some(_) if !self.rng.one_in(3) => (Move::EndPartition, self.rng.pick(&[0, 1, 1])),
+            Some(_) => (Move::Isolate, self.rng.pick(&[0, 1, 1])),
+            None => (Move::Isolate, self.rng.pick(&[0, 1, 4, 8])),
+        };
+        let at = execution.position_for_new_command();
+        let (classes, rng, reconnect) = (&self.classes[..], &mut self.rng, &mut self.reconnect);
+        let mut aim = Aim { execution, classes, at, target: leader, message: None, rng, reconnect };
+        let mut commands = aim.commands(kind);
+        if let Some(target) = successor {
+            commands.extend(Aim { target, ..aim }.commands(Move::PauseOthers));
+        }
+        commands.extend(self.prompt_requests(leader, execution, at, requests));
+        self.rests_until = execution.now() + MAX_WAIT_FOR_ELECTION;
+        Reaction::Commands(commands)
     }
 
     pub fn has_open_partition(&self) -> bool {
@@ -146,7 +161,9 @@ impl Adversary {
         if self.policy.moves.is_empty() || self.node_count == 0 {
             return Reaction::Nothing;
         }
-
+        if triggers.iter().any(|trigger| trigger.is_role_change) {
+            self.schedule_failover(execution);
+        }
         let mut node =
             triggers.iter().find(|trigger| self.is_time_for_revival(trigger, execution)).map(|it| it.actor);
         if std::mem::take(&mut self.begins_with_revival) {
@@ -161,6 +178,9 @@ impl Adversary {
         }
         if now < self.rests_until {
             return Reaction::Nothing;
+        }
+        if std::mem::take(&mut self.is_failover_due) {
+            return self.force_failover(execution);
         }
         let (kind, target, message) =
             match triggers.iter().find_map(|trigger| self.choose_move(trigger, execution)) {
@@ -200,7 +220,7 @@ impl Adversary {
     /// Chooses the node that has returned to the least common role. A common role is usually passed over.
     fn choose_node_for_revival(&mut self, execution: &RunExecution) -> Option<ActorId> {
         let rank = |node| {
-            let (commonness, _) = late_messages::has_returned_to_role(execution, node)?;
+            let (commonness, _) = roles::has_returned_to_role(execution, node)?;
             Some((commonness, self.rng.random_u64(), node))
         };
         let (commonness, _, node) = (1..=self.node_count).map(ActorId::node).filter_map(rank).min()?;
@@ -216,11 +236,14 @@ impl Adversary {
             return false;
         }
         let mut rule = rng_for(self.policy.seed, "revival", trigger.activity_kind_hash);
-        let odds = match late_messages::has_returned_to_role(execution, trigger.actor) {
-            Some((commonness, event)) if event.0 + 1 == execution.event_count().0 => {
-                rule.pick(&[5_000, 10_000]) / commonness.pow(4)
-            }
-            _ => rule.pick(&[0, 0, 0, 100]),
+        let just_returned = roles::has_returned_to_role(execution, trigger.actor)
+            .filter(|(_, event)| event.0 + 1 == execution.event_count().0);
+        if let Some(election) = self.latest_election {
+            return just_returned.is_some_and(|(_, event)| event == election);
+        }
+        let odds = match just_returned {
+            Some((commonness, _)) => rule.pick(&[5_000, 10_000]) / commonness.pow(4),
+            None => rule.pick(&[0, 0, 0, 100]),
         };
         self.rng.chance_in_basis_points(odds)
     }
@@ -232,18 +255,7 @@ impl Adversary {
         execution: &RunExecution,
     ) -> Option<(Move, ActorId, Option<usize>)> {
         let mut rule = rng_for(self.policy.seed, "rule", trigger.activity_kind_hash);
-        // Most kinds of trigger are ignored by most policies. The rarer the kind, the likelier a reaction.
-        let odds: &[u32] = match trigger {
-            _ if trigger.is_role_change => &[0, 0, 3_000, 6_000, 9_000, 10_000],
-            _ if trigger.is_routine => &[0, 0, 0, 0, 0, 0, 200, 1_000],
-            _ => &[0, 0, 0, 0, 2_000, 5_000, 8_000, 10_000],
-        };
-        let percentage = match trigger {
-            _ if trigger.is_routine => 20,
-            _ if trigger.sent_message.is_some() => 40,
-            _ => 100,
-        };
-        if !self.rng.chance_in_basis_points(rule.pick(odds) * percentage / 100) {
+        if !self.rng.chance_in_basis_points(self.policy.reaction_odds(trigger, &mut rule)) {
             return None;
         }
         let (usual, aim) = (rule.pick(&self.policy.moves), rule.random_below(8));
@@ -286,8 +298,11 @@ impl Adversary {
         at: RunPosition,
         count: u64,
     ) -> Vec<TimedCommand> {
+        if count == 0 || !self.can_prompt_clients {
+            return Vec::new();
+        }
         let story = &execution.trace().story;
-        let recent = story.arrows.iter().rev().take(if count > 0 { 1_000 } else { 0 });
+        let recent = story.arrows.iter().rev().take(1_000);
         let mut clients =
             recent.filter(|arrow| arrow.to == node && arrow.from.is_client()).map(|arrow| arrow.from);
         let namesake = (node.number() <= self.client_count).then(|| ActorId::client(node.number()));

@@ -18,6 +18,9 @@ const RARE_FEATURE_RUN_THRESHOLD: u32 = 6;
 const SELECTION_TOURNAMENT_SIZE: u64 = 128;
 /// A state this far into its run scores a quarter as much as one at the start, because replaying and checking it cost more.
 const COSTLY_DEPTH_MS: u64 = 8_000;
+/// A saved state with this score is as likely to be passed over for a fresh run as to be chosen. A simple protocol soon runs out
+/// of rare states, and new seeds and workloads then find more.
+const FRESH_RUN_SCORE: u64 = 20 << 16;
 /// The maximum number of coverage features that are stored with a saved state. The rarest are kept.
 const MAX_RARE_FEATURES_PER_STATE: usize = 64;
 
@@ -127,12 +130,15 @@ impl ExplorationCorpus {
         }
     }
 
-    /// Picks a promising saved state from which to continue, or returns `None` if there are none. The result is the state's
-    /// branch point and the seed that determined the behaviour of the adversary that reached it.
+    /// Picks a promising saved state from which to continue, or returns `None` if a fresh run is preferable. The result is
+    /// the state's branch point and the seed that determined the behaviour of the adversary that reached it.
     pub fn choose_state_to_explore(&mut self, draw: &mut KeyedRng) -> Option<(Arc<BranchPoint>, u64)> {
         let count = self.entries.len() as u64;
         let sample = (0..count.min(SELECTION_TOURNAMENT_SIZE)).map(|_| draw.random_below(count) as usize);
         let best = sample.max_by_key(|at| self.rarity_score(&self.entries[*at]))?;
+        if draw.random_below(FRESH_RUN_SCORE + self.rarity_score(&self.entries[best])) < FRESH_RUN_SCORE {
+            return None;
+        }
         let entry = &mut self.entries[best];
         entry.times_explored_from += 1;
         Some((Arc::clone(&entry.exploration_branch_point), entry.adversary_policy_seed))

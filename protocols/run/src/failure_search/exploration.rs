@@ -170,7 +170,7 @@ impl Exploration {
         } else {
             execution.add_commands(vec![TimedCommand::new(at, Command::Heal(Vec::new()))]);
         }
-        let is_full = rng.one_in(16);
+        let is_full = self.plan.recovers_fully;
         if let Some((adversary, _)) = self.actors.as_ref().filter(|_| !is_full) {
             let prompts = adversary.prompt_all_clients(
                 execution,

@@ -29,6 +29,8 @@ pub(super) struct ExplorationPlan {
     pub seed: u64,
     /// How long it injects faults, in simulated time.
     pub fault_phase: Span,
+    /// Whether the run goes on until the cluster must have recovered, however many events that takes.
+    pub recovers_fully: bool,
 }
 
 /// What a job has learnt that later jobs build on.

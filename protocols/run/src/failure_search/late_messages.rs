@@ -71,9 +71,8 @@ pub(super) fn revive(
 
 /// Chooses when the messages were sent: usually while the node last had its present role, or else at any time before it got that role.
 fn choose_period(execution: &RunExecution, node: ActorId, rng: &mut KeyedRng) -> (Time, Time) {
-    let lane = execution.trace().story.lanes.iter().find(|lane| lane.actor == node);
     let bands =
-        Vec::from_iter(lane.into_iter().flat_map(|lane| lane.bands.iter()).map(|band| match band.state {
+        Vec::from_iter(super::roles::periods(execution, node).into_iter().map(|band| match band.state {
             TimelineActorState::Role(role) => (band.from, Some(role.label)),
             _ => (band.from, None),
         }));
@@ -85,28 +84,4 @@ fn choose_period(execution: &RunExecution, node: ActorId, rng: &mut KeyedRng) ->
         Some(pair) if !rng.one_in(4) => (pair[0].0, since.min(pair[1].0 + Span::millis(rng.pick(&[0, 100])))),
         _ => (Time::ZERO, Time(rng.random_between(since.0 / 2, since.0 + 1))),
     }
-}
-
-/// If `node` is back in a role that it had earlier, returns how common that role is among all the role changes of the run, from 1 for
-/// the rarest, and the event in which the node returned to it.
-pub(super) fn has_returned_to_role(execution: &RunExecution, node: ActorId) -> Option<(u32, sim::EventId)> {
-    let lanes = &execution.trace().story.lanes;
-    let label = |state: TimelineActorState| {
-        if let TimelineActorState::Role(role) = state { Some(role.label) } else { None }
-    };
-    let mut bands = lanes.iter().find(|lane| lane.actor == node)?.bands.iter().rev();
-    let current = bands.next()?;
-    let role = label(current.state)?;
-    bands.find(|band| label(band.state) == Some(role))?;
-    let all = Vec::from_iter(
-        lanes
-            .iter()
-            .filter(|lane| lane.actor.is_node())
-            .flat_map(|lane| lane.bands.iter())
-            .filter_map(|band| label(band.state)),
-    );
-    let count = |role: &str| all.iter().filter(|other| **other == role).count();
-    let roles: sim::ordered::SortedSet<&str> = all.iter().copied().collect();
-    let rarer = roles.iter().filter(|other| count(other) < count(role)).count();
-    Some((1 + rarer as u32, current.event))
 }

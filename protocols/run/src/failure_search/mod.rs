@@ -5,9 +5,9 @@
 //!
 //! - *Candidates* ([`CandidateRunGenerator::candidate_run`]) are full-length runs, each determined by a number alone: the lab's
 //!   [fault scripts](sim::Protocol::fault_scripts), and then runs with random faults ([`sim::chaos`]).
-//! - An `exploration` is a short run under an `adversary`, which makes `moves` in reaction to `trigger`s such as a role change,
-//!   and revives `late_messages`. Runs that reach a new kind of state (`novelty`) are kept in a `corpus`, and later runs fork from
-//!   them (`origin`).
+//! - An `exploration` is a short run under an `adversary`. Following its `policy`, that makes `moves` in reaction to `trigger`s
+//!   such as a change of `roles`, and revives `late_messages`. Runs that reach a new kind of state (`novelty`) are kept in a
+//!   `corpus`, and later runs fork from them (`origin`).
 //! - `small_cases` have one or two requests, and try every placement of up to three faults.
 //!
 //! [`Shrinker`] then reduces a failing run, one attempt at a time, to a smaller one that still fails.
@@ -24,7 +24,9 @@ mod moves;
 mod novelty;
 mod origin;
 mod planner;
+mod policy;
 pub mod relevant_potholes;
+mod roles;
 mod scenario;
 mod shrink;
 mod small_cases;
@@ -59,7 +61,7 @@ use std::sync::Arc;
 /// Identifies the sequence of runs that a search makes. It rises whenever that sequence changes, so two grading reports with the
 /// same number tested programs alike.
 #[doc(hidden)]
-pub const GENERATOR_VERSION: u32 = 2;
+pub const GENERATOR_VERSION: u32 = 3;
 
 /// The property that a search tries to violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

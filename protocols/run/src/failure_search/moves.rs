@@ -31,6 +31,8 @@ pub(super) enum Move {
     /// Crashes and restarts every node, as a power failure would.
     CrashAll,
     Pause,
+    /// After a short delay, pauses every node but the target, so that the target times out first.
+    PauseOthers,
     /// Pauses the clients, so that no new request interferes with what the nodes are doing.
     PauseClients,
     /// These three act on the message whose sending triggered the move.
@@ -119,6 +121,15 @@ impl Aim<'_> {
                 return peers.into_iter().chain([who]).flat_map(|who| self.crash(who)).collect();
             }
             (Move::Pause, _) => vec![Command::Pause { who, span: Some(late) }],
+            (Move::PauseOthers, _) => {
+                let from =
+                    RunPosition::at(next_millisecond(at.at) + Span::millis(self.rng.random_below(250)));
+                let span = Some(Span::millis(self.rng.random_between(500, 1_500)));
+                return peers
+                    .into_iter()
+                    .map(|who| TimedCommand::new(from, Command::Pause { who, span }))
+                    .collect();
+            }
             (Move::PauseClients, _) => {
                 let pause = |number| Command::Pause {
                     who: ActorSelector::Actor(ActorId::client(number)),

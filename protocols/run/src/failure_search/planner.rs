@@ -7,26 +7,31 @@
 use super::corpus::ExplorationCorpus;
 use super::job::{ExplorationPlan, Findings, JobPlan, SearchJob, SearchJobResult};
 use super::origin::BranchPoint;
+use super::scenario::is_heavier_load;
 use super::small_cases::{Placement, SmallCases};
 use super::{CandidateRunGenerator, Draw, SearchAttemptResult, rng_for};
 use sim::command::{Command, TimedCommand};
 use sim::ordered::SortedMap;
+use sim::random::KeyedRng;
 use sim::time::{RunPosition, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// How many jobs can be planned before their results are recorded. This limits how many can run in parallel.
 const JOBS_PLANNED_AHEAD: u64 = 24;
-/// The share of explorations that continue an earlier run, in basis points.
-const RESUMED_SHARE: u32 = 8_500;
+/// The share of explorations that continue an earlier run while the corpus has rare states, in basis points.
+const MAX_RESUMED_SHARE: u32 = 8_500;
+/// One run in this many tests liveness: it starts afresh, keeps the usual load, and waits for a full recovery.
+const RUNS_PER_LIVENESS_RUN: u64 = 16;
 /// The number of runs in a test of a learner's program.
 const RUNS_PER_TEST_OF_PROGRAM: u64 = 64;
 /// The same for a built-in protocol. Those model many faults that only candidates inject, and their candidates are cheap.
 const RUNS_PER_TEST_OF_LAB: u64 = 12;
 /// The same for an external program, each of whose events is a step of a real process.
 const RUNS_PER_TEST_OF_EXTERNAL_PROGRAM: u64 = 4;
-/// The longest time for which an adversary injects faults, in a fresh run and in one that continues an earlier run.
+/// The longest time for which an adversary injects faults, in a fresh run, a liveness run and a resumed run.
 const MAX_FRESH_FAULT_PHASE_MS: u64 = 6_000;
+const MAX_LIVENESS_FAULT_PHASE_MS: u64 = 4_000;
 const MAX_RESUMED_FAULT_PHASE_MS: u64 = 3_000;
 
 /// What the planner must remember about a job until its result arrives.
@@ -139,34 +144,44 @@ impl SearchJobPlanner {
         {
             (PendingJob::SmallCase(placement), JobPlan::SmallCase(run, listing))
         } else {
-            let seeded = base.with_seed((base.seed + number) % crate::run::SEED_UPPER_BOUND);
-            let run = self.candidates.variation.draw(&seeded, &mut rng);
-            let corpus = self.corpora.get_mut(&run.parameters.get_integer("nodes"));
-            let corpus = corpus.filter(|_| rng.chance_in_basis_points(RESUMED_SHARE));
-            let earlier = corpus.and_then(|corpus| corpus.choose_state_to_explore(&mut rng));
-            let (origin, policy_seed, max_ms) = match earlier {
-                Some((origin, seed)) => {
-                    (origin, if rng.one_in(2) { seed } else { rng.random_u64() }, MAX_RESUMED_FAULT_PHASE_MS)
-                }
-                None => (
-                    BranchPoint::new(run, RunPosition::START, Vec::new(), None),
-                    rng.random_u64(),
-                    MAX_FRESH_FAULT_PHASE_MS,
-                ),
-            };
-            let plan = ExplorationPlan {
-                policy_seed,
-                fault_phase: Span::millis(rng.random_between(max_ms / 4, max_ms)),
-                seed: rng.random_u64(),
-            };
+            let (origin, plan) = self.plan_exploration(number, &mut rng);
             (
-                PendingJob::Exploration { origin: Arc::clone(&origin), policy_seed },
+                PendingJob::Exploration { origin: Arc::clone(&origin), policy_seed: plan.policy_seed },
                 JobPlan::Exploration(origin, plan),
             )
         };
         self.planned_jobs.push_back(SearchJob::new(number, &self.candidates, plan));
         self.pending_jobs.push_back(pending);
         self.planned_job_count += 1;
+    }
+
+    fn plan_exploration(&mut self, number: u64, rng: &mut KeyedRng) -> (Arc<BranchPoint>, ExplorationPlan) {
+        let base = &self.candidates.base_run;
+        let seeded = base.with_seed((base.seed + number) % crate::run::SEED_UPPER_BOUND);
+        let tests_liveness = number % RUNS_PER_LIVENESS_RUN == 2;
+        let run = if tests_liveness { seeded } else { self.candidates.variation.draw(&seeded, rng) };
+        let corpus = self.corpora.get_mut(&run.parameters.get_integer("nodes"));
+        let corpus = corpus.filter(|_| !tests_liveness && rng.chance_in_basis_points(MAX_RESUMED_SHARE));
+        let (origin, policy_seed, max_ms) =
+            match corpus.and_then(|corpus| corpus.choose_state_to_explore(rng)) {
+                Some((origin, seed)) => {
+                    (origin, if rng.one_in(2) { seed } else { rng.random_u64() }, MAX_RESUMED_FAULT_PHASE_MS)
+                }
+                None => (
+                    BranchPoint::new(run, RunPosition::START, Vec::new(), None),
+                    rng.random_u64(),
+                    if tests_liveness { MAX_LIVENESS_FAULT_PHASE_MS } else { MAX_FRESH_FAULT_PHASE_MS },
+                ),
+            };
+        // A missed deadline proves nothing under a heavier load, so a full recovery is seldom worth its cost there.
+        let is_heavier = is_heavier_load(&base.parameters, &origin.run.parameters);
+        let plan = ExplorationPlan {
+            policy_seed,
+            fault_phase: Span::millis(rng.random_between(max_ms / 4, max_ms)),
+            seed: rng.random_u64(),
+            recovers_fully: tests_liveness || rng.one_in(if is_heavier { 12 } else { 2 }),
+        };
+        (origin, plan)
     }
 }
 

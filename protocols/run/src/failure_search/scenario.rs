@@ -58,7 +58,7 @@ impl Variation {
         if let Some(range) = &self.nodes {
             // Most bugs show in the smallest cluster, which is also the cheapest. An even number of nodes tolerates no more failures
             // than the odd number below it, so it is drawn least often.
-            let weight = |count: i64| if count == *range.start() { 6 } else { 1 + count as usize % 2 };
+            let weight = |count: i64| if count == *range.start() { 6 } else { 1 + count as usize % 2 * 2 };
             let counts =
                 Vec::from_iter(range.clone().flat_map(|count| std::iter::repeat_n(count, weight(count))));
             if !counts.is_empty() {
@@ -145,19 +145,22 @@ pub(super) fn set_if_equivalent(run: &mut Run, id: &str, value: ParameterValue) 
     }
 }
 
-/// Whether `violation` is only a missed deadline under a load that is heavier than that of `base`, which proves nothing.
-pub fn is_excused_by_load(base: &Parameters, run: &Run, violation: &FoundViolation) -> bool {
-    let parameters = &run.parameters;
+/// Whether the clients may ask more of the cluster with `parameters` than with `base`.
+pub(super) fn is_heavier_load(base: &Parameters, parameters: &Parameters) -> bool {
     let per_node = |it: &Parameters| {
         it.get_integer("clients").unsigned_abs().div_ceil(it.get_integer("nodes").max(1).unsigned_abs())
     };
-    let is_heavier = parameters.get_span("think") < base.get_span("think")
+    parameters.get_span("think") < base.get_span("think")
         || per_node(parameters) > per_node(base)
-        || ["keys", "request_mix"].iter().any(|id| parameters.get(id) != base.get(id));
+        || ["keys", "request_mix"].iter().any(|id| parameters.get(id) != base.get(id))
+}
+
+/// Whether `violation` is only a missed deadline under a load that is heavier than that of `base`, which proves nothing.
+pub fn is_excused_by_load(base: &Parameters, run: &Run, violation: &FoundViolation) -> bool {
     let guarantee = violation.goal.guarantee_id(run.lab());
-    is_heavier
+    is_heavier_load(base, &run.parameters)
         && (guarantee == "progress"
-            || run.lab().load_limits(parameters).timely_guarantees.contains(&guarantee))
+            || run.lab().load_limits(&run.parameters).timely_guarantees.contains(&guarantee))
 }
 
 /// How long the cluster may take to recover from a fault, plus the time that it takes to notice that it has not.
