@@ -76,6 +76,19 @@ fn a_fault_can_name_a_response_by_its_type() {
 }
 
 #[test]
+fn an_abandoned_request_can_take_the_lock_after_a_restart() {
+    let commands = [
+        "200ms crash n3 keep 0",
+        "3.6s fire c2 give-up",
+        "3.682s fire c2 think",
+        "3.682s fire c2 give-up",
+        "3.683s fire c2 think",
+        "3.7s restart n3",
+    ];
+    report("zookeeper-lock --set clients=2 --seed 12690 --for 8s", &commands, 0);
+}
+
+#[test]
 fn a_broadcast_program_gets_the_topology_that_it_expects() {
     report("yours --code @topology.py -w broadcast --for 6s", &[], 0);
 }

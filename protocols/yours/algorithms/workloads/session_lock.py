@@ -33,7 +33,9 @@ class Checker(BaseChecker):
 
     def invoked(self, op: Op) -> None:
         pair = (op.client, op.node)
-        self.unsure.pop(pair, None)
+        # A server that is down may miss this request, and yet receive the previous one after a restart.
+        if pair in self.unsure and (op.node in live_nodes() or not may_be_in_flight(self.unsure[pair])):
+            del self.unsure[pair]
         if op.type == "enter" and op.node in live_nodes() and op.node != "n1":
             self.waiting[op.client] = op
         elif op.type == "leave":
