@@ -64,8 +64,8 @@ impl Host for Detached {
     }
 }
 
-/// What one call leaves for the next: its allocations, and a reference to the program, whose count threads would otherwise
-/// contend for. A clone starts without them.
+/// Scratch buffers and a program handle that are reused between calls. Reusing the handle avoids contention between threads on
+/// its reference count. A clone starts empty.
 #[derive(Debug, Default)]
 struct Spare(Option<(Program, Scratch)>);
 

@@ -116,7 +116,8 @@ impl Message {
     }
 
     /// Makes `packet` this message's body, if the two are equal, or if they have the same shape and no copy of the message is left.
-    /// Returns whether it did, after which the contents of `packet` are unspecified. No size depends on the values of scalars.
+    /// Returns whether it did, after which the contents of `packet` are unspecified. The cached sizes stay valid, because
+    /// they ignore scalar values.
     #[inline]
     pub(crate) fn try_repack(&mut self, packet: &mut python::Packet) -> bool {
         let Some(packed) = &mut self.packed else { return false };

@@ -70,7 +70,7 @@ pub(crate) enum Input {
 #[derive(Clone, Copy)]
 pub(crate) struct Sender {
     pub id: ActorId,
-    /// Set for one of Maelstrom's services, which have the IDs of clients.
+    /// The service's name, if the sender is a Maelstrom service. Services have client IDs.
     service: Option<&'static str>,
 }
 
