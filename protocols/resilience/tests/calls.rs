@@ -101,3 +101,25 @@ fn the_breaker_guarantee_is_not_claimed_without_a_breaker() {
     let claims = LAB.claims(&parameters_with_overrides(&LAB, &["guard=off"]));
     assert!(claims.iter().all(|claim| claim.guarantee != Invariant::BreakerHonoursCooldown.name()));
 }
+
+/// After the healing, the front end's breakers for the two services open in turn, and then those of the clients.
+#[test]
+fn a_passing_cascade_of_breakers_is_not_a_lasting_collapse() {
+    let faults = [
+        "8.8s cut n1 n3",
+        "14.9s drop next 5 n3→*",
+        "18.6s clock n3 drift 200000ppm for 4.575s",
+        "19.6s crash n3 keep 0",
+        "19.6s crash n1 keep 0",
+        "19.884s restart n1",
+        "19.9s cut n1 n4 c2 for 557ms",
+        "20s restart n3",
+        "22.6s crash n1 keep 0",
+        "24s heal",
+    ];
+    let played = run_to_end(
+        &LAB,
+        build_run_setup(&LAB, 187_757, ChaosLevel::None, Time::millis(40_000), &[], &faults),
+    );
+    assert!(played.violations().is_empty(), "{:?}", played.violations());
+}

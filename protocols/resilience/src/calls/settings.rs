@@ -163,6 +163,8 @@ pub const FRONT_END_NODE: ActorId = ActorId::node(1);
 pub const DEFAULT_DEADLINE: Span = Span::secs(10);
 /// The number of retries that a budget starts with, which is also its minimum capacity.
 pub const INITIAL_RETRIES_IN_BUDGET: u64 = 5;
+/// How many times in a row circuit breakers may stay open. [`Settings::goodput_recovery_time`] explains why.
+pub(super) const BREAKER_PERIODS_PER_RECOVERY: u64 = 3;
 
 impl Settings {
     /// The IDs of the service nodes, in ascending order.
@@ -276,7 +278,7 @@ impl Settings {
     /// calls until then. The time to refill the caches and to retry a timed-out attempt is added.
     pub fn goodput_recovery_time(&self) -> Span {
         let fill = self.store_work * u64::from(self.keys) * u64::from(self.services);
-        self.open_for * 3 + fill + self.front_timeout
+        self.open_for * BREAKER_PERIODS_PER_RECOVERY + fill + self.front_timeout
     }
 
     /// The time within which every client must get a response after all faults heal.
