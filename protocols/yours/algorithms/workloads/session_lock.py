@@ -44,6 +44,7 @@ class Checker(BaseChecker):
 
     def crashed(self, node: str) -> None:
         self.inside = {pair for pair in self.inside if pair[1] != node}
+        self.unsure |= {(op.client, node): op.start for op in self.waiting.values() if op.node == node}
         self.unsure = {pair: sent for pair, sent in self.unsure.items() if pair[1] != node or may_be_in_flight(sent)}
         self.waiting = {client: op for client, op in self.waiting.items() if op.node != node}
 
