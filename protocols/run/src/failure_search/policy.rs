@@ -44,7 +44,8 @@ impl Policy {
             seed,
             style,
             moves: draw_moves(style, moves::allowed(classes), &mut rng),
-            max_requests: rng.pick(&[0, 1, 1, 4]),
+            // Bursts of requests with every one of many faults would make a failure slow to shrink.
+            max_requests: rng.pick(if style == Style::SingleMove { &[0, 0, 1, 1] } else { &[0, 1, 1, 4] }),
             spares_open_requests: rng.one_in(3),
             max_rest_ms: rng.pick(&[54, 180, 540, 1_080]),
             max_idle_ms: rng.pick(&[600, 1_200, 2_400]),
