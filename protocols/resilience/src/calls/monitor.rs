@@ -5,7 +5,7 @@
 //! whether goodput is also guaranteed.
 //!
 //! A circuit breaker can also open during the recovery, because it still counts failures from before the healing, or because its
-//! callee has inherited the load of another service. That extends the recovery time, unless it happens during the extension.
+//! callee has inherited the load of another service. For a while after that, only half of the calls must succeed.
 
 use super::settings::BREAKER_PERIODS_PER_RECOVERY;
 use super::{Actor, Fact, INITIAL_RETRIES_IN_BUDGET, Invariant, Node, OverloadLab, Settings, Tier};
@@ -31,14 +31,14 @@ pub struct Monitor {
     health: ClusterHealth,
     /// The time of the last disturbance that was not a fault: a surge starting or ending, or a cache being emptied.
     last_surge_or_flush_at: Time,
-    /// The end of the extra recovery time for a cascade of circuit breakers.
+    /// When the effect of the last circuit breaker that opened during a recovery must be over.
     cascade_ends_at: Time,
     /// The clients whose request rate is currently raised by a `surge` command.
     surging_clients: SortedSet<ActorId>,
     /// The outcomes of recent calls that started at least `goodput_recovery_time` after the last fault, surge or cache loss. The
     /// goodput invariant is checked on these.
     post_recovery_outcomes: SuccessRateWindow,
-    /// The same for calls that also started after `cascade_ends_at`. They must confirm a low success rate.
+    /// The same for calls that also started after `cascade_ends_at`.
     post_cascade_outcomes: SuccessRateWindow,
     /// The outcomes of the most recent calls, including those made during faults. They are used to notice that goodput has
     /// collapsed and then recovered.
@@ -190,8 +190,10 @@ impl Monitor {
         if self.cascade_ends_at + latency <= at {
             self.post_cascade_outcomes.record(is_success);
         }
-        let windows = [&self.post_recovery_outcomes, &self.post_cascade_outcomes];
-        if windows.iter().all(|window| window.is_success_rate_below(80, MIN_GOODPUT_SAMPLES)) {
+        // A cascade of breakers explains a dip, but not a collapse.
+        let has_outlasted_cascade = self.post_cascade_outcomes.is_success_rate_below(80, MIN_GOODPUT_SAMPLES);
+        let min_percent = if has_outlasted_cascade { 80 } else { 50 };
+        if self.post_recovery_outcomes.is_success_rate_below(min_percent, MIN_GOODPUT_SAMPLES) {
             let (calls, ago) = (self.post_recovery_outcomes.describe_successes(), at.since(since).rounded());
             let sentence =
                 format!("{calls} calls completed in time, although the last fault or surge ended {ago} ago");
