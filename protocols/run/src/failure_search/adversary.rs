@@ -83,7 +83,7 @@ impl Adversary {
             .checked_sub(1)
             .and_then(|event| execution.trace().event(sim::EventId(event)));
         let latest_actor = latest_event.and_then(|record| record.actor).filter(|actor| actor.is_node());
-        if is_fresh {
+        if is_fresh && !plan.is_single_outage {
             let commands = draw_network(&classes, population.nodes, &mut rng).into_iter();
             execution.add_commands(
                 commands.map(|command| TimedCommand::new(RunPosition::START, command)).collect(),
@@ -95,7 +95,7 @@ impl Adversary {
             previous_leader: None,
             begins_with_revival: !is_fresh && classes.contains(&FaultClass::Delay) && rng.one_in(5),
             first_target: latest_actor.filter(|_| rng.random_below(10) < 6),
-            policy: Policy::new(plan.policy_seed, &classes),
+            policy: Policy::new(plan, &classes),
             classes,
             node_count: population.nodes,
             client_count: population.clients,
@@ -202,6 +202,9 @@ impl Adversary {
         let mut commands = Aim { execution, classes, at, target, message, rng, reconnect }.commands(kind);
         if commands.is_empty() {
             return Reaction::Nothing;
+        }
+        if self.policy.style == Style::SingleOutage {
+            self.policy.moves.clear();
         }
         let Policy { max_rest_ms, max_idle_ms, max_requests, .. } = self.policy;
         self.rests_until = now

@@ -31,6 +31,8 @@ pub(super) struct ExplorationPlan {
     pub fault_phase: Span,
     /// Whether the run goes on until the cluster must have recovered, however many events that takes.
     pub recovers_fully: bool,
+    /// Whether the only fault is one outage of a node.
+    pub is_single_outage: bool,
 }
 
 /// What a job has learnt that later jobs build on.

@@ -21,7 +21,8 @@ use std::sync::Arc;
 const JOBS_PLANNED_AHEAD: u64 = 24;
 /// The share of explorations that continue an earlier run while the corpus has rare states, in basis points.
 const MAX_RESUMED_SHARE: u32 = 8_500;
-/// One run in this many tests liveness: it starts afresh, keeps the usual load, and waits for a full recovery.
+/// One run in this many tests liveness: it starts afresh, keeps the usual load, and waits for a full recovery. Every other
+/// such run has a single outage, which can last long enough for a failure detector to give up on the node.
 const RUNS_PER_LIVENESS_RUN: u64 = 16;
 /// The number of runs in a test of a learner's program.
 const RUNS_PER_TEST_OF_PROGRAM: u64 = 64;
@@ -175,9 +176,13 @@ impl SearchJobPlanner {
             };
         // A missed deadline proves nothing under a heavier load, so a full recovery is seldom worth its cost there.
         let is_heavier = is_heavier_load(&base.parameters, &origin.run.parameters);
+        let is_single_outage = tests_liveness && (number / RUNS_PER_LIVENESS_RUN).is_multiple_of(2);
+        let (min_ms, max_ms) =
+            if is_single_outage { (max_ms, MAX_FRESH_FAULT_PHASE_MS) } else { (max_ms / 4, max_ms) };
         let plan = ExplorationPlan {
+            is_single_outage,
             policy_seed,
-            fault_phase: Span::millis(rng.random_between(max_ms / 4, max_ms)),
+            fault_phase: Span::millis(rng.random_between(min_ms, max_ms)),
             seed: rng.random_u64(),
             recovers_fully: tests_liveness || rng.one_in(if is_heavier { 12 } else { 2 }),
         };

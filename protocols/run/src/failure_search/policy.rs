@@ -1,5 +1,6 @@
 //! An adversary's habits, which are drawn once and then followed for a whole run.
 
+use super::job::ExplorationPlan;
 use super::moves::{self, Move};
 use super::trigger::FaultTrigger;
 use super::{Draw, rng_for};
@@ -14,6 +15,8 @@ pub(super) enum Style {
     SingleMove,
     /// Deposes every leader soon, often in favour of the previous one. Where there is no leader, it is like `Mixed`.
     Failovers,
+    /// Takes one node out, and then does nothing more.
+    SingleOutage,
 }
 
 pub(super) struct Policy {
@@ -33,9 +36,11 @@ pub(super) struct Policy {
 }
 
 impl Policy {
-    pub fn new(seed: u64, classes: &[FaultClass]) -> Self {
+    pub fn new(plan: ExplorationPlan, classes: &[FaultClass]) -> Self {
+        let seed = plan.policy_seed;
         let mut rng = rng_for(seed, "policy", 0);
         let style = match rng.random_below(8) {
+            _ if plan.is_single_outage => Style::SingleOutage,
             0..2 => Style::SingleMove,
             2..5 if classes.contains(&FaultClass::Partition) => Style::Failovers,
             _ => Style::Mixed,
@@ -50,7 +55,11 @@ impl Policy {
             max_rest_ms: rng.pick(&[54, 180, 540, 1_080]),
             max_idle_ms: rng.pick(&[600, 1_200, 2_400]),
             revives_messages: classes.contains(&FaultClass::Delay)
-                && rng.random_below(3) < if style == Style::Failovers { 2 } else { 1 },
+                && match style {
+                    Style::SingleOutage => false,
+                    Style::Failovers => !rng.one_in(3),
+                    Style::Mixed | Style::SingleMove => rng.one_in(3),
+                },
         }
     }
 
@@ -82,7 +91,12 @@ fn draw_moves(style: Style, allowed: Vec<(Move, u64)>, rng: &mut KeyedRng) -> Ve
         return vec![if weight > other_weight && rng.one_in(2) { one } else { other }];
     }
     let (mut kept, thin) = (allowed.clone(), rng.pick(&[2, 12]));
-    kept.retain(|(_, weight)| rng.random_below(weight + thin) < *weight);
+    kept.retain(|(kind, weight)| match style {
+        Style::SingleOutage => {
+            matches!(kind, Move::Isolate | Move::IsolateHoldingMessages | Move::Crash | Move::Pause)
+        }
+        _ => rng.random_below(weight + thin) < *weight,
+    });
     let weighted = if kept.is_empty() { allowed } else { kept };
     weighted.into_iter().flat_map(|(kind, weight)| std::iter::repeat_n(kind, weight as usize)).collect()
 }
