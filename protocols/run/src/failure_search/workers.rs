@@ -210,7 +210,7 @@ mod tests {
     use super::*;
     use crate::failure_search::SearchBudget;
 
-    /// Searches with `count` workers, of which the first is lost after `lifetime` messages. Returns the shrunk run and the work done.
+    /// Searches with `count` workers, of which the first is lost after `lifetime` messages. Returns the failing run and the work done.
     fn search_with(count: usize, lifetime: usize) -> (Run, (u64, u64), usize) {
         let mut run = Run::new(catalog::lab("raft").unwrap());
         run.parameters.assign("vote_not_persisted=on").unwrap();
@@ -219,7 +219,8 @@ mod tests {
             FailureSearch::within(&run, SearchGoal::AnyViolation, variation, SearchBudget::Unlimited);
         let mut coordinator = SearchCoordinator::new(search, count);
         let (mut workers, mut responses) = (Vec::from_iter((0..count).map(|_| SearchWorker::default())), 0);
-        while coordinator.search.smallest_failure().is_none() {
+        // Until shrinking starts, the totals depend on how many results have arrived early.
+        while !coordinator.search.is_shrinking() {
             // The last worker is always the first to answer.
             let mut messages = coordinator.take_messages();
             messages.sort_by_key(|(worker, _)| std::cmp::Reverse(*worker));
