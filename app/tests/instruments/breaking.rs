@@ -64,12 +64,13 @@ fn a_lab_opens_with_things_to_try_and_ticks_them() {
 
 #[test]
 fn an_enabled_pothole_offers_a_search() {
-    let mut state = lab("raft", 8, &["read_without_asking=on"]);
+    // This bug takes thousands of runs to find, so the search has no failure to open when it is stopped.
+    let mut state = lab("raft", 8, &["lease_under_drift=on"]);
     state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
     let mut window = harness(DESK, state);
     window.run();
     // The last one is beside the pothole.
-    window.get_all_by_label("Break it for me").next_back().unwrap().click();
+    window.get_all_by_label("Break it for me").next_back().unwrap().click_accesskit();
     window.run_steps(2);
     assert!(window.state().state().search.is_running());
     window.get_by_role_and_label(Role::Button, "Stop").click();
