@@ -89,6 +89,19 @@ fn an_abandoned_request_can_take_the_lock_after_a_restart() {
 }
 
 #[test]
+fn a_vote_that_is_first_sent_after_a_restart_conserves_money() {
+    let commands = [
+        "321.914584ms transfer c2 books→trips 10",
+        "403ms duplicate n2→n5 prepare",
+        "403ms delay n2→n5 prepare #2 by 616ms",
+        "420ms pause n5",
+        "1s crash n5 keep 0",
+        "1s restart n5",
+    ];
+    assert_eq!(report("2pc --set load=off --seed 130667 --for 2s", &commands, 0)["operations"]["ok"], 1);
+}
+
+#[test]
 fn a_broadcast_program_gets_the_topology_that_it_expects() {
     report("yours --code @topology.py -w broadcast --for 6s", &[], 0);
 }

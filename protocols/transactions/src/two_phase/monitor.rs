@@ -414,7 +414,14 @@ impl Monitor {
         log.prepared.keys().for_each(|id| self.resume_tracking_transaction(*id));
         let mut lost = Vec::new();
         for (id, tracked) in Arc::make_mut(&mut self.transactions) {
-            let Some(part) = tracked.participants.get_mut(&node) else { continue };
+            let Some(part) = tracked.participants.get_mut(&node) else {
+                // The record became durable, but the node crashed before it could report its vote.
+                if let Some(prepared) = log.prepared.get(id) {
+                    let changes = Arc::clone(&prepared.changes);
+                    tracked.participants.insert(node, TrackedParticipant { state: Prepared(at), changes });
+                }
+                continue;
+            };
             let before = part.state;
             part.state = if log.prepared.contains_key(id) {
                 if matches!(before, Prepared(_)) { before } else { Prepared(at) }
