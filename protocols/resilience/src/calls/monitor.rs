@@ -5,7 +5,7 @@
 //! whether goodput is also guaranteed.
 //!
 //! A circuit breaker can also open during the recovery, because it still counts failures from before the healing, or because its
-//! callee has inherited the load of another service. For a while after that, only half of the calls must succeed.
+//! callee has inherited the load of another service. The required success rate then drops to 50 % for three cooldown periods.
 
 use super::settings::BREAKER_PERIODS_PER_RECOVERY;
 use super::{Actor, Fact, INITIAL_RETRIES_IN_BUDGET, Invariant, Node, OverloadLab, Settings, Tier};
@@ -38,7 +38,7 @@ pub struct Monitor {
     /// The outcomes of recent calls that started at least `goodput_recovery_time` after the last fault, surge or cache loss. The
     /// goodput invariant is checked on these.
     post_recovery_outcomes: SuccessRateWindow,
-    /// The same for calls that also started after `cascade_ends_at`.
+    /// Like `post_recovery_outcomes`, but only for calls that started after `cascade_ends_at`.
     post_cascade_outcomes: SuccessRateWindow,
     /// The outcomes of the most recent calls, including those made during faults. They are used to notice that goodput has
     /// collapsed and then recovered.

@@ -53,7 +53,7 @@ pub(super) struct Adversary {
     first_target: Option<ActorId>,
     /// The event in which the latest leader was elected. Only a policy that forces failovers tracks it.
     latest_election: Option<sim::EventId>,
-    /// Whether the next move deposes that leader.
+    /// Whether the next fault is a forced failover.
     is_failover_due: bool,
     /// The predecessor of the leader that was deposed last.
     previous_leader: Option<ActorId>,

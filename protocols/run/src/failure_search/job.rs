@@ -29,7 +29,7 @@ pub(super) struct ExplorationPlan {
     pub seed: u64,
     /// How long it injects faults, in simulated time.
     pub fault_phase: Span,
-    /// Whether the run goes on until the cluster must have recovered, however many events that takes.
+    /// Whether to simulate the full recovery time after the faults, instead of only its first few hundred events.
     pub recovers_fully: bool,
     /// Whether the only fault is one outage of a node.
     pub is_single_outage: bool,

@@ -30,7 +30,7 @@ const RUNS_PER_TEST_OF_PROGRAM: u64 = 64;
 const RUNS_PER_TEST_OF_LAB: u64 = 12;
 /// The same for an external program, each of whose events is a step of a real process.
 const RUNS_PER_TEST_OF_EXTERNAL_PROGRAM: u64 = 4;
-/// The longest time for which an adversary injects faults, in a fresh run, a liveness run and a resumed run.
+/// The maximum duration of the fault phase for each kind of run. A single outage uses the limit for fresh runs.
 const MAX_FRESH_FAULT_PHASE_MS: u64 = 6_000;
 const MAX_LIVENESS_FAULT_PHASE_MS: u64 = 4_000;
 const MAX_RESUMED_FAULT_PHASE_MS: u64 = 3_000;

@@ -1,4 +1,4 @@
-//! An adversary's habits, which are drawn once and then followed for a whole run.
+//! The adversary's fault policy, which is chosen at random once per run.
 
 use super::job::ExplorationPlan;
 use super::moves::{self, Move};
@@ -15,7 +15,7 @@ pub(super) enum Style {
     SingleMove,
     /// Deposes every leader soon, often in favour of the previous one. Where there is no leader, it is like `Mixed`.
     Failovers,
-    /// Takes one node out, and then does nothing more.
+    /// Injects one partition, crash or pause, and no further faults.
     SingleOutage,
 }
 
@@ -31,7 +31,7 @@ pub(super) struct Policy {
     /// The longest pause after a fault, and the longest time without one, in milliseconds.
     pub max_rest_ms: u64,
     pub max_idle_ms: u64,
-    /// Whether old messages are made to arrive when a node returns to an earlier role.
+    /// Whether to deliver stale messages when a node returns to an earlier role.
     pub revives_messages: bool,
 }
 

@@ -24,8 +24,8 @@ pub(super) fn leaders(execution: &RunExecution) -> Vec<(ActorId, ActorStatePerio
     leaders
 }
 
-/// If `node` is back in a role that it had earlier, returns how common that role is among all the role changes of the run, from 1 for
-/// the rarest, and the event in which the node returned to it.
+/// If `node` has returned to an earlier role, returns that role's frequency rank in the run (1 is the rarest) and the event in
+/// which it returned.
 pub(super) fn has_returned_to_role(execution: &RunExecution, node: ActorId) -> Option<(u32, sim::EventId)> {
     let lanes = &execution.trace().story.lanes;
     let label = |state: TimelineActorState| {
