@@ -118,8 +118,8 @@ pub struct Monitor {
     servers: SortedMap<ActorId, TrackedServer>,
     clients: SortedMap<ActorId, TrackedClient>,
     recent_posts: VecDeque<Arc<Post>>,
-    /// The highest commit timestamp of any published post, and a description of that post for violation messages.
-    max_published_commit_timestamp: Option<(Time, String)>,
+    /// The highest commit timestamp of any published post, with that post's ID and text.
+    max_published_commit_timestamp: Option<(Time, PostId, Arc<str>)>,
     /// The highest hybrid timestamp of any published post.
     max_published_hybrid_timestamp: Option<HybridClock>,
     /// The epoch and holder of the last lease granted.
@@ -138,14 +138,12 @@ impl sim::Monitor<MessageBoard> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Posted { post, order } => self.on_posted(at, post, *order, report),
-            Fact::Released { id, text, commit, .. } => {
-                self.on_post_published(me, *commit, format!("post {id} “{text}”"))
-            }
+            Fact::Released { id, text, commit, .. } => self.on_post_published(me, *commit, *id, text),
             Fact::Heard { post, hybrid, wall } => {
                 let past = self.causal_past_of(post.id);
                 let Some(node) = self.servers.get_mut(&me) else { return };
                 node.causal_past.merge(past.as_deref());
-                self.check_hybrid_clock_lead(me, *hybrid, *wall, report);
+                self.check_hybrid_clock_lead(me, post, *hybrid, *wall, report);
             }
             Fact::Asked { number, .. } => self.on_request(me, *number),
             Fact::Answered { post: Some(post), .. } => self.on_response(me, *post),
@@ -175,6 +173,16 @@ impl sim::Monitor<MessageBoard> for Monitor {
     fn reference(&self) -> Option<ActorId> {
         Some(Settings::TIME_SERVER)
     }
+}
+
+/// What identifies `post` in a violation. The whole post would also name its timestamps, which other posts share.
+fn post_subjects(post: &Post) -> (PostId, &str) {
+    (post.id, &*post.text)
+}
+
+/// Names an earlier post in a sentence. `None` stands for a post that is no longer among the recent ones.
+fn name_earlier(post: Option<&Post>) -> String {
+    post.map_or("a post".to_owned(), |it| format!("the post “{}”", it.text))
 }
 
 impl Monitor {
@@ -220,43 +228,54 @@ impl Monitor {
         node.causal_past.merge(asked);
         node.causal_past.post_counts.tick(Settings::server_index(post.id.origin));
         let (Post { id, client, text, stamps, .. }, past) = (&**post, &node.causal_past);
-        let name_earlier = |is_meant: &dyn Fn(&Post) -> bool| {
+        let find_earlier = |is_meant: &dyn Fn(&Post) -> bool| {
             let is_earlier = |it: PostId| {
                 it != *id && it.number <= past.post_counts.counter_at_index(Settings::server_index(it.origin))
             };
-            let found = self.recent_posts.iter().rfind(|it| is_earlier(it.id) && is_meant(it));
-            found.map_or("a post".to_owned(), |it| format!("the post “{}”", it.text))
+            self.recent_posts.iter().rfind(|it| is_earlier(it.id) && is_meant(it)).map(|it| &**it)
         };
         if let Some(SortKey { id: before, .. }) = past.max_sort_key(order).filter(|before| *before >= key) {
-            let earlier = name_earlier(&|it| it.id == before);
+            let found = find_earlier(&|it| it.id == before);
+            let earlier = name_earlier(found);
             let sentence = format!(
                 "the board lists {client}'s post “{text}” before {earlier} ({before}) that causally precedes it"
             );
             report.violation(CausalOrderRespected, sentence);
+            report.concerns(&(client, post_subjects(post), before, found.map(|it| &*it.text)));
         }
         let mut report_inversion =
-            |invariant, clock: &str, own: &dyn Display, earlier: String, before: &dyn Display| {
+            |invariant, clock: &str, own: &dyn Display, found: Option<&Post>, before: &dyn Display| {
+                let earlier = name_earlier(found);
                 let sentence = format!(
                     "post {id} “{text}” has {clock} timestamp {own}, but {earlier} that happened before it \
                      already has {before}"
                 );
                 report.violation(invariant, sentence);
+                report.concerns(&(post_subjects(post), found.map(post_subjects)));
             };
         if let Some(before) = past.max_lamport_timestamp.filter(|before| *before >= stamps.lamport) {
-            let earlier = name_earlier(&|it| it.stamps.lamport == before);
+            let earlier = find_earlier(&|it| it.stamps.lamport == before);
             report_inversion(LamportClockRespectsCausality, "Lamport", &stamps.lamport, earlier, &before);
         }
         if let Some(before) = past.max_hybrid_timestamp.filter(|before| *before >= stamps.hybrid) {
-            let earlier = name_earlier(&|it| it.stamps.hybrid == before);
+            let earlier = find_earlier(&|it| it.stamps.hybrid == before);
             report_inversion(HybridClockRespectsCausality, "hybrid", &stamps.hybrid, earlier, &before);
         }
         let (vector, history) = (&stamps.vector, &past.post_counts);
         let is_wrong = history != vector && !(past.may_be_incomplete && history < vector);
-        report.violation_if(is_wrong, VectorClockMatchesCausalPast, || {
-            let omitted = name_earlier(&|it| it.id.number > vector.counter_at_index(Settings::server_index(it.id.origin)));
-let gap = if vector < history { format!(", so the timestamp omits {omitted}") } else { String::new() };
-format!("post {id} “{text}” has vector timestamp [{vector}], but its causal history is [{history}]{gap}")
-        });
+        if is_wrong {
+            let found = find_earlier(&|it| {
+                it.id.number > vector.counter_at_index(Settings::server_index(it.id.origin))
+            });
+            let omitted = name_earlier(found);
+            let gap =
+                if vector < history { format!(", so the timestamp omits {omitted}") } else { String::new() };
+            let sentence = format!(
+                "post {id} “{text}” has vector timestamp [{vector}], but its causal history is [{history}]{gap}"
+            );
+            report.violation(VectorClockMatchesCausalPast, sentence);
+            report.concerns(&(post_subjects(post), found.map(post_subjects)));
+        }
         report.goal_reached_if(past.max_wall_time > Some(stamps.wall), SometimesWallClockInversion);
         let last = node.recent_posts.back().map(|seen| &seen.post);
         if let Some(last) = last.filter(|last| last.stamps.wall > stamps.wall) {
@@ -265,18 +284,20 @@ format!("post {id} “{text}” has vector timestamp [{vector}], but its causal 
                 id.origin, last.stamps.wall, last.id, stamps.wall
             );
             report.violation(WallClockMonotonic, sentence);
+            report.concerns(&(post_subjects(post), post_subjects(last)));
         }
         node.causal_past.raise_max_timestamps(post);
         let tracked = TrackedPost { post: Arc::clone(post), causal_past: Arc::new(node.causal_past.clone()) };
         push_bounded(&mut node.recent_posts, tracked, MAX_TRACKED_POSTS);
-        self.check_hybrid_clock_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
+        self.check_hybrid_clock_lead(post.id.origin, post, stamps.hybrid, stamps.wall, report);
     }
 
     /// Checks that `server`'s hybrid clock is at most `max_hybrid_clock_lead` ahead of the highest reading of its wall clock so far,
-    /// including `wall`.
+    /// including `wall`. `post` is the post that the server has just timestamped or received.
     fn check_hybrid_clock_lead(
         &mut self,
         server: ActorId,
+        post: &Post,
         hybrid: HybridClock,
         wall: Time,
         report: &mut MonitorReport,
@@ -289,6 +310,7 @@ format!("post {id} “{text}” has vector timestamp [{vector}], but its causal 
             let sentence =
                 format!("{server}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
             report.violation(HybridClockLeadIsBounded, sentence);
+            report.concerns(&(server, post_subjects(post)));
         }
     }
 
@@ -308,6 +330,7 @@ format!("post {id} “{text}” has vector timestamp [{vector}], but its causal 
                  {error} {side} of the post's TrueTime interval"
             )
         });
+        report.concerns(&(post_subjects(post), Settings::TIME_SERVER));
     }
 
     /// Checks external consistency: the new `post` must have a higher commit timestamp than every post that has already been
@@ -315,13 +338,15 @@ format!("post {id} “{text}” has vector timestamp [{vector}], but its causal 
     fn check_external_consistency(&self, post: &Post, report: &mut MonitorReport) {
         let Post { id, text, stamps, .. } = post;
         let published = self.max_published_commit_timestamp.as_ref();
-        if let Some((commit, earlier)) = published.filter(|it| it.0 >= stamps.commit) {
+        if let Some((commit, earlier_id, earlier_text)) = published.filter(|it| it.0 >= stamps.commit) {
             let by = commit.since(stamps.commit).rounded();
+            let earlier = format!("post {earlier_id} “{earlier_text}”");
             let sentence = format!(
                 "{earlier} was published before post {id} “{text}” was timestamped, but the earlier post's \
                  commit timestamp is {by} later"
             );
             report.violation(ExternalConsistency, sentence);
+            report.concerns(&(post_subjects(post), earlier_id, &**earlier_text));
         }
         let is_inverted = self.max_published_hybrid_timestamp > Some(stamps.hybrid);
         report.goal_reached_if(is_inverted, SometimesHybridRealTimeInversion);
@@ -342,9 +367,10 @@ format!("post {id} “{text}” has vector timestamp [{vector}], but its causal 
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_POSTS_CHECKED_FOR_CONCURRENCY);
     }
 
-    fn on_post_published(&mut self, server: ActorId, commit_timestamp: Time, post_description: String) {
-        if self.max_published_commit_timestamp.as_ref().is_none_or(|(latest, _)| *latest < commit_timestamp) {
-            self.max_published_commit_timestamp = Some((commit_timestamp, post_description));
+    fn on_post_published(&mut self, server: ActorId, commit_timestamp: Time, id: PostId, text: &Arc<str>) {
+        if self.max_published_commit_timestamp.as_ref().is_none_or(|(latest, ..)| *latest < commit_timestamp)
+        {
+            self.max_published_commit_timestamp = Some((commit_timestamp, id, Arc::clone(text)));
         }
         let Some(node) = self.servers.get(&server) else { return };
         let seen = node.recent_posts.iter().find(|seen| seen.post.stamps.commit == commit_timestamp);
@@ -360,11 +386,15 @@ format!("post {id} “{text}” has vector timestamp [{vector}], but its causal 
         report: &mut MonitorReport,
     ) {
         let Some((newest, holder)) = self.latest_leaseholder_with_epoch else { return };
-        report.violation_if((epoch, server) != (newest, holder), AtMostOneLeaseholder, || {
-format!(
+        if (epoch, server) != (newest, holder) {
+            let sentence = format!(
                 "{server} served a write (pinning the post “{post_text}”) under lease {epoch}, after lease {newest} had \
                  been granted to {holder}"
-            )
-        });
+            );
+            report.violation(AtMostOneLeaseholder, sentence);
+            // An epoch is a plain number, so it is a subject only as a fact's field.
+            let leases = [Fact::Granted { epoch, holder: server }, Fact::Granted { epoch: newest, holder }];
+            report.concerns(&(post_text, leases));
+        }
     }
 }

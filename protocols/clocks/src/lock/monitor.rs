@@ -13,13 +13,31 @@ pub struct Monitor {
     last_lock_request_by_client: SortedMap<ActorId, Time>,
     /// The client to which each lock node has granted its lock.
     holder_by_lock_node: SortedMap<ActorId, ActorId>,
-    /// The clients that believe they hold the lock, each with `(time acquired, lease time left at that moment)`.
-    believed_lease_by_client: SortedMap<ActorId, (Time, Span)>,
+    /// The clients that believe they hold the lock, each with `(time acquired, lease time left at that moment, fencing token)`.
+    believed_lease_by_client: SortedMap<ActorId, (Time, Span, u64)>,
     /// The highest fencing token on any request that the store has served.
     highest_accepted_fencing_token: u64,
+    /// The client that presented `highest_accepted_fencing_token`, if it is known.
+    highest_accepted_token_holder: Option<ActorId>,
     /// The highest fencing token issued. With signed tokens, no client can present a higher one.
     highest_issued_fencing_token: u64,
     uses_signed_tokens: bool,
+}
+
+/// A fencing token as the subject of a violation. The field has the same name as in the facts, so that the subjects are equal.
+#[derive(Serialize)]
+struct TokenSubject {
+    lock: u64,
+}
+
+/// Returns `None` for 0, which every holder has if the lock issues no fencing tokens.
+fn token_subject(token: u64) -> Option<TokenSubject> {
+    (token != 0).then_some(TokenSubject { lock: token })
+}
+
+/// The subjects of a write such as `mon milk`. Facts carry the whole entry, but the client's request is known by its value.
+fn write_subjects(entry: &str) -> (&str, Option<&str>) {
+    (entry, entry.split_once(' ').map(|(_, value)| value))
 }
 
 impl sim::Monitor<DistributedLock> for Monitor {
@@ -46,17 +64,20 @@ impl sim::Monitor<DistributedLock> for Monitor {
                 let sentence =
                     format!("{id} released {holder}'s lock at the request of another client, {by}");
                 report.violation(OnlyHolderReleases, sentence);
+                report.concerns(&(id, holder, by));
             }
-            Fact::Holds { left, .. } => self.on_lock_acquired(at, id, *left, report),
+            Fact::Holds { lock, left } => self.on_lock_acquired(at, id, *lock, *left, report),
             Fact::LockReleased | Fact::LeaseExpiryNoticed | Fact::GaveUp { .. } => {
                 _ = self.believed_lease_by_client.remove(&id)
             }
-            Fact::Shown { client, lock } => self.check_accepted_fencing_token(*client, *lock, report),
-            Fact::Took { client, lock, .. } => {
-                self.check_accepted_fencing_token(*client, *lock, report);
-                report.violation_if(self.read_only_client == Some(*client), TokenPermissionsEnforced, || {
-                    format!("{id} accepted a write from {client}, whose token is read-only")
-                });
+            Fact::Shown { client, lock } => self.check_accepted_fencing_token(*client, *lock, None, report),
+            Fact::Took { client, text, lock } => {
+                self.check_accepted_fencing_token(*client, *lock, Some(&**text), report);
+                if self.read_only_client == Some(*client) {
+                    let sentence = format!("{id} accepted a write from {client}, whose token is read-only");
+                    report.violation(TokenPermissionsEnforced, sentence);
+                    report.concerns(&(id, client, token_subject(*lock), write_subjects(text)));
+                }
             }
             _ => {}
         }
@@ -65,6 +86,9 @@ impl sim::Monitor<DistributedLock> for Monitor {
     fn on_start(&mut self, _: Time, _: ActorId, state: Option<&Actor>, _: &mut MonitorReport) {
         // Anything that the store lost in the crash was never revealed to a client.
         if let Some(Actor::Store(store)) = state {
+            if store.state().newest != self.highest_accepted_fencing_token {
+                self.highest_accepted_token_holder = None;
+            }
             self.highest_accepted_fencing_token = store.state().newest;
         }
     }
@@ -87,38 +111,62 @@ format!(
                 waited.rounded()
             )
         });
+        report.concerns(&(lock_node, client, token_subject(token)));
     }
 
     /// Checks mutual exclusion when `client` acquires the lock with `time_left` remaining on its lease. Clocks may drift by 1%, so
     /// another client's lease counts as a conflict only if it is certainly still valid.
-    fn on_lock_acquired(&mut self, at: Time, client: ActorId, time_left: Span, report: &mut MonitorReport) {
+    fn on_lock_acquired(
+        &mut self,
+        at: Time,
+        client: ActorId,
+        token: u64,
+        time_left: Span,
+        report: &mut MonitorReport,
+    ) {
         self.believed_lease_by_client.remove(&client);
-        for (other, &(since, time_left)) in &self.believed_lease_by_client {
+        for (other, &(since, time_left, other_token)) in &self.believed_lease_by_client {
             let is_certainly_valid = since + (time_left - Span(time_left.0 / 64)) > at;
             if is_certainly_valid {
                 let time_left = (since + time_left).since(at).rounded();
                 let sentence =
                     format!("{client} acquired the lock while {other}'s lease still had {time_left} left");
                 report.violation(MutualExclusion, sentence);
+                report.concerns(&(client, token_subject(token), other, token_subject(other_token)));
             } else {
                 report.goal_reached(SometimesOverlappingHolders);
             }
         }
-        self.believed_lease_by_client.insert(client, (at, time_left));
+        self.believed_lease_by_client.insert(client, (at, time_left, token));
     }
 
-    fn check_accepted_fencing_token(&mut self, client: ActorId, token: u64, report: &mut MonitorReport) {
+    /// `written_entry` is the entry that the request writes, or `None` for a read.
+    fn check_accepted_fencing_token(
+        &mut self,
+        client: ActorId,
+        token: u64,
+        written_entry: Option<&str>,
+        report: &mut MonitorReport,
+    ) {
         let is_forged = self.uses_signed_tokens && token > self.highest_issued_fencing_token;
-        report.violation_if(is_forged, TokenPermissionsEnforced, || {
-            format!("the store served {client} with fencing token {token}, which was never issued")
-        });
+        if is_forged {
+            let sentence =
+                format!("the store served {client} with fencing token {token}, which was never issued");
+            report.violation(TokenPermissionsEnforced, sentence);
+            report.concerns(&(client, token_subject(token), written_entry.map(write_subjects)));
+        }
         let seen = self.highest_accepted_fencing_token;
-        report.violation_if(token < seen, StaleHolderAlwaysFenced, || {
-            format!(
+        if token < seen {
+            let sentence = format!(
                 "the store served {client} with fencing token {token} after it had already seen token {seen}"
-            )
-        });
-        self.highest_accepted_fencing_token = self.highest_accepted_fencing_token.max(token);
+            );
+            report.violation(StaleHolderAlwaysFenced, sentence);
+            report.concerns(&(client, token_subject(token), written_entry.map(write_subjects)));
+            report.concerns(&(self.highest_accepted_token_holder, token_subject(seen)));
+        } else if token > seen {
+            self.highest_accepted_fencing_token = token;
+            self.highest_accepted_token_holder = Some(client);
+        }
     }
 }
 

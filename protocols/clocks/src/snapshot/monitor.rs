@@ -120,6 +120,7 @@ impl Monitor {
         report.goal_reached(SometimesSnapshotCompletion);
         let has_money_in_flight = tracked.money_recorded_in_flight.values().any(|coins| *coins > 0);
         report.goal_reached_if(has_money_in_flight, SometimesInFlightMoney);
+        let mut first_wrong_channel = None;
         for from in &self.branch_ids {
             for to in self.branch_ids.iter().filter(|to| *to != from) {
                 let sent = amount_for_channel(&tracked.money_sent_before_cut, *from, *to);
@@ -139,13 +140,18 @@ impl Monitor {
                         sent - got
                     );
                     report.violation(ConsistentCut, sentence);
+                } else {
+                    continue;
                 }
+                report.concerns(&(snapshot, from, to));
+                first_wrong_channel = first_wrong_channel.or(Some((*from, *to)));
             }
         }
         report.violation_if(total != self.expected_total_money, MoneyConserved, || {
             let (shown, actual) = (pluralize(total, "coin"), self.expected_total_money);
             format!("snapshot {snapshot} shows a total of {shown}, but the system holds {actual}")
         });
+        report.concerns(&(snapshot, first_wrong_channel));
         self.report_if_state_never_occurred(&tracked, report);
     }
 
