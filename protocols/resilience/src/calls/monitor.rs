@@ -83,6 +83,7 @@ impl sim::Monitor<OverloadLab> for Monitor {
             Fact::ServedLate { whom } => {
                 let sentence = format!("{id} served a request from {whom} after its deadline had passed");
                 report.violation(Invariant::NoExpiredRequestServed, sentence);
+                report.concerns(&(id, whom));
             }
             Fact::Breaker { target, open } => {
                 let is_recovering =
@@ -124,6 +125,7 @@ impl Monitor {
         report.violation_if(backlog > limit, Invariant::QueueBounded, || {
             format!("{backlog} requests are waiting at {id}, which is more than its queue limit")
         });
+        report.concerns(&id);
         // No device waits longer than its deadline, whether or not the node was told of that deadline.
         let current = node.request_processor().served_sender_with_queueing_delay();
         if let Some((sender, waited)) = current.filter(|(_, waited)| *waited > self.end_to_end_call_deadline)
@@ -134,6 +136,7 @@ impl Monitor {
                  device had given up"
             );
             report.violation(Invariant::NoExpiredRequestServed, sentence);
+            report.concerns(&(id, sender));
         }
     }
 
@@ -147,6 +150,7 @@ impl Monitor {
         report.violation_if(retries > allowed, Invariant::RetriesWithinBudget, || {
             format!("{who} made {retries} retries, more than its retry budget allows")
         });
+        report.concerns(&who);
     }
 
     fn on_breaker_change(&mut self, id: ActorId, target: ActorId, is_open: bool, report: &mut MonitorReport) {
@@ -158,6 +162,7 @@ impl Monitor {
                 let after = after.rounded();
                 format!("{id}'s circuit breaker for {target} closed after only {after}, but should have stayed open for {expected}")
             });
+            report.concerns(&(id, target));
         }
     }
 
@@ -210,9 +215,11 @@ fn check_concurrent_store_reads(actor_id: ActorId, state: Option<&Actor>, report
     if let Some(twice) = calls.open_call_keys().find(|key| !seen.insert(*key)) {
         let sentence = format!("{actor_id} has two store reads of {twice} in flight at once");
         report.violation(Invariant::SingleFlightPerKey, sentence);
+        report.concerns(&(actor_id, twice));
     }
     let reads = calls.open_call_count();
     report.violation_if(reads > node.bulkhead_limit(), Invariant::BulkheadRespected, || {
         format!("{actor_id} has {reads} store reads in flight, more than its bulkhead allows")
     });
+    report.concerns(&actor_id);
 }

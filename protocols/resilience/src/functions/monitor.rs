@@ -24,10 +24,12 @@ impl sim::Monitor<ServerlessLab> for Monitor {
                     "functions hold all {functions} database connections at {id}, leaving none for other clients"
                 );
                 report.violation(Invariant::ConnectionsNeverExhausted, sentence);
+                report.concerns(&id);
             }
             Fact::Refuses { whom } if whom.is_client() => {
                 let sentence = format!("the database, {id}, has no free connection for {whom}");
                 report.violation(Invariant::ConnectionsNeverExhausted, sentence);
+                report.concerns(&(id, whom));
             }
             Fact::Runs { orders, .. } => {
                 for order in orders.iter() {
@@ -39,6 +41,7 @@ impl sim::Monitor<ServerlessLab> for Monitor {
             Fact::SetAside { order, word } => self.on_dead_letter(id, *order, word, report),
             Fact::Scales { .. } if let Some(text) = scaling_violation_message(&self.settings, id, fact) => {
                 report.violation(Invariant::InstanceCountTracksLoad, text);
+                report.concerns(&id);
             }
             _ => {}
         }
@@ -48,15 +51,19 @@ impl sim::Monitor<ServerlessLab> for Monitor {
 impl Monitor {
     fn on_dead_letter(&mut self, node: ActorId, order: OrderId, payload: &str, report: &mut MonitorReport) {
         let was_attempted = self.attempted_orders.remove(&order);
+        let is_valid = is_payload_well_formed(payload);
+        // Malformed orders share one payload, which would lead the story to another order's request.
+        let subjects = (node, order, is_valid.then_some(payload));
         report.violation_if(!was_attempted, Invariant::TriedBeforeDeadLetter, || {
             let payload = super::fact::item_display_name(payload);
             format!("{node} dead-lettered order {order} ({payload}), which no function had ever attempted")
         });
-        let is_valid = is_payload_well_formed(payload);
+        report.concerns(&subjects);
         report.goal_reached_if(!is_valid, Invariant::SometimesDeadLetter);
         report.violation_if(is_valid, Invariant::NoValidOrderDeadLettered, || {
             format!("{node} dead-lettered order {order} ({payload}), although the order is valid")
         });
+        report.concerns(&subjects);
     }
 }
 

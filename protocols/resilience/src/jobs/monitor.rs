@@ -64,6 +64,11 @@ fn email_recipient_bit(call: Activity) -> u8 {
     if let Activity::Mail(whom) = call { 1 << whom.min(7) } else { 0 }
 }
 
+/// Says that the violation just reported is about `job`. Facts carry the workflow's ID, whereas the client's request has its name.
+fn concerns_job(job: JobId, report: &mut MonitorReport) {
+    report.concerns(&(job, job.to_string()));
+}
+
 impl sim::Monitor<JobsLab> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
@@ -98,6 +103,7 @@ impl sim::Monitor<JobsLab> for Monitor {
             Fact::Pays { job, times } if *times > 1 => {
                 let often = if *times == 2 { "twice".to_owned() } else { format!("{times} times") };
                 report.violation(Invariant::PaidAtMostOnce, format!("order “{job}” was paid for {often}"));
+                concerns_job(*job, report);
             }
             Fact::Pays { job, .. } => {
                 let effects = self.side_effects_of(*job);
@@ -116,6 +122,8 @@ impl sim::Monitor<JobsLab> for Monitor {
                 let sentence =
                     format!("on replay, workflow “{job}” called “{asks}” where its history has “{recorded}”");
                 report.violation(Invariant::ReplayMatchesHistory, sentence);
+                concerns_job(*job, report);
+                report.concerns(&id);
             }
             Fact::Dies { .. } => {
                 self.last_poison_job_at = at;
@@ -236,6 +244,8 @@ impl Monitor {
         if let Some(missing) = emails.find(|call| mailed & email_recipient_bit(*call) == 0) {
             let sentence = format!("workflow “{job}” {status}, and its activity “{missing}” never ran");
             report.violation(Invariant::EmailedAtLeastOnce, sentence);
+            // The activity is not named, because every workflow sends the same emails.
+            concerns_job(job, report);
         }
     }
 
@@ -253,6 +263,7 @@ impl Monitor {
                  although there was no fault"
             );
             report.violation(Invariant::NoDuplicateEmailIfNoFault, sentence);
+            concerns_job(job, report);
         }
     }
 
@@ -275,22 +286,23 @@ impl Monitor {
                 let sentence =
                     format!("{poison} has been delivered {times} times and is still not dead-lettered");
                 report.violation(Invariant::EveryWorkflowEnds, sentence);
-                report.concerns(job);
+                concerns_job(*job, report);
             }
             return;
         };
-        if let Some((poison, open)) = poison {
-            let (poison, times) = (poison.describe(), open.deliveries);
+        if let Some((&poison_job, open)) = poison {
+            let (poison, times) = (poison_job.describe(), open.deliveries);
             let sentence =
                 format!("workflow “{job}” is still waiting, while {poison} has been delivered {times} times");
             report.violation(Invariant::PoisonJobIsolated, sentence);
+            concerns_job(poison_job, report);
         } else {
             let sentence = format!(
                 "workflow “{job}” has neither completed nor been dead-lettered, long after all faults have healed"
             );
             report.violation(Invariant::EveryWorkflowEnds, sentence);
         }
-        report.concerns(&job);
+        concerns_job(job, report);
         if self.can_jobs_finish_in_time && self.side_effects_of(job).is_paid {
             self.report_missing_email(job, "got stuck after charging the customer", report);
         }

@@ -1,6 +1,6 @@
 //! Checks the invariants incrementally during a run.
 
-use super::{Actor, Fact, Invariant, OrderStep, ScalingLab, Settings};
+use super::{Actor, Fact, Invariant, OrderId, OrderStep, ScalingLab, Settings};
 use crate::outcome_window::SuccessRateWindow;
 use sim::kit::monitor::{ClusterHealth, push_bounded};
 use sim::prelude::*;
@@ -20,7 +20,7 @@ pub struct Monitor {
     /// Whether each recent order met the latency target. Orders that started during a fault, or within `max_client_recovery_time`
     /// of its healing, are not counted.
     latency_target_outcomes: SuccessRateWindow,
-    was_server_added: bool,
+    last_added_server: Option<ActorId>,
     /// Maps a number of applied log entries to the first server seen at that point and the checksum of its state. Other servers'
     /// checksums must match it.
     first_checksum_by_log_index: SortedMap<u64, (ActorId, u32)>,
@@ -65,7 +65,7 @@ impl sim::Monitor<ScalingLab> for Monitor {
             self.sample_duration_before_scale_out = None;
         }
         let MonitorEvent::Fact(fact) = happening else { return };
-        self.check_fact(at, actor, fact, report);
+        self.check_fact(at, actor, fact, state, report);
         // Servers announce a checksum only every few entries, which would miss a difference in the last entries of a run.
         if let (Fact::Busy { .. }, Some(Actor::Server(server))) = (fact, state) {
             let checksum = server.shop_state().checksum();
@@ -79,13 +79,21 @@ impl sim::Monitor<ScalingLab> for Monitor {
 }
 
 impl Monitor {
-    fn check_fact(&mut self, at: Time, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
+    fn check_fact(
+        &mut self,
+        at: Time,
+        actor: ActorId,
+        fact: &Fact,
+        state: Option<&Actor>,
+        report: &mut MonitorReport,
+    ) {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Overcharges { client, coins, owed } => {
                 let sentence =
                     format!("{actor} charged {client} {coins} coins for an order that costs {owed}");
                 report.violation(Invariant::ChargedExactlyOnce, sentence);
+                report.concerns(&(actor, client, overcharged_order(state, *client, *coins)));
             }
             Fact::Sums { upto, sum } => self.check_replica_checksums_agree(actor, *upto, *sum, report),
             Fact::Did { client, number, step, pieces, .. } => {
@@ -110,15 +118,16 @@ impl Monitor {
             }
             Fact::GaveUp { took, buys: true, partner: false, .. } => {
                 let is_counted = self.try_record_latency_sample(at, *took, false, report);
-                if is_counted && self.was_server_added {
+                if is_counted && self.last_added_server.is_some() {
                     let sentence = format!(
                         "once a server had been added, {actor}'s order timed out after {took}, although there were no faults"
                     );
                     report.violation(Invariant::ScaleOutDropsNoOrders, sentence);
+                    report.concerns(&(actor, self.last_added_server));
                 }
             }
-            Fact::Joins { .. } => {
-                self.was_server_added = true;
+            Fact::Joins { who } => {
+                self.last_added_server = Some(*who);
                 let times = &self.order_completion_times;
                 let window = times.front().zip(times.get(ORDERS_PER_THROUGHPUT_SAMPLE - 1));
                 self.sample_duration_before_scale_out = window.map(|(first, last)| last.since(*first));
@@ -142,6 +151,8 @@ impl Monitor {
             let entries = pluralize(entries, "log entry");
             format!("{server} and {other} are in different states after applying the same {entries}")
         });
+        // The index is not named, because the states may have diverged at any earlier entry.
+        report.concerns(&(server, other));
     }
 
     /// Checks monotonic reads. `client` has just learned that the latest order of `customer` is its `nth`, which is a violation
@@ -157,6 +168,8 @@ impl Monitor {
         report.violation_if(nth < *known, Invariant::MonotonicReads, || {
             format!("{client} was told that {customer}'s latest order is order {nth}, although it already knew of order {known}")
         });
+        let saw = |nth| Fact::Saw { whom: customer, nth };
+        report.concerns(&(client, saw(nth), saw(*known)));
         *known = nth.max(*known);
     }
 
@@ -174,6 +187,7 @@ impl Monitor {
                 let (step, applied) = (step.action_name(false), pluralize(applied.into(), "item"));
                 format!("{client}'s order {number} has finished, but its “{step}” step was applied to {applied} instead of {due}")
             });
+            report.concerns(&OrderId { client, number });
         }
     }
 
@@ -210,6 +224,19 @@ impl Monitor {
             report.goal_reached(Invariant::SometimesScaleOutSlowdown);
         }
     }
+}
+
+/// The order for which the node with this `state` has just charged `client` these `coins`. Its text, which identifies the
+/// client's request, is known only if the node also records orders.
+fn overcharged_order(
+    state: Option<&Actor>,
+    client: ActorId,
+    coins: u64,
+) -> Option<(OrderId, Option<String>)> {
+    let shop = state?.shop_state()?;
+    // A server that is catching up may have applied a later order in the same batch.
+    let number = shop.progress_of(client, OrderStep::ChargeClient).filter(|it| it.coins == coins)?.number;
+    Some((OrderId { client, number }, shop.latest_order(client).map(ToString::to_string)))
 }
 
 #[cfg(test)]

@@ -18,6 +18,12 @@ struct StepAttempt {
     step: u64,
 }
 
+/// A training step as the subject of a violation. The field must have the same name as in the facts.
+#[derive(Serialize)]
+struct Step {
+    step: u64,
+}
+
 /// A set of training samples from one batch. Bit i stands for the batch's sample i.
 type SampleBitSet = u64;
 
@@ -37,6 +43,8 @@ pub struct Monitor {
     used_samples_by_attempt: SortedMap<StepAttempt, SortedMap<ActorId, SampleBitSet>>,
     /// The highest step that any client has been told is saved.
     max_acknowledged_step: u64,
+    /// The first client that was told that `max_acknowledged_step` is saved.
+    acknowledged_client: Option<ActorId>,
     /// The highest training step that any worker has finished since the set of workers last changed. If the next set
     /// starts below it, steps are redone.
     max_finished_step: u64,
@@ -52,6 +60,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
             newest_checkpoint_step: 0,
             used_samples_by_attempt: SortedMap::new(),
             max_acknowledged_step: 0,
+            acknowledged_client: None,
             max_finished_step: 0,
         }
     }
@@ -74,7 +83,9 @@ impl sim::Monitor<DistributedTraining> for Monitor {
             }
             Fact::Saves { model } => self.check_checkpoint_weights(model, report),
             Fact::Answered { step, answer, .. } => {
-                self.max_acknowledged_step = self.max_acknowledged_step.max(*step);
+                if *step > self.max_acknowledged_step {
+                    (self.max_acknowledged_step, self.acknowledged_client) = (*step, Some(id));
+                }
                 // The reply may have been in flight while the server restarted.
                 self.check_acknowledged_steps_saved(report);
                 let is_rejection = **answer == ServerResponse::TooManyPendingSteps.hashed_trace_text();
@@ -104,6 +115,7 @@ impl Monitor {
             let sentence =
                 format!("{worker} and {other} processed the same samples in step {}", attempt.step + 1);
             report.violation(Invariant::SampleProcessedOncePerStep, sentence);
+            report.concerns(&(worker, other, Step { step: attempt.step }));
         }
         keep_highest_keys(&mut self.used_samples_by_attempt, MAX_TRACKED_STEPS);
     }
@@ -116,6 +128,8 @@ impl Monitor {
                 "a client was told that step {told} was saved, but the server's checkpoint has only {saved}"
             )
         });
+        let steps = [told, saved].map(|step| Step { step });
+        report.concerns(&(self.acknowledged_client, Settings::SERVER_NODE, steps));
     }
 
     fn check_checkpoint_weights(&mut self, model: &Model, report: &mut MonitorReport) {
@@ -123,6 +137,7 @@ impl Monitor {
         let mut compare = |reference: &mut ReferenceTrainer, name, invariant: Invariant| {
             let expected = reference.weights_after(model.step, &self.settings);
             let describe = || describe_weight_mismatch(model, &expected, name);
+            // The step is not named, because the weights may have diverged in any earlier step.
             report.violation_if(*model.weights() != expected, invariant, describe);
         };
         compare(&mut self.single_machine_reference, "a single machine", Invariant::WeightsMatchSingleMachine);
