@@ -44,6 +44,7 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
                         "index server {id} began a planned restart while index server {other} was still restarting"
                     );
                     report.violation(OneRestartAtATime, sentence);
+                    report.concerns(&(id, other));
                 }
                 self.servers_in_planned_restart.push(id);
             }
@@ -88,6 +89,7 @@ impl Monitor {
                     "storage server {id} served client {client} although its lease had expired {over} earlier"
                 );
                 report.violation(ServesOnlyWithValidLease, sentence);
+                report.concerns(&(id, client));
             }
             _ => {}
         }

@@ -71,7 +71,7 @@ impl sim::Monitor<ShardingLab> for Monitor {
         match state {
             Some(Actor::Keeper(keeper)) => self.on_metadata_fact(at, fact, keeper.shard_map(), report),
             Some(Actor::Server(server)) => {
-                self.on_server_fact(actor, fact, report);
+                self.on_server_fact(actor, server, fact, report);
                 if matches!(fact, Took { .. } | HandsOver { .. } | Dropped { .. } | Cut { .. }) {
                     self.update_ownership(actor, server, report);
                 }
@@ -112,6 +112,15 @@ fn planned_owners(map: &ShardMap) -> SortedMap<ShardId, ActorId> {
     map.shards.iter().map(|shard| (shard.id, shard.wanted)).collect()
 }
 
+/// The shards at `server` whose range contains `position`, including any that it has handed off or deleted.
+fn stored_shards_at(server: &Server, position: u16) -> Vec<ShardId> {
+    let stored = server.state_including_unsynced().shards.iter();
+    stored
+        .filter(|(_, it)| (it.low_position..it.high_position).contains(&position))
+        .map(|(id, _)| *id)
+        .collect()
+}
+
 impl Monitor {
     /// Names a key-space position for a violation message: "key k3" with range placement, and "shard s3" with hash placement.
     fn describe_key_position(&self, position: u16) -> String {
@@ -127,26 +136,30 @@ impl Monitor {
                 let theirs = theirs.iter().find(|theirs| mine.0 < theirs.1 && theirs.0 < mine.1)?;
                 Some(mine.0.max(theirs.0))
             });
-            if let Some(position) = both.map(|position| self.describe_key_position(position)) {
-                let sentence = format!("servers {actor} and {other} both own {position}");
+            if let Some(position) = both {
+                let described = self.describe_key_position(position);
+                let sentence = format!("servers {actor} and {other} both own {described}");
                 report.violation(SingleOwnerPerKey, sentence);
+                report.concerns(&(actor, other, stored_shards_at(server, position)));
             }
         }
         Arc::make_mut(&mut self.owned_ranges_by_server).insert(actor, owned);
     }
 
-    fn on_server_fact(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
+    fn on_server_fact(&mut self, actor: ActorId, server: &Server, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Serving { client, text, position, again } => {
                 report.goal_reached_if(*again, SometimesWriteDeduplication);
                 let mut owned = self.owned_ranges_by_server.get(&actor).into_iter().flatten();
                 let owns = owned.any(|(low, high)| (low..high).contains(&position));
-                report.violation_if(!owns, ServesOnlyOwnedShards, || {
-                    format!(
+                if !owns {
+                    let sentence = format!(
                         "server {actor} served the request “{text}” from client {client}, although it \
                          does not own that key"
-                    )
-                });
+                    );
+                    report.violation(ServesOnlyOwnedShards, sentence);
+                    report.concerns(&(actor, client, text, stored_shards_at(server, *position)));
+                }
             }
             Fact::NotHere { asked, mine, .. } if asked < mine => {
                 report.goal_reached(SometimesStaleMapRejection)
@@ -164,6 +177,7 @@ impl Monitor {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} joined, rebalancing needlessly moved {shards} between existing servers")
                 });
+                report.concerns(node);
             }
             Fact::Left { node, .. } => {
                 report.goal_reached(SometimesServerLeave);
@@ -172,6 +186,7 @@ impl Monitor {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} left, rebalancing needlessly moved {shards} between the remaining servers")
                 });
+                report.concerns(node);
             }
             Fact::Hot { shard, share, room: true } => {
                 let epoch = map.shard(shard.id).map_or(0, |shard| shard.epoch);
@@ -179,10 +194,13 @@ impl Monitor {
             }
             Fact::Epoch { .. } => {
                 if let Some(position) = map.first_gap_or_overlap(self.key_position_count) {
-                    let (epoch, position) = (map.epoch, self.describe_key_position(position));
+                    let (epoch, described) = (map.epoch, self.describe_key_position(position));
                     let sentence =
-                        format!("the shard map for epoch {epoch} does not cover {position} exactly once");
+                        format!("the shard map for epoch {epoch} does not cover {described} exactly once");
                     report.violation(MapCoversAllKeys, sentence);
+                    // The range includes its end, to find the shard that stops where a gap begins.
+                    let adjacent = map.shards.iter().filter(|it| (it.low..=it.high).contains(&position));
+                    report.concerns(&Vec::from_iter(adjacent.map(|it| it.id)));
                 }
                 self.planned_owners = Arc::new(planned_owners(map));
             }
@@ -222,6 +240,7 @@ impl Monitor {
                  without being split"
             )
         });
+        report.concerns(hot_shard);
     }
 }
 

@@ -119,6 +119,7 @@ impl Monitor {
                 ),
             };
             report.violation(Invariant::Atomicity, sentence);
+            report.concerns(&(start, first, second, one, other));
         }
         fate.push((account, is_committed, transaction.into()));
     }
@@ -132,6 +133,17 @@ impl Monitor {
         done.map_or(tracked.committed_balance, |(_, holds)| holds)
     }
 
+    /// The start timestamp and name of the latest transaction whose write a new reader of `account` would see.
+    fn latest_visible_writer(&self, account: Account) -> Option<(Timestamp, &str)> {
+        let holder = self.accounts.get(&account).and_then(|it| it.prewrite).map(|(start, _)| start);
+        self.outcomes_by_start_ts.iter().rev().find_map(|(start, outcomes)| {
+            let holds_lock = holder == Some(*start);
+            let (_, _, name) =
+                outcomes.iter().find(|(on, committed, _)| *committed && (*on == account || holds_lock))?;
+            Some((*start, &**name))
+        })
+    }
+
     /// Reports a violation if a commit leaves a household (a pair of accounts) with a negative combined balance. The transaction
     /// that began at `start` has just committed on `account`. The households of the accounts that it still has locked are checked
     /// too.
@@ -140,9 +152,13 @@ impl Monitor {
         for pair in locked.map(|(account, _)| account.household()).chain([account.household()]) {
             let [one, other] = Account::of_household(pair);
             let sum = self.balance_visible_to_readers(one) + self.balance_visible_to_readers(other);
-            report.violation_if(sum < Coins(0), Invariant::NoHouseholdOverdrawn, || {
-                format!("accounts “{one}” and “{other}” have a combined balance of {sum}")
-            });
+            if sum < Coins(0) {
+                let sentence = format!("accounts “{one}” and “{other}” have a combined balance of {sum}");
+                report.violation(Invariant::NoHouseholdOverdrawn, sentence);
+                // In write skew, each of the two transactions wrote one of the accounts.
+                let writers = [one, other].map(|it| self.latest_visible_writer(it));
+                report.concerns(&(start, writers, one, other));
+            }
         }
     }
 }

@@ -38,9 +38,11 @@ impl TrackedOrder {
         report.violation_if(apply_count > 1, StepAppliedAtMostOnce, || {
             format!("{} was applied {}", key.describe(), format_repeat_count(apply_count))
         });
+        report.concerns(&key.order);
         report.violation_if(!self.steps_agree_with_outcome(), Atomicity, || {
             format!("{} was applied after the order had finished", key.describe())
         });
+        report.concerns(&key.order);
     }
 
     fn was_step_applied(&self, step: SagaStep, is_compensation: bool) -> bool {
@@ -78,6 +80,7 @@ impl TrackedOrder {
         report.violation_if(!self.steps_agree_with_outcome(), Atomicity, || {
             describe_order_atomicity_violation(order, self)
         });
+        report.concerns(&order);
     }
 }
 
@@ -146,7 +149,7 @@ impl sim::Monitor<Saga> for Monitor {
             MonitorEvent::Fact(fact) => {
                 self.track_order_event(at, fact, report);
                 if let Some(Actor::Shard(shard)) = state {
-                    self.check_shard_balances(actor, shard, report);
+                    self.check_shard_balances(actor, shard, order_changed_by(fact), report);
                 }
                 self.check_conservation(at, fact, report);
             }
@@ -222,7 +225,7 @@ impl Monitor {
                     }
                     tracked.check_outcome(*order, report);
                 }
-                self.check_shard_balances(node, shard, report);
+                self.check_shard_balances(node, shard, None, report);
             }
             // An order whose begin record was lost counts as never accepted, unless one of its steps was
             // applied.
@@ -235,10 +238,17 @@ impl Monitor {
     }
 
     /// Reports a violation for each of the participant's accounts that is overdrawn. Also records its total money and free seats,
-    /// for the check that both are conserved.
-    fn check_shard_balances(&mut self, node: ActorId, shard: &Shard, report: &mut MonitorReport) {
+    /// for the check that both are conserved. `cause` is the order whose step has just been applied, if any.
+    fn check_shard_balances(
+        &mut self,
+        node: ActorId,
+        shard: &Shard,
+        cause: Option<OrderId>,
+        report: &mut MonitorReport,
+    ) {
         for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
             report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));
+            report.concerns(&(cause, node, account));
         }
         let coins = shard.balances().map(|(_, coins)| coins).sum();
         let free_seats = shard.free_seats().map(|(_, seats)| seats).sum();
@@ -258,6 +268,7 @@ impl Monitor {
         report.violation_if(in_accounts + on_its_way != total, MoneyAndSeatsConserved, || {
             format!("{}{}", describe_wrong_total(in_accounts, on_its_way, total), occasion())
         });
+        report.concerns(&order_changed_by(fact));
         let free: u64 = self.shard_totals.values().map(|held| held.free_seats).sum();
         let taken = self.seats_sold_by_evicted_orders
             + self.orders.values().filter(|it| it.occupies_seat()).count() as u64;
@@ -268,6 +279,7 @@ impl Monitor {
                 occasion()
             )
         });
+        report.concerns(&order_changed_by(fact));
         self.check_deadlines(at, report);
     }
 
@@ -286,6 +298,15 @@ impl Monitor {
             });
             report.concerns(order);
         }
+    }
+}
+
+/// The order that `fact` applies a step to or ends, if any.
+fn order_changed_by(fact: &Fact) -> Option<OrderId> {
+    match fact {
+        Fact::Did { key, .. } => Some(key.order),
+        Fact::Ended { order, .. } => Some(*order),
+        _ => None,
     }
 }
 

@@ -17,6 +17,8 @@ struct AccountHistory {
     write_timestamps: SmallVec<[Time; 8]>,
     /// The highest timestamp at which a read was served.
     highest_read_timestamp: Time,
+    /// The client that read at `highest_read_timestamp`.
+    highest_reader: Option<ActorId>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -39,9 +41,11 @@ impl sim::Monitor<Spanner> for Monitor {
                 self.check_groups_agree_on_outcome(txn, Some(*at), report);
             }
             Fact::Drops { txn } => self.check_groups_agree_on_outcome(txn, None, report),
-            Fact::Shows { account, at, .. } => {
+            Fact::Shows { account, client, at } => {
                 let history = self.account_mut(*account);
-                history.highest_read_timestamp = history.highest_read_timestamp.max(*at);
+                if *at >= history.highest_read_timestamp {
+                    (history.highest_read_timestamp, history.highest_reader) = (*at, Some(*client));
+                }
             }
 
             _ => {}
@@ -62,22 +66,31 @@ impl Monitor {
         if history.write_timestamps.contains(&at) && known {
             return;
         }
-        if let Some(last) = history.write_timestamps.last().filter(|last| **last >= at) {
+        let last = history.write_timestamps.last().copied();
+        let (shown, reader) = (history.highest_read_timestamp, history.highest_reader);
+        history.write_timestamps.push(at);
+        if let Some(last) = last.filter(|last| *last >= at) {
             let sentence = format!(
                 "transaction “{txn}” wrote to account “{account}” at timestamp {at}, although an earlier \
                  write already had timestamp {last}"
             );
             report.violation(Invariant::WriteTimestampsIncrease, sentence);
+            let mut outcomes = self.commit_timestamp_by_attempt.iter();
+            let earlier = outcomes.find(|&(other, outcome)| other != txn && *outcome == Some(last));
+            report.concerns(&(
+                account,
+                name_and_client(txn),
+                earlier.map(|(other, _)| name_and_client(other)),
+            ));
         }
-        if at <= history.highest_read_timestamp {
-            let shown = history.highest_read_timestamp;
+        if at <= shown {
             let sentence = format!(
                 "a client read account “{account}” at timestamp {shown}, and transaction “{txn}” then \
                  wrote to it at timestamp {at}"
             );
             report.violation(Invariant::SnapshotReadsAreRepeatable, sentence);
+            report.concerns(&(account, name_and_client(txn), reader));
         }
-        history.write_timestamps.push(at);
     }
 
     fn check_groups_agree_on_outcome(
@@ -95,8 +108,14 @@ impl Monitor {
             let (first, second) = (describe(before), describe(commit_timestamp));
             let sentence = format!("transaction “{txn}” was {first} in one group but {second} in another");
             report.violation(Invariant::Atomicity, sentence);
+            report.concerns(&name_and_client(txn));
         }
     }
+}
+
+/// Identifies `txn` in a violation. The attempt's number is left out, because other clients use the same numbers.
+fn name_and_client(txn: &TransactionAttempt) -> (&str, ActorId) {
+    (&*txn.what, txn.client)
 }
 
 #[cfg(test)]

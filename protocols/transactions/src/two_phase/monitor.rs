@@ -79,6 +79,9 @@ struct LatestClientTransaction {
     aborted_by: Option<(ActorId, &'static str)>,
 }
 
+/// The amount that a transaction adds to each account that it writes.
+type BalanceDeltas = SmallVec<[(Account, Coins); 2]>;
+
 /// How often the monitor checks whether a participant has been in doubt for too long, while no fault is active.
 const IN_DOUBT_CHECK_INTERVAL: Span = Span::millis(250);
 
@@ -99,8 +102,8 @@ pub struct Monitor {
     /// The balance that each account should have, by account index. It counts every transaction that was committed or
     /// acknowledged to its client, whether or not the participants have applied it yet.
     expected_balances: Vec<Coins>,
-    /// The balance changes of each committed transaction, in commit order.
-    committed_balance_deltas: ChunkedVec<SmallVec<[(Account, Coins); 2]>>,
+    /// Each committed transaction with its balance changes, in commit order.
+    committed_balance_deltas: ChunkedVec<(TransactionId, BalanceDeltas)>,
     /// The total balance of each participant's accounts.
     total_balance_by_shard: SortedMap<ActorId, Coins>,
     /// How many records each node has written.
@@ -137,7 +140,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
             MonitorEvent::Fact(fact) => {
                 self.check_fact_invariants(at, actor, fact, report);
                 if let Some(Actor::Shard(shard)) = state {
-                    self.check_balances_and_locks(actor, shard, report);
+                    self.check_balances_and_locks(actor, shard, transaction_resolved_by(fact), report);
                 }
                 self.check_conservation(at, actor, fact, report);
             }
@@ -182,6 +185,7 @@ impl Monitor {
                 "transaction {id} was acknowledged to client {client}, but participant {shard} had {how} it"
             );
             report.violation(AcknowledgedCommitIsDurable, sentence);
+            report.concerns(&(id, client, shard));
         }
         self.apply_to_expected_balances(id);
         if let Some(tracked) = self.tracked_transaction_mut(id) {
@@ -250,13 +254,13 @@ impl Monitor {
         let Some(tracked) = tracked.filter(|it| !it.is_counted_in_expected_balances) else { return };
         tracked.is_counted_in_expected_balances = true;
         let changes = tracked.participants.values().flat_map(|part| part.changes.iter());
-        let deltas: SmallVec<[_; 2]> = changes.map(|change| (change.account, change.delta())).collect();
+        let deltas: BalanceDeltas = changes.map(|change| (change.account, change.delta())).collect();
         for (account, by) in &deltas {
             if let Some(balance) = self.expected_balances.get_mut(usize::from(account.0)) {
                 *balance += *by;
             }
         }
-        self.committed_balance_deltas.push(deltas);
+        self.committed_balance_deltas.push((id, deltas));
     }
 
     fn on_committed(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
@@ -271,6 +275,7 @@ impl Monitor {
         let sentence =
             format!("participant {node} committed transaction {id}, but participant {other} {how} it");
         report.violation(Atomicity, sentence);
+        report.concerns(&(id, node, other));
     }
 
     fn on_aborted(&mut self, node: ActorId, id: TransactionId, report: &mut MonitorReport) {
@@ -287,6 +292,7 @@ impl Monitor {
                  coordinator had not decided to abort"
             )
         });
+        report.concerns(&(id, node));
         self.remove_if_finished(id);
     }
 
@@ -300,11 +306,13 @@ impl Monitor {
             let sentence =
                 format!("participant {node} {how} transaction {id}, but participant {other} committed it");
             report.violation(Atomicity, sentence);
+            report.concerns(&(id, node, other));
         }
         let client = tracked.client;
         report.violation_if(tracked.is_acknowledged, AcknowledgedCommitIsDurable, || {
             format!("transaction {id} was acknowledged to client {client}, but participant {node} {how} it")
         });
+        report.concerns(&(id, client, node));
         let latest = self.latest_transaction_by_session.get_mut(&(client, id.coordinator));
         if let Some(newest) = latest.filter(|newest| newest.id == id) {
             newest.aborted_by.get_or_insert((node, how));
@@ -358,7 +366,7 @@ impl Monitor {
         let mut at = self.committed_balance_deltas.len();
         while !same(&then) && at > 0 {
             at -= 1;
-            for (account, by) in self.committed_balance_deltas.get(at).into_iter().flatten() {
+            for (account, by) in self.balance_deltas_at(at) {
                 if let Some(balance) = then.get_mut(usize::from(account.0)) {
                     *balance = *balance - *by;
                 }
@@ -374,6 +382,33 @@ impl Monitor {
             StrictSerializability,
             format!("audit {id} read a total of {found} ({listed}), but {flaw}"),
         );
+        report.concerns(&(id, tracked.client, self.oldest_missed_transfer(balances)));
+    }
+
+    /// The balance changes of the transaction at `index` in the commit order.
+    fn balance_deltas_at(&self, index: u64) -> &[(Account, Coins)] {
+        match self.committed_balance_deltas.get(index) {
+            Some((_, deltas)) => deltas.as_slice(),
+            None => &[],
+        }
+    }
+
+    /// The oldest committed transfer that is missing from at least one of the `balances` that an audit read.
+    fn oldest_missed_transfer(&self, balances: &[(Account, Coins)]) -> Option<TransactionId> {
+        // Undoes an account's transfers, newest first, until it has the balance that was read.
+        let oldest_missed_on = |&(account, read): &(Account, Coins)| {
+            let mut balance = *self.expected_balances.get(usize::from(account.0))?;
+            let mut index = self.committed_balance_deltas.len();
+            while balance != read {
+                index = index.checked_sub(1)?;
+                for (_, by) in self.balance_deltas_at(index).iter().filter(|(of, _)| *of == account) {
+                    balance = balance - *by;
+                }
+            }
+            Some(index)
+        };
+        let index = balances.iter().filter_map(oldest_missed_on).min()?;
+        self.committed_balance_deltas.get(index).map(|(id, _)| *id)
     }
 
     // --- crashes ---
@@ -432,7 +467,7 @@ impl Monitor {
                     "participant {node} voted yes on transaction {id} and then lost that vote in a crash"
                 );
                 report.violation(YesVoteIsBinding, sentence);
-                report.concerns(id);
+                report.concerns(&(id, node));
                 lost.push(*id);
                 VoteLost
             } else {
@@ -440,20 +475,28 @@ impl Monitor {
             };
         }
         lost.into_iter().for_each(|id| self.check_aborted_or_lost_vote(node, id, report));
-        self.check_balances_and_locks(node, shard, report);
+        self.check_balances_and_locks(node, shard, None, report);
     }
 
     // --- conservation, locks and termination ---
 
     /// Checks that none of a participant's accounts is overdrawn, and that each of its locks belongs to a transaction that it
-    /// knows. Also records the sum of its balances.
-    fn check_balances_and_locks(&mut self, node: ActorId, shard: &Shard, report: &mut MonitorReport) {
+    /// knows. Also records the sum of its balances. `cause` is the transaction that has just been resolved, if any.
+    fn check_balances_and_locks(
+        &mut self,
+        node: ActorId,
+        shard: &Shard,
+        cause: Option<TransactionId>,
+        report: &mut MonitorReport,
+    ) {
         for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
             report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));
+            report.concerns(&(cause, node, account));
         }
         self.total_balance_by_shard.insert(node, shard.balances().map(|(_, coins)| coins).sum());
         if let Some((account, id)) = shard.find_orphaned_lock() {
             report.violation(NoOrphanedLocks, describe_orphaned_lock(node, account, id));
+            report.concerns(&(id, node, account));
         }
     }
 
@@ -495,6 +538,15 @@ impl Monitor {
             }
         };
         report.violation_if(in_accounts + on_its_way != total, MoneyConserved, describe);
+        report.concerns(&transaction_resolved_by(fact).map(|id| (id, node)));
+    }
+}
+
+/// The transaction that `fact` commits or aborts, if any.
+fn transaction_resolved_by(fact: &Fact) -> Option<TransactionId> {
+    match fact {
+        Fact::Logged { id } | Fact::Committed { id, .. } | Fact::Aborted { id, .. } => Some(*id),
+        _ => None,
     }
 }
 
