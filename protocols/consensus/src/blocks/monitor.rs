@@ -3,13 +3,29 @@
 use super::Invariant::*;
 use super::confirmation::OrphanedPaymentTracker;
 use super::miner::MAX_PAYMENTS_PER_BLOCK;
-use super::{Actor, Coin, Fact, LedgerProtocol, Miner, Payment, Settings};
+use super::{Actor, Coin, Fact, LOG_OPERATOR, LedgerProtocol, Miner, Payment, Settings};
 use sim::kit::monitor::DeadlineQueue;
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 
 /// The sum of the difficulties of a chain's blocks.
 type TotalWork = u64;
+
+/// A number that a violation concerns. Each field has the same name as in the facts and messages, so that the subjects are equal.
+#[derive(Serialize)]
+enum Position {
+    Block {
+        height: u64,
+    },
+    /// A chain's tip, identified by the total work up to it.
+    Tip {
+        total: TotalWork,
+    },
+    /// An entry of the signed log, counting from 1.
+    LogEntry {
+        size: u64,
+    },
+}
 
 /// The simulator's checker for this lab's invariants. It is not a node, unlike a monitor in Certificate Transparency.
 #[derive(Clone, Debug)]
@@ -20,8 +36,8 @@ pub struct Monitor {
     /// The deadlines by which all running nodes must catch up with the best chain. Each holds the total work that the best chain
     /// had when the deadline was set. No deadline applies while a fault is active.
     convergence_deadlines: DeadlineQueue<TotalWork>,
-    /// For each coin for which the shop has delivered goods, the height of the block that held the payment at delivery.
-    sale_height_by_coin: Arc<SortedMap<Coin, u64>>,
+    /// For each coin for which the shop has delivered goods, the payment and the height of the block that held it at delivery.
+    sales_by_coin: Arc<SortedMap<Coin, (Payment, u64)>>,
     /// The payments for which the shop has delivered goods, keyed by their index (from 0) in the shop's copy of the
     /// signed log.
     sales_by_log_index: Arc<SortedMap<u64, Payment>>,
@@ -42,7 +58,7 @@ impl sim::Monitor<LedgerProtocol> for Monitor {
             settings: Arc::new(settings.clone()),
             total_work_by_node: SortedMap::new(),
             convergence_deadlines: DeadlineQueue::default(),
-            sale_height_by_coin: Arc::default(),
+            sales_by_coin: Arc::default(),
             sales_by_log_index: Arc::default(),
             entries_by_node: SortedMap::new(),
             first_seen_entry_by_index: ChunkedVec::new(),
@@ -138,7 +154,7 @@ impl Monitor {
                     self.check_orphaned_payments_return(*height, miner, report);
                 }
             }
-            Fact::Drops { count, had, has, payments, .. } => {
+            Fact::Drops { count, height, had, has, payments } => {
                 report.goal_reached(SometimesAbandonedBlock);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
@@ -150,7 +166,8 @@ impl Monitor {
                         "{id} abandoned {blocks} for a branch with less total work ({has} instead of {had})"
                     )
                 });
-                report.concerns(&id);
+                let tips = (Position::Tip { total: *had }, Position::Tip { total: *has });
+                report.concerns(&(id, Position::Block { height: *height }, tips));
                 let mut missing =
                     payments.iter().filter(|it| chain.spend_height_and_payee(&it.coin).is_none());
                 if let Some(lost) = missing.find(|it| !miner.pool.contains_key(&it.coin)) {
@@ -158,20 +175,27 @@ impl Monitor {
                         "{id} abandoned the block in which {lost}, and did not return that payment to its mempool"
                     );
                     report.violation(PaymentsSurviveReorg, sentence);
+                    report.concerns(&(id, lost));
                 }
             }
             Fact::Returns { .. } => report.goal_reached(SometimesReturnToMempool),
             Fact::MiningChanceLostToPause => report.goal_reached(SometimesPauseFaultPreventsMining),
             Fact::Delivers { payment, at, .. } => {
-                Arc::make_mut(&mut self.sale_height_by_coin).insert(payment.coin, *at);
+                Arc::make_mut(&mut self.sales_by_coin).insert(payment.coin, (payment.clone(), *at));
                 let is_unpaid = chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
                 report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
                     let item = &payment.text;
                     format!("the shop, {id}, delivered {item}, but its chain does not contain the payment")
                 });
+                report.concerns(&(id, payment, Position::Block { height: *at }));
             }
             _ => {}
         }
+    }
+
+    /// The payment for which the shop delivered goods and the block that held it then, as a violation's subjects.
+    fn sale_paid_with(&self, coin: Coin) -> Option<(&Payment, Position)> {
+        self.sales_by_coin.get(&coin).map(|(payment, height)| (payment, Position::Block { height: *height }))
     }
 
     /// Reports a violation if the block at `height` in the shop's chain contains a double spend. That is a payment to anyone but
@@ -179,7 +203,7 @@ impl Monitor {
     fn check_no_double_spend(&self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         let Some(block) = miner.chain.main_chain_block_at(height) else { return };
         let shop = self.settings.shop_id();
-        let is_theft = |it: &&Payment| it.to != shop && self.sale_height_by_coin.contains_key(&it.coin);
+        let is_theft = |it: &&Payment| it.to != shop && self.sales_by_coin.contains_key(&it.coin);
         let Some(taken) = block.payments.iter().find(is_theft) else { return };
         let buyer = taken.coin.owner;
         let recipient =
@@ -189,6 +213,7 @@ impl Monitor {
              for them, sending it {recipient}"
         );
         report.violation(DeliveredGoodsArePaid, sentence);
+        report.concerns(&(self.sale_paid_with(taken.coin), taken, block.id, block.miner));
     }
 
     /// Reports a violation if the shop's block at `height` is not full but omits an overdue payment. A payment is overdue if a
@@ -204,6 +229,7 @@ impl Monitor {
              and is still missing at block {height}"
         );
         report.violation(DeliveredGoodsArePaid, sentence);
+        report.concerns(&(shop, coin, self.sale_paid_with(coin), Position::Block { height }));
     }
 
     /// Records and checks the entries that node `id` has newly accepted into its `log`. Each must equal the first entry that any
@@ -220,6 +246,16 @@ impl Monitor {
                         "an honest operator signed two conflicting logs: entry {number} is “{one}” in one and “{other}” in the other"
                     );
                     report.violation(OperatorNeverEquivocates, sentence);
+                    let other_reader =
+                        self.entries_by_node.iter().find(|(_, it)| it.get(index) == Some(first));
+                    let readers = (id, other_reader.map(|(reader, _)| *reader));
+                    report.concerns(&(
+                        LOG_OPERATOR,
+                        readers,
+                        Position::LogEntry { size: number },
+                        first,
+                        entry,
+                    ));
                 }
                 Some(_) => {}
             }
@@ -239,6 +275,7 @@ impl Monitor {
                 let sentence =
                     format!("an honest operator signed two logs that differ at or before entry {size}");
                 report.violation(OperatorNeverEquivocates, sentence);
+                report.concerns(&(LOG_OPERATOR, Position::LogEntry { size: *size }));
             }
             _ => {}
         }
@@ -258,6 +295,9 @@ impl Monitor {
                  {witnesses}, that coin went to {payee}"
             );
             report.violation(DeliveredGoodsArePaid, sentence);
+            let entry_at = |id: &ActorId| self.entries_by_node.get(id).and_then(|log| log.get(log_index));
+            let witness = self.settings.witness_ids().find(|id| entry_at(id) == Some(*other));
+            report.concerns(&(sold, other, witness, Position::LogEntry { size: log_index + 1 }));
         }
     }
 
@@ -276,6 +316,7 @@ impl Monitor {
                     "{id}'s chain still has a total work of {work}, long after a chain with {total} was mined"
                 );
                 report.violation(ChainsConverge, sentence);
+                report.concerns(&(id, Position::Tip { total: *work }, Position::Tip { total }));
             }
         }
     }

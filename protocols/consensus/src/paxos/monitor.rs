@@ -34,10 +34,10 @@ impl sim::Monitor<PaxosStore> for Monitor {
                 let known = self.highest_promise_by_node.entry(*by).or_default();
                 *known = (*known).max(*ballot);
             }
-            Fact::Promised { ballot, .. } => self.check_promise_kept(id, *ballot, "promised", report),
+            Fact::Promised { ballot, .. } => self.check_promise_kept(id, *ballot, "promised", fact, report),
             // A proposer accepts its own proposal.
             Fact::Accepts { payload, slot, ballot } | Fact::Proposes { payload, slot, ballot } => {
-                self.check_promise_kept(id, *ballot, "accepted a value in", report);
+                self.check_promise_kept(id, *ballot, "accepted a value in", fact, report);
                 self.vote_tally.record_vote(id, *slot, *ballot, payload);
                 self.check_majorities_agree(*slot, report);
             }
@@ -52,6 +52,7 @@ impl sim::Monitor<PaxosStore> for Monitor {
                         payload.quoted_label()
                     )
                 });
+                report.concerns(&(id, fact));
                 let is_new_leader = self.latest_elected_leader == Some((id, at));
                 report.goal_reached_if(!counted && is_new_leader, SometimesLeaderCatchUp);
             }
@@ -99,12 +100,23 @@ fn distinct_labels(first: &SlotValue, second: &SlotValue) -> (String, String) {
 
 impl Monitor {
     /// Reports a violation if `node` has just acted in `ballot` although a proposer has received its promise for a higher one.
-    /// `action` is the verb phrase for the report, such as “promised”.
-    fn check_promise_kept(&self, node: ActorId, ballot: Ballot, action: &str, report: &mut MonitorReport) {
+    /// `action` is the verb phrase for the report, such as “promised”, and `fact` is the event that reported the action.
+    fn check_promise_kept(
+        &self,
+        node: ActorId,
+        ballot: Ballot,
+        action: &str,
+        fact: &Fact,
+        report: &mut MonitorReport,
+    ) {
         let Some(&promised) = self.highest_promise_by_node.get(&node) else { return };
-        report.violation_if(promised > ballot, PromisesNeverDecrease, || {
-            format!("{node} {action} ballot {ballot}, although it had already promised ballot {promised}")
-        });
+        if promised > ballot {
+            let sentence = format!(
+                "{node} {action} ballot {ballot}, although it had already promised ballot {promised}"
+            );
+            report.violation(PromisesNeverDecrease, sentence);
+            report.concerns(&(node, fact, promised, promised.owner(self.node_count)));
+        }
     }
 
     /// Reports a violation if majorities of acceptors have accepted different values for `slot`, or if a majority has accepted a
@@ -120,13 +132,17 @@ impl Monitor {
                     join_as_prose_list(self.vote_tally.acceptors(slot, proposal, self.node_count));
                 format!(" when {acceptors} accepted it in ballot {}", proposal.0)
             });
-            let values = (first, other);
+            let first_proposal = accepted().find(|(_, value)| *value == first);
+            let named_acceptors = first_proposal
+                .filter(|_| learned.is_none())
+                .map(|proposal| self.vote_tally.acceptors(slot, proposal, self.node_count));
+            let subjects = (slot, first, other, first_proposal.map(|it| it.0), ballot, named_acceptors);
             let (first, other) = distinct_labels(first, other);
             let sentence = format!(
                 "{first} was chosen for slot {slot}{how}, but a majority accepted {other} in ballot {ballot}"
             );
             report.violation(OneValueChosenPerSlot, sentence);
-            report.concerns(&values);
+            report.concerns(&subjects);
         }
     }
 
@@ -146,7 +162,7 @@ impl Monitor {
             let (chosen, learned) = distinct_labels(known, payload);
             format!("{chosen} was chosen for slot {slot}, but {node} learned {learned}")
         });
-        report.concerns(known);
+        report.concerns(&(node, slot, known, payload));
     }
 }
 

@@ -53,6 +53,12 @@ struct FirstExecution {
     view: View,
 }
 
+/// A client's number for a request, as a violation's subject. The field has the same name as in the facts and messages.
+#[derive(Serialize)]
+struct RequestTimestamp {
+    timestamp: u64,
+}
+
 /// A prepared request's digest and label, and the first replica to prepare it.
 type PreparedRequestWithReplica = (Digest, Arc<str>, ActorId);
 /// A view and a sequence number within it. Replicas may prepare at most one request for each such pair.
@@ -62,6 +68,12 @@ type Slot = (View, SequenceNumber);
 /// to check that a read returns a value that was once stored under its key.
 fn hash_read_result(read: &str, value: &str) -> u64 {
     sim::digest::hash_of(&(read, value))
+}
+
+/// A request's short label as a violation's subject, or `None` for a read, because all reads have the same label. A [`Digest`]
+/// cannot identify the request instead, because an array of numbers yields no subject.
+fn distinctive_label(label: &str) -> Option<&str> {
+    (label != "read").then_some(label)
 }
 
 impl sim::Monitor<Pbft> for Monitor {
@@ -120,6 +132,8 @@ impl Monitor {
                          but {at}'s has digest {first}"
                     )
                 });
+                let source = if let Fact::Installed { from, .. } = fact { Some(from) } else { None };
+                report.concerns(&(number, actor, at, source));
                 keep_highest_keys(states, MAX_REMEMBERED_DIGESTS);
             }
             Fact::Answered { text, response, timestamp: Some(timestamp), .. } => {
@@ -133,6 +147,14 @@ impl Monitor {
                 let accepted = quote_client_result(&response.detail());
                 let sentence = format!("{actor} accepted {accepted} in response to “{text}”, but {problem}");
                 report.violation(AcceptedResultsWereExecuted, sentence);
+                let correct = self.result_by_request.get(&(actor, *timestamp));
+                report.concerns(&(
+                    actor,
+                    distinctive_label(text),
+                    RequestTimestamp { timestamp: *timestamp },
+                    response,
+                    correct,
+                ));
             }
             Fact::Answered { text, response: response @ Response::Value(Some(value)), .. }
                 if !self.valid_read_result_hashes.contains(&hash_read_result(text, value)) =>
@@ -143,6 +165,7 @@ impl Monitor {
                     response.detail()
                 );
                 report.violation(AcceptedResultsWereExecuted, sentence);
+                report.concerns(&(actor, distinctive_label(text), value));
             }
             Fact::Recovered { number, .. } => {
                 let reached = self.last_executed_by_replica.get(&actor);
@@ -177,11 +200,16 @@ impl Monitor {
             Fact::Stable { .. } => disk.proof.iter().collect(),
             _ => return,
         };
+        let request = match fact {
+            Fact::Prepared { text, .. } | Fact::Committed { text, .. } => distinctive_label(text),
+            _ => None,
+        };
         let mut heard = SortedSet::new();
         for vote @ Vote { by: signer, .. } in votes.iter().copied() {
             if !heard.insert(vote.by) {
                 let sentence = format!("{id} relied on a {vote}, but it had already counted {signer}'s vote");
-                return report.violation(OneVotePerReplica, sentence);
+                report.violation(OneVotePerReplica, sentence);
+                return report.concerns(&(id, signer, vote.number, request));
             }
             if !self.keyring.was_really_signed_by(vote.by, &vote.signed_statement(), &vote.signature) {
                 let sentence = match votes.iter().filter(|it| it.by == *signer).count() {
@@ -190,7 +218,8 @@ impl Monitor {
                         "{id} relied on a forged certificate, which counts one {vote} as {count} votes"
                     ),
                 };
-                return report.violation(VotesAreAuthentic, sentence);
+                report.violation(VotesAreAuthentic, sentence);
+                return report.concerns(&(id, signer, vote.number, request));
             }
         }
     }
@@ -217,7 +246,8 @@ impl Monitor {
                 new.replica, old.replica
             )
         });
-        report.concerns(&(number, first, old.replica));
+        let requests = (distinctive_label(&new.request_label), distinctive_label(&old.request_label));
+        report.concerns(&(number, new.replica, old.replica, requests));
     }
 
     fn record_execution_result(&mut self, result: &ExecutionResult) {
@@ -247,6 +277,7 @@ impl Monitor {
                  {other}{old} at the same number"
             )
         });
+        report.concerns(&(view, number, actor, at, distinctive_label(text), distinctive_label(before)));
         keep_highest_keys(prepared, MAX_REMEMBERED_DIGESTS);
     }
 
@@ -272,6 +303,7 @@ impl Monitor {
                 && committed < view
                 && now.is_none_or(|(_, now, _)| *now != digest)
             {
+                let replacement = now.and_then(|(_, _, text)| distinctive_label(text));
                 let now = now.map(|(_, now, text)| describe_request(text, *now));
                 let now = join_or_fallback(now, "", "no request");
                 let sentence = format!(
@@ -280,7 +312,8 @@ impl Monitor {
                     describe_request(&request_label, digest)
                 );
                 report.violation(NewViewKeepsExecutedRequests, sentence);
-                return report.concerns(&(number, digest));
+                let executed = distinctive_label(&request_label);
+                return report.concerns(&(view, number, replica, actor, executed, replacement));
             }
         }
     }

@@ -39,9 +39,18 @@ impl ObservedLogEntry {
         held && self.is_acknowledged_to_client && self.holding_nodes_bitmask == 0
     }
 
+    /// One of the nodes that hold this entry and satisfy `condition`.
+    fn find_holder(&self, condition: impl Fn(ActorId) -> bool) -> Option<ActorId> {
+        (1..u32::BITS as u16).map(ActorId::node).find(|node| self.is_held_by(*node) && condition(*node))
+    }
+
+    fn id(&self, index: LogIndex) -> EntryId {
+        EntryId { term: self.entry.term, index }
+    }
+
     /// Names this entry, given its log index: "entry 2 of term 1".
     fn describe(&self, index: LogIndex) -> String {
-        describe_entry(EntryId { term: self.entry.term, index })
+        describe_entry(self.id(index))
     }
 }
 
@@ -224,6 +233,7 @@ impl Monitor {
         report.violation_if(first != node, ElectionSafety, || {
             format!("{first} and {node} were both elected leader in term {term}")
         });
+        report.concerns(&(first, node, term));
         self.check_leader_completeness(node, term, report);
     }
 
@@ -240,7 +250,7 @@ impl Monitor {
                 "{node} is the leader of term {term} but lacks {id}, which was committed in an earlier term"
             );
             report.violation(LeaderCompleteness, sentence);
-            report.concerns(&(index, &version.entry));
+            report.concerns(&(node, term, version.id(index), &version.entry));
         }
     }
 
@@ -251,6 +261,7 @@ impl Monitor {
             report.violation_if(*other != candidate, OneVotePerTerm, || {
                 format!("{voter} voted for both {other} and {candidate} in term {term}")
             });
+            report.concerns(&(voter, other, candidate, term));
         } else {
             votes.insert((term, voter), candidate);
             votes.retain(|(old, _), _| old.0 + MAX_TRACKED_TERMS > term.0);
@@ -281,7 +292,8 @@ impl Monitor {
                 format!("{id} is “{here}” in {node}'s log, but “{there}” in another log")
             };
             report.violation(LogMatching, sentence);
-            report.concerns(&(index, entry, &other.entry));
+            let other_node = other.find_holder(|it| it != node);
+            report.concerns(&(node, other_node, other.id(index), entry, &other.entry));
         }
         match versions.iter_mut().find(|version| version.entry == *entry) {
             Some(version) => version.holding_nodes_bitmask |= node_bit(node),
@@ -313,7 +325,7 @@ impl Monitor {
                     let sentence =
                         format!("{id} ({text}) was acknowledged, but {node} has lost the last copy of it");
                     report.violation(AcknowledgedWriteSurvives, sentence);
-                    report.concerns(&(index, &version.entry));
+                    report.concerns(&(node, version.id(index), &version.entry));
                 }
             }
             self.entries_by_index.set(index.0 - 1, versions);
@@ -321,9 +333,12 @@ impl Monitor {
     }
 
     fn on_truncated(&mut self, node: ActorId, from: EntryId, last: EntryId, report: &mut MonitorReport) {
-        report.violation_if(self.tracked_node_mut(node).is_leader, LeaderAppendOnly, || {
-            format!("{node} deleted {} from its own log while it was the leader", describe_entry(from))
-        });
+        if self.tracked_node_mut(node).is_leader {
+            let sentence =
+                format!("{node} deleted {} from its own log while it was the leader", describe_entry(from));
+            report.violation(LeaderAppendOnly, sentence);
+            report.concerns(&(node, from, self.entry_held_by(node, from.index).map(|it| &it.entry)));
+        }
         self.record_lost_entries(node, from.index, last.index, report);
         self.tracked_node_mut(node).last_entry = EntryId { term: Term(0), index: from.index.previous() };
     }
@@ -380,7 +395,7 @@ impl Monitor {
                 let id = version.describe(at);
                 let sentence = format!("{id} was acknowledged, but {node} has lost the last copy of it");
                 report.violation(AcknowledgedWriteSurvives, sentence);
-                report.concerns(&(at, &version.entry));
+                report.concerns(&(node, version.id(at), &version.entry));
             }
         }
         self.entries_by_index.set(at.0 - 1, versions);
@@ -426,7 +441,8 @@ impl Monitor {
                 None => format!("{id} ({text}) {lacks}"),
             };
             report.violation(AcknowledgedWriteSurvives, sentence);
-            report.concerns(&(index, retry.is_none().then_some(&version.entry)));
+            let lost = retry.is_none().then_some(&version.entry);
+            report.concerns(&(node, term, version.id(index), lost, retry.map(LogIndex)));
         }
     }
 
@@ -472,7 +488,10 @@ impl Monitor {
             let sentence =
                 format!("{node} applied {own} at index {index}, but another node applied {theirs}");
             report.violation(StateMachineSafety, sentence);
-            report.concerns(&(index, &here.entry, &other.entry));
+            let other_node = other.find_holder(|it| {
+                self.nodes.get(usize::from(it.number())).is_some_and(|record| record.commit_index >= index)
+            });
+            report.concerns(&(node, other_node, here.id(index), other.id(index), &here.entry, &other.entry));
         }
         report.goal_reached_if(counted && here.entry.term < term, SometimesOldTermEntryCommit);
         if here.committed_in_term.is_none() {

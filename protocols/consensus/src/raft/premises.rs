@@ -12,6 +12,12 @@ pub(super) enum Premise {
     FreshReadConfirmations,
 }
 
+/// A heartbeat round as a violation's subject. The field has the same name as in the messages.
+#[derive(Serialize)]
+struct HeartbeatRound {
+    round: u64,
+}
+
 /// A read waits for the leader's next heartbeat round. If a follower already counts as having answered that round, its reply is
 /// older than any read that it will confirm.
 pub(super) fn check(id: ActorId, node: &RaftNode, report: &mut MonitorReport) {
@@ -24,5 +30,6 @@ pub(super) fn check(id: ActorId, node: &RaftNode, report: &mut MonitorReport) {
             Premise::FreshReadConfirmations,
             format!("{id} counts {follower} as having answered heartbeat round {answered}, but has sent only {sent} in this term"),
         );
+        report.concerns(&(id, follower, HeartbeatRound { round: answered }));
     }
 }

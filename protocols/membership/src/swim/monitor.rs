@@ -56,10 +56,15 @@ impl sim::Monitor<Swim> for Monitor {
         match *fact {
             Looks { .. } => return self.on_period_start(at, id, report),
             Suspects { about, .. } => {
-                self.check_no_accusation_after_pause(id, format_args!("suspected {about}"), report)
+                self.check_no_accusation_after_pause(id, about, format_args!("suspected {about}"), report)
             }
             Buries { about, .. } => {
-                self.check_no_accusation_after_pause(id, format_args!("declared {about} dead"), report);
+                self.check_no_accusation_after_pause(
+                    id,
+                    about,
+                    format_args!("declared {about} dead"),
+                    report,
+                );
                 let is_up = self.members.get(&about).is_some_and(|record| record.is_up);
                 let goal = if is_up { SometimesWronglyDeclaredDead } else { SometimesCrashDetection };
                 report.goal_reached(goal);
@@ -96,6 +101,7 @@ impl sim::Monitor<Swim> for Monitor {
                          declared dead at incarnation {died}"
                     )
                 });
+                report.concerns(&(id, fact, HearsDead { about, number: died }));
             }
             Takes { client, number } => _ = jobs.entry((client, number)).or_insert(at),
             Works { client, number } => _ = jobs.remove(&(client, number)),
@@ -107,6 +113,7 @@ impl sim::Monitor<Swim> for Monitor {
                     "{id} acknowledged {asker}'s ping, although its failing disk keeps losing clients' jobs"
                 );
                 report.violation(AckImpliesNoStuckJobs, sentence);
+                report.concerns(&(id, asker));
             }
             _ => {}
         }
@@ -166,11 +173,11 @@ impl Monitor {
             report.violation_if(is_down && !seems_dead && periods > limit, CrashesEventuallyDetected, || {
                 format!("{target} crashed {periods} protocol periods ago, but {observer} still has not declared it dead")
             });
-            report.concerns(target);
+            report.concerns(&(observer, target));
             report.violation_if(has_settled && seems_dead && !is_down, HealthyMembersRejoin, || {
                 format!("{observer} still considers {target} dead long after all faults healed, although {target} is running")
             });
-            report.concerns(target);
+            report.concerns(&(observer, target));
         }
     }
 
@@ -179,11 +186,12 @@ impl Monitor {
         self.members.get(&member)?.period_start_on_both_clocks
     }
 
-    /// Reports a violation if `member` accused another member right after being paused itself, which shows as a protocol period
+    /// Reports a violation if `member` blamed `accused` right after being paused itself, which shows as a protocol period
     /// that lasted much longer than usual. `accusation` describes the accusation for the report, as in "suspected n2".
     fn check_no_accusation_after_pause(
         &self,
         member: ActorId,
+        accused: ActorId,
         accusation: Arguments<'_>,
         report: &mut MonitorReport,
     ) {
@@ -194,6 +202,7 @@ impl Monitor {
             let took = took.rounded();
             format!("{member} {accusation} right after its own pause; its last protocol period took {took}")
         });
+        report.concerns(&(member, accused));
     }
 
     /// Reports a violation if `target` acknowledged member `id`'s ping while an earlier client request was stuck there. A request
@@ -213,12 +222,13 @@ impl Monitor {
         let limit = self.settings.effective_ping_timeout() * 2;
         let is_stuck = |since: Time| since < asked && at.since(since) > limit;
         let stuck = record.unfinished_client_jobs.iter().find(|(_, since)| is_stuck(**since));
-        let Some(((client, _), since)) = stuck else { return };
+        let Some(((client, number), since)) = stuck else { return };
         let waits = at.since(*since).rounded();
         let sentence = format!(
             "{target} acknowledged {id}'s ping, although {client}'s job has been stuck there for {waits}"
         );
         report.violation(AckImpliesNoStuckJobs, sentence);
+        report.concerns(&(target, id, Fact::Takes { client: *client, number: *number }));
     }
 }
 
