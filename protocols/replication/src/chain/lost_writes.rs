@@ -68,6 +68,11 @@ impl LostWriteDetector {
         &self.last_acked.1
     }
 
+    /// The leader of the newest configuration, if it is known.
+    pub(crate) fn newest_leader_id(&self) -> Option<ActorId> {
+        self.newest_leader.map(|leader| leader.node)
+    }
+
     /// Records that a client received the acknowledgement of write `id`. Returns true if the write is already lost, because the
     /// newest leader lacks it or a later configuration has overwritten it.
     pub fn record_ack_detecting_loss(&mut self, id: WriteId) -> bool {

@@ -6,6 +6,12 @@ use super::lost_writes::LostWriteDetector;
 use super::{Actor, ChainConfig, ChainLab, Fact, Invariant, ReplicaRole, Settings, Topology, WriteId};
 use sim::prelude::*;
 
+/// A log position as a violation's subject. The field has the same name as in [`WriteId`].
+#[derive(Serialize)]
+struct LogPosition {
+    place: u64,
+}
+
 #[derive(Clone, Debug)]
 pub struct Monitor {
     lost_write_detector: Arc<LostWriteDetector>,
@@ -44,12 +50,12 @@ impl sim::Monitor<ChainLab> for Monitor {
                         "{actor} leads configuration {config} with {log} in its log, but is missing {lacks}"
                     )
                 });
-                report.concerns(detector.last_acked_request());
+                report.concerns(&(actor, detector.last_acked_request()));
                 if let (Topology::Chain, Some(Actor::Server(server))) = (self.topology, state) {
                     self.check_successor_not_ahead(actor, server.config(), report);
                 }
             }
-            &Fact::Takes { id: id @ WriteId { place, .. }, from, .. } => {
+            &Fact::Takes { id: id @ WriteId { place, .. }, ref text, from } => {
                 let progress = self.config_and_position_by_server.entry(actor).or_default();
                 let before = std::mem::replace(&mut progress.1, place);
                 report.violation_if(place != before + 1, ExactlyOnceInOrder, || match place == before {
@@ -58,10 +64,14 @@ impl sim::Monitor<ChainLab> for Monitor {
                         format!("{actor} applied write {place} out of order, directly after write {before}")
                     }
                 });
+                let skipped = (place > before).then_some(LogPosition { place: before + 1 });
+                report.concerns(&(actor, id, text, skipped));
                 let overwrites =
                     from.is_none() && self.lost_write_detector_mut().record_ordered_write(actor, id) > 0;
                 let sentence = || format!("{actor} overwrote an acknowledged write at log position {place}");
                 report.violation_if(overwrites, AckedWriteSurvives, sentence);
+                // The new value is left out, because a story would mistake it for the lost write.
+                report.concerns(&(actor, id, self.lost_write_detector.last_acked_request()));
             }
             Fact::Copied { has, .. } => {
                 self.config_and_position_by_server.entry(actor).or_default().1 = *has;
@@ -75,6 +85,7 @@ impl sim::Monitor<ChainLab> for Monitor {
                          have that write"
                     )
                 });
+                report.concerns(&(actor, node, text, wrote, self.lost_write_detector.newest_leader_id()));
             }
             Fact::Removes { post: ReplicaRole::Head, .. } => report.goal_reached(SometimesHeadRemoval),
             Fact::Removes { post: ReplicaRole::Middle, .. } => report.goal_reached(SometimesMiddleRemoval),
@@ -98,6 +109,7 @@ impl Monitor {
                 let writes = format_write_count(position);
                 let sentence = format!("{next} has write {more}, but its predecessor {id} has only {writes}");
                 report.violation(ExactlyOnceInOrder, sentence);
+                report.concerns(&(id, next, LogPosition { place: more }));
             }
         }
     }

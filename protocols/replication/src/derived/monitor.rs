@@ -20,9 +20,11 @@ impl sim::Monitor<DerivedDataLab> for Monitor {
             let own = document.tenant_name();
             format!("{id} belongs to the tenant “{own}”, but received the contents of another tenant's document, {source}")
         });
+        report.concerns(&(id, fact));
         report.violation_if(source.subject != document.subject, Invariant::RequestedDocumentReturned, || {
             format!("{id} asked for document {document}, but received the contents of {source}")
         });
+        report.concerns(&(id, fact));
     }
 }
 

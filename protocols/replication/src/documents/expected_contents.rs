@@ -88,10 +88,16 @@ impl ExpectedDocumentContents {
     /// violation to `report`.
     pub fn check_document(&self, device: ActorId, replica: &Replica, report: &mut MonitorReport) {
         let shown = replica.document.counter_value();
-        let counted: u64 = self.counter_totals_by_author.latest_per_author(replica.have).map(|it| it.1).sum();
-        report.violation_if(shown < counted, Invariant::NoLostEdits, || {
-            format!("{device} shows a count of {shown}, but the increments that it has received add up to {counted}")
-        });
+        let totals = || self.counter_totals_by_author.latest_per_author(replica.have);
+        let counted: u64 = totals().map(|it| it.1).sum();
+        if shown < counted {
+            let sentence = format!(
+                "{device} shows a count of {shown}, but the increments that it has received add up to {counted}"
+            );
+            report.violation(Invariant::NoLostEdits, sentence);
+            // The sum does not say whose increment was lost, so this names each author's latest one.
+            report.concerns(&(device, totals().map(|it| it.0).collect::<Vec<_>>()));
+        }
         self.check_tags(device, replica, report);
         self.check_registers(device, replica, report);
     }
@@ -105,10 +111,14 @@ impl ExpectedDocumentContents {
             let added = tag.additions.latest_per_author(replica.have).find(|(id, ())| !is_removed(*id));
             let is_shown = replica.document.tags().any(|shown| shown == name);
             match (added, removals().next()) {
-                (Some((id, ())), _) => report.violation_if(!is_shown, Invariant::NoLostEdits, || {
+                (Some((id, ())), _) if !is_shown => {
                     let author = id.device();
-                    format!("{device} does not show the tag “{name}”, although {author} added it and no device has removed it since")
-                }),
+                    let sentence = format!(
+                        "{device} does not show the tag “{name}”, although {author} added it and no device has removed it since"
+                    );
+                    report.violation(Invariant::NoLostEdits, sentence);
+                    report.concerns(&(device, name, id, author));
+                }
                 (None, Some((id, _))) if is_shown => {
                     let removal = match id.device() {
                         remover if remover == device => "it removed that tag itself".to_owned(),
@@ -116,6 +126,7 @@ impl ExpectedDocumentContents {
                     };
                     let sentence = format!("{device} still shows the tag “{name}”, although {removal}");
                     report.violation(Invariant::DeletedStaysDeleted, sentence);
+                    report.concerns(&(device, name, id, id.device()));
                 }
                 _ => {}
             }
@@ -130,10 +141,12 @@ impl ExpectedDocumentContents {
             report.violation_if(entry.is_none(), Invariant::NoLostEdits, || {
                 format!("{device} has no value for the key “{key}”, although {author} set it to {value}")
             });
+            report.concerns(&(device, author, id, value));
             let Some(shown) = entry else { continue };
             report.violation_if(put.seen.contains(shown.id), Invariant::LaterWriteWins, || {
                 format!("{device} shows {key}={}, although {author} had seen that value and replaced it with {value}", shown.value)
             });
+            report.concerns(&(device, author, id, value, shown.id, &shown.value));
         }
     }
 }

@@ -77,6 +77,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
             let sentence =
                 format!("{device} still lacks a change from {author}, long after all faults healed");
             report.violation(Invariant::EventualDelivery, sentence);
+            report.concerns(&(device, author, self.first_missing_change(have, &all)));
         }
     }
 
@@ -145,6 +146,17 @@ impl Monitor {
         &mut self.device_states.entry(device).or_default().applied_changes
     }
 
+    /// Returns the earliest change by some author that `wanted` includes and `have` lacks, with its text if it adds a list item.
+    fn first_missing_change(
+        &self,
+        have: &VersionVector,
+        wanted: &VersionVector,
+    ) -> Option<(ChangeId, Option<&Arc<str>>)> {
+        let next_change = |author: ActorId| ChangeId::new(author, have.sequence_of(author) + 1);
+        let id = self.settings.device_ids().map(next_change).find(|id| wanted.contains(*id))?;
+        Some((id, self.tracked_items.get(&id).map(|item| &item.text)))
+    }
+
     /// Updates the monitor when a device starts or restarts. It forgets the device's changes that did not survive the crash,
     /// because their IDs will be reused, and checks whether an acknowledged change was lost.
     fn on_device_started(&mut self, actor: ActorId, device: &Device, report: &mut MonitorReport) {
@@ -190,7 +202,7 @@ impl Monitor {
             let (device, edit) = (change.id.device(), change.edit.label());
             format!("{device} acknowledged the change “{edit}” but lost it in a restart, and no other device has received it")
         });
-        report.concerns(&(change.id, &change.edit));
+        report.concerns(&(change.id.device(), change.id, &change.edit));
     }
 
     fn on_local_change(&mut self, change: &Arc<Change>) {
@@ -223,14 +235,19 @@ impl Monitor {
     }
 
     fn on_remote_change(&mut self, actor: ActorId, change: &Change, report: &mut MonitorReport) {
-        let have = self.applied_changes(actor);
-        report.violation_if(!have.dominates(&change.seen), Invariant::CausalDelivery, || {
+        let have = *self.applied_changes(actor);
+        if !have.dominates(&change.seen) {
             let (author, edit) = (change.id.device(), change.edit.label());
-            format!("{actor} applied {author}'s change “{edit}” before receiving all the changes that {author} had seen")
-        });
+            let sentence = format!(
+                "{actor} applied {author}'s change “{edit}” before receiving all the changes that {author} had seen"
+            );
+            report.violation(Invariant::CausalDelivery, sentence);
+            let missing = self.first_missing_change(&have, &change.seen);
+            report.concerns(&(actor, author, change.id, &change.edit, missing));
+        }
         let is_concurrent = have.sequence_of(actor) > change.seen.sequence_of(actor);
         report.goal_reached_if(is_concurrent, Invariant::SometimesConcurrentEdits);
-        have.mark_included(change.id);
+        self.applied_changes(actor).mark_included(change.id);
     }
 
     // --- eventual delivery ---
@@ -270,7 +287,7 @@ impl Monitor {
                 };
                 let sentence = format!("“{text}” is still on {actor}'s list, although {reason}");
                 report.violation(Invariant::DeletedStaysDeleted, sentence);
-                report.concerns(&(text, by));
+                report.concerns(&(actor, text, id, by, by.device()));
             } else if tracked.deleted_by.is_empty() && shown != Some(text) {
                 let origin = match id.device() {
                     author if author == actor => "it was added on that device".to_owned(),
@@ -280,7 +297,7 @@ impl Monitor {
                     "“{text}” is missing from {actor}'s list, although {origin} and no device deleted it"
                 );
                 report.violation(Invariant::NoLostEdits, sentence);
-                report.concerns(&(text, id));
+                report.concerns(&(actor, text, id, id.device()));
             }
         }
         let untracked = document.list.in_list_order().filter(|(id, _)| !self.tracked_items.contains_key(id));
@@ -293,7 +310,7 @@ impl Monitor {
                 by.device()
             );
             report.violation(Invariant::DeletedStaysDeleted, sentence);
-            report.concerns(&(text, by));
+            report.concerns(&(actor, text, id, by, by.device()));
         }
         self.expected_contents.check_document(actor, device.replica(), report);
         if let Some([one, stranger, other]) = document.list.find_interleaved_insertions() {
@@ -302,6 +319,7 @@ impl Monitor {
                  next to each other"
             );
             report.violation(Invariant::NoInterleaving, sentence);
+            report.concerns(&(actor, one, stranger, other));
         }
         let contents: Arc<str> = document.format_contents().into();
         let mut twins =
@@ -312,9 +330,18 @@ impl Monitor {
                 "{actor} and {other} have received the same changes, but {actor} shows “{ours}” and {other} shows “{theirs}”"
             );
             report.violation(Invariant::StrongConvergence, sentence);
+            report.concerns(&(actor, other, first_difference([&contents, &last.formatted_document])));
         }
         self.device_states.entry(actor).or_default().formatted_document = contents;
     }
+}
+
+/// Returns the item, key, value or tag that each of two formatted documents has where they first differ, or `None` for a document
+/// that ends there.
+fn first_difference(documents: [&str; 2]) -> [Option<&str>; 2] {
+    let [one, other] = documents.map(|it| it.split([',', ';', ':']).map(str::trim).collect::<Vec<_>>());
+    let common = one.iter().zip(&other).take_while(|(a, b)| a == b).count();
+    [one.get(common).copied(), other.get(common).copied()]
 }
 
 /// If two documents are long, replaces the words that both begin or end with by an ellipsis.
@@ -348,6 +375,7 @@ fn check_register_write(change: &Change, device: &Device, report: &mut MonitorRe
             "{me} set the key “{key}” to {value}, but still shows {old}, the older value that {other} had set"
         )
     });
+    report.concerns(&(change.id.device(), change.id, value, shown.id.device(), shown.id, &shown.value));
 }
 
 #[cfg(test)]

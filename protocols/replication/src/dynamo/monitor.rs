@@ -250,15 +250,13 @@ impl Monitor {
             let write = describe_write(dot, key);
             format!("{client} got an acknowledgement for {write}, but a concurrent write has overwritten it")
         });
-        report.concerns(&(history.last_blind_write, history.latest_acks.get(&client)));
+        report.concerns(&(client, history.last_blind_write, history.latest_acks.get(&client)));
         self.check_durability(key, report);
     }
 
     fn on_read(&mut self, client: ActorId, key: &Key, result: ReadResult<'_>, report: &mut MonitorReport) {
         let Some((_, asked)) = self.pending_reads.remove(&client).filter(|(of, _)| of == key) else { return };
-        if let Some(sentence) = self.check_read_for_overwritten_value(client, key, asked.started_at, result) {
-            report.violation(NoReadOfOverwrittenValue, sentence);
-        }
+        self.check_read_for_overwritten_value(client, key, asked.started_at, result, report);
         let ((clock, _), purged) = (result, self.deliberately_purged_writes(key));
         let first_missed = |due: &VectorClock| due.dots_missing_from(clock).find(|it| !purged.contains(*it));
         let request_of = |dot: Dot| Some(&self.key_histories.get(key)?.latest_ack_of(dot)?.1.1);
@@ -271,16 +269,16 @@ impl Monitor {
             report.goal_reached(SometimesStaleRead);
             let sentence = || describe_miss(dot, "was acknowledged before the read began");
             report.violation_if(self.guarantees.fresh, FreshReadsDespiteFaults, sentence);
-            report.concerns(&(dot, request_of(dot)));
+            report.concerns(&(client, dot, request_of(dot)));
             let quorums_overlap = self.guarantees.overlaps && self.is_fault_free;
             report.violation_if(quorums_overlap, FaultFreeReadsFresh, sentence);
-            report.concerns(&(dot, request_of(dot)));
+            report.concerns(&(client, dot, request_of(dot)));
         }
         if self.guarantees.forward
             && let Some(dot) = first_missed(&asked.writes_seen_by_earlier_reads)
         {
             report.violation(MonotonicReads, describe_miss(dot, "an earlier read had returned"));
-            report.concerns(&(dot, request_of(dot)));
+            report.concerns(&(client, dot, request_of(dot)));
         }
         self.key_history_mut(key).writes_seen_by_reads.merge(clock);
     }
@@ -292,7 +290,7 @@ impl Monitor {
         history.map(|history| history.purged_writes.clone()).unwrap_or_default()
     }
 
-    /// Returns a violation message if the read that `reader` began at `started_at` returned an overwritten or deleted value.
+    /// Reports a violation if the read that `reader` began at `started_at` returned an overwritten or deleted value.
     /// Stale values are allowed while the replacing write may still be propagating. They are violations once the read's clock
     /// includes that write, the write has been purged, or the replicas have had time to converge.
     fn check_read_for_overwritten_value(
@@ -301,22 +299,27 @@ impl Monitor {
         key: &Key,
         started_at: Time,
         (clock, values): ReadResult<'_>,
-    ) -> Option<String> {
+        report: &mut MonitorReport,
+    ) {
         let within = self.convergence_time_bound.filter(|_| self.are_all_faults_healed);
         let (converged_by, purged) = (self.convergence_checks_start_at, self.deliberately_purged_writes(key));
         let is_over = |&AckedOverwrite { dot, acked_at, .. }: &AckedOverwrite| {
             let has_converged = within.is_some_and(|within| converged_by.max(acked_at + within) < started_at);
             clock.contains(dot) || purged.contains(dot) || has_converged
         };
-        let (value, replaced) =
-            self.key_history_mut(key).overwritten_values.check_read(reader, values, is_over)?;
+        let history = self.key_history_mut(key);
+        let Some((value, replaced)) = history.overwritten_values.check_read(reader, values, is_over) else {
+            return;
+        };
         let AckedOverwrite { writer, dot, acked_at, is_deletion } = replaced;
         let did = if is_deletion { "deleted" } else { "overwritten" };
         let cause = if purged.contains(dot) { PURGED_TOMBSTONE_NOTE } else { "" };
-        Some(format!(
+        let sentence = format!(
             "{reader} read {value} from key “{key}”, although {writer} had {did} that value with write {dot}, which \
                      was acknowledged at {acked_at}{cause}"
-        ))
+        );
+        report.violation(NoReadOfOverwrittenValue, sentence);
+        report.concerns(&(reader, value, writer, dot, history.latest_ack_of(dot)));
     }
 
     // --- nodes ---
@@ -405,7 +408,8 @@ impl Monitor {
                      client had never read"
             );
             report.violation(AckedWriteSurvives, sentence);
-            report.concerns(&(lost, ack.map(|(_, (_, request))| request)));
+            // The new version's value is left out, because a story would mistake it for the lost write.
+            report.concerns(&(lost, ack, dot));
         }
     }
 
@@ -446,6 +450,7 @@ impl Monitor {
                 describe_write(version.dot, key)
             );
             report.violation(NoResurrectedVersion, sentence);
+            report.concerns(&(id, version.dot, &version.value));
         }
         let dropped_writes = !seen.dominates(&held.stored_clock) || !hinted.dominates(&held.hints_clock);
         held.writes_seen_since_restart.merge(&seen);
@@ -473,7 +478,7 @@ impl Monitor {
             "{write} was acknowledged, but reads return “{newest}”, an earlier write with a higher timestamp"
         );
         report.violation(AckedWriteSurvives, sentence);
-        report.concerns(&(dot, self.key_history_mut(key).latest_ack_of(dot).map(|(_, ack)| ack)));
+        report.concerns(&(dot, self.key_history_mut(key).latest_ack_of(dot), newest.dot));
     }
 
     /// Rechecks every key when a node starts, because it may have lost unsynced writes.
@@ -514,7 +519,7 @@ impl Monitor {
                 };
                 format!("{write} was acknowledged, but no node has it any more")
             });
-            report.concerns(&(dot, history.latest_ack_of(dot).map(|(_, ack)| ack)));
+            report.concerns(&(dot, history.latest_ack_of(dot)));
         }
         if by_timestamp {
             // Stop tracking the writes that were legitimately superseded, whatever happens to their successors.
@@ -573,7 +578,8 @@ impl Monitor {
                 let sentence =
                     format!("replica {owner} still lacks {write}, {within} after all faults healed");
                 report.violation(ReplicasConverge, sentence);
-                report.concerns(&(owner, dot));
+                // A dot is unique only within its key.
+                report.concerns(&(owner, &key, dot, history.latest_ack_of(dot)));
             }
         }
     }

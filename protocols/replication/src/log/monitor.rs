@@ -18,6 +18,26 @@ use sim::protocol::MonitorEvent;
 /// Identifies a record by its sender and the ID of the request that sent it.
 type RequestKey = (ActorId, u64);
 
+/// A record's position as a violation's subject. The fields have the same names as in facts.
+#[derive(Clone, Copy, Serialize)]
+pub(super) struct RecordPosition {
+    pub partition: u16,
+    pub offset: u64,
+}
+
+/// A leader epoch as a violation's subject.
+#[derive(Serialize)]
+struct LeaderEpoch {
+    epoch: u64,
+}
+
+/// A transaction as a violation's subject. Facts carry the ID of the request that began it under both of these names.
+#[derive(Serialize)]
+struct TransactionId {
+    transaction: u64,
+    began: u64,
+}
+
 #[derive(Clone, Debug, Default)]
 struct PartitionHistory {
     /// The leader with the highest epoch so far, that epoch, and the leader's log as of its election or latest append.
@@ -96,7 +116,8 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
                 for (partition, history) in self.partitions.iter_mut() {
                     let resumes = consumer.and_then(|it| it.tasks.get(partition)).map(|task| task.next);
                     let (checker, visible) = (&mut history.processing_checker, &history.is_offset_visible);
-                    checker.on_consumer_restarted(actor, (*partition, resumes), visible, report);
+                    let records = &history.committed_records;
+                    checker.on_consumer_restarted(actor, (*partition, resumes), visible, records, report);
                 }
             }
             MonitorEvent::Fact(fact) => {
@@ -159,11 +180,24 @@ impl Monitor {
                     self.transactions.transaction_id_by_record.insert((actor, sent.request_id), transaction);
                 }
             }
-            Fact::Transacted { began, committed, .. } => {
+            Fact::Transacted { text, node, began, committed, .. } => {
                 let (transactions, key) = (&mut self.transactions, (actor, *began));
-                transactions.check_transaction_outcome_consistent(key, *committed, "the producer", report);
+                let subjects = (text, node);
+                transactions.check_transaction_outcome_consistent(
+                    key,
+                    *committed,
+                    "the producer",
+                    &subjects,
+                    report,
+                );
                 if *committed {
-                    self.ack_checker.check_ack(actor, WriteKind::TransactionCommit, *began, report);
+                    self.ack_checker.check_ack(
+                        actor,
+                        WriteKind::TransactionCommit,
+                        *began,
+                        &subjects,
+                        report,
+                    );
                 }
             }
             Fact::Committed { partition, offset, node } => {
@@ -175,19 +209,22 @@ impl Monitor {
                 let was_read = |record: &Record| record.display_text() == *value;
                 history.check_read_committed(actor, (*partition, *offset), was_read, report);
                 let (checker, visible) = (&mut history.processing_checker, &history.is_offset_visible);
-                checker.on_record_processed(actor, value, (*partition, *from, *offset), visible, report);
+                let (position, records) = ((*partition, *from, *offset), &history.committed_records);
+                checker.on_record_processed(actor, value, position, visible, records, report);
             }
-            Fact::Answered { learned: Some(observed), node, text, .. } => {
+            Fact::Answered { learned: Some(observed), node, text, answer } => {
                 let ObservedRecord { partition, offset, producer_and_request: key, .. } = *observed;
                 let history = self.partitions.entry(partition).or_default();
                 if observed.is_produce_ack {
                     history.on_record_acknowledged(observed, text, *node, report);
-                    self.ack_checker.check_ack(actor, WriteKind::Record, key.1, report);
+                    let subjects = (text, node, RecordPosition { partition, offset });
+                    self.ack_checker.check_ack(actor, WriteKind::Record, key.1, &subjects, report);
                 } else {
                     history.check_read_committed(actor, (partition, offset), |it| it.by == key, report);
                 }
                 let sent = self.send_times_awaiting_offset.remove(&key);
-                history.check_observed_record_linearizable(at, actor, observed, sent, report);
+                let label = if observed.is_produce_ack { text } else { answer };
+                history.check_observed_record_linearizable(at, actor, observed, label, sent, report);
             }
             Fact::Watermark { partition, offset } => {
                 let history = self.partitions.entry(*partition).or_default();
@@ -226,7 +263,7 @@ impl PartitionHistory {
             total.unwrap_or_default()
         );
         report.violation(Invariant::AckedRecordSurvives, sentence);
-        report.concerns(&(request, leader));
+        report.concerns(&(request, leader, client, RecordPosition { partition, offset: *offset }));
     }
 
     /// Records that `broker` acknowledged a record to its producer. Reports a violation if the partition's newest leader lacks
@@ -248,17 +285,18 @@ impl PartitionHistory {
                  {leader}, the leader in epoch {epoch}, is missing that record"
             )
         });
-        report.concerns(&(request, leader));
+        report.concerns(&(request, leader, broker, producer, RecordPosition { partition, offset }));
     }
 
     /// Reports a linearizability violation if the record and offset in a response to `client` contradict earlier responses or
     /// real-time order, or if a poll skipped a record. `sent_at` is when the producer sent the record. It is `None` if an earlier
-    /// response has already revealed this record's offset.
+    /// response has already revealed this record's offset. `label` is the record's value, or the label of the request that sent it.
     fn check_observed_record_linearizable(
         &mut self,
         at: Time,
         client: ActorId,
         observed: &ObservedRecord,
+        label: &str,
         sent_at: Option<Time>,
         report: &mut MonitorReport,
     ) {
@@ -266,26 +304,47 @@ impl PartitionHistory {
         let observations = &mut self.first_client_observation_by_offset;
         observations.pad_to(offset + 1);
         let passed = first_consumer_visible_offset(&self.is_offset_visible, poll_start_offset, offset);
-        let mut broken = |how: &str| {
+        let (acked, committed) = (&self.acked_records, &self.committed_records);
+        // `other` is the offset and key of the record that the response conflicts with.
+        let mut broken = |how: &str, other: Option<(u64, RequestKey)>| {
             let sentence =
                 format!("the response to {client} for offset {offset} of partition p{partition} {how}");
             report.violation(Invariant::Linearizable, sentence);
+            report.concerns(&(client, label, RecordPosition { partition, offset }));
+            let Some((offset, key)) = other else { return };
+            let request = acked.iter().rev().find(|it| it.1 == key).map(|it| &it.2);
+            let value = committed.get(offset).filter(|it| it.by == key).map(Record::display_text);
+            report.concerns(&(request, value, RecordPosition { partition, offset }));
         };
         if let Some(passed) = passed {
-            broken(&format!("skips the record at offset {passed}"));
+            let other = committed.get(passed).map(|it| (passed, it.by));
+            broken(&format!("skips the record at offset {passed}"), other);
         }
-        match (observations.get(offset).copied().flatten(), sent_at) {
+        let observed_at = |offset: u64| observations.get(offset).copied().flatten();
+        match (observed_at(offset), sent_at) {
             (Some((known, _)), _) if known != producer_and_request => {
-                broken("contradicts an earlier response, which had a different record at that offset")
+                let other = Some((offset, known));
+                broken("contradicts an earlier response, which had a different record at that offset", other)
             }
             (Some(_), _) => {}
             (None, None) => {
-                broken("contradicts an earlier response, which had the same record at a different offset")
+                let has_record =
+                    |it: &u64| observed_at(*it).is_some_and(|(key, _)| key == producer_and_request);
+                let other = (0..observations.len()).rfind(has_record).map(|it| (it, producer_and_request));
+                broken(
+                    "contradicts an earlier response, which had the same record at a different offset",
+                    other,
+                )
             }
             (None, Some(sent_at)) => {
-                let later = observations.range(offset + 1, observations.len());
-                if later.flatten().any(|(_, since)| *since < sent_at) {
-                    broken("contains a record that was sent after a higher offset had already been written");
+                let other = (offset + 1..observations.len()).find_map(|later| {
+                    let (key, since) = observed_at(later)?;
+                    (since < sent_at).then_some((later, key))
+                });
+                if other.is_some() {
+                    let how =
+                        "contains a record that was sent after a higher offset had already been written";
+                    broken(how, other);
                 }
                 observations.set(offset, Some((producer_and_request, at)));
             }
@@ -318,7 +377,8 @@ impl PartitionHistory {
                                              but {old} was already committed there"
                     );
                     report.violation(Invariant::CommittedLogsAgree, sentence);
-                    report.concerns(&(record, known));
+                    let both = [record, known].map(|it| (it.display_text(), LeaderEpoch { epoch: it.epoch }));
+                    report.concerns(&(broker, both, RecordPosition { partition, offset }));
                 }
                 Some(_) => {}
                 None => self.on_record_committed(partition, offset, record, transactions, report),
@@ -346,7 +406,7 @@ impl PartitionHistory {
             };
             let sentence = format!("{client} sent {value} once, but it appears {how}");
             report.violation(Invariant::RecordsAppendedOnce, sentence);
-            report.concerns(&Fact::Appended { value: value.to_string().into(), offset, partition });
+            report.concerns(&(client, value, RecordPosition { partition, offset }));
         }
         self.last_committed_request_ids.insert(producer, number);
         self.committed_records.push(record.clone());
@@ -360,7 +420,10 @@ impl PartitionHistory {
                 report.goal_reached_if(!committed, Invariant::SometimesTransactionAbort);
                 self.last_transaction_by_producer.insert(producer, transaction);
                 let (key, observer) = ((producer, transaction), format!("partition p{partition}"));
-                transactions.check_transaction_outcome_consistent(key, committed, &observer, report);
+                let value = self.committed_records.get(*at).map(|it| &it.content);
+                let subjects = (value, [*at, offset].map(|offset| RecordPosition { partition, offset }));
+                transactions
+                    .check_transaction_outcome_consistent(key, committed, &observer, &subjects, report);
             }
         } else if record.transactional_producer().is_some() {
             let transaction = transactions.transaction_id_by_record.get(&record.by);
@@ -372,6 +435,8 @@ impl PartitionHistory {
                     record.display_text()
                 );
                 report.violation(Invariant::TransactionsAtomic, sentence);
+                let id = transaction.map(|&began| TransactionId { transaction: began, began });
+                report.concerns(&(client, id, &record.content, RecordPosition { partition, offset }));
             }
             self.open_transaction_records.entry(client).or_default().push((record.by, offset));
         }
@@ -394,6 +459,7 @@ impl PartitionHistory {
                 record.display_text()
             );
             report.violation(Invariant::TransactionsAtomic, sentence);
+            report.concerns(&(reader, record.by.0, &record.content, RecordPosition { partition, offset }));
         }
     }
 }
@@ -401,11 +467,13 @@ impl PartitionHistory {
 impl TransactionTracker {
     /// Reports an atomicity violation if `committed` contradicts the first outcome reported for a transaction. `key` is the
     /// producer and the ID of its begin request. `observer` names who learned this outcome, such as “partition p1”.
+    /// `subjects` names the request or the record through which it did so.
     fn check_transaction_outcome_consistent(
         &mut self,
         key: RequestKey,
         committed: bool,
         observer: &str,
+        subjects: &impl Serialize,
         report: &mut MonitorReport,
     ) {
         let known = *self.is_committed_by_transaction.entry(key).or_insert(committed);
@@ -413,6 +481,7 @@ impl TransactionTracker {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });
             format!("{}'s transaction was {first}, but {observer} was told that it was {second}", key.0)
         });
+        report.concerns(&(key.0, TransactionId { transaction: key.1, began: key.1 }, subjects));
         // Forget transactions that ended long ago, which will not be reported again.
         self.is_committed_by_transaction
             .retain(|(producer, began), _| *producer != key.0 || began + 100 > key.1);

@@ -1,6 +1,7 @@
 //! Checks whether the consumer group skips a record of one partition, or processes one twice.
 
-use super::Invariant;
+use super::monitor::RecordPosition;
+use super::{Invariant, Record};
 use sim::prelude::*;
 
 #[derive(Clone, Debug, Default)]
@@ -35,14 +36,18 @@ impl ConsumerProcessingChecker {
         value: &Arc<str>,
         (partition, from, offset): (u16, u64, u64),
         is_offset_visible: &ChunkedVec<bool>,
+        committed_records: &ChunkedVec<Record>,
         report: &mut MonitorReport,
     ) {
         let describe =
             || format!("consumer {consumer} processed {value} at offset {offset} of partition p{partition}");
         let end = self.processed_end_offset();
+        let processed = RecordPosition { partition, offset };
         let mut skipped = |offset: u64, how: String| {
             report
                 .violation(Invariant::NoRecordSkipped, format!("offset {offset} was never processed: {how}"));
+            let missed = committed_records.get(offset).map(Record::display_text);
+            report.concerns(&(consumer, missed, RecordPosition { partition, offset }, processed));
         };
         if let Some(passed) = first_consumer_visible_offset(is_offset_visible, from, offset) {
             skipped(passed, format!("{} without first processing offset {passed}", describe()));
@@ -59,6 +64,7 @@ impl ConsumerProcessingChecker {
             let how = format!("{}, although {first} had already done so", describe());
             let sentence = format!("offset {offset} was processed twice: {how}");
             report.violation(Invariant::RecordProcessedAtMostOnce, sentence);
+            report.concerns(&(consumer, first, value, processed));
         } else {
             self.first_processing_by_offset.set(offset, Some((consumer, Arc::clone(value))));
         }
@@ -79,6 +85,7 @@ impl ConsumerProcessingChecker {
         consumer: ActorId,
         (partition, resume_offset): (u16, Option<u64>),
         is_offset_visible: &ChunkedVec<bool>,
+        committed_records: &ChunkedVec<Record>,
         report: &mut MonitorReport,
     ) {
         self.consumer_committed_before_processing.take_if(|holder| *holder == consumer);
@@ -92,6 +99,9 @@ impl ConsumerProcessingChecker {
                          partition p{partition}"
             );
             report.violation(Invariant::NoRecordSkipped, sentence);
+            // The offset commit that caused the skip carries `resumed`, not the skipped offset.
+            let positions = [passed, resumed].map(|offset| RecordPosition { partition, offset });
+            report.concerns(&(consumer, committed_records.get(passed).map(Record::display_text), positions));
         }
     }
 }

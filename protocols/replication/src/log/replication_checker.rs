@@ -78,7 +78,15 @@ impl ReplicatedBeforeAckChecker {
     }
 
     /// Checks an acknowledgement that a client received, and reports a violation if too few brokers have stored the write.
-    pub fn check_ack(&self, client: ActorId, kind: WriteKind, request_id: u64, report: &mut MonitorReport) {
+    /// `subjects` names the write in that violation.
+    pub fn check_ack(
+        &self,
+        client: ActorId,
+        kind: WriteKind,
+        request_id: u64,
+        subjects: &impl Serialize,
+        report: &mut MonitorReport,
+    ) {
         let Some(&required) = self.required_replicas_by_client.get(&client) else { return };
         let stored =
             self.storing_brokers_by_write.get(&(client, kind)).filter(|it| it.write_request_id == request_id);
@@ -88,5 +96,6 @@ impl ReplicatedBeforeAckChecker {
         let brokers = if count == 0 { "no broker".to_owned() } else { format!("only {}", pluralize(count, "broker")) };
         format!("{client} got an acknowledgement for {what} when {brokers} had stored it, although min_insync is {required}")
         });
+        report.concerns(&(client, subjects, stored.map(|it| &it.stored_on)));
     }
 }

@@ -29,16 +29,21 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
                          had already acknowledged a write as the leader of epoch {newest}"
                     );
                     report.violation(Invariant::DeposedLeaderNeverAcks, sentence);
+                    // The second fact only names the newer epoch in the form that facts use.
+                    let newer = Fact::Confirms { rows: *rows, epoch: *newest, client: *client };
+                    report.concerns(&(id, fact, by, newer));
                 }
                 _ => _ = self.latest_acking_leader.insert(*rows, (*epoch, id)),
             },
-            Fact::Takes { key, text, .. } if abroad(RangeId::of_key(key)) => {
+            Fact::Takes { key, text, from, .. } if abroad(RangeId::of_key(key)) => {
                 let sentence = format!("{id}, in {region}, stores the EU-only row {key}={text} on its disk");
                 report.violation(Invariant::DataResidency, sentence);
+                report.concerns(&(id, from, key, text));
             }
-            Fact::Copied { rows, has, dropped, .. } => {
+            Fact::Copied { rows, from, has, dropped } => {
                 let sentence = || format!("{id}, in {region}, holds a replica of the EU-only rows");
                 report.violation_if(*has > 0 && abroad(*rows), Invariant::DataResidency, sentence);
+                report.concerns(&(id, from));
                 report.goal_reached_if(*dropped > 0, Invariant::SometimesDivergentWritesDiscarded);
             }
             Fact::Lists { key } if abroad(RangeId::of_key(key)) => {
@@ -46,6 +51,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
                     "{id}, in {region}, stores the EU-only key “{key}” in its copy of the global metadata"
                 );
                 report.violation(Invariant::DataResidency, sentence);
+                report.concerns(&(id, key));
             }
             Fact::Stands { rows, post: ReplicaRole::Leader, .. } => {
                 let is_away = |node| Region::of_actor(node) != rows.home_region();
@@ -64,33 +70,38 @@ impl Monitor {
     }
 
     fn check_lost_writes(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
-        let mut request = None;
-        let sentence = match fact {
+        match fact {
             Fact::Stands { rows, post, epoch, last } => {
                 let (leads, range) = (*post == ReplicaRole::Leader, rows.display_name());
-                let lost = self.loss_detector(*rows).record_role_change(actor, leads, *epoch, *last);
-                (lost > 0).then(|| {
-                    request = Some(self.loss_detector(*rows).last_acked_request().to_owned());
-                    let missing = self.loss_detector(*rows).describe_lost_writes(lost);
+                let detector = self.loss_detector(*rows);
+                let lost = detector.record_role_change(actor, leads, *epoch, *last);
+                report.violation_if(lost > 0, Invariant::AckedWriteSurvives, || {
+                    let missing = detector.describe_lost_writes(lost);
                     format!("{actor} leads the {range} range in epoch {epoch}, but is missing {missing}")
-                })
+                });
+                report.concerns(&(actor, detector.last_acked_request()));
             }
             Fact::Takes { id, key, from: None, .. } => {
-                (self.loss_detector(RangeId::of_key(key)).record_ordered_write(actor, *id) > 0)
-                    .then(|| format!("{actor} overwrote an acknowledged write at log position {}", id.place))
+                let detector = self.loss_detector(RangeId::of_key(key));
+                let lost = detector.record_ordered_write(actor, *id);
+                report.violation_if(lost > 0, Invariant::AckedWriteSurvives, || {
+                    format!("{actor} overwrote an acknowledged write at log position {}", id.place)
+                });
+                // The new value is left out, because a story would mistake it for the lost write.
+                report.concerns(&(actor, id, detector.last_acked_request()));
             }
             Fact::Answered { text, node, wrote, eu_only_write, .. } => {
                 let (range, id) = super::fact::pick_nonzero_write_id(*wrote, *eu_only_write);
-                self.loss_detector(range).label_ack(id, text);
-                (id.place > 0 && self.loss_detector(range).record_ack_detecting_loss(id)).then(|| {
+                let detector = self.loss_detector(range);
+                detector.label_ack(id, text);
+                let is_lost = id.place > 0 && detector.record_ack_detecting_loss(id);
+                report.violation_if(is_lost, Invariant::AckedWriteSurvives, || {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
-                })
+                });
+                report.concerns(&(actor, node, text, id, detector.newest_leader_id()));
             }
-            _ => None,
-        };
-        let Some(sentence) = sentence else { return };
-        report.violation(Invariant::AckedWriteSurvives, sentence);
-        report.concerns(&request);
+            _ => {}
+        }
     }
 }
 
