@@ -95,22 +95,24 @@ impl MajorityMonitor {
             let leader = output.first().and_then(Json::as_str).and_then(|name| self.node_named(name));
             self.leaders.insert(node, leader);
             let problem = match (leader, self.leaders.iter().find(|(_, other)| **other != leader)) {
-                (None, _) => Some(format!("{node} still names no leader")),
+                (None, _) => Some((format!("{node} still names no leader"), None)),
                 (Some(leader), _) if !self.members.contains(&leader) => {
-                    Some(format!("{node} still names {leader} as the leader"))
+                    Some((format!("{node} still names {leader} as the leader"), Some(leader)))
                 }
-                (_, Some((other, _))) => Some(format!("{node} and {other} still disagree about the leader")),
+                (_, Some((other, _))) => {
+                    Some((format!("{node} and {other} still disagree about the leader"), Some(*other)))
+                }
                 (_, None) => None,
             };
-            if let Some(problem) = problem {
-                return self.count_failure(attempt, &|_| problem.clone(), report);
+            if let Some((problem, other_node)) = problem {
+                return self.count_failure(attempt, &|_| problem.clone(), other_node, report);
             }
         }
         self.failures.remove(&(attempt.client, attempt.request.function));
     }
 
     /// Parses a node's name. An external program may number its nodes from 0, in which case `n0` is the last one.
-    fn node_named(&self, name: &str) -> Option<ActorId> {
+    pub fn node_named(&self, name: &str) -> Option<ActorId> {
         if name == "n0" { Some(ActorId::node(self.node_count)) } else { sim::client::parse_node(name).ok() }
     }
 
@@ -118,13 +120,15 @@ impl MajorityMonitor {
     pub fn on_failure(&mut self, attempt: Attempt<'_>, report: &mut MonitorReport) {
         let (client, kind) = (attempt.client, super::client::request_type(attempt.request));
         let problem = |count| format!("{client}'s last {count} {kind} requests have failed or timed out");
-        self.count_failure(attempt, &problem, report);
+        self.count_failure(attempt, &problem, None, report);
     }
 
+    /// `other_node` is the node, besides the client's own, that `problem` names.
     fn count_failure(
         &mut self,
         attempt: Attempt<'_>,
         problem: &dyn Fn(u32) -> String,
+        other_node: Option<ActorId>,
         report: &mut MonitorReport,
     ) {
         let Attempt { client, request, sent_at, ended_at } = attempt;
@@ -137,12 +141,15 @@ impl MajorityMonitor {
             return;
         }
         let problem = problem(*count);
+        let own_node = super::client::node_of(client, self.node_count);
         report.violation_if(self.checks_progress, Requirement::MajorityProgress, || {
             format!(
                 "{} have been a connected majority since {since}, but {problem}",
                 join_as_prose_list(self.nodes())
             )
         });
+        // A program may name a leader that does not exist.
+        report.concerns(&(client, own_node, other_node.filter(|node| node.number() <= self.node_count)));
         if let Some((node, _)) =
             self.lost_node(client).filter(|_| matches!(request.function, "read" | "poll" | "txn"))
         {
@@ -150,6 +157,7 @@ impl MajorityMonitor {
                 Requirement::SurvivesNodeLoss,
                 format!("the data cannot be read without {node}: {problem}"),
             );
+            report.concerns(&[client, own_node, node]);
         }
     }
 }

@@ -29,6 +29,15 @@ impl SetElement {
     fn from_json(value: &Json) -> Self {
         value.as_i64().map_or_else(|| SetElement::Other(to_json_text(value)), SetElement::Integer)
     }
+
+    fn to_plain_text(&self) -> String {
+        match self {
+            SetElement::Integer(number) => number.to_string(),
+            SetElement::Other(text) => {
+                serde_json::from_str::<String>(text).unwrap_or_else(|_| text.to_string())
+            }
+        }
+    }
 }
 
 impl std::fmt::Display for SetElement {
@@ -49,12 +58,123 @@ struct CompletedRequest {
     response_received_at: Time,
 }
 
+/// A term as a subject. The field has the same name as in [`Role`], so it matches the facts about that term's roles.
+#[derive(Serialize)]
+struct Term {
+    version: u64,
+}
+
+/// A message that `node` has acknowledged in the Kafka workload.
+#[derive(Clone, Debug)]
+struct AcknowledgedSend {
+    message: Json,
+    node: ActorId,
+    at: Time,
+}
+
+/// The first acknowledged message at each offset of each log. [`KafkaLogChecker`] describes an anomaly only in words, so the
+/// messages that it concerns are looked up here.
+#[derive(Clone, Debug, Default)]
+struct AcknowledgedSends(BTreeMap<String, BTreeMap<i64, AcknowledgedSend>>);
+
+impl AcknowledgedSends {
+    /// The log, offset and message of each entry in the response to a `send` or a `poll`.
+    fn entries<'a>(response: &SuccessfulResponse<'a>) -> Vec<(&'a str, i64, &'a Json)> {
+        let entry = |log: &'a str, pair: &'a Json| (log, pair[0].as_i64().unwrap_or_default(), &pair[1]);
+        let mut entries = Vec::new();
+        match (response.request.function, response.output.first()) {
+            // [["send", log, [offset, message]]]
+            ("send", Some(steps)) => {
+                entries.push(entry(steps[0][1].as_str().unwrap_or_default(), &steps[0][2]));
+            }
+            // [["poll", {log: [[offset, message], ..]}]]
+            ("poll", Some(steps)) => {
+                for (log, pairs) in steps[0][1].as_object().into_iter().flatten() {
+                    for pair in pairs.as_array().into_iter().flatten() {
+                        entries.push(entry(log.as_str(), pair));
+                    }
+                }
+            }
+            _ => {}
+        }
+        entries
+    }
+
+    fn record(&mut self, node: ActorId, response: &SuccessfulResponse<'_>) {
+        if response.request.function != "send" {
+            return;
+        }
+        for (log, offset, message) in Self::entries(response) {
+            let send = AcknowledgedSend { message: message.clone(), node, at: Time(response.completed_at) };
+            self.0.entry(log.to_owned()).or_default().entry(offset).or_insert(send);
+        }
+    }
+
+    fn get(&self, log: &str, offset: i64) -> Option<&AcknowledgedSend> {
+        self.0.get(log)?.get(&offset)
+    }
+
+    /// Names the message that `response` should not contain. For an offset with two messages, also names the earlier message and
+    /// the node that acknowledged it.
+    fn name_unexpected(
+        &self,
+        rule: LogAnomaly,
+        response: &SuccessfulResponse<'_>,
+        report: &mut MonitorReport,
+    ) {
+        let mut suspects = Self::entries(response);
+        suspects
+            .retain(|&(log, offset, message)| self.get(log, offset).is_none_or(|it| it.message != *message));
+        let conflict =
+            suspects.iter().find_map(|&(log, offset, message)| Some((message, self.get(log, offset)?)));
+        if let Some((message, earlier)) = conflict.filter(|_| rule == LogAnomaly::InconsistentOffset) {
+            report.concerns(&(to_plain_text(message), to_plain_text(&earlier.message), earlier.node));
+        } else if let [(_, _, message)] = suspects[..] {
+            // If there are several, some may only be waiting for their acknowledgement.
+            report.concerns(&to_plain_text(message));
+        }
+    }
+
+    /// Names the first message that a poll leaves out, the node that acknowledged it, and the message that the poll skips to.
+    /// `is_due` takes the time of an acknowledgement, and says whether even an empty poll must see that message.
+    fn name_missing(
+        &self,
+        rule: LogAnomaly,
+        response: &SuccessfulResponse<'_>,
+        is_due: &dyn Fn(u64) -> bool,
+        report: &mut MonitorReport,
+    ) {
+        let Some(steps) = response.output.first() else { return };
+        let logs = &steps[0][1];
+        let names_no_log = logs.as_object().is_none_or(|logs| logs.is_empty());
+        for (log, from) in response.request.body["offsets"].as_object().into_iter().flatten() {
+            let pairs = logs.get(log.as_str());
+            let Some(sends) = self.0.get(log).filter(|_| pairs.is_some() || names_no_log) else { continue };
+            let pairs = pairs.and_then(Json::as_array).map(Vec::as_slice).unwrap_or_default();
+            for (offset, send) in sends.range(from.as_i64().unwrap_or_default()..) {
+                let Err(index) = pairs.binary_search_by_key(&Some(*offset), |pair| pair[0].as_i64()) else {
+                    continue;
+                };
+                let is_missing = match rule {
+                    LogAnomaly::LostMessage => pairs.is_empty() && is_due(send.at.0),
+                    _ => index < pairs.len() && send.at.0 <= response.invoked_at,
+                };
+                if is_missing {
+                    let next = pairs.get(index).map(|pair| to_plain_text(&pair[1]));
+                    return report.concerns(&(to_plain_text(&send.message), next, send.node));
+                }
+            }
+        }
+    }
+}
+
 /// The number of consecutive failed or timed-out requests of one type that violates [`Invariant::RequestsServedAfterHealing`].
 const MAX_CONSECUTIVE_REQUEST_FAILURES: u32 = 5;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
     workload: WorkloadKind,
+    node_count: u16,
     allowed_convergence_time: Span,
     /// In a test like Maelstrom's, when the final reads start. Earlier reads may be stale.
     final_reads_start: Option<Time>,
@@ -74,9 +194,10 @@ pub struct Monitor {
     /// For each request type, the number of consecutive failures and timeouts since all faults healed.
     failure_streak_by_request_type: SortedMap<&'static str, u32>,
     registers: KnownRegisters,
-    /// When a transaction's write to each key was first acknowledged, if the task requires replicas to converge.
-    first_write_by_key: Option<BTreeMap<Arc<str>, Time>>,
+    /// When a transaction's write to each key was first acknowledged and by which node, if the task requires replicas to converge.
+    first_write_by_key: Option<BTreeMap<Arc<str>, (Time, ActorId)>>,
     log_checker: KafkaLogChecker,
+    acknowledged_sends: AcknowledgedSends,
     majority: MajorityMonitor,
     /// The program's own invariants, until one fails.
     own_invariants: Option<Box<OwnInvariants>>,
@@ -89,6 +210,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
     fn new(settings: &Settings, _: &Parameters) -> Self {
         Self {
             workload: settings.workload,
+            node_count: settings.nodes,
             allowed_convergence_time: settings.settle,
             final_reads_start: super::maelstrom::final_reads_start(settings),
             health: ClusterHealth::default(),
@@ -104,6 +226,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             registers: KnownRegisters::default(),
             first_write_by_key: settings.more().replicate_writes.then(BTreeMap::new),
             log_checker: KafkaLogChecker::default(),
+            acknowledged_sends: AcknowledgedSends::default(),
             majority: MajorityMonitor::new(settings),
             own_invariants: OwnInvariants::new(settings).map(Box::new),
             reports: ReportMonitor::new(settings),
@@ -231,6 +354,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                 report.violation_if(first != actor, Invariant::OneLeaderPerTerm, || {
                     format!("{actor} became the leader of term {term}, which {first} had already won")
                 });
+                report.concerns(&(actor, first, Term { version: *term }));
             }
             Fact::Asked { question, .. } => self.on_request(at, actor, question),
             Fact::Answered { question, output, node, .. } => {
@@ -251,7 +375,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                         invoked_at: sent_at.0,
                         completed_at: at.0,
                     };
-                    self.check_kafka_response(actor, &response, report);
+                    self.check_kafka_response(completed, &response, report);
                 }
             }
             Fact::Refused { .. } => {
@@ -271,6 +395,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                 let sentence =
                     format!("{node} sent an invalid response to {actor}'s request “{text}”: {why}");
                 report.violation(Invariant::ValidResponses, sentence);
+                report.concerns(&[actor, *node]);
             }
             Fact::GaveUp { .. } => {
                 self.on_request_failed(at, actor, true, report);
@@ -309,6 +434,7 @@ impl Convergence {
             }
             None => report.violation(invariant, sentence),
         }
+        report.concerns(&self.lost_node);
     }
 }
 
@@ -320,6 +446,11 @@ fn delta(request: &SharedRequest) -> i64 {
 /// Serialises a JSON value to text, so that it can be used as a key in a map or a set.
 fn to_json_text(value: &Json) -> Arc<str> {
     value.to_string().into()
+}
+
+/// A value as a violation's subject: its JSON text, but without the quotes around a string.
+fn to_plain_text(value: &Json) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
 
 /// Truncates part of a reply so that it can be quoted in a violation's description.
@@ -353,10 +484,17 @@ impl Monitor {
         }
         let count = self.failure_streak_by_request_type.entry(request.function).or_insert(0);
         *count += 1;
-        report.violation_if(*count == MAX_CONSECUTIVE_REQUEST_FAILURES, Invariant::RequestsServedAfterHealing, || {
+        if *count == MAX_CONSECUTIVE_REQUEST_FAILURES {
             let label = super::client::request_label(request);
-            format!("{count} cas requests in a row were refused although the key had the expected value. The latest was {client}'s “{label}”")
-        });
+            let sentence = format!(
+                "{count} cas requests in a row were refused although the key had the expected value. The latest \
+                 was {client}'s “{label}”"
+            );
+            report.violation(Invariant::RequestsServedAfterHealing, sentence);
+            report.concerns(&[client, super::client::node_of(client, self.node_count)]);
+            // All keys share a few values, so only its label identifies the write.
+            report.concerns(&self.registers.last_update(&request.key).map(super::client::request_label));
+        }
     }
 
     /// Checks that no step of a transaction finds a key empty long after it was written, which weak isolation alone would allow.
@@ -373,14 +511,15 @@ impl Monitor {
             let (key, is_empty) =
                 (to_json_text(&step[1]), step[2].is_null() || step[2].as_array().is_some_and(Vec::is_empty));
             if step[0] != "r" {
-                first_writes.entry(key).or_insert(response_received_at);
-            } else if let Some(at) =
-                first_writes.get(&key).filter(|at| is_empty && convergence.must_see(**at, sent_at))
+                first_writes.entry(key).or_insert((response_received_at, node));
+            } else if let Some((at, writer)) =
+                first_writes.get(&key).filter(|(at, _)| is_empty && convergence.must_see(*at, sent_at))
             {
                 let sentence = format!(
                     "a write to key {key} was acknowledged at {at}, but {node} told {client} that the key has no value"
                 );
                 convergence.report_miss(Invariant::NoLostWrites, sentence, report);
+                report.concerns(&(to_plain_text(&step[1]), client, node, *writer));
             }
         }
     }
@@ -431,6 +570,7 @@ impl Monitor {
                  latest was sent by {client}"
             );
             report.violation(Invariant::RequestsServedAfterHealing, sentence);
+            report.concerns(&[client, super::client::node_of(client, self.node_count)]);
         }
     }
 
@@ -451,7 +591,7 @@ impl Monitor {
         output: &[Json],
         report: &mut MonitorReport,
     ) {
-        let CompletedRequest { client, response_received_at: now, .. } = completed;
+        let CompletedRequest { client, node, response_received_at: now, .. } = completed;
         match (self.workload, request.function, output.first()) {
             (task, "add", _) if task.is_set_workload() => {
                 self.set_adds
@@ -468,10 +608,12 @@ impl Monitor {
             }
             (WorkloadKind::UniqueIds, "generate", Some(id)) => {
                 if let Some(other) = self.client_by_issued_id.insert(to_json_text(id), client) {
-                    let id = truncate_for_violation_message(&to_json_text(id));
+                    let quoted = truncate_for_violation_message(&to_json_text(id));
                     let sentence =
-                        format!("{client} received the ID {id}, which had already been given to {other}");
+                        format!("{client} received the ID {quoted}, which had already been given to {other}");
                     report.violation(Invariant::UniqueIds, sentence);
+                    let other_node = super::client::node_of(other, self.node_count);
+                    report.concerns(&(to_plain_text(id), client, node, other, other_node));
                 }
             }
             (WorkloadKind::LinKv, ..) => self.registers.acknowledge(request),
@@ -489,6 +631,10 @@ impl Monitor {
             (WorkloadKind::Election, "leader", _) => {
                 let conflict = self.leader_by_term.record_leader_returning_conflict(output);
                 if let Some((term, leader, first)) = conflict {
+                    // A program may name a leader that does not exist.
+                    let leaders = [leader, &*first].map(|name| {
+                        self.majority.node_named(name).filter(|it| it.number() <= self.node_count)
+                    });
                     let (leader, first) =
                         (truncate_for_violation_message(leader), truncate_for_violation_message(&first));
                     let sentence = format!(
@@ -496,6 +642,11 @@ impl Monitor {
                          named {first}"
                     );
                     report.violation(Invariant::OneLeaderPerTerm, sentence);
+                    report.concerns(&(
+                        client,
+                        leaders,
+                        u64::try_from(term).ok().map(|version| Term { version }),
+                    ));
                 }
             }
             _ => {}
@@ -519,6 +670,7 @@ impl Monitor {
             let sentence =
                 format!("{node} returned the value {other} to {client}, but no client ever added that value");
             report.violation(Invariant::NoFabricatedValues, sentence);
+            report.concerns(&(other.to_plain_text(), client, node));
         }
         let convergence = self.convergence(client);
         let lost = self.set_adds.iter().find(|(value, acknowledged_at)| {
@@ -530,23 +682,25 @@ impl Monitor {
                 "the value {value} was acknowledged, but it is missing from {node}'s response to {client}'s read"
             );
             convergence.report_miss(Invariant::NoLostWrites, sentence, report);
-            report.concerns(value.to_string().trim_matches('"'));
+            report.concerns(&(value.to_plain_text(), client, node));
         }
     }
 
     fn check_kafka_response(
         &mut self,
-        client: ActorId,
+        completed: CompletedRequest,
         response: &SuccessfulResponse<'_>,
         report: &mut MonitorReport,
     ) {
         use LogAnomaly::*;
+        let CompletedRequest { client, node, .. } = completed;
         let (healed_at, convergence) = (self.health.healthy_since(), self.convergence(client));
         // Maelstrom never requires a poll or a listing to be recent.
         let is_due = |at| {
             convergence.final_reads_start.is_none()
                 && convergence.must_see(Time(at), Time(response.invoked_at))
         };
+        let mut named_rules = Vec::new();
         for (rule, sentence) in self.log_checker.check_response(response, &is_due) {
             let invariant = match rule {
                 // After a fault, the network may have delivered the request twice, and at-least-once logs are allowed.
@@ -554,14 +708,30 @@ impl Monitor {
                 FabricatedMessage | FabricatedCommittedOffset | AbortedRead => Invariant::NoFabricatedValues,
                 InconsistentOffset | DuplicateMessage => Invariant::OneMessagePerOffset,
                 NonMonotonicPoll | SkippedMessage => Invariant::NoSkippedMessages,
-                LostMessage | LostCommit => {
-                    convergence.report_miss(Invariant::NoLostWrites, sentence, report);
-                    continue;
-                }
+                LostMessage | LostCommit => Invariant::NoLostWrites,
                 _ => Invariant::ValidResponses,
             };
-            report.violation(invariant, sentence);
+            match rule {
+                LostMessage | LostCommit => convergence.report_miss(invariant, sentence, report),
+                _ => report.violation(invariant, sentence),
+            }
+            // One long poll can break a rule hundreds of times, and the story tells only the first.
+            if named_rules.contains(&rule) {
+                continue;
+            }
+            named_rules.push(rule);
+            report.concerns(&[client, node]);
+            match rule {
+                SkippedMessage | LostMessage => {
+                    self.acknowledged_sends.name_missing(rule, response, &is_due, report)
+                }
+                InconsistentOffset | DuplicateMessage | FabricatedMessage | AbortedRead => {
+                    self.acknowledged_sends.name_unexpected(rule, response, report);
+                }
+                _ => {}
+            }
         }
+        self.acknowledged_sends.record(node, response);
     }
 
     fn check_counter_read(&self, completed: CompletedRequest, sum: i64, report: &mut MonitorReport) {
@@ -579,6 +749,7 @@ impl Monitor {
             };
             let sentence = format!("{client} read {sum} from {node}, but the counter should be {expected}");
             convergence.report_miss(Invariant::CounterMatchesAdditions, sentence, report);
+            report.concerns(&[client, node]);
         }
     }
 }

@@ -3,14 +3,14 @@
 //! The linearizability checker ignores a refused compare-and-set, as Jepsen's does. On its own, it would pass a store that refuses
 //! them all.
 
-use serde_json::Value as Json;
+use super::fact::SharedRequest;
 use std::collections::BTreeMap;
 use workload::WorkloadRequest;
 
 #[derive(Clone, Debug, Default)]
 struct Register {
-    /// The last value written, unless that write overlapped another update.
-    value: Option<Json>,
+    /// The last acknowledged update, unless it overlapped another. Its last argument is the register's value.
+    last_update: Option<SharedRequest>,
     /// The updates without a definite response. One that times out stays open, because it may take effect at any time.
     open_updates: u32,
     /// Whether the open updates overlap one another, or one that has ended.
@@ -28,15 +28,21 @@ impl KnownRegisters {
         register.open_updates += 1;
     }
 
-    pub fn acknowledge(&mut self, request: &WorkloadRequest) {
+    pub fn acknowledge(&mut self, request: &SharedRequest) {
         if let Some(register) = self.end_update(request) {
-            register.value = request.input.last().filter(|_| !register.is_contended).cloned();
+            register.last_update = (!register.is_contended).then(|| SharedRequest::clone(request));
         }
+    }
+
+    /// The request that gave `key` its value, if that is certain.
+    pub fn last_update(&self, key: &str) -> Option<&WorkloadRequest> {
+        self.0.get(key)?.last_update.as_deref()
     }
 
     /// Records a definite failure. Returns whether it was a compare-and-set whose key certainly had the expected value.
     pub fn refuse(&mut self, request: &WorkloadRequest) -> bool {
-        let known = self.end_update(request).filter(|it| !it.is_contended).and_then(|it| it.value.as_ref());
+        let register = self.end_update(request).filter(|it| !it.is_contended);
+        let known = register.and_then(|it| it.last_update.as_ref()).and_then(|update| update.input.last());
         request.function == "cas" && known.is_some() && known == request.input.first()
     }
 
@@ -62,7 +68,7 @@ mod tests {
             registers.refuse(cas)
         };
         registers.begin_update(&write);
-        registers.acknowledge(&write);
+        registers.acknowledge(&SharedRequest::new(write));
         assert!(is_wrong(&mut registers, &matching) && !is_wrong(&mut registers, &other));
         registers.begin_update(&request("write", &["0", "4"]));
         assert!(!is_wrong(&mut registers, &matching));

@@ -31,8 +31,9 @@ class Checker(BaseChecker):
                     violation("atomicity", f"{node} {outcome} transaction {txn}, but {decider} {first} it",
                               about=[node, txn, decider])
                 if outcome == "committed" and len(self.yes.get(txn, [])) < len(nodes()):
+                    others = [other for other in nodes() if other not in self.yes.get(txn, [])]
                     violation("validity", f"{node} committed transaction {txn}, although not every node voted yes",
-                              about=[node, txn])
+                              about=[node, txn] + others[:1])
 
     def completed(self, op: Op) -> None:
         self.expect_success(op, "non-blocking")
@@ -42,12 +43,15 @@ class Checker(BaseChecker):
         is_vetoed = op.request.get("node") in nodes()
         is_healthy = live_nodes() == nodes() and calm_for() > now() - op.start
         if txn not in self.decisions or self.decisions[txn][0] != outcome:
+            deciders = [self.decisions[txn][1]] if txn in self.decisions else []
             violation("atomicity", f"{op.node} told {op.client} an outcome that the nodes had not decided",
-                      about=[op.node, op.client])
+                      about=[op.node, op.client] + deciders + ([] if txn is None else [txn]))
         elif outcome == "committed" and is_vetoed:
-            violation("validity", f"transaction {txn} committed, although {op.request['node']} had to vote no", about=[txn])
+            violation("validity", f"transaction {txn} committed, although {op.request['node']} had to vote no",
+                      about=[txn, op.request["node"], self.decisions[txn][1]])
         elif outcome == "aborted" and is_healthy and not is_vetoed:
-            violation("validity", f"transaction {txn} aborted, although nothing failed and no node had to vote no", about=[txn])
+            violation("validity", f"transaction {txn} aborted, although nothing failed and no node had to vote no",
+                      about=[txn, self.decisions[txn][1]])
 
     def tick(self) -> None:
         for (node, txn), since in self.undecided.items():

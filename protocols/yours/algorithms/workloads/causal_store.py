@@ -40,6 +40,11 @@ class Put:
         return seen is self or seen is not None and self.op.ok and self.op.start < seen.op.start
 
 
+def subjects_of_get(op: Op) -> list:
+    value = op.response.get("value")
+    return [op.client, op.node] + ([] if value is None else [value])
+
+
 class Checker(BaseChecker):
     def __init__(self) -> None:
         self.pasts: dict[tuple, dict] = {}  # for each context, the latest put of each stream that it depends on
@@ -73,13 +78,13 @@ class Checker(BaseChecker):
         key, value = op.request["key"], op.response.get("value")
         got = f"{op.client} got {'nothing' if value is None else value} for {key}"
         if value is not None and not sources:
-            violation("causal-reads", f"{got}, which no client had written")
+            violation("causal-reads", f"{got}, which no client had written", about=subjects_of_get(op))
         for known in past.values():
             if known.stream[2] == key and all(put.precedes(known) for put in sources):
                 violation("causal-reads", f"{got}, although it already depends on {known.op.client}'s later put of {known.op.request['value']}",
-                          about=[known.op.request["value"]])
+                          about=subjects_of_get(op) + [known.op.client, known.op.request["value"]])
         if min(calm_for(), now() - self.last_put.get(key, 0)) >= setting("settle") + now() - op.start:
             first = self.settled.setdefault(key, op)
             if first.response.get("value") != value:
                 violation("convergence", f"{got} and {first.client} got another value, long after the last put",
-                          about=[first.client])
+                          about=subjects_of_get(op) + subjects_of_get(first))

@@ -24,7 +24,7 @@ class Checker(BaseChecker):
         highest = max(live_nodes(), default="")
         if op.ok and (leader := op.response.get("leader")) != highest:
             violation("highest-wins", f"{op.node} told {op.client} that {leader} won, but the highest live node is {highest}",
-                      about=[op.node, op.client, highest])
+                      about=[op.node, op.client, highest] + ([leader] if leader in nodes() else []))
 
     def tick(self) -> None:
         for op in self.waiting.values():

@@ -65,4 +65,4 @@ class Checker(BaseChecker):
         if leader != highest:
             belief = f"follows {leader}" if leader in nodes() else "has no leader"
             violation("eventual-leader", f"{node} still {belief}, although {highest} is the highest live node",
-                      about=[node, highest])
+                      about=[node, highest] + ([leader] if leader in nodes() else []))

@@ -27,4 +27,4 @@ class Checker(BaseChecker):
             found = op.response.get("owner")
             if found != owner:
                 violation("correct-lookups", f"{op.node} told {op.client} that key {key} belongs to {found}, but its live successor is {owner}",
-                          about=[op.node, op.client])
+                          about=[op.node, op.client, key, owner] + ([found] if found in nodes() else []))

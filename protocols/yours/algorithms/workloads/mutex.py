@@ -60,4 +60,4 @@ class Checker(BaseChecker):
             is_free = not self.inside and not self.abandoned
             if is_free and op.node in live_nodes() and is_overdue(max(op.start, self.free_since)):
                 violation("no-starvation", f"{op.client} is still waiting to enter, although the critical section is free",
-                          about=[op.client])
+                          about=[op.client, op.node])

@@ -47,11 +47,12 @@ class Checker(BaseChecker):
         elif op.ok and isinstance(op.response.get("offset"), int):
             self.acknowledged.append(op)
         elif op.ok:
-            violation("at-least-once", f"{op.client}'s append was acknowledged without an offset", about=[op.client])
+            violation("at-least-once", f"{op.client}'s append was acknowledged without an offset",
+                      about=[op.client, op.request["record"]])
 
     def check_read(self, read: Op, records: list) -> None:
         for append in self.acknowledged:
             offset, record = append.response["offset"], append.request["record"]
             if append.end <= read.start and records[offset : offset + 1] != [record]:
                 return violation("at-least-once", f"{read.client}'s read lacks {record}, which was acknowledged at offset {offset}",
-                                 about=[read.client, record])
+                                 about=[read.client, record] + [other for other in records[offset : offset + 1] if other])

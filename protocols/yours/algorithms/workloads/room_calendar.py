@@ -18,6 +18,15 @@ class Client:
         return f"book {self.name}m{self.count} {slot} {slot + random.randint(1, 5)}"
 
 
+def first_difference(one: dict, other: dict | None) -> list[str]:
+    """Returns the meetings in the first slot on which two calendars disagree."""
+    if isinstance(one, dict) and isinstance(other, dict):
+        for slot in [*one, *other]:
+            if one.get(slot) != other.get(slot):
+                return [calendar[slot] for calendar in (one, other) if slot in calendar]
+    return []
+
+
 class Checker(BaseChecker):
     def __init__(self) -> None:
         self.bookings: list[dict] = []
@@ -44,11 +53,12 @@ class Checker(BaseChecker):
     def check_settled(self, op: Op, calendar: dict) -> None:
         self.settled = self.settled or op
         if calendar != self.settled.response.get("calendar", {}):
+            earlier = self.settled.response.get("calendar", {})
             violation("convergence", f"{op.node}'s calendar differs from {self.settled.node}'s, long after the last booking",
-                      about=[op.node, self.settled.node])
+                      about=[op.node, self.settled.node] + first_difference(calendar, earlier))
         elif calendar != op.response.get("committed"):
             violation("convergence", f"{op.node}'s calendar differs from the committed one, long after the last booking",
-                      about=[op.node])
+                      about=[op.node] + first_difference(calendar, op.response.get("committed")))
         for booking in self.bookings:
             holders = [calendar.get(str(booking[choice])) for choice in ("slot", "alternative")]
             if None in holders and booking["meeting"] not in holders:

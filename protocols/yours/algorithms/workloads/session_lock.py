@@ -71,4 +71,4 @@ class Checker(BaseChecker):
         for op in self.waiting.values():
             if is_overdue(max(op.start, self.free_since)):
                 violation("lock-progress", f"{op.client} is still waiting, although no client holds the lock",
-                          about=[op.client])
+                          about=[op.client, op.node])

@@ -41,10 +41,10 @@ class Checker(BaseChecker):
         ends = [save.end if save.ok else now() for save in saves if save.request["text"] == text]
         if text is not None and not ends:
             return violation(guarantee, f"{op.client} read {text} from {file}, which no client had saved",
-                             about=[op.client, text])
+                             about=[op.client, op.node, text])
         written = max(ends, default=-1)
         for save in reversed(saves):
             if save.ok and written <= save.start and save.end + self.allowed <= op.start:
                 found = "nothing" if text is None else text
                 return violation(guarantee, f"{op.client} read {found} from {file}, although {save.client} had saved {save.request['text']} {op.start - save.end} ms earlier",
-                                 about=[op.client, save.client, save.request["text"]])
+                                 about=[op.client, op.node, save.client, save.request["text"]] + ([] if text is None else [text]))

@@ -14,6 +14,11 @@ class Client:
         return f"publish {file} {now() // 100 + 1}"
 
 
+def subjects_of_version(file: str, version: int | str) -> list:
+    # Files can share a version number, so only its label identifies the request.
+    return [file, version, f"publish {file} {version}"]
+
+
 class Checker(BaseChecker):
     def __init__(self) -> None:
         self.published: set[str] = set()
@@ -38,9 +43,10 @@ class Checker(BaseChecker):
             case ["has", file, version]:
                 if f"{file} {version}" not in self.published:
                     return violation("newer-only", f"{node} adopted version {version} of {file}, which no client had published",
-                                     about=[node, version])
+                                     about=[node, file, version])
                 if int(version) < self.versions[node].get(file, 0):
-                    violation("newer-only", f"{node} went back to version {version} of {file}", about=[node, version])
+                    violation("newer-only", f"{node} went back to version {version} of {file}",
+                              about=[node] + subjects_of_version(file, version) + subjects_of_version(file, self.versions[node].get(file, 0)))
                 self.versions[node][file] = int(version)
 
     def tick(self) -> None:
@@ -55,4 +61,4 @@ class Checker(BaseChecker):
             held = [self.versions[node].get(file, 0) for node in live]
             if (origin in live or version in held) and min(held) < version:
                 violation("convergence", f"{live[held.index(min(held))]} still lacks version {version} of {file}, which {origin} published",
-                          about=[live[held.index(min(held))], version, origin])
+                          about=[live[held.index(min(held))], origin] + subjects_of_version(file, version))

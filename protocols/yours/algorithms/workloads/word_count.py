@@ -52,6 +52,7 @@ class Checker(BaseChecker):
         # Fewer workers need more rounds of tasks.
         allowed = (setting("settle") + 3600 // workers) * self.slowdown * (1 + self.abandoned)
         if min(calm_for(), now() - self.since) > allowed:
-            for client in self.pending:
+            for client, op in self.pending.items():
+                label = "count " + " ".join([str(word) for word in op.request["words"]])
                 violation("job-completes", f"{client}'s job has not finished, although a worker is up and the network is healthy",
-                          about=[client])
+                          about=[client, label])

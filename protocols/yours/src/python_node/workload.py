@@ -57,7 +57,8 @@ class BaseChecker:
             return
         if op.response is not None or waited >= setting("timeout") - 1:
             outcome = "timed out" if op.response is None else "failed"
-            violation(guarantee, f"{op.client}'s {op.type} request {outcome}, although {op.node} is up and the network is healthy")
+            violation(guarantee, f"{op.client}'s {op.type} request {outcome}, although {op.node} is up and the network is healthy",
+                      about=[op.client, op.node])
 
 
 def nodes() -> list[str]:
