@@ -55,4 +55,4 @@ class Checker(BaseChecker):
             offset, record = append.response["offset"], append.request["record"]
             if append.end <= read.start and records[offset : offset + 1] != [record]:
                 return violation("at-least-once", f"{read.client}'s read lacks {record}, which was acknowledged at offset {offset}",
-                                 about=[read.client, record] + [other for other in records[offset : offset + 1] if other])
+                                 about=[read.client, record] + [other for other in records[offset : offset + 1] if other != "-"])  # a dash is a hole
