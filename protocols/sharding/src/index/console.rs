@@ -74,6 +74,7 @@ impl OperatorConsole {
                 context.rule("plan", || {
                     format!("restarts {index} without checking that the other index servers are serving")
                 });
+                context.concerns(&index);
                 self.issue_restart(index, context);
             } else if !self.restart_queue.contains(&index) {
                 self.restart_queue.push_back(index);

@@ -195,6 +195,7 @@ impl StorageServer {
                 }
                 format!("serves {from} without checking the clock, although its lease expired {over} ago")
             });
+            context.concerns(&from);
             context.report_fact(Fact::Served { client: from });
             context.send(from, Here { number: request_id });
         } else {

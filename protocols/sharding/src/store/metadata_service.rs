@@ -226,6 +226,7 @@ impl MetadataService {
             let (others, change) = (others.unwrap_or_default(), if is_join { "joined" } else { "left" });
             format!("uses {placement} placement to reassign {shards}{others}, because {node} {change}")
         });
+        context.concerns(&node);
         map.epoch += 1;
         self.persist_and_publish_map(map, context);
         self.advance_reconfigurations(context);
@@ -273,10 +274,12 @@ impl MetadataService {
         let has_room = self.shard_map.shards.len() < MAX_SHARDS;
         context.report_fact(Fact::Hot { shard: shard.clone(), share: u64::from(share), room: has_room });
         if context.settings().potholes.no_split || !has_room {
-            return context.rule("hot", || format!("does not split shard {shard}, although it receives {share} % of all requests (the threshold is {threshold} %)"));
+            context.rule("hot", || format!("does not split shard {shard}, although it receives {share} % of all requests (the threshold is {threshold} %)"));
+            return context.concerns(&shard);
         }
         let split_position = self.best_split_position(&hottest);
         context.rule("hot", || format!("decides to split shard {shard} at key k{split_position}, because it receives {share} % of all requests (the threshold is {threshold} %)"));
+        context.concerns(&shard);
         self.try_begin_split(hottest.id, split_position, context);
     }
 

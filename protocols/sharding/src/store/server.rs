@@ -160,6 +160,7 @@ impl Server {
             (_, true) => format!("acknowledges “{ask}” without applying it again, because it is a retry"),
             _ => format!("serves “{ask}”, because it owns shard {shard} in the request's epoch, {epoch}"),
         });
+        context.concerns(&(shard, client));
         if let Some(value) = ask.value_to_put.filter(|_| last < request_id) {
             self.write_disk_record(DiskRecord::Put { shard, key, value, client, request_id }, context);
         }
@@ -206,6 +207,7 @@ impl Server {
                 "stops serving shard {keys}, and will send it to {new_owner} once its record of the handoff is durable"
             ),
         });
+        context.concerns(&(shard, new_owner));
         let pending_sync = self.unsynced_writes.pending_sync().filter(|_| !potholes.handover_before_fsync);
         context.send_when_synced(pending_sync, new_owner, Message::Install { shard, held: copy.into() });
     }

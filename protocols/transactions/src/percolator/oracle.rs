@@ -97,6 +97,7 @@ impl TimestampOracle {
         self.last_timestamp = Timestamp(self.last_timestamp.0 + 1);
         let (at, limit) = (self.last_timestamp, self.reserved_timestamp_limit);
         context.rule("timestamp", || format!("issues timestamp {at}, which is within its limit of {limit}"));
+        context.concerns(&at);
         at
     }
 

@@ -101,6 +101,7 @@ impl Shard {
                 return Message::Busy { ticket: attempt_id, account, what, by, primary };
             }
             context.rule("read", || format!("ignores the lock of transaction “{what}” on account “{account}” and returns the previous version, although the lock's timestamp {by} is not after the snapshot at {start}"));
+            context.concerns(&(by, &what, account));
             context.report_fact(Fact::PassesBy { account, holder: what });
         }
         let version = row.and_then(|row| row.version_at(start));
@@ -193,6 +194,7 @@ impl Shard {
                  “{primary}” {state}, {record}"
             )
         });
+        context.concerns(&(start, name, primary));
         self.roll_back(primary, start, name, context);
         RolledBack
     }
@@ -209,6 +211,7 @@ impl Shard {
                 let record = if remember { "and leaves" } else { "without leaving" };
                 format!("rolls back transaction “{name}” on account “{account}” {record} a rollback record")
             });
+            context.concerns(&(start, name, account));
         }
         if is_held || remember && !is_over {
             context.report_fact(Fact::RollsBack { account, what: Arc::clone(name), start });

@@ -402,6 +402,7 @@ impl Worker {
                 let is_counted = context.settings().isolation == Isolation::Serializable
                     && !context.settings().potholes.missed_reads;
                 context.rule("write", || open.describe_next_step(is_counted, opening));
+                context.concerns(&(open.start, &open.what));
                 open.phase = match open.primary_account() {
                     Some(_) => Prewriting,
                     None if is_counted => AwaitingCommitTimestamp,
@@ -570,6 +571,7 @@ impl Worker {
             let (attempt, name, reason) = (open.attempt_count, &open.what, why.describe());
             format!("aborts attempt {attempt} at transaction “{name}” and {next}, because {reason}")
         });
+        context.concerns(&open.what);
         self.open_transactions.insert(self.last_attempt_id, open);
         if is_last_attempt {
             self.reply_to_client(self.last_attempt_id, WorkerResponse::Beaten { why }, context);

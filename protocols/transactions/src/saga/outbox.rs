@@ -61,6 +61,7 @@ impl Outbox {
                         describe_message(key, outgoing)
                     )
                 });
+                context.concerns(&(key.order, outgoing.to));
                 context.send(outgoing.to, self.build_message(key, outgoing));
             }
             self.wal.append_and_sync(AtomicLogWrite { record, parcel: None }, context);
@@ -72,6 +73,7 @@ impl Outbox {
                 let step = key.describe();
                 format!("logs its message about {step} with the change, and sends it once both are durable")
             });
+            context.concerns(&(key.order, outgoing.to));
             self.wal.send_when_durable(outgoing.to, self.build_message(key, outgoing), context);
             self.resend_time_by_key.insert(key, context.monotonic_time() + context.settings().resend);
         }
@@ -118,12 +120,14 @@ impl Outbox {
                         describe_message(key, message)
                     )
                 });
+                context.concerns(&(key.order, message.to));
                 self.resend_time_by_key.remove(&key);
                 continue;
             }
             context.rule("relay", || {
                 format!("resends an unacknowledged outbox message about {}", key.describe())
             });
+            context.concerns(&(key.order, message.to));
             self.resend_now(key, context);
             self.resend_time_by_key.insert(key, now + resend);
         }

@@ -97,6 +97,7 @@ impl Shard {
                 let step = key.describe();
                 format!("finds the idempotency key of {step} in its log, so it does not apply it again")
             });
+            context.concerns(&key.order);
             return self.outbox.resend_now(key, context);
         }
         context.rule("deduplicate", || match self.log().keys.contains_key(&key) {
@@ -106,6 +107,7 @@ impl Shard {
             ),
             false => format!("has not seen the idempotency key of {} before", key.describe()),
         });
+        context.concerns(&key.order);
         let (outcome, change) = self.evaluate_step(key, item, context);
         let parcel = OutboxMessage { to: from, what: OutboxPayload::Came(outcome) };
         if forgets_undo && key.undo && change.is_none() {
@@ -116,10 +118,12 @@ impl Shard {
                     key.describe()
                 )
             });
+            context.concerns(&key.order);
             return context.send(from, Message::Came { key, outcome });
         }
         if change.is_some() || outcome != Succeeded {
             context.rule(if key.undo { "undo" } else { "step" }, || describe_result(key, outcome, change));
+            context.concerns(&key.order);
         }
         let record = LogRecord::Step { key, outcome, change, settled: low_water_mark };
         self.outbox.commit_with_message(record, Some((key, parcel)), context);
@@ -147,6 +151,7 @@ impl Shard {
             context.rule("undo", || {
                 format!("receives {}, but the step that it compensates has not been applied", key.describe())
             });
+            context.concerns(&key.order);
             return (Succeeded, None);
         }
         let Purchase { show, account, price } = item;

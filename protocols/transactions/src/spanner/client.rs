@@ -101,6 +101,7 @@ impl Requests for HouseholdClient {
                     now.earliest, now.latest
                 )
             });
+            context.concerns(&order.looks);
             let first = order.looks.first().map_or(0, |account| groups.group_storing(*account));
             (SnapshotRead(at), request.node.unwrap_or(groups.member_at_index(first, read_replica_index)))
         } else {

@@ -362,6 +362,7 @@ impl TransactionManager {
                     let prepared = if open.votes_by_group.is_empty() { String::new() } else { format!(" and the latest prepare timestamp is {min_timestamp}") };
                     format!("assigns timestamp {at} to transaction “{txn}”, because TT.now().latest was {after} when the request arrived{prepared}")
                 });
+                context.concerns(&(&txn.what, txn.client));
                 open.phase = Commits { primary, at, since };
                 context.report_fact(Fact::Stamps { txn: txn.clone(), at });
                 core.append_record(LogRecord::Commit { txn, books, at }, context);
@@ -391,6 +392,7 @@ impl TransactionManager {
                         true => format!("acknowledges transaction “{txn}”, because TT.now().earliest ({earliest}) has passed its timestamp ({at})"),
                         false => format!("acknowledges transaction “{txn}”, although TT.now().earliest ({earliest}) has not passed its timestamp ({at})"),
                     });
+                    context.concerns(&(&txn.what, txn.client));
                     self.finish_commit(txn, at, waited, context);
                 }
             }
@@ -448,6 +450,7 @@ impl TransactionManager {
         {
             context.rule("safe", || format!("advances its safe time to {safe}, although it does not know the outcome of transaction “{txn}”, \
                      which was prepared at timestamp {} under an earlier lease", part.at));
+            context.concerns(&(&txn.what, txn.client));
         }
         // Safe time moves in almost every event, so it is explained only while a read is waiting for it.
         if core.pending_read_count() > 0 {
@@ -486,6 +489,7 @@ fn lock_granted_response(locks: &LockSet, term: LeaderTerm, core: &ReplicaCore) 
 fn explain_presumed_abort(txn: &TransactionAttempt, asker: ActorId, context: &mut Context<'_>) {
     context.rule("timestamp", || format!("tells {asker} that transaction “{txn}” aborted, because it has neither that attempt's locks nor its \
              commit record"));
+    context.concerns(&(&txn.what, txn.client));
 }
 
 fn reply_to_client(txn: &TransactionAttempt, answer: AttemptResponse, context: &mut Context<'_>) {

@@ -342,6 +342,7 @@ impl Coordinator {
         // Pothole: COMMIT does not wait for the record.
         let durable = (!context.settings().potholes.tell_before_logging).then_some(sync);
         context.rule("decide", narrate::decides_commit(id, &writers, durable));
+        context.concerns(&id);
         // Phase two: send COMMIT once the record is durable. If it left earlier, a crash could erase a
         // decision that one participant has applied, and the others would be told ABORT.
         for shard in writers.iter() {
@@ -398,6 +399,7 @@ impl Coordinator {
             // Pothole: a participant that misses this COMMIT will inquire and be told ABORT.
             if context.settings().potholes.forget_before_acks {
                 context.rule("forget", narrate::forgets_early(id));
+                context.concerns(&id);
                 self.forget_transaction(id, context);
             }
         }
@@ -432,6 +434,7 @@ impl Coordinator {
         for (id, open) in &self.open_transactions {
             let Telling(left) = &open.phase else { continue };
             context.rule("forget", narrate::resends_commit(*id, left));
+            context.concerns(id);
             context.broadcast(left.iter().copied(), &Message::Outcome { id: *id, commit: true });
         }
         self.arm_resend_timer(context);
@@ -457,6 +460,7 @@ impl Coordinator {
         // Presumed abort (R*, section 3). A commit is remembered until every writer has acknowledged it, so
         // an unknown transaction that still has a participant in doubt cannot have committed.
         context.rule("answer", narrate::answers_abort(from, id, phase));
+        context.concerns(&(id, from));
         context.report_fact(Fact::Presumed { id, shard: from });
         context.send(from, Message::Outcome { id, commit: false });
     }

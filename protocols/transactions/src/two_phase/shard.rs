@@ -314,8 +314,10 @@ impl Shard {
         let (part, changes) = (task.part, Arc::clone(&task.changes));
         if locked && let Some((other, _)) = self.pending_write(part) {
             context.rule("vote", narrate::takes_released_lock(id, *other));
+            context.concerns(&(id, *other));
         }
         context.rule("execute", narrate::executes(self, id, part, &changes, locked));
+        context.concerns(&id);
         self.send_execution_result(id, context);
     }
 
@@ -414,6 +416,7 @@ impl Shard {
         // Pothole: YES leaves first, so a crash can erase changes that the other participants commit.
         if context.settings().potholes.vote_before_durable {
             context.rule("vote", narrate::votes_yes_early(id));
+            context.concerns(&id);
             self.write_ahead_log.append_unsynced(record, context);
             context.send(id.coordinator, yes);
             return self.enter_in_doubt(id, context);
@@ -421,6 +424,7 @@ impl Shard {
         // YES guarantees that this participant can commit even after a crash, so the changes must be on disk
         // before the vote leaves (R*, section 2.1).
         context.rule("vote", narrate::votes_yes(id));
+        context.concerns(&id);
         let sync = self.write_ahead_log.append_and_sync(record, context);
         context.send_after_sync(sync, id.coordinator, yes);
         task.stage = Preparing(sync);
@@ -452,9 +456,11 @@ impl Shard {
             self.write_ahead_log.append_and_sync(LogRecord::Committed(id), context);
             context.report_fact(Fact::Committed { id, by: from });
             context.rule("outcome", narrate::commits(from, id, &changes, context));
+            context.concerns(&id);
             self.drop_transaction(id, context);
         } else {
             context.rule("outcome", narrate::only_acknowledges(id));
+            context.concerns(&id);
         }
         // On a duplicate COMMIT, the commit record may still be syncing. The ACK must wait for it, because it
         // guarantees that no crash can make this participant inquire again.
@@ -498,6 +504,7 @@ impl Shard {
             // Pothole: the participant stops waiting and aborts, although the others may have committed.
             if context.settings().potholes.abort_in_doubt {
                 context.rule("inquire", narrate::aborts_in_doubt(id, includes_not_yet_due, context));
+                context.concerns(&id);
                 self.abort_prepared(id, AbortCause::TimedOutInDoubt, context);
                 continue;
             }
@@ -507,6 +514,7 @@ impl Shard {
             task.abort_or_inquire_at = again;
             context.report_fact(Fact::Inquires { id });
             context.rule("inquire", narrate::inquires(id, context));
+            context.concerns(&id);
             context.send(id.coordinator, Message::Inquire { id });
             let peers = task.writer_shards.iter().copied().filter(|peer| *peer != self.id);
             if context.settings().cooperative {
@@ -562,6 +570,7 @@ impl Shard {
             let balance = self.balance(change.account);
             if balance != change.before {
                 context.rule("outcome", narrate::overwrites(id, change, balance));
+                context.concerns(&(id, change.account));
             }
         }
     }
