@@ -130,6 +130,7 @@ impl Requests for BoardClient {
                      vector {vector}"),
 None => "attaches no timestamps to its post".to_owned(),
             });
+            context.concerns(&ask);
         }
         context.send(node, Message::Request { number, ask, told: seen_timestamps });
         Some(context.settings().timeout)

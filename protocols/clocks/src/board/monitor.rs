@@ -339,11 +339,15 @@ impl Monitor {
         let Post { id, text, stamps, .. } = post;
         let published = self.max_published_commit_timestamp.as_ref();
         if let Some((commit, earlier_id, earlier_text)) = published.filter(|it| it.0 >= stamps.commit) {
-            let by = commit.since(stamps.commit).rounded();
+            let comparison = if *commit == stamps.commit {
+                "their commit timestamps are equal".to_owned()
+            } else {
+                let by = commit.since(stamps.commit).rounded();
+                format!("the earlier post's commit timestamp is {by} later")
+            };
             let earlier = format!("post {earlier_id} “{earlier_text}”");
             let sentence = format!(
-                "{earlier} was published before post {id} “{text}” was timestamped, but the earlier post's \
-                 commit timestamp is {by} later"
+                "{earlier} was published before post {id} “{text}” was timestamped, but {comparison}"
             );
             report.violation(ExternalConsistency, sentence);
             report.concerns(&(post_subjects(post), earlier_id, &**earlier_text));

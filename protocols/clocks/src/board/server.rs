@@ -199,6 +199,7 @@ impl Server {
             Some(post) => format!("returns “{}”, which sorts last", post.text),
             None => "returns nothing, because the board is empty".to_owned(),
         });
+        context.concerns(&newest.as_ref().map(|post| (post.id, &post.text)));
         context.send(client, Message::Reply { number, answer: Response::Last(newest) });
     }
 
@@ -219,6 +220,7 @@ Some(epoch) if let Some(held) = expired => format!("pins the post “{text}”, 
             Some(epoch) => format!("pins the post, because lease {epoch} is valid by its own clock"),
             None => "redirects the client, because it holds no valid lease".to_owned(),
         });
+        context.concerns(&text);
         let Some(epoch) = lease else {
             let answer = Response::NotMine(self.lease_state.known_leaseholder());
             return context.send(client, Message::Reply { number, answer });
@@ -307,7 +309,7 @@ Some(epoch) if let Some(held) = expired => format!("pins the post “{text}”, 
                 self.last_outcome_by_client.insert(client, outcome);
                 return send_rejection_once_durable(client, request, context);
             }
-            explain_excessive_lead(client, seen.hybrid, wall, context);
+            explain_excessive_lead(client, &text, seen.hybrid, wall, context);
             self.merge_timestamps(seen, wall);
         }
         self.vector_clock.tick(self.server_index);
@@ -340,6 +342,7 @@ Some(epoch) if let Some(held) = expired => format!("pins the post “{text}”, 
         {
             context.rule("synchronise", || format!("still assumes an uncertainty of ±{} for “{text}”, instead of widening it to ±{} for the drift \
                      since it synchronised", uncertainty(interval), uncertainty(&wider)));
+            context.concerns(text);
         }
         context.rule("stamp", || {
 let sort_key = match potholes.order_by_wall {
@@ -349,6 +352,7 @@ false => String::new(), };
 format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lamport}, vector {vector}, hybrid \
                  {hybrid} and commit {commit} (TrueTime: {interval}){sort_key}")
 });
+        context.concerns(text);
     }
 
     /// Handles a duplicate request. Repeats the response, unless the post is still pending and will be
@@ -390,6 +394,7 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
                 let wait = if waited { "after" } else { "without" };
                 format!("publishes “{text}” {wait} waiting until {commit} has certainly passed")
             });
+            context.concerns(&(post.id, &text));
             context.report_fact(Fact::Released { id: post.id, text, commit, waited });
             let answer = Response::Posted(Arc::clone(&post));
             context.send(post.client, Message::Reply { number: post.request, answer });
@@ -434,12 +439,13 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
             context.report_fact(Fact::Refused { id: post.id, ahead });
             return false;
         }
-        explain_excessive_lead(post.id.origin, post.stamps.hybrid, wall, context);
+        explain_excessive_lead(post.id.origin, &post.text, post.stamps.hybrid, wall, context);
         self.merge_timestamps(&MaxSeenTimestamps::from_timestamps(&post.stamps), wall);
         context.rule("merge", || {
             let (lamport, vector, hybrid) = self.logical_clocks();
             format!("advances to Lamport {lamport}, vector {vector} and hybrid {hybrid}")
         });
+        context.concerns(&(post.id, &post.text));
         context.report_fact(Fact::Heard { post: Arc::clone(post), hybrid: self.hybrid_clock, wall });
         self.posts_by_origin[usize::from(Settings::server_index(post.id.origin))].push(Arc::clone(post));
         true
@@ -536,8 +542,14 @@ fn send_rejection_once_durable(client: ActorId, number: u64, context: &mut Conte
     context.send_after_sync(sync, client, Message::Reply { number, answer: Response::TimestampTooFarAhead });
 }
 
-/// Explains the adoption of a hybrid timestamp from `source` if that timestamp should have been rejected.
-fn explain_excessive_lead(source: ActorId, stamp: HybridClock, wall: Time, context: &mut Context<'_>) {
+/// Explains the adoption of a hybrid timestamp that `source` sent with the post `text`, if it should have been rejected.
+fn explain_excessive_lead(
+    source: ActorId,
+    text: &str,
+    stamp: HybridClock,
+    wall: Time,
+    context: &mut Context<'_>,
+) {
     let (ahead, limit) = (stamp.latest.since(wall), context.settings().ahead);
     if ahead > limit {
         context.rule("merge", || {
@@ -547,6 +559,7 @@ fn explain_excessive_lead(source: ActorId, stamp: HybridClock, wall: Time, conte
                 ahead.rounded()
             )
         });
+        context.concerns(&(source, text));
     }
 }
 

@@ -94,6 +94,7 @@ Some(LeaseGrant { holder, until, until_wall, .. }) if until > now => format!("gr
                  {until_wall}, although that lease has {} left by its monotonic clock", until.since(now).rounded()),
             Some(LeaseGrant { holder, .. }) => format!("grants lease {epoch} to {from}, because {holder}'s lease has expired and no renewal has arrived"),
             None => format!("grants lease {epoch} to {from}, because no other lease is valid by its clock"), });
+        context.concerns(&Fact::Granted { epoch, holder: from });
         context.report_fact(Fact::Granted { epoch, holder: from });
         context.send_after_sync(sync, from, Message::Lease { number, epoch, until: grant.until_wall });
     }

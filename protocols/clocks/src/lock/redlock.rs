@@ -76,6 +76,7 @@ impl RedlockNode {
                     self.held_lock.take_if(|key| any || is_own(key))
                 {
                     context.rule("release", || super::service::describe_release(client, from, is_own(&key)));
+                    context.concerns(&(client, from));
                     context.report_fact(Fact::Freed { by: from, client });
                 }
             }

@@ -159,6 +159,7 @@ impl LockService {
         context.rule("release", || {
             describe_release(client, sender, self.current_grant.as_ref().is_some_and(is_own))
         });
+        context.concerns(&(client, sender));
         context.report_fact(Fact::Freed { by: sender, client });
         self.set_holder(None, context);
         self.expire_lease_and_regrant(context);
@@ -178,6 +179,7 @@ impl LockService {
 true => format!("takes the lock from {client}, because its wall clock reads {now} and the lease ran until \
                      {until}, although the lease has {left} left by its monotonic clock"),
 false => format!("takes the lock from {client}, because its clock reads {now} and the lease ended at {until}"), });
+            context.concerns(&client);
             context.report_fact(Fact::Expired { client });
             self.block_grants_for(context.settings().lock_delay, context);
         }
@@ -201,6 +203,7 @@ false => format!("takes the lock from {client}, because its clock reads {now} an
                 let (age, ttl) = (age.rounded(), ttl.rounded());
                 format!("{decision} {client}, whose request is {age} old{link} {ttl}")
             });
+            context.concerns(&client);
             if is_live {
                 return self.grant_lock(client, requested_at, context);
             }

@@ -251,6 +251,7 @@ impl Store {
             };
             format!("serves {client}'s {kind} with token {token}{remark}")
         });
+        context.concerns(&Fact::Shown { client, lock: credential.fencing_token() });
     }
 
     fn execute_request(

@@ -98,6 +98,7 @@ impl BankBranch {
             Event::Timer(Timer::SendPostponedMarkers) => {
                 for snapshot in std::mem::take(&mut self.postponed_markers) {
                     context.rule("record", || format!("only now sends its markers for snapshot {snapshot}"));
+                    context.concerns(&snapshot);
                     self.send_on_all_channels(&Marker(snapshot), context);
                 }
             }
@@ -160,6 +161,7 @@ impl BankBranch {
                     pluralize(coins, "coin")
                 )
             });
+            context.concerns(&(snapshot, to));
         }
         self.account -= coins;
         context.report_fact(Fact::Paid { coins, to });
@@ -218,6 +220,7 @@ impl BankBranch {
                 };
                 format!("delivers message {sequence} from {from} ({content}), {order}")
             });
+            context.concerns(&from);
         }
         match cargo {
             Money { coins } => self.on_money_received(from, coins, context),
@@ -251,6 +254,7 @@ impl BankBranch {
             };
             format!("credits {} from {from}{in_flight}", pluralize(coins, "coin"))
         });
+        context.concerns(&from);
         // Money sent before the sender recorded its state and received after this node did was in flight.
         for recording in self.recordings.values_mut().filter(|it| !forgets && it.open.contains(&from)) {
             *recording.channels.entry(from).or_default() += coins;
@@ -288,6 +292,7 @@ impl BankBranch {
             };
             format!("starts snapshot {snapshot} by {method}")
         });
+        context.concerns(&snapshot);
         if just_asks {
             self.send_on_all_channels(&Look(snapshot), context);
             self.report_balance_recorded(snapshot, context);
@@ -321,6 +326,7 @@ impl BankBranch {
                 pluralize(self.account, "coin")
             )
         });
+        context.concerns(&snapshot);
         if is_late {
             self.postponed_markers.push(snapshot);
             context.set_timer(Timer::SendPostponedMarkers, context.settings().late_markers_bug_delay());

@@ -188,6 +188,7 @@ impl OutboundCallManager {
             };
             format!("sends attempt {attempt} for {key} to {target}, {deadline}")
         });
+        context.concerns(&target);
         context.send(target, Message::Request { call: call_id, attempt, key, left: propagated });
         context.set_timer(Timer::Attempt(call_id), timeout);
         true
@@ -375,6 +376,7 @@ impl OutboundCallManager {
         let has_changed = transition != BreakerTransition::Unchanged;
         if has_changed || (!is_ok && gate.breaker_state() != before.breaker_state()) {
             context.rule("breaker", || before.explain_breaker_change(to, generation, is_ok));
+            context.concerns(&to);
         }
         if has_changed {
             context.report_fact(Fact::Breaker { target: to, open: transition == BreakerTransition::Opened });

@@ -208,6 +208,7 @@ impl Node {
                     let reads = pluralize(count.into(), "read");
                     format!("misses {key} and reads it from the store, although {reason} ({reads} in flight)")
                 });
+                context.concerns(&key);
                 let done = self.forward_to_next_tier(job, context);
                 self.report_store_read(key, context);
                 self.on_call_finished(done, context);
@@ -291,6 +292,7 @@ impl Node {
         let ttl = context.settings().apply_jitter(context.settings().cached, &mut draw);
         self.cache.insert(key, context.monotonic_time() + ttl);
         context.rule("fill", || format!("caches {key} for {}", ttl.rounded()));
+        context.concerns(&key);
         context.report_fact(Fact::Keeps { key, size: self.cache.cached_key_count() });
     }
 }

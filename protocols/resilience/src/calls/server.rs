@@ -120,6 +120,7 @@ impl RequestProcessor {
             let (position, left) = (self.queue_len() + 1, time_until(job.arrived, job.due).rounded());
             format!("queues {job} at position {position}, with {left} left")
         });
+        context.concerns(&job.from);
         self.queue.push_back(job);
     }
 
@@ -167,6 +168,7 @@ impl RequestProcessor {
                 let delay = self.queueing_delay.rounded();
                 format!("serves {job} (attempt {}) after {delay} in the queue, {deadline}", job.attempt)
             });
+            context.concerns(&job.from);
             self.process_for_one_time_slice(job, policy.work, context);
         }
     }

@@ -150,6 +150,7 @@ impl Database {
                     let (left, size) = (free - size, pluralize(size.into(), "connection"));
                     format!("gives {from} its own pool of {size}, which leaves {left} of {slots} free")
                 });
+                context.concerns(&from);
             }
             context.set_timer(Timer::Unheard(from.number()), CONNECTION_IDLE_TIMEOUT);
             if self.dedicated_connection_count(from) == 0 {
@@ -171,6 +172,7 @@ impl Database {
             let held = self.connection_counts().0;
             format!("refuses {from}, because all {slots} connections are in use and function instances hold {held}")
         });
+        context.concerns(&from);
         context.report_fact(Fact::Refuses { whom: from });
         context.send(from, query.build_reply(DatabaseResponse::ConnectionRefused));
     }

@@ -184,12 +184,14 @@ impl FunctionInstance {
         let lacks_partial_responses = context.settings().queue == QueueRetryPolicy::SqsWholeBatchRetry;
         if potholes.whole_batch || (lacks_partial_responses && !potholes.swallowed_error) {
             context.rule("fail", || format!("fails the whole batch because order {order} failed"));
+            context.concerns(&order);
             return self.finish_invocation(InvocationResult::FunctionFailed, context);
         }
         if potholes.swallowed_error {
             context.rule("fail", || {
                 format!("swallows the error, so order {order} will be reported as processed")
             });
+            context.concerns(&order);
             context.report_fact(Fact::Swallows { order });
         } else {
             context

@@ -431,6 +431,7 @@ impl FaasPlatform {
                     context.rule("poll", || {
                         format!("counts the throttling of order {order} as a failed attempt")
                     });
+                    context.concerns(&order);
                     self.on_failed_order_attempt(order, now, context);
                 } else {
                     context.rule("poll", || {

@@ -179,6 +179,7 @@ impl WorkflowService {
                     let workflow = job.describe();
                     format!("will never redeliver the pending task of {workflow}, because {from} sent an acknowledgement")
                 });
+                context.concerns(&job);
                 context.cancel_timer(Timer::Job(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
                 self.task_states.insert(job, Acknowledged(from));
@@ -359,6 +360,7 @@ impl WorkflowService {
                     job.describe()
                 )
             });
+            context.concerns(&job);
             self.task_states.insert(job, Queued);
             self.task_queue.push_front(job);
         } else if is_limited && given >= limit {
@@ -375,6 +377,7 @@ impl WorkflowService {
                 let workflow = job.describe();
                 format!("will redeliver the task of {workflow} in {backoff}, because delivery {given}, to {from}, timed out")
             });
+            context.concerns(&job);
             self.set_task_state_with_timeout(job, BackingOff, backoff, context);
         }
     }
@@ -407,6 +410,7 @@ impl WorkflowService {
                     _ => format!("{delivery} and hides the task for {timeout}"),
                 }
             });
+            context.concerns(&(id, worker));
             context.report_fact(Fact::Gives { job: id, to: worker, task, times });
             // No guarantee depends on the delivery count, so it gets no fsync of its own and becomes durable with the next write.
             let write = DiskWrite::Give(id, worker);

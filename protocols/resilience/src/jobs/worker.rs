@@ -109,6 +109,7 @@ impl Worker {
                             false => format!("{crash}, and loses its work on {}", lost.join(" and ")),
                         }
                     });
+                    context.concerns(&job);
                     return self.crash_process(job, context);
                 }
                 let next = replay_workflow_code(&steps, version, context);
@@ -118,6 +119,7 @@ impl Worker {
                     let lapse = if is_reordered { ", in hash map order instead of list order" } else { "" };
                     format!("replays “{job}” (history: {history}) and finds that version {version} of the code {next}{lapse}")
                 });
+                context.concerns(&job);
                 if let ReplayOutcome::Stop { recorded, asks } = next {
                     context.report_fact(Fact::Stops { job, recorded, asks });
                 }
@@ -155,6 +157,7 @@ impl Worker {
         if context.settings().potholes.ack_first {
             context
                 .rule("receive", || format!("acknowledges the task of {} before doing it", job.describe()));
+            context.concerns(&job);
             context.send(service, Message::Acknowledge { job, at: index });
         }
     }
@@ -190,6 +193,7 @@ impl Worker {
             let (kind, attempt) = (if salt == 0 { "the" } else { "a new" }, task.attempt_count);
             format!("calls {tool} with {kind} idempotency key {key} (attempt {attempt} of {MAX_EXTERNAL_CALL_ATTEMPTS})")
         });
+        context.concerns(&job);
         context.send(tool, Message::Use { key, call: task.call });
         context.set_timer(Timer::Job(job.0), context.settings().resend);
     }

@@ -97,6 +97,7 @@ impl FrontEnd {
                 let place = self.queued_clients.len();
                 format!("queues {client}'s order at position {place} instead of beginning it, because another order is in progress")
             });
+            context.concerns(&OrderId { client, number });
         } else {
             context.rule("begin", || {
                 format!("begins {client}'s order at once, with {running} already in progress")
@@ -134,6 +135,7 @@ impl FrontEnd {
             let lapse = if !undo && upto < order.pieces { ", instead of all items in one call" } else { "" };
             format!("asks {service} to {} {client}'s order{items}{lapse}", step.action_name(undo))
         });
+        context.concerns(&id);
         self.journal.send_when_durable(service, Message::Do { id, order, step, upto, price, undo }, context);
         context.set_timer(Timer::Again(client.number()), context.settings().resend);
     }

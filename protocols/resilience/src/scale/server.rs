@@ -325,6 +325,7 @@ impl Server {
                 };
                 format!("sends {server} a batch of {batch} from index {first} ({open} of {window} messages in flight){backlog}")
             });
+            context.concerns(&server);
             (peer.has_sent_since_heartbeat, peer.sent_commit_index) = (true, committed);
             self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
             let before = self.log.leader_incarnation_at(after);
@@ -496,6 +497,7 @@ impl Server {
                         self.applied_index, id.client, order.pieces, order.good
                     )
                 });
+                context.concerns(&id);
                 if let Some((coins, owed)) = self.shop_state.charged_vs_owed_if_different(id, &order) {
                     context.report_fact(Fact::Overcharges { client: id.client, coins, owed });
                 }

@@ -140,6 +140,7 @@ impl Microservice {
                         format!("charges {client} {coins} coins in total for {upto} × {good} at {price} each")
                     }
                 });
+                context.concerns(&id);
                 self.journal.write(DiskWrite::Change(change), 0, context);
                 let pieces = change.mark.pieces;
                 context.report_fact(Fact::Did { client, number, step, pieces, undone: undo });

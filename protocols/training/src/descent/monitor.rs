@@ -18,10 +18,10 @@ struct StepAttempt {
     step: u64,
 }
 
-/// A training step as the subject of a violation. The field must have the same name as in the facts.
+/// A training step as the subject of a violation or a rule. The field must have the same name as in the facts.
 #[derive(Serialize)]
-struct Step {
-    step: u64,
+pub(super) struct Step {
+    pub step: u64,
 }
 
 /// A set of training samples from one batch. Bit i stands for the batch's sample i.
