@@ -122,6 +122,7 @@ impl SignedLogNode {
             context.rule("sign", || {
                 format!("shows only {victims} the version in which entry {entry} pays the shop for {item}")
             });
+            context.concerns(&payment);
         }
         let entry = if lies { payment.with_payee(LOG_OPERATOR) } else { payment };
         let first = self.history.size();
@@ -153,6 +154,7 @@ impl SignedLogNode {
                 false => format!("{sends} once its log is durable"),
             }
         });
+        context.concerns(&(reader, head));
         let sync = self.unsynced_writes.pending_sync().filter(|_| !skip_fsync);
         context.send_when_synced(sync, reader, message);
     }
@@ -289,6 +291,7 @@ impl SignedLogNode {
                     "refuses to deliver, because the operator has signed conflicting logs".to_owned()
                 }
             });
+            context.concerns(&coin);
             self.shop.settle_order(coin, answer, at, &mut self.unsynced_writes, context);
         }
     }

@@ -196,6 +196,7 @@ let evicted: SortedSet<_> = self.peer_table.iter().filter(|peer| **peer != from)
 let gives = format!("gives {slots_requested} of its {PEER_TABLE_SLOTS} peer slots to {from}");
 if evicted.is_empty() { return gives; }
 format!("{gives} and evicts {}, without noticing that all these identities belong to one node", join_as_prose_list(evicted)) });
+                context.concerns(&from);
             }
             self.peer_table.splice(0..0, std::iter::repeat_n(from, slots_requested.into()));
             self.peer_table.truncate(PEER_TABLE_SLOTS.into());
@@ -282,6 +283,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
                          its own chain's work stays at {own}"
                     )
                 });
+                context.concerns(&(block.id, &block.payments));
                 context.report_fact(Fact::Refuses { height, miner: block.miner });
                 break;
             }
@@ -377,6 +379,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
                     block.map_or(0, |block| block.id.height)
                 )
             });
+            context.concerns(&missing);
             for payment in missing.into_iter().filter(|_| !forgets) {
                 context.report_fact(Fact::Returns { text: Arc::clone(&payment.text) });
                 self.pool.insert(payment.coin, payment);
@@ -419,6 +422,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
                     false => format!("refuses to deliver, because block {block_height}, with {confirmations}, pays the coin to {to}"),
                 }
             });
+            context.concerns(&coin);
             self.shop.settle_order(coin, answer, block_height, &mut self.unsynced_writes, context);
         }
     }

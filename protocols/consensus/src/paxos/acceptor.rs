@@ -31,6 +31,7 @@ impl PaxosNode {
         // Any value that this acceptor has accepted may have been chosen, so the proposer must hear of it.
         let votes = self.votes_from_slot(first_slot);
         context.rule("promise", narrate::promises(ballot, promised, &votes, context));
+        context.concerns(&(proposer, ballot));
         // The response waits for the disk. Otherwise a crash could make the node break its promise (PMS 2.5).
         self.unsynced_writes.send_after_sync(proposer, Message::Promise { ballot, votes }, context);
     }
@@ -55,6 +56,7 @@ impl PaxosNode {
         }
 
         context.rule("accept", narrate::accepts(self, ballot, slot, &payload, context));
+        context.concerns(&(ballot, slot, &payload));
         // This acceptor may have missed the ballot's prepare request. Unless accepting also counts as a
         // promise, a lower ballot could still overwrite the value (Brooker, “The Bug in Paxos Made Simple”,
         // 2021).
@@ -80,6 +82,7 @@ impl PaxosNode {
         }
         if let Some(sentence) = narrate::unsaved_promise(self, ballot, context) {
             context.rule("promise", sentence);
+            context.concerns(&(from, ballot));
         }
         self.raise_promise(from, ballot, context);
     }

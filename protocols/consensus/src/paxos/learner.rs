@@ -62,6 +62,7 @@ impl PaxosNode {
         // This can happen only with the pothole `last_overwrites`.
         if promised < ballot {
             context.rule("accept", narrate::keeps_low_promise(ballot, promised));
+            context.concerns(votes);
         }
         for (slot, vote) in votes.iter() {
             self.learn(*slot, vote, false, context);

@@ -28,6 +28,7 @@ impl PaxosNode {
         let highest = self.durable_state.promised.max(heard);
         let ballot = highest.next_owned_by(self.id, context.settings().nodes);
         context.rule("prepare", narrate::starts_ballot(ballot, highest, context));
+        context.concerns(&ballot);
         // For the same reason, a ballot must not be reused after a crash, so it is on disk before Prepare
         // leaves.
         self.persist_promise(ballot, context);
@@ -73,6 +74,7 @@ impl PaxosNode {
         context.report_fact(Fact::Granted { ballot, by: from });
         preparing.promised.insert(from);
         context.rule("count-promises", narrate::counts_promise(preparing, from, ballot, votes, majority));
+        context.concerns(&(from, preparing.ballot));
 
         // For each slot, keep the reported value with the highest ballot (PMS 2.2, P2c). Once a value is
         // chosen, every higher ballot proposes that value, whereas a lower ballot may carry one that lost. A
@@ -116,6 +118,7 @@ impl PaxosNode {
                 // leader cannot tell, so it must propose this value instead of its own (PMS 2.2, phase 2a).
                 Some(AcceptedValue { ballot: before, payload, .. }) => {
                     context.rule("adopt", narrate::adopts(payload, slot, *before, context));
+                    context.concerns(&(slot, payload));
                     context.report_fact(Fact::Keeps { payload: payload.clone(), slot, before: *before });
                     self.propose(slot, payload.clone(), context);
                 }
@@ -123,6 +126,7 @@ impl PaxosNode {
                 // later slots from being applied, so fill it with a no-op (PMS 3).
                 None => {
                     context.rule("adopt", narrate::fills_gap(slot));
+                    context.concerns(&slot);
                     context.report_fact(Fact::Fills { slot });
                     self.propose(slot, SlotValue::NoOp, context);
                 }
@@ -353,11 +357,13 @@ fn keep_first_report(
 ) {
     let Some(first) = preparing.found.get(&slot) else {
         context.rule("count-promises", narrate::finds_report(from, slot, vote));
+        context.concerns(&(from, slot, &vote.payload));
         preparing.found.insert(slot, vote.clone());
         return;
     };
     if first.payload != vote.payload && (vote.chosen, vote.ballot) > (first.chosen, first.ballot) {
         context.rule("adopt", narrate::ignores_report(from, slot, first, vote));
+        context.concerns(&(from, slot, &first.payload, &vote.payload));
     }
 }
 

@@ -189,6 +189,7 @@ impl Replica {
                         (false, _) => format!("{accepts}; {forged}"),
                     }
                 });
+                context.concerns(&(from, number));
             }
             self.record_resent_votes(*number, &valid, context);
             // Store a request that the replica knew only by its digest (the paper's replica that is “missing some request

@@ -84,6 +84,7 @@ impl Replica {
                     let (count, signers) = (proof.len(), sim::kit::join_as_prose_list(signers));
                     format!("accepts a certificate for checkpoint {number} with {count} signatures, although only {signers} signed it")
                 });
+                context.concerns(&number);
             }
         }
         self.persist(DiskRecord::Stable(proof), context);
@@ -175,6 +176,7 @@ format!("{installs}{contents}, without checking the proof, which does not show t
 } else if unchecked { format!("{installs} by trusting its proof, which happens to be valid")
 } else if proof.len() > 1 && proof.iter().all(|vote| vote.by == proof[0].by) { format!("{installs}{contents}, on the word of {} alone", proof[0].by)
 } else { format!("{installs} after checking the proof for its digest, {digest}") } });
+        context.concerns(&(from, number));
         self.last_executed = number;
         self.store = snapshot.store.clone();
         self.pending_requests.retain(|client, waiting| {

@@ -181,6 +181,7 @@ impl Requests for PbftClient {
                 let replies = pluralize(matching as u64, "matching reply");
                 format!("accepts the result, because it has {replies} and requires {needed}")
             });
+            context.concerns(&reply);
             Self::accept_result(client, &reply, u16::try_from(matching).unwrap_or(u16::MAX), context);
         }
     }

@@ -178,6 +178,7 @@ impl Replica {
             let label = request.operation.label();
             format!("assigns sequence number {number} to {client}'s request “{label}”{censorship}{lapse}")
         });
+        context.concerns(&(number, &request.operation));
         let vote = self.sign_vote(VotePhase::PrePrepare, number, request.digest(), context);
         self.accept_pre_prepare(&vote, &request, context);
         self.broadcast(&Message::PrePrepare { vote, request }, context);
@@ -245,6 +246,7 @@ impl Replica {
                  in view {view}{lapse}"
             )
         });
+        context.concerns(&(number, &request.operation));
         self.accept_pre_prepare(&vote, request, context);
         self.enqueue_request(request);
         self.arm_view_change_timer(context);
@@ -321,6 +323,7 @@ impl Replica {
                 let lapse = describe_small_quorum(voters.len(), safe);
                 format!("{treats} after {commits} ({}){lapse}", join_as_prose_list(voters))
             });
+            context.concerns(&number);
             if potholes.unproven_state
                 && number <= self.last_executed
                 && let Some(request) = disk.request_with_digest(digest)
@@ -373,6 +376,7 @@ impl Replica {
                  {client}{request} and {prepares} ({backups}){quorum}{lapse}"
             )
         });
+        context.concerns(&number);
         let certificate = PreparedCertificate { pre_prepare: order, prepares };
         self.persist(DiskRecord::Prepared(Arc::new(certificate)), context);
         let text = self.durable_state.request_label(digest);

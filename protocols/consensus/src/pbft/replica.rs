@@ -263,6 +263,7 @@ impl Replica {
                     vote.by
                 )
             });
+            context.concerns(&(vote.by, vote.number));
         }
     }
 

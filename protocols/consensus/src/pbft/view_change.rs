@@ -184,6 +184,7 @@ impl Replica {
                     "starts view {view} with VIEW-CHANGE messages from {senders}{lapse}; {reports}{nulls}"
                 )
             });
+            context.concerns(&view);
             self.start_view_as_primary(here, context);
         }
     }
@@ -247,6 +248,7 @@ impl Replica {
             }
             format!("enters view {view} after checking that {by}'s pre-prepares follow from the VIEW-CHANGE messages")
         });
+        context.concerns(&(by, view));
         self.enter_view(new_view, context);
         let stable = self.stable_checkpoint();
         for order in new_view.proposals.iter().filter(|order| order.number > stable) {

@@ -83,6 +83,7 @@ impl RaftNode {
         // Send RequestVote to all other nodes, which judge the candidate by its last log entry (§5.4.1).
         // The requests leave once the new term and vote are durable.
         context.rule("campaign", narrate::campaigns(self, context));
+        context.concerns(&term);
         for peer in self.peers() {
             self.send_vote_request(peer, RequestVote { last: self.last_entry_id(), transfer }, context);
         }
@@ -121,6 +122,7 @@ impl RaftNode {
         }
 
         context.rule("vote", narrate::grants_vote(self, candidate, last_log, context));
+        context.concerns(&(candidate, term));
         self.vote_for(candidate, context);
         // Give the candidate time to win. A denial does not restart the timer (figure 2, Followers).
         self.reset_election_timer(context);

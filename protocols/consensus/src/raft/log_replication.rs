@@ -67,6 +67,7 @@ impl RaftNode {
 
         // The client must wait, because a new leader may overwrite the entry until it is committed (§5.3).
         context.rule("request", narrate::appends_request(command.client, entry));
+        context.concerns(&(entry, &command));
         self.respond_when_applied(entry.index, requester);
         // It is usually too early to commit. Stage 5 runs again after each successful reply and each fsync.
         self.advance_commit_index(context);
@@ -192,6 +193,7 @@ impl RaftNode {
         }
         if !entries.is_empty() {
             context.rule("append", narrate::accepts_entries(prev_log, entries, context));
+            context.concerns(entries);
         }
 
         // Step 5: adopt the leader's commit index, but only as far as this request shows that the logs match.

@@ -133,6 +133,7 @@ impl RaftNode {
         // down and then handles the message as a follower (§5.1; figure 2, All Servers).
         if message.term > current_term {
             context.rule("term", narrate::adopts_term(from, current_term, &message, context));
+            context.concerns(&(from, message.term));
             self.become_follower(message.term, BecameFollowerReason::NewerTerm(from), context);
         }
 

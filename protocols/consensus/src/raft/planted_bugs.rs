@@ -20,6 +20,7 @@ impl RaftNode {
     ) {
         let Role::Leader(leader) = &mut self.role else { return };
         context.rule("request", narrate::acknowledges_early(command.client, entry));
+        context.concerns(&(entry, command));
         leader.acknowledged = leader.acknowledged.max(entry.index);
         context.report_fact(narrate::acknowledged_fact(command.client, entry, command));
         WaitingClient::of(command).reply(ClientResponse::Response(Response::Done), context);

@@ -44,6 +44,7 @@ impl RaftNode {
             context.report_fact(Fact::Deduplicated { client, late: *response == Response::Superseded });
         } else if let Some(sentence) = narrate::missed_duplicate(self, entry.index, command, context) {
             context.rule("apply", sentence);
+            context.concerns(&(entry, command));
         }
         let is_duplicate = cached.is_some();
         let response = cached.unwrap_or_else(|| self.store.apply(command));
@@ -53,12 +54,14 @@ impl RaftNode {
         let Some(waiting) = leader.waiting.remove(&entry.index) else {
             if !is_duplicate && response == Response::Done {
                 context.rule("apply", narrate::applies_write(entry, command));
+                context.concerns(&(entry, command));
             }
             return;
         };
         let client = waiting.client;
         leader.acknowledged = leader.acknowledged.max(entry.index);
         context.rule("apply", narrate::responds(entry, client));
+        context.concerns(&(entry, command));
         if response == Response::Done {
             context.report_fact(narrate::acknowledged_fact(client, entry, command));
         }

@@ -24,6 +24,7 @@ impl Member {
                     None => ack,
                 }
             });
+            context.concerns(&to);
         }
         let write = match action {
             RaiseOwnIncarnation(number) => DiskRecord::Number(number),

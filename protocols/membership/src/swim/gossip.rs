@@ -74,6 +74,7 @@ impl Member {
             context.report_fact(Fact::HearsAgain { about: member, number });
             if ignores {
                 context.rule("gossip", || format!("does not record the incarnation in “{update}”, because it already considers {member} dead"));
+                context.concerns(&Fact::HearsAgain { about: member, number });
                 belief.died = Some(number);
                 return;
             }
@@ -82,6 +83,7 @@ impl Member {
             context.rule("gossip", || {
                 format!("accepts the stale update “{update}” from {from}, although it knows that {known}")
             });
+            context.concerns(&Fact::Returns { about: member, number });
             belief.mark_alive_ignoring_incarnation(update);
             return context.report_fact(Fact::Returns { about: member, number });
         }

@@ -72,8 +72,8 @@ impl Member {
         let after = dead.clone().find(|target| Some(*target) > self.last_reconnect_target);
         let Some(next) = after.or_else(|| dead.clone().next()) else { return };
         if context.settings().potholes.never_call_the_dead {
-            return context
-                .rule("reconnect", || format!("does not contact {next}, because it considers it dead"));
+            context.rule("reconnect", || format!("does not contact {next}, because it considers it dead"));
+            return context.concerns(&next);
         }
         self.last_reconnect_target = Some(next);
         context.rule("reconnect", || format!("sends its membership list to {next}, which it considers dead"));

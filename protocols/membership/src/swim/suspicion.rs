@@ -28,6 +28,7 @@ impl Member {
             });
             if let Some(target) = self.unacknowledged_probe_target() {
                 context.rule("pause", || format!("counts its last ping to {target} as failed, although it could not read an ack while paused"));
+                context.concerns(&target);
             }
         }
         self.end_period(context);
@@ -38,6 +39,7 @@ impl Member {
                 context.rule("pause", || {
                     format!("counts a missed period as a failed probe of {target}, although it sent no ping")
                 });
+                context.concerns(&target);
             }
             self.end_period(context);
         }
