@@ -95,6 +95,7 @@ impl Server {
                     positions()
                 )
             });
+            context.concerns(&(client, &key));
             return self.reply_with_value(caller, &key, newest, context);
         }
         // If the newest version is committed, no newer committed version can exist elsewhere.
@@ -104,6 +105,7 @@ impl Server {
                 let value = self.quote_value(&key, committed);
                 format!("returns its committed version ({value}){lapse}: {}", positions())
             });
+            context.concerns(&(client, &key));
             return self.reply_with_value(caller, &key, self.commit_position, context);
         }
         context.rule("read", || {
@@ -160,6 +162,7 @@ impl Server {
                 let value = self.quote_value(&key, max_position);
                 format!("returns {value} to {client}, because the commit position is {max_position}")
             });
+            context.concerns(&(client, &key));
             self.reply_with_value(ReplyTo { client, request_id }, &key, max_position, context);
         }
     }

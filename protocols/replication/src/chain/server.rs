@@ -284,6 +284,7 @@ impl Server {
                 format!("holds back the acknowledgement of write {} until it is committed", id.place)
             }
         });
+        context.concerns(&(client, id));
         if acks_early {
             self.reply_to_client(caller, ClientResponse::Done { id }, context);
         }
@@ -318,6 +319,7 @@ impl Server {
                     after.place
                 )
             });
+            context.concerns(&follower);
         }
         let message = match self.log().entries_after(after.place) {
             Some(updates) => Message::Updates { config, after, updates, committed },
@@ -360,6 +362,7 @@ impl Server {
                 };
                 format!("accepts write {}, {why} {at}", first.id.place)
             });
+            context.concerns(&(from, first.id));
             self.apply_and_persist(DiskRecord::Take(new), context);
         }
         if !self.state_including_unsynced_writes.fits {

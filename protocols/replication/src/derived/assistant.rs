@@ -145,6 +145,7 @@ impl RetrievalAugmentedAssistant {
                 let answer = format!("a cached answer based on version {version} of {source}");
                 format!("answers {client} of the tenant “{tenant}” with {answer}{lapse}")
             });
+            context.concerns(&(client, requested_document, source));
             return QuotedDocument { id: source, row: said };
         }
         context.simulate_processing_time(context.settings().compose);
@@ -161,6 +162,7 @@ impl RetrievalAugmentedAssistant {
                     mismatch().unwrap_or_else(|| format!("it has never received {requested_document}"));
                 format!("finds no document that matches {client}'s question, because {reason}")
             });
+            context.concerns(&(client, requested_document));
             return QuotedDocument { id: requested_document, row: VersionedRow::default() };
         };
         let row = self.index.row_or_default(source);
@@ -170,6 +172,7 @@ impl RetrievalAugmentedAssistant {
             }
             None => format!("quotes version {} of {source} to {client}, and caches that answer", row.version),
         });
+        context.concerns(&(client, requested_document, source));
         self.given.retain(|cached| (cached.customer, cached.query_embedding) != (customer, query_embedding));
         self.given.push(CachedAnswer { customer, model, query_embedding, source, said: row.clone() });
         QuotedDocument { id: source, row }

@@ -110,6 +110,7 @@ impl Cache {
             };
             format!("{decision} version {} of {document} ({row}), {reason}", row.version)
         });
+        context.concerns(&document);
         let text = row.to_string().into();
         if !is_accepted {
             return context.report_fact(Fact::Refuses { document, text });

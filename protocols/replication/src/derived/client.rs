@@ -305,6 +305,7 @@ fn on_read_response(
                         "gets the text of {document} ({row}), and asks for its version in a second request"
                     )
                 });
+                context.concerns(&document);
                 client.memory.row_awaiting_version_read = Some(row);
                 return client.send_outstanding_request(false, context);
             };

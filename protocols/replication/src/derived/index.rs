@@ -80,6 +80,7 @@ impl SearchIndex {
             });
             format!("{decision} version {version} of {document}, {link} its own copy is at version {has}{origin}")
         });
+        context.concerns(&document);
         if is_ignored {
             return context.report_fact(Fact::Late { document, text });
         }

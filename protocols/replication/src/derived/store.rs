@@ -186,6 +186,7 @@ impl PrimaryStore {
                 "stores {document} as version {version}, and appends it to the change log in the same write"
             ),
         });
+        context.concerns(&document);
         if notifies {
             for copy in ServiceKind::DERIVED_COPIES.map(node_id_of) {
                 let change = Message::Publish { document, row: row.clone() };

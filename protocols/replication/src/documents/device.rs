@@ -45,6 +45,7 @@ impl Device {
             context.rule("sync", || {
                 format!("finds no change {next} on its disk, so its next edit will get that ID")
             });
+            context.concerns(&next);
         }
         Self { replica: durable.clone(), peers, samples_for_tombstone_expiry, ..Self::default() }
     }
@@ -182,12 +183,14 @@ impl Device {
             let when = if sends_before_fsync { "before" } else { "once" };
             format!("applies “{}” as change {id}, and sends it {when} it is durable", change.edit.label())
         });
+        context.concerns(&(change.id, &change.edit));
         explain::explain_merge(&self.replica.document, &change, context);
         if context.is_replaying_for_explanation()
             && context.settings().potholes.forget_deletes_by_age
             && let Some(text) = self.describe_unexpired_parent(&change.edit, context.monotonic_time())
         {
             context.rule("list", || text);
+            context.concerns(&(change.id, &change.edit));
         }
         self.apply_and_persist(DiskRecord::Make(Arc::clone(&change)), context);
         context.report_fact(Fact::Makes { change, has: self.replica.have.change_count() });
@@ -243,6 +246,7 @@ impl Device {
                 "sends {to} the full document, because its log no longer has the changes that {to} lacks"
             ),
         });
+        context.concerns(&to);
         self.send_after_sync(to, message, context);
     }
 
@@ -266,6 +270,7 @@ impl Device {
                     {
                         context.rule("deliver", || { let (id, new, old) = (change.id, change.edit.label(), known.edit.label());
 format!("ignores “{new}” as a duplicate, because it already has “{old}” as change {id}") });
+                        context.concerns(&(change.id, &change.edit));
                     }
                     continue;
                 }
@@ -321,6 +326,7 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
             UnionIgnoringDeletes => explain::describe_union(replica, from, &theirs),
             UnionRespectingDeletes => format!("merges {from}'s copy, because the changes that it lacks are no longer in {from}'s log"),
         });
+        context.concerns(&from);
         self.apply_and_persist(DiskRecord::Merge(theirs, how), context);
         context.report_fact(Fact::Copied { from, replaced });
         if wants_reply {

@@ -63,6 +63,7 @@ pub(super) fn explain_delivery(
             None => format!("{verb} {change}, because it has every change that the author had seen"),
         }
     });
+    context.concerns(&(change.id, &change.edit));
 }
 
 /// Records an explanation for the user of how `change` is about to be merged into `document`: which CRDT rule applies, and the
@@ -78,6 +79,7 @@ pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut 
             let reason = format!("whose tombstone it discarded by age while {author} could still use it");
             format!("inserts “{text}” at the root instead of under its parent, {reason}")
         });
+        context.concerns(&(change.id, &change.edit));
         return;
     }
     let clock = if potholes.winner_by_wall_clock { "wall-clock" } else { "Lamport" };
@@ -141,4 +143,5 @@ pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut 
         }
         Edit::Count { by } => format!("adds {by} to {}'s entry in the counter", change.id.device()),
     });
+    context.concerns(&(change.id, &change.edit));
 }

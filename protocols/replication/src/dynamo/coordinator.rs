@@ -133,6 +133,7 @@ impl Node {
         });
         let (stamp, by) = (context.wall_clock(), (client, request.number));
         context.rule("put", narrate::creates_version(client, request, dot, read, &past, new_write_counter));
+        context.concerns(&(client, &key, dot));
         let entry = Arc::new(VersionSet::from(Version { dot, past, value, stamp, by }));
         let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&key, context));
         let own_leg_owner = legs.iter().find(|leg| leg.node == self.id).map(|leg| leg.owner);
@@ -204,6 +205,7 @@ impl Node {
         if !pending.has_replied_to_client && counted.len() >= usize::from(needed) {
             let (client, key, text) = (pending.client, Arc::clone(&pending.key), Arc::clone(&pending.label));
             context.rule("quorum", narrate::write_quorum(pending, &counted, needed, context));
+            context.concerns(&(client, &key, dot));
             context.report_fact(Fact::Acknowledged { client, key, text, by: counted });
             self.reply(id, ClientResponse::Stored { dot }, context);
         }
@@ -284,6 +286,7 @@ impl Node {
                 }
             }
             context.rule("quorum", narrate::read_quorum(pending, &counted, needed, context));
+            context.concerns(&(pending.client, &pending.key));
             self.reply_to_get(id, counted, context);
         }
         if self.in_flight_requests.get(&id).is_some_and(CoordinatedRequest::is_complete) {
@@ -333,6 +336,7 @@ impl Node {
             let mut legs = pending.replica_requests.iter();
             if let Some(leg) = legs.find(|leg| leg.owner_responded && leg.is_stale(found, context)) {
                 context.rule("read-repair", narrate::skips_read_repair(leg.owner, &pending.key));
+                context.concerns(&(leg.owner, &pending.key));
             }
             return;
         }

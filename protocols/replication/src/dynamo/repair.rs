@@ -207,11 +207,13 @@ impl Node {
         }
         for (owner, key) in self.durable.hints.keys() {
             context.rule("handoff", narrate::keeps_hint(key, *owner));
+            context.concerns(&(owner, key));
         }
         for key in self.durable.entries.keys() {
             let owners = self.replicas_of(key, context);
             if !owners.contains(&self.id) {
                 context.rule("handoff", narrate::keeps_key(key, &owners));
+                context.concerns(key);
             }
         }
     }

@@ -31,10 +31,12 @@ impl Node {
         let changed = merged.merge(entry, conflicts);
         if let Some(current) = current.filter(|current| !current.has_same_versions(entry)) {
             context.rule("store", narrate::merges(current, entry, &merged, conflicts));
+            context.concerns(&(key, current, entry));
         }
         // Pothole: the acknowledgement will not wait for this write (see `fsync_to_await`).
         if changed && potholes.ack_before_fsync {
             context.rule("store", narrate::skips_fsync(key, entry));
+            context.concerns(&(key, entry));
         }
         if !changed && options.new_write_counter.is_none() {
             return false;
@@ -57,6 +59,7 @@ impl Node {
         }
         if skips_tombstone {
             context.rule("store", narrate::skips_tombstone(&key, options.hint_owner));
+            context.concerns(&key);
             self.remove_entry(options.hint_owner, &key, context);
             context.report_fact(Fact::Forgot { key, knew });
         }
@@ -110,6 +113,7 @@ impl Node {
             && !self.durable.entries.contains_key(key)
         {
             context.rule("store", narrate::accepts_as_new(from, route, key, entry));
+            context.concerns(&(from, key, entry));
         }
     }
 

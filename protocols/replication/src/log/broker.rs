@@ -5,6 +5,7 @@ use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinatorState};
 use super::leader_state::LeaderState;
 use super::message::{BrokerHeartbeat, DivergingEpoch, FetchResponse};
 use super::metadata::PartitionMetadata;
+use super::monitor::RecordPosition;
 use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, narrate};
 use super::{PartitionLog, Timer};
 use crate::caller::ReplyTo;
@@ -298,6 +299,8 @@ impl Broker {
                     if watermark < end {
                         context
                             .rule("truncate", narrate::truncates_blindly(self, partition, watermark, leader));
+                        (watermark..end)
+                            .for_each(|offset| context.concerns(&RecordPosition { partition, offset }));
                     }
                     self.truncate_log(partition, watermark, context);
                 }

@@ -195,6 +195,7 @@ impl Requests for ClientState {
         }
         if let BrokerRequest::Send { value, sequence, acks } = &ask {
             context.rule("send", narrate::sends(value, pending.node, *acks, *sequence, is_retry));
+            context.concerns(value);
         }
         context.send(pending.node, Message::Request { number: request_id, partition, ask });
         Some(context.settings().timeout)

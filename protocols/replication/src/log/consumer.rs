@@ -5,6 +5,7 @@
 
 use super::coordinator::COORDINATOR_PARTITION;
 use super::metadata::preferred_leader;
+use super::monitor::RecordPosition;
 use super::{BrokerRequest, BrokerResponse, Context, Event, Fact, Message, Timer, narrate};
 use sim::client::next_node;
 use sim::prelude::*;
@@ -170,6 +171,7 @@ impl Consumer {
                 if context.settings().potholes.commit_before_work {
                     // Pothole: if the consumer crashes after this commit, its successor skips the record.
                     context.rule("consume", narrate::commits_early(partition, offset));
+                    context.concerns(&RecordPosition { partition, offset });
                     self.commit_offset(partition, context);
                 } else {
                     context.set_timer(Timer::Work(partition), context.settings().handling);
@@ -206,6 +208,7 @@ impl Consumer {
         context.report_fact(Fact::Joined { generation, share: label.into() });
         for (partition, offset) in assignment {
             context.rule("rejoin", narrate::resumes(*partition, *offset));
+            context.concerns(&RecordPosition { partition: *partition, offset: *offset });
             self.poll_partition(*partition, context);
         }
     }
@@ -226,6 +229,7 @@ impl Consumer {
         context.cancel_timer(Timer::Work(partition));
         if let Some((offset, value)) = self.tasks.remove(&partition).and_then(|task| task.record) {
             context.rule("rejoin", narrate::releases(partition, offset, &value, context));
+            context.concerns(&RecordPosition { partition, offset });
         }
     }
 
@@ -257,10 +261,12 @@ impl Consumer {
         context.report_fact(Fact::Done { value, partition, offset, from: task.next });
         if context.settings().potholes.commit_before_work {
             context.rule("consume", narrate::processed_after_commit(offset));
+            context.concerns(&RecordPosition { partition, offset });
             self.advance_past_record(partition, context);
         } else {
             // The commit comes last, so a crash can repeat a record but never skip one.
             context.rule("consume", narrate::processed(offset));
+            context.concerns(&RecordPosition { partition, offset });
             self.commit_offset(partition, context);
         }
     }

@@ -151,10 +151,12 @@ impl Controller {
                     let clean = old.in_sync.contains(&leader);
                     context.report_fact(Fact::Elected { partition, leader, epoch: new.epoch, clean });
                     context.rule("elect", narrate::elects(leader, partition, old, new, clean));
+                    context.concerns(&Fact::Elected { partition, leader, epoch: new.epoch, clean });
                 }
                 None if old.leader.is_some() => {
                     context.report_fact(Fact::Leaderless { partition });
                     context.rule("elect", narrate::leaves_offline(partition, new));
+                    context.concerns(&Fact::Leaderless { partition });
                 }
                 _ => {}
             }

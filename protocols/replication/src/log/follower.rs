@@ -1,6 +1,7 @@
 //! The follower's side of a broker. It fetches the leader's records and truncates any that diverge (KRP 3.2).
 
 use super::message::{DivergingEpoch, FetchResponse};
+use super::monitor::RecordPosition;
 use super::{Broker, Context, DiskRecord, Fact, Message, PartitionRole, Timer, narrate};
 
 impl Broker {
@@ -61,6 +62,8 @@ impl Broker {
         // Pothole: the leader's offset alone decides, so divergent records below it survive.
         let alone = context.settings().potholes.cut_to_leaders_end;
         context.rule("truncate", narrate::truncates(self, partition, epoch, end, own, alone));
+        (own..end.min(self.log_end_offset(partition)))
+            .for_each(|offset| context.concerns(&RecordPosition { partition, offset }));
         self.truncate_log(partition, if alone { end } else { end.min(own) }, context);
         let role = self.replica_by_partition.get_mut(&partition).map(|replica| &mut replica.role);
         if let Some(PartitionRole::Follower { cut, .. }) = role {
@@ -85,6 +88,7 @@ impl Broker {
             let log = self.partition_log(partition);
             for (offset, record) in (start..).zip(log.range(start, log.end_offset())) {
                 context.rule("produce", narrate::confirms_unsynced(self, partition, offset, record));
+                context.concerns(&RecordPosition { partition, offset });
             }
         }
     }

@@ -5,6 +5,7 @@ use super::coordinator_state::COORDINATOR_PARTITION;
 use super::message::{
     AlterPartition, DivergingEpoch, EndTxn, FetchResponse, Heartbeat, OffsetCommit, Produce, WriteTxnMarkers,
 };
+use super::monitor::RecordPosition;
 use super::records::SequenceCheckResult;
 use super::{
     Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog, narrate,
@@ -167,11 +168,13 @@ impl Broker {
                 let (by, content) = ((client, caller.request_id), RecordContent::Value(Arc::clone(&value)));
                 let offset = self.append_record(partition, by, sequence, content, context);
                 context.rule("produce", narrate::appends(self, partition, offset, &value, acks, context));
+                context.concerns(&(&value, RecordPosition { partition, offset }));
                 context.report_fact(Fact::Appended { value, offset, partition });
                 offset
             }
             SequenceCheckResult::Known(offset) => {
                 context.rule("produce", narrate::duplicate_record(&value, offset));
+                context.concerns(&(&value, RecordPosition { partition, offset }));
                 context.report_fact(Fact::Known { client, value, offset });
                 offset
             }
@@ -329,6 +332,9 @@ impl Broker {
         let needed = if trusts_watermark { watermark } else { watermark.max(epoch_start) };
         if leader.proposed.is_none() && *end >= Some(needed) {
             context.rule("isr", narrate::expands_isr(follower, partition, *end, watermark, epoch_start));
+            context.concerns(&follower);
+            (end.unwrap_or(0)..epoch_start)
+                .for_each(|offset| context.concerns(&RecordPosition { partition, offset }));
             leader.proposed = Some(in_sync.into());
             self.send_isr_proposal(partition, context);
         }

@@ -68,6 +68,7 @@ impl Broker {
                     let is_stale = caller.request_id < last.begin_request_id;
                     if is_stale {
                         context.rule("transaction", narrate::ends_wrong_transaction(from, epoch, commit));
+                        context.concerns(&from);
                     }
                     let ended = Transaction { next_producer_epoch, end: Some(commit), ..last };
                     if !self.try_append_transaction_outcome(from, ended, is_stale, context) {
@@ -113,6 +114,7 @@ impl Broker {
         context.report_fact(Fact::Decided { producer, committed });
         if !is_stale {
             context.rule("transaction", narrate::logs_outcome(producer, ended));
+            context.concerns(&producer);
         }
         self.advance_watermark(COORDINATOR_PARTITION, context);
         true
@@ -144,6 +146,7 @@ impl Broker {
                 let Some(leader) = it.leader else { continue };
                 if resend_unconfirmed {
                     context.rule("transaction", narrate::resends_marker(partition, producer));
+                    context.concerns(&producer);
                 }
                 let ask = WriteTxnMarkers(marker);
                 context.send(leader, Message::Request { number: 0, partition, ask });
@@ -215,6 +218,7 @@ impl Broker {
             let end = RecordContent::End { producer, epoch: next, committed };
             let offset = records.end_offset();
             context.rule("transaction", narrate::appends_marker(from, partition, offset, marker, newest));
+            context.concerns(&producer);
             self.append_record(partition, (self.id, offset), None, end, context);
         }
         let upto = self.log_end_offset(partition);

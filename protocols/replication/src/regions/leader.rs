@@ -173,6 +173,7 @@ impl Replica {
             context.rule("write", || {
                 format!("sends the new key “{key}” to the metadata on every node, although it is EU-only")
             });
+            context.concerns(&key);
             for node in (1..=context.node_count()).map(ActorId::node) {
                 self.send_after_sync(node, Message::Lists { key: Arc::clone(&key) }, context);
             }
@@ -220,6 +221,7 @@ impl Replica {
                     {
                         context.rule("commit", || { let client = origin.client;
 format!("serves {client}'s read as the leader of epoch {epoch}, although it has no valid lease") });
+                        context.concerns(&(origin.client, &key));
                     }
                     ClientResponse::Found(self.log().value_as_of(&key, committed).cloned())
                 }
@@ -237,6 +239,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
                         format!("replies to {}, because {holder} has write {place}{rest}", origin.client)
                     });
                     let id = self.log().write_id_at(place).unwrap_or(WriteId { place, config: epoch });
+                    context.concerns(&(origin.client, id));
                     ClientResponse::Done { id }
                 }
             };
@@ -398,6 +401,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
         let node = *leading.silent_voter_replacement.insert(ActorId::node(4));
         context.report_fact(Fact::Repairs { rows: self.range, node, missing });
         context.rule("heartbeat", || format!("picks {node} without checking its region, because {missing} has been silent for more than {election_timeout}"));
+        context.concerns(&node);
     }
 }
 

@@ -391,6 +391,7 @@ impl Replica {
                 let (range, position) = (self.range.display_name(), last.place);
                 format!("appends the leader's writes to the {range} rows after position {position}{place}")
             });
+            context.concerns(&from);
             self.apply_and_persist(RangeDiskRecord::Take(new), context);
         }
         if !self.matches_leader_log() {
@@ -486,6 +487,7 @@ return format!("serves {client}'s read locally, although {staleness}; its log en
 let limit = format!("the bound, allowing for clock drift, is {bound}");
 format!("{decision} {client}'s read locally: its staleness is {staleness}, and {limit}")
         });
+        context.concerns(&(client, key));
         if is_refused {
             return None;
         }
