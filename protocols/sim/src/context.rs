@@ -292,10 +292,24 @@ impl<P: Protocol> Context<'_, P> {
     /// Records the numbers of the lines of a learner's program that ran. They are attached to the record of the latest call to
     /// [`Self::rule`] in the current event. Does nothing if there is no such record.
     pub fn record_executed_program_lines(&mut self, lines: Vec<u32>) {
-        let last = self.kernel.rule_firings.as_mut().and_then(|firings| firings.last_mut());
-        if let Some(firing) = last.filter(|firing| firing.event == self.current_event) {
+        if let Some(firing) = self.latest_firing() {
             firing.executed_program_line_numbers = lines;
         }
+    }
+
+    /// Says what the latest [rule](Self::rule) was applied to, such as a partition or an order. A failure's story uses this to tell
+    /// the application that did the damage from the others. It does nothing unless the event is being explained.
+    #[inline]
+    pub fn concerns(&mut self, subjects: &(impl serde::Serialize + ?Sized)) {
+        if let Some(firing) = self.latest_firing() {
+            firing.subjects.extend(crate::subject::subjects_of(subjects));
+        }
+    }
+
+    #[inline]
+    fn latest_firing(&mut self) -> Option<&mut RuleFiring> {
+        let event = self.current_event;
+        self.kernel.rule_firings.as_mut()?.last_mut().filter(|firing| firing.event == event)
     }
 
     /// Asserts a condition that only disk damage, a tampered message or a deliberately injected bug (a pothole) can violate. If
@@ -428,6 +442,7 @@ fn push_rule_firing(
             explanation,
             source_location,
             executed_program_line_numbers: Vec::new(),
+            subjects: Vec::new(),
         });
     }
     if let Some(notes) = recorder.notes.as_deref_mut() {

@@ -62,6 +62,8 @@ struct OpenStruct {
     name: &'static str,
     /// The numbers in it so far, or `None` if it also holds something else.
     numbers: Option<(usize, u64)>,
+    /// The index of its first subject.
+    start: usize,
 }
 
 #[derive(Debug)]
@@ -116,7 +118,8 @@ impl Collector {
     fn open(&mut self, name: &'static str) -> Outcome<&mut Self> {
         self.rule_out_id();
         self.kind = "";
-        self.structs.push(OpenStruct { name, numbers: (!name.is_empty()).then_some((0, 0)) });
+        let numbers = (!name.is_empty()).then_some((0, 0));
+        self.structs.push(OpenStruct { name, numbers, start: self.subjects.len() });
         Ok(self)
     }
 
@@ -124,7 +127,11 @@ impl Collector {
     fn close(&mut self) -> Outcome {
         self.kind = "";
         match self.structs.pop() {
-            Some(OpenStruct { name, numbers: Some((2..=MAX_NUMBERS_IN_ID, value)) }) => {
+            Some(OpenStruct { name, numbers: Some((2..=MAX_NUMBERS_IN_ID, value)), start }) => {
+                // The serial number in an ID means nothing without the rest of that ID.
+                let parts = self.subjects.split_off(start).into_iter();
+                self.subjects
+                    .extend(parts.filter(|it| !matches!(it, Subject::Id { kind: "number" | "life", .. })));
                 self.add(Subject::Id { kind: name, value })
             }
             _ => Ok(()),
@@ -289,8 +296,8 @@ mod tests {
     fn a_struct_of_numbers_is_also_one_subject() {
         let of = |node, number| subjects_of(&Transaction { coordinator: ActorId::node(node), number });
         assert_eq!(of(1, 7)[0], Subject::Actor(ActorId::node(1)));
-        assert_eq!(of(1, 7)[1], of(2, 7)[1]);
-        assert!(matches!(of(1, 7)[2], Subject::Id { kind: "Transaction", .. }) && of(1, 7)[2] != of(2, 7)[2]);
+        assert!(matches!(of(1, 7)[..], [_, Subject::Id { kind: "Transaction", .. }]));
+        assert!(of(1, 7).iter().all(|it| !of(2, 7).contains(it)), "they share only a serial number");
     }
 
     #[test]
