@@ -20,7 +20,7 @@ struct StepAttempt {
 
 /// A training step as the subject of a violation or a rule. The field must have the same name as in the facts.
 #[derive(Serialize)]
-pub(super) struct Step {
+pub(super) struct StepNumber {
     pub step: u64,
 }
 
@@ -115,7 +115,7 @@ impl Monitor {
             let sentence =
                 format!("{worker} and {other} processed the same samples in step {}", attempt.step + 1);
             report.violation(Invariant::SampleProcessedOncePerStep, sentence);
-            report.concerns(&(worker, other, Step { step: attempt.step }));
+            report.concerns(&(worker, other, StepNumber { step: attempt.step }));
         }
         keep_highest_keys(&mut self.used_samples_by_attempt, MAX_TRACKED_STEPS);
     }
@@ -128,7 +128,7 @@ impl Monitor {
                 "a client was told that step {told} was saved, but the server's checkpoint has only {saved}"
             )
         });
-        let steps = [told, saved].map(|step| Step { step });
+        let steps = [told, saved].map(|step| StepNumber { step });
         report.concerns(&(self.acknowledged_client, Settings::SERVER_NODE, steps));
     }
 

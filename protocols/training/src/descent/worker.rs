@@ -8,7 +8,7 @@
 
 use super::gradient_sum::{GradientSum, weight_range_of_chunk};
 use super::model::{Model, WEIGHT_COUNT, gradient};
-use super::monitor::Step;
+use super::monitor::StepNumber;
 use super::network_interface::NetworkInterface;
 use super::{Context, Event, Fact, GradientExchange, Message, Settings, Timer};
 use sim::prelude::*;
@@ -207,7 +207,7 @@ impl Worker {
                      {workers} workers and it gets none"
                 )
             });
-            context.concerns(&Step { step });
+            context.concerns(&StepNumber { step });
             return;
         }
         let Some(weights) = self.model.weights_for_step(step, &settings) else { return };
@@ -233,7 +233,7 @@ impl Worker {
             };
             format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{lapse}", step + 1, index + 1, pluralize(count, "sample"))
         });
-        context.concerns(&Step { step });
+        context.concerns(&StepNumber { step });
         if settings.exchange == GradientExchange::ParameterServer && workers > 1 {
             let sum = Arc::new(GradientSum::new(&own));
             self.steps.entry(step).or_default().parts = vec![Arc::clone(&sum)];
