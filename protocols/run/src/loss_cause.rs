@@ -128,8 +128,12 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
         (MessageOutcome::LostOnLink, Command::Link { links, quality: Some(quality), span }) => {
             in_effect(*span) && quality.loss.is_some_and(|loss| loss > 0) && may_include_link(links, from, to)
         }
-        (MessageOutcome::DroppedByCommand, Command::Drop(which) | Command::DropNext { which, .. }) => {
-            matches_message(which, from, to)
+        (MessageOutcome::DroppedByCommand, Command::Drop(which)) => {
+            issued_at == arrow.ended && matches_message(which, from, to)
+        }
+        // It applies to the messages that are sent after it, and not to those already in flight.
+        (MessageOutcome::DroppedByCommand, Command::DropNext { which, .. }) => {
+            issued_at <= arrow.sent && matches_message(which, from, to)
         }
         _ => false,
     }
