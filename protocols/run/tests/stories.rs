@@ -333,7 +333,8 @@ fn a_program_is_explained_by_its_own_lines() {
     assert_eq!((&story.anomaly[..], story.at > Time::millis(2_000)), ("Stale read", true));
     let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
     assert!(
-        answer.code.contains(&(line, buggy.to_owned())) && answer.text.contains("is now only in n2"),
+        answer.code.iter().any(|(number, text)| (*number, text.trim_start()) == (line, buggy))
+            && answer.text.contains("is now only in n2"),
         "{answer:#?}"
     );
     assert!(story.steps.iter().any(|step| step.text.contains("carries “write 0 7”")), "{story:#?}");
@@ -491,8 +492,9 @@ fn a_stale_read_is_told_with_the_write_that_it_missed() {
 fn a_learners_bug_is_told_with_its_decisive_step() {
     for (name, expected) in [
         ("wrong-value-stored", r#"write("limit", self.next)"#),
-        ("race-across-await", "after another handler has changed the state"),
-        ("retry-after-timeout", "stops waiting at 0.514 s"),
+        ("race-across-await", "offset = len(entries)"),
+        ("race-across-await", "resumes after another handler has changed `logs`"),
+        ("retry-after-timeout", "times out waiting for lin-kv c4 to answer `cas"),
         ("version-reset", "self.version = 0"),
         ("reordered-value-ignored", r#"if m["seq"] > self.highest[peer]"#),
         ("reply-before-flush", "responds without waiting for flush()"),

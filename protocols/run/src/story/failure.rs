@@ -111,18 +111,10 @@ impl Failure {
     /// The first related invariant that failed on the way to the harm.
     pub fn first_internal_violation<'a>(&'a self, remedy: &'a Remedy) -> Option<&'a Violated> {
         // In a busy run, one that failed long before, or for another order or slot, belongs to another incident.
-        let things_at = |event| {
-            let named = self
-                .trace
-                .violations
-                .iter()
-                .filter(|it| it.event == event)
-                .flat_map(|it| self.trace.subjects_of(it));
-            Vec::from_iter(named.filter(|it| !matches!(it, Subject::Actor(_))))
-        };
-        let ours = things_at(self.harm.event);
+        let things = |id| Vec::from_iter(self.subjects_of(id).filter(|it| !matches!(it, Subject::Actor(_))));
+        let ours = things(self.harm.guarantee());
         let is_same_incident = |it: &&Violated| {
-            let theirs = things_at(it.violation.event);
+            let theirs = things(Some(it.id));
             it.violation.at + super::faults::REACH >= self.harm.at
                 && (ours.is_empty() || theirs.is_empty() || theirs.iter().any(|it| ours.contains(it)))
         };
@@ -131,6 +123,17 @@ impl Failure {
             .filter(|it| it.violation.event < self.harm.event)
             .filter(|it| !self.is_busy() || is_same_incident(it));
         earlier.filter(|it| it.violation.operations.is_empty()).min_by_key(|it| it.violation.event)
+    }
+
+    /// What the monitor says that its violation of `guarantee` is about.
+    pub fn subjects_of(&self, guarantee: Option<&str>) -> impl Iterator<Item = &Subject> {
+        let invariant = self.run.lab().invariants().iter().position(|it| Some(it.name) == guarantee);
+        let violation = self.trace.violations.iter().find(|it| Some(it.invariant) == invariant);
+        violation.into_iter().flat_map(|it| self.trace.subjects_of(it))
+    }
+
+    pub fn subjects_of_harm(&self) -> impl Iterator<Item = &Subject> {
+        self.subjects_of(self.harm.guarantee())
     }
 
     /// Whether the clients' operations prove the harm. Otherwise only the lab's own description of it does.

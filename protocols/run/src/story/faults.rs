@@ -14,7 +14,7 @@ use super::topic::MAX_FACTS_READ;
 use crate::explanation::TraceExplainer;
 use crate::loss_cause::MessageLossCauseFinder;
 use crate::sorting::SharedSort;
-use sim::command::{ActorSelector, Command, TimedCommand};
+use sim::command::{ActorSelector, Command, LinkSelector, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::NameKind;
@@ -44,7 +44,7 @@ struct Fault<'a> {
     index: usize,
     timed: &'a TimedCommand,
     mark: &'a ExecutedCommand,
-    /// The commands that drop other copies of the message that this one drops.
+    /// The commands that repair it, or that drop other copies of the message that it drops.
     companions: Vec<&'a TimedCommand>,
     /// The actors that it names, or that it crashes.
     actors: Vec<ActorId>,
@@ -54,6 +54,8 @@ struct Fault<'a> {
     costs_data: bool,
     /// The senders and receivers of the messages that this fault dropped.
     cut_off: SortedSet<ActorId>,
+    /// When a later command ends it, if that is before the harm.
+    repaired_at: Option<Time>,
     /// The last time at which it is known to have had an effect.
     in_force_until: Time,
 }
@@ -120,7 +122,7 @@ pub(super) async fn add_faults(
     let tested = all.iter().filter(|(_, timed, _)| !minimal.untested.contains(timed));
     let mut faults =
         Vec::from_iter(tested.map(|&(index, timed, mark)| Fault::new(narrator, index, timed, mark)));
-    if all.len() > MAX_FAULTS_TOLD && minimal.was_busy || minimal.fails_without_faults_at.is_some() {
+    if minimal.was_busy && all.len() > 2 || minimal.fails_without_faults_at.is_some() {
         keep_those_that_bear_on(narrator, beats, &mut faults);
     }
     let omitted = all.len() - faults.len();
@@ -132,18 +134,26 @@ pub(super) async fn add_faults(
         }
         is_copy
     });
-    let (mut counterfactuals, reruns) = (Vec::new(), reruns.until_soon_after(harm));
-    let happened = identities(&failure.trace, harm.at + SLACK);
-    for fault in &faults {
-        let beat = fault.beat(&reruns, narrator, faults.len()).await;
-        match beats.last_mut().filter(|last| coincide(last, &beat)) {
-            Some(last) => {
-                last.clause += &format!("; {}", beat.clause);
-                last.actors.extend(beat.actors);
-                last.faults.extend(beat.faults);
-            }
-            None => beats.push(beat),
+    // One step tells a fault and its repair.
+    for index in (0..faults.len()).rev() {
+        let Fault { timed, mark, .. } = faults[index];
+        let ended = faults[..index]
+            .iter_mut()
+            .rfind(|it| it.repaired_at == Some(mark.at) && is_repair(&timed.command));
+        if let Some(ended) = ended {
+            ended.companions.push(timed);
+            faults.remove(index);
         }
+    }
+    let (mut counterfactuals, reruns) = (Vec::new(), reruns.until_soon_after(harm));
+    for fault in &faults {
+        let mut beat = fault.beat(&reruns, narrator, faults.len()).await;
+        let request = |beat: &Beat| {
+            beat.messages.iter().find_map(|id| narrator.request_in(narrator.evidence.message(*id)?))
+        };
+        let news = request(&beat).filter(|it| beats.iter().all(|other| request(other) != Some(it)));
+        beat.clause.extend(news.map(|it| format!("; that message carries “{it}”")));
+        beats.push(beat);
         let mut without = run.clone();
         without.commands.remove(fault.index);
         let rerun = if faults.len() <= 2 * MAX_FAULTS_TOLD && !failure.runs_program() {
@@ -157,25 +167,38 @@ pub(super) async fn add_faults(
             .facts_missing_from(&failure.trace, &facts, harm.at)
             .find(|it| it.matters)
             .map(|it| it.event);
-        if faults.len() == 1 && !fault.costs_data && first_effect.is_none() && !failure.is_gradual() {
-            let mut prevented = fault.facts_missing_from(&rerun.trace, &happened, harm.at);
-            let prevented = prevented.find(|it| it.matters && narrator.topic.is_central(&it.subjects()));
-            let clause =
-                prevented.map(|it| format!("in a rerun without that fault, {} at {}", it.sentence, it.at));
-            beats.extend(clause.map(|clause| Beat::new(fault.mark.event, Purpose::Link, clause)));
-        }
         counterfactuals.push(Counterfactual { fault: fault.mark.event, facts, first_effect });
     }
     (counterfactuals, omitted)
 }
 
-/// Whether two beats tell faults of the same kind at the same time, and nothing else, so that one sentence can tell both.
-fn coincide(first: &Beat, second: &Beat) -> bool {
-    let kind = |beat: &Beat| beat.faults.first().map(|it| (it.at.at, std::mem::discriminant(&it.command)));
-    kind(first) == kind(second)
-        && first.faults.len() < 3
-        && first.messages.is_empty()
-        && second.messages.is_empty()
+fn is_repair(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::Heal(_) | Command::Mend(_) | Command::Restart(_) | Command::Release(_) | Command::Resume(_)
+    )
+}
+
+/// When a later command ends `fault`, which was recorded as `mark`.
+fn time_of_repair(failure: &Failure, fault: &Command, mark: &ExecutedCommand) -> Option<Time> {
+    let mut later = failure.commands().filter(|(.., other)| other.event > mark.event);
+    let repair = later.find(|(_, other, _)| match (fault, &other.command) {
+        (Command::Cut { span: None, .. } | Command::CutOneWay { span: None, .. }, Command::Mend(which)) => {
+            which.as_deref().is_none_or(|it| it == fault)
+        }
+        (Command::Hold(held), Command::Release(links)) => links == held || *links == LinkSelector::All,
+        (Command::Pause { who, span: None }, Command::Resume(resumed)) => who == resumed,
+        (
+            Command::Cut { span: None, .. }
+            | Command::CutOneWay { span: None, .. }
+            | Command::Hold(_)
+            | Command::Pause { span: None, .. },
+            Command::Heal(only),
+        ) => only.is_empty(),
+        _ => false,
+    });
+    let restart = restarts(&failure.trace, failure.harm.event).into_iter().find(|it| it.1 == mark.event);
+    repair.map(|(.., it)| it.at).or(restart.map(|(.., event)| failure.time_of(event)))
 }
 
 /// Keeps the faults that cost a message with the failure's data, or that hit one of the story's nodes while it goes on.
@@ -216,7 +239,9 @@ fn keep_those_that_bear_on(narrator: &Narrator<'_>, beats: &[Beat], faults: &mut
             (fault.in_force_until + REACH < begins, -2),
         ])
     };
-    faults.retain(|fault| score(fault) >= 3);
+    // Once an invariant has failed, later faults only decide when a client notices.
+    let damage = beats.iter().filter(|it| it.purpose == Purpose::Evidence).map(|it| it.event).min();
+    faults.retain(|fault| score(fault) >= 3 && damage.is_none_or(|it| fault.mark.event <= it));
     faults.order_by(|fault| std::cmp::Reverse((score(fault), fault.index)));
     faults.truncate(MAX_FAULTS_TOLD);
     faults.order_by(|fault| fault.index);
@@ -233,13 +258,18 @@ pub(super) async fn summary_beat(reruns: &Reruns, failure: &Failure, beats: &[Be
         .iter()
         .filter_map(|it| Some((it.id, it.role.filter(|role| role.rank == RoleCategory::Leader)?)));
     let mut state = Vec::from_iter(
-        leaders.take(2).map(|(id, role)| format!("{id} as {}", names.title(NameKind::Role, role.label))),
+        leaders.take(2).map(|(id, role)| format!("{id} is the {}", names.title(NameKind::Role, role.label))),
     );
-    let outages = view.broken.iter().filter(|it| matches!(it.mend, Command::Mend(_) | Command::Restart(_)));
-    state.extend(outages.take(2).map(|it| format!("“{}”", it.text)));
-    let state =
-        if state.is_empty() { "here".to_owned() } else { format!("with {}", join_as_prose_list(state)) };
-    let clause = format!("the story begins {state}, and omits {}", pluralize(count as u64, "other fault"));
+    state.extend(view.broken.iter().filter_map(|it| match &it.mend {
+        Command::Restart(node) => Some(format!("{node} is down")),
+        _ => None,
+    }));
+    let omitted = format!("the steps omit {}", pluralize(count as u64, "other fault"));
+    let clause = if state.is_empty() {
+        omitted
+    } else {
+        format!("{omitted}; at this point, {}", join_as_prose_list(state))
+    };
     Beat::new(EventId(event.0.saturating_sub(1)), Purpose::Evidence, clause)
 }
 
@@ -266,8 +296,13 @@ impl<'a> Fault<'a> {
             .take(MAX_FACTS_READ)
             .filter(|(_, arrow)| finder.cause_of_loss(arrow).is_some_and(|it| it.event == mark.event));
         let lost = Vec::from_iter(lost);
-        let has_data =
-            |id: MessageId| narrator.evidence.message(id).is_some_and(|it| narrator.carries_data(it));
+        let has_data = |id: MessageId| {
+            let message = narrator.evidence.message(id);
+            message.is_some_and(|it| match it.body {
+                Some(_) => narrator.request_in(it).is_some(),
+                None => narrator.topic.is_central(&it.subjects),
+            })
+        };
         let rank = |(id, arrow): &&(MessageId, MessageArrow)| {
             // Nodes that stop hearing from their leader replace it, which explains more than the votes that are lost afterwards.
             let is_from_leader = arrow.rank == RoleCategory::Leader && arrow.to.is_node();
@@ -290,6 +325,7 @@ impl<'a> Fault<'a> {
             mark,
             companions: Vec::new(),
             actors,
+            repaired_at: time_of_repair(failure, &timed.command, mark),
             cut_off: lost.iter().flat_map(|(_, it)| [it.from, it.to]).collect(),
             in_force_until: end_of_drastic_fault(timed)
                 .or(lost.last().map(|(_, arrow)| arrow.sent))
@@ -337,7 +373,17 @@ impl<'a> Fault<'a> {
                 };
                 format!("{} crashes{writes}", self.name_with_role(trace, node))
             }
-            (Command::Restart(_), &[node]) => format!("{node} restarts"),
+            (Command::Restart(_), &[node]) => {
+                let crash = restarts(trace, failure.harm.event)
+                    .into_iter()
+                    .find(|it| it.0 == node && it.2 > self.mark.event);
+                format!(
+                    "{node} restarts{}",
+                    crash
+                        .map(|it| format!(" after its crash at {}", failure.time_of(it.1)))
+                        .unwrap_or_default()
+                )
+            }
             (Command::Pause { span: Some(span), .. }, &[node]) => {
                 format!("{} pauses for {span}", self.name_with_role(trace, node))
             }
@@ -352,13 +398,12 @@ impl<'a> Fault<'a> {
             }
             _ => trace.names().describe_command(command),
         };
-        if matches!(command, Command::Heal(_)) {
-            let back = restarts(trace, failure.harm.event)
-                .into_iter()
-                .filter(|it| failure.time_of(it.2) == self.mark.at);
-            let nodes = join_as_prose_list(back.map(|(node, ..)| node));
-            clause.extend((!nodes.is_empty()).then(|| format!(", which restarts {nodes}")));
-        }
+        clause += &match (command, self.repaired_at) {
+            (_, None) => String::new(),
+            (Command::Crash { .. }, Some(at)) if at == self.mark.at => ", and restarts at once".to_owned(),
+            (Command::Crash { .. }, Some(at)) => format!(", and is down until {at}"),
+            (_, Some(at)) => format!(" until {at}"),
+        };
         let is_drop = self.dropped().is_some();
         // What a crashed node misses matters less than the state that it loses, and what a partition cuts off is easily guessed.
         let is_news = is_drop || self.costs_data || count == 1 && !matches!(command, Command::Crash { .. });
@@ -369,8 +414,8 @@ impl<'a> Fault<'a> {
             let when =
                 if first.sent > self.mark.at + SLACK { format!(" at {}", first.sent) } else { String::new() };
             if is_drop {
-                (clause, event) =
-                    (format!("the network drops {}'s {noun} to {receivers}", first.from), first.end_event);
+                clause = format!("the network drops {}'s {noun} to {receivers}", first.from);
+                event = first.end_event;
             } else {
                 let fails = if when.is_empty() { "never reaches" } else { "will not reach" };
                 clause += &format!(", so {}'s {noun}{when} {fails} {receivers}", first.from);

@@ -349,11 +349,13 @@ fn operations_concerned(
     let operations = &trace.story.operations;
     let before = &operations[..operations.partition_point(|it| it.invoked_by <= violation.event)];
     let recent = || before.iter().rev().take(MAX_WITNESS_CANDIDATES);
+    // The response that reveals a violation is part of it.
+    let revealing = recent().find(|it| it.completed_by == Some(violation.event)).map(|it| it.id);
     let find = |mut subjects: Vec<Subject>| {
         let mut found = Vec::new();
         for operation in recent() {
             let own = subjects_of_operation(operation);
-            if own.iter().take(3).any(|it| subjects.contains(it)) {
+            if Some(operation.id) != revealing && own.iter().any(|it| subjects.contains(it)) {
                 subjects.retain(|it| !own.contains(it));
                 found.insert(0, operation.id);
             }
@@ -365,9 +367,7 @@ fn operations_concerned(
         return Vec::new();
     }
     let mut found = find(subjects_of_violation(lab, trace, violated));
-    // The response that reveals a violation is part of it.
-    let revealing = recent().find(|it| it.completed_by == Some(violation.event));
-    found.extend(revealing.map(|it| it.id).filter(|id| !found.contains(id)));
+    found.extend(revealing);
     found
 }
 

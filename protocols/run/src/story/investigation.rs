@@ -153,7 +153,8 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
 
     let (remedy, evidence) = (remedy.as_ref(), Evidence::gather(&reruns, &failure).await);
     let mut narrator = Narrator::new(&failure, &evidence, &minimal.run, remedy);
-    let misfire = &match remedy {
+    // A program's rules are only its handlers, so no setting changes one of them.
+    let misfire = &match remedy.filter(|it| it.change.pothole.is_some() || !failure.runs_program()) {
         Some(remedy) => mechanism::find(&reruns.share(70), &narrator, remedy, &card).await,
         None => mechanism::last_of_pothole(&narrator, &card),
     };
@@ -165,7 +166,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     let (counterfactuals, omitted) = &faults::add_faults(&reruns, &narrator, &minimal, &mut beats).await;
     faults::add_crashes(&reruns, &failure, remedy, &mut beats).await;
     if failure.runs_program() {
-        program::add_handlers(&reruns.meter, &narrator, &mut beats).await;
+        program::add_handlers(&reruns.meter, &narrator, misfire, &mut beats).await;
     } else {
         links::add_links(&narrator, &reruns.meter, Findings { misfire, remedy, counterfactuals }, &mut beats)
             .await;

@@ -9,7 +9,7 @@ use super::fix::Remedy;
 use super::mechanism::Misfire;
 use super::reruns::Meter;
 use super::steps::{Beat, Narrator, Purpose};
-use super::topic::{MAX_FACTS_READ, subjects_of_operation};
+use super::topic::{MAX_FACTS_READ, actor_of, subjects_of_facts, subjects_of_operation};
 use crate::causal_cone::{EventSet, compute_causal_past};
 use crate::sorting::SharedSort;
 use sim::digest::hash_of;
@@ -20,6 +20,7 @@ use sim::subject::Subject;
 use sim::time::{Span, Time};
 use sim::timeline_data::{OperationRecord, Value};
 use sim::trace::{FactRecord, Trace};
+use std::cmp::Reverse;
 
 /// The score that a clue needs while the story has this many steps or fewer, not counting its faults.
 const MIN_SCORES: [(usize, i32); 4] = [(2, 4), (4, 7), (6, 9), (8, 12)];
@@ -70,7 +71,7 @@ struct Clue<'a> {
 }
 
 /// The facts and rules before the harm, newest first. Faults and the clients' requests have beats of their own.
-fn collect_clues<'a>(narrator: &Narrator<'a>) -> Vec<Clue<'a>> {
+fn collect_clues<'a>(narrator: &Narrator<'a>, misfire: &Misfire) -> Vec<Clue<'a>> {
     let Failure { trace, harm, .. } = narrator.failure;
     let operations = trace.story.operations.iter();
     let mut of_requests =
@@ -92,10 +93,14 @@ fn collect_clues<'a>(narrator: &Narrator<'a>) -> Vec<Clue<'a>> {
             }
         });
     let is_silent = |it: &&RuleFiring| {
-        it.event <= harm.event && is_clue(it.event) && trace.facts.iter_for_event(it.event).next().is_none()
+        let has_no_fact = || trace.facts.iter_for_event(it.event).next().is_none();
+        it.event <= harm.event
+            && is_clue(it.event)
+            && (has_no_fact() || misfire.other_strikes.contains(&it.event))
     };
     let rules = narrator.evidence.firings.iter().rev().filter(is_silent).take(MAX_FACTS_READ).map(|it| {
-        let subjects = narrator.subjects_of(it.event);
+        let subjects =
+            if it.subjects.is_empty() { narrator.subjects_of(it.event) } else { it.subjects.clone() };
         Clue {
             event: it.event,
             actor: it.actor,
@@ -106,7 +111,10 @@ fn collect_clues<'a>(narrator: &Narrator<'a>) -> Vec<Clue<'a>> {
         }
     });
     let mut clues = Vec::from_iter(facts.chain(rules));
-    clues.order_by(|clue| std::cmp::Reverse(clue.event));
+    // An event may do the same for several partitions or orders.
+    clues
+        .order_by(|clue| (Reverse(clue.event), clue.kind, Reverse(narrator.topic.agreement(&clue.subjects))));
+    clues.dedup_by_key(|clue| (clue.event, clue.kind));
     clues
 }
 
@@ -201,7 +209,9 @@ impl<'a> Judge<'a> {
         let is_cause = failure.is_deadline() || self.pasts.iter().any(|past| past.contains(event));
         let (is_involved, is_central) = (self.actors.contains(&clue.actor), topic.is_central(&clue.subjects));
         let own = match &clue.source {
-            Source::Rule(_) => topic.relevance(&clue.subjects) / 2,
+            Source::Rule(rule) => {
+                topic.relevance(&clue.subjects) / if rule.subjects.is_empty() { 2 } else { 1 }
+            }
             Source::Fact(fact) => {
                 let id = identity(fact);
                 let is_absent = |facts: &Vec<u64>| facts.binary_search(&id).is_err();
@@ -249,6 +259,7 @@ impl<'a> Judge<'a> {
             (self.misfire.other_strikes.contains(&event) && is_central, 2),
             (is_current_election, if is_involved { 5 } else { 1 }),
             (!is_current_election && topic.strays(&clue.subjects), -4),
+            (is_central && topic.agreement(&clue.subjects) > 1, 2),
             (self.counts.get(clue.kind) > Some(&ROUTINE_COUNT) && !is_central, -1),
         ])
     }
@@ -270,7 +281,7 @@ pub(super) async fn add_links(
     beats: &mut Vec<Beat>,
 ) {
     let failure = narrator.failure;
-    let mut clues = collect_clues(narrator);
+    let mut clues = collect_clues(narrator, findings.misfire);
     if let Some(remedy) = findings.remedy.filter(|_| failure.is_gradual()) {
         add_surges(narrator, remedy, &mut clues, beats);
     }
@@ -293,10 +304,23 @@ pub(super) async fn add_links(
         let told = beats.iter().filter(|it| it.purpose != Purpose::Fault).count();
         let needed =
             MIN_SCORES.iter().find(|(steps, _)| told <= *steps).map_or(i32::MAX, |(_, score)| *score);
+        // Each thing that the violation names should have its history in some step.
+        let earlier = beats.iter().filter(|it| it.faults.is_empty() && it.event != failure.harm.event);
+        let known = earlier.flat_map(|it| subjects_of_facts(&failure.trace, it.event));
+        let known =
+            Vec::from_iter(known.chain(narrator.witnesses.iter().flat_map(|it| subjects_of_operation(it))));
+        let named = Vec::from_iter(failure.subjects_of_harm().filter(|it| !known.contains(it)));
+        let is_news = |clue: &Clue<'_>| {
+            let mut own = narrator.topic.central_among(&clue.subjects);
+            own.any(|it| named.contains(&it))
+                || clue.actor.is_node()
+                    && named
+                        .iter()
+                        .any(|it| actor_of(it).is_some_and(ActorId::is_client) && clue.subjects.contains(it))
+        };
+        let score = |at: &usize| clues[*at].score + 4 * i32::from(is_news(&clues[*at]));
         // Of two clues with the same score, the earlier one is told.
-        let Some(index) =
-            (0..clues.len()).filter(|at| clues[*at].score >= needed).max_by_key(|at| clues[*at].score)
-        else {
+        let Some(index) = (0..clues.len()).filter(|at| score(at) >= needed).max_by_key(score) else {
             break;
         };
         let best = clues.remove(index);

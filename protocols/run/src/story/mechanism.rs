@@ -11,7 +11,7 @@ use super::fix::{Change, Remedy};
 use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
 use super::steps::Narrator;
-use super::topic::{subjects_of_facts, subjects_of_operation};
+use super::topic::subjects_of_facts;
 use crate::causal_cone::compute_causal_past;
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::run::Run;
@@ -19,6 +19,7 @@ use crate::sorting::SharedSort;
 use sim::command::{Command, TimedCommand};
 use sim::ids::EventId;
 use sim::rules::{Rule, RuleCard, RuleFiring};
+use sim::subject::Subject;
 use sim::time::{RunPosition, Span, Time};
 use std::cmp::Reverse;
 
@@ -121,9 +122,7 @@ pub(super) async fn find(
         strikes.retain(|it| change.pothole.is_some() || is_new(it));
         strikes = if strikes.is_empty() && change.pothole.is_some() { candidates } else { strikes };
     }
-    if failure.is_busy() {
-        keep_own_strikes(narrator, &mut strikes);
-    }
+    keep_own_strikes(narrator, &mut strikes);
     strikes.order_by(|it| (Reverse(it.score), Reverse(it.firing.event)));
     let mut blamed = if is_probed && last_chance.is_some() {
         inquiry.confirm(&strikes, last_chance).await
@@ -176,29 +175,25 @@ pub(super) async fn find(
     }
 }
 
-/// Drops the strikes on another write, order or slot than the violation's. Fixing one may avoid the harm too, but only by shifting the timing.
-fn keep_own_strikes(Narrator { failure, topic, witnesses, .. }: &Narrator<'_>, strikes: &mut Vec<Strike>) {
+/// How well the subjects of `firing` agree with those of the violation.
+fn agreement(Narrator { failure, topic, .. }: &Narrator<'_>, firing: &RuleFiring) -> i32 {
     // Messages are left out, because each may carry a watermark, such as the oldest open order.
-    let subjects = |it: &Strike| Vec::from_iter(subjects_of_facts(&failure.trace, it.firing.event));
-    let victim = Vec::from_iter(
-        witnesses
-            .iter()
-            .filter(|_| failure.harm.lost_value.is_some())
-            .flat_map(|it| subjects_of_operation(it)),
-    );
-    let hits_victim = |it: &Strike| subjects(it).iter().any(|subject| victim.contains(subject));
-    if strikes.iter().any(hits_victim) {
-        return strikes.retain(hits_victim);
-    }
-    let is_stray = |it: &Strike| topic.is_about_another(&subjects(it));
-    let Some(last) = strikes.iter().rfind(|it| !is_stray(it) && topic.is_central(&subjects(it))) else {
+    let facts = subjects_of_facts(&failure.trace, firing.event).filter(|_| firing.subjects.is_empty());
+    let subjects = firing.subjects.iter().cloned().chain(facts).chain([Subject::Actor(firing.actor)]);
+    topic.agreement(&Vec::from_iter(subjects))
+}
+
+/// Drops the strikes on another write, order or slot than the violation's. Fixing one may avoid the harm too, but only by shifting the timing.
+fn keep_own_strikes(narrator: &Narrator<'_>, strikes: &mut Vec<Strike>) {
+    let best = strikes.iter().map(|it| agreement(narrator, &it.firing)).max().unwrap_or(0);
+    // In a quiet run, the reruns are a better guide than the facts that happen to be reported with a rule.
+    if best <= 0 || !narrator.failure.is_busy() && strikes.iter().all(|it| it.firing.subjects.is_empty()) {
         return;
-    };
-    if failure.is_deadline() && !failure.is_gradual() {
+    }
+    strikes.retain(|it| agreement(narrator, &it.firing) >= (best - 1).max(1));
+    if narrator.failure.is_deadline() && !narrator.failure.is_gradual() && narrator.failure.is_busy() {
         // Work that never finishes has stopped at its last strike.
-        *strikes = vec![last.clone()];
-    } else {
-        strikes.retain(|it| !is_stray(it));
+        strikes.drain(..strikes.len() - 1);
     }
 }
 
@@ -219,6 +214,7 @@ impl Inquiry<'_> {
         let on_the_way = Vec::from_iter(ends.flat_map(|end| failure.triggers(end).take(MAX_HOPS)));
         let mut firings =
             Vec::from_iter(evidence.firings.iter().filter(|it| it.event <= harm.event && self.is_buggy(it)));
+        firings.order_by(|it| (it.event, Reverse(agreement(self.narrator, it))));
         firings.dedup_by_key(|it| it.event);
         // What a node leaves unsynced matters just before it crashes, and how it recovers matters just after.
         let outages = trace.facts.iter().filter(|it| it.is_from_kernel() && it.event <= harm.event);
@@ -240,12 +236,14 @@ impl Inquiry<'_> {
                 (trace.facts.iter_for_event(event).any(|it| !it.is_from_kernel()), 1),
                 (last_chance.is_some_and(|it| evidence.step_start(it) == evidence.step_start(event)), 3),
                 (internal.is_some_and(|it| it < event), -2),
-                (topic.strays(&subjects) || topic.is_about_another(&subjects), -4),
+                (topic.strays(&subjects) && firing.subjects.is_empty(), -2),
             ];
             Strike {
                 firing: firing.clone(),
                 instead: None,
-                score: topic.relevance(&subjects) + super::links::total(signs),
+                score: topic.relevance(&subjects)
+                    + 2 * agreement(self.narrator, firing)
+                    + super::links::total(signs),
             }
         };
         let mut candidates = Vec::from_iter(firings.iter().map(|it| strike(it)));
@@ -287,12 +285,12 @@ impl Inquiry<'_> {
             }
             // A rule may fire once for each partition or receiver, and differ for only one of them.
             let ours = evidence.rules_in(event);
-            let firing = ours
-                .iter()
-                .find(|it| self.is_buggy(it) && !occurs_in(it, &theirs))
-                .unwrap_or(&candidate.firing);
+            let changed = ours.iter().filter(|it| self.is_buggy(it) && !occurs_in(it, &theirs));
+            let firing =
+                changed.rev().max_by_key(|it| agreement(self.narrator, it)).unwrap_or(&candidate.firing);
             let others = || theirs.iter().filter(|it| it.actor == actor && !occurs_in(it, ours));
-            let instead = others().find(|it| it.rule_id == firing.rule_id).or(others().next()).cloned();
+            let likeness = |it: &&RuleFiring| (it.subjects == firing.subjects, it.rule_id == firing.rule_id);
+            let instead = others().rev().max_by_key(likeness).cloned();
             // A strike that changes only the node's bookkeeping reads like a correct decision.
             let score = candidate.score - 3 * i32::from(occurs_in(firing, &theirs));
             strikes.push(Strike { firing: firing.clone(), instead, score });

@@ -6,7 +6,7 @@ use super::failure::Failure;
 use super::fix::Remedy;
 use super::harm::{Harm, opening_of, written_text};
 use super::mechanism::Misfire;
-use super::topic::{Topic, subjects_of_event, subjects_of_operation};
+use super::topic::{Topic, actor_of, subjects_of_event, subjects_of_operation};
 use super::{Message, Step};
 use crate::explanation::{TraceExplainer, describe_outcome};
 use crate::guarantee_status::GuaranteeOfferStatus;
@@ -73,10 +73,7 @@ impl Beat {
     }
 
     pub fn of_fact(fact: &FactRecord<'_>, purpose: Purpose) -> Self {
-        let actors = fact
-            .subjects()
-            .into_iter()
-            .filter_map(|it| if let Subject::Actor(actor) = it { Some(actor) } else { None });
+        let actors = fact.subjects().into_iter().filter_map(|it| actor_of(&it));
         Self { actors: actors.take(2).collect(), ..Self::new(fact.event, purpose, fact.sentence.to_string()) }
     }
 
@@ -179,15 +176,9 @@ impl<'a> Narrator<'a> {
             .filter(|_| requests.len() <= MAX_REQUESTS_TOLD);
         let mut topic = Topic::new(failure, &Vec::from_iter(witnesses.iter().copied().chain(others)));
         if let Some(first) = remedy.and_then(|remedy| failure.first_internal_violation(remedy)) {
-            topic.add_violation(failure, first.violation.event);
+            topic.add_violation(failure, Some(first.id), first.violation.event);
         }
         Self { failure, evidence, witnesses, requests, topic, roster: run.lab().cast(&run.parameters) }
-    }
-
-    /// The reads that the failure needs, besides its witnesses.
-    pub fn other_reads(&self) -> impl Iterator<Item = &'a OperationRecord> {
-        let operations = self.requests.iter().rev().filter_map(|(.., operation)| *operation);
-        operations.filter(|it| it.input.is_empty() && !self.failure.harm.witnesses.contains(&it.id))
     }
 
     /// The witnesses, and the other requests that the failure needs. A request may occur twice.
@@ -231,18 +222,7 @@ impl<'a> Narrator<'a> {
         let mut beats = Vec::new();
         for firing in &misfire.firings {
             beats.extend(self.odd_arrival_beat(firing.event));
-            let mut beat = Beat::of_rule(firing, Purpose::Misfire);
-            // A rule may fire for two partitions in one event, and a firing does not say which of them the failure is about.
-            let is_twin = |it: &&RuleFiring| {
-                it.source_location == firing.source_location && it.explanation != firing.explanation
-            };
-            if self.failure.is_busy()
-                && let [twin] =
-                    Vec::from_iter(self.evidence.rules_in(firing.event).iter().filter(is_twin))[..]
-            {
-                beat.clause += &format!("; it also {}", twin.explanation);
-            }
-            beats.push(beat);
+            beats.push(Beat::of_rule(firing, Purpose::Misfire));
         }
         if let (Some(beat), Some((count, fixed))) = (beats.last_mut(), misfire.repeats) {
             beat.clause += &format!("; this rule fires {count} times, against {fixed} with the fix");
@@ -271,6 +251,16 @@ impl<'a> Narrator<'a> {
                 format!("from now until {until}, clients make {count} requests that the failure needs");
             return beats.push(Beat::new(first.event, Purpose::Request, clause));
         }
+        // Of several reads with the same result, the last says it all.
+        let is_repeated = |it: &OperationRecord| {
+            let is_same = |later: &OperationRecord| {
+                (later.client, &later.label, &later.output) == (it.client, &it.label, &it.output)
+            };
+            it.input.is_empty()
+                && !it.output.is_empty()
+                && self.told_requests().any(|later| later.id > it.id && is_same(later))
+        };
+        let others = others.filter(|(.., operation)| !operation.is_some_and(is_repeated));
         beats.extend(others.map(|(timed, mark, operation)| match operation {
             Some(operation) if operation.invoked_by <= harm.event => self.request_beat(operation, harm.event),
             _ => Beat::new(mark.event, Purpose::Request, trace.names().describe_command(&timed.command)),
@@ -319,15 +309,24 @@ impl<'a> Narrator<'a> {
             .facts
             .iter_for_event(harm.event)
             .filter(|fact| !fact.is_from_kernel() && !self.failure.is_deadline());
-        let best = facts
-            .rev()
-            .max_by_key(|fact| self.topic.relevance(&fact.subjects()) + 4 * i32::from(fact.matters))?;
+        let best = facts.rev().max_by_key(|fact| {
+            (
+                self.topic.relevance(&fact.subjects()) + 4 * i32::from(fact.matters),
+                self.topic.agreement(&fact.subjects()),
+            )
+        })?;
         Some(Beat::of_fact(&best, Purpose::Evidence))
     }
 
     /// Puts the beats in order, and words each as a step.
-    pub fn steps(&self, beats: &mut [Beat]) -> Vec<Step> {
+    pub fn steps(&self, beats: &mut Vec<Beat>) -> Vec<Step> {
         beats.order_by(|beat| (beat.event, beat.purpose));
+        beats.dedup_by(|next, kept| {
+            next.clause == kept.clause
+                && next.purpose == kept.purpose
+                && next.faults.is_empty()
+                && next.purpose != Purpose::Request
+        });
         let step = |beat: &Beat| {
             let own = self.failure.trace.event(beat.event).and_then(|record| record.actor);
             let mut actors = Vec::new();

@@ -32,26 +32,27 @@ pub(super) struct Topic {
     pub actors: SortedSet<ActorId>,
 }
 
-/// The texts by which an operation's own data can be recognised.
+/// The texts by which an operation's own data can be recognised: its label and what it writes or, if it has no input, what it is given.
 pub(super) fn subjects_of_operation(operation: &OperationRecord) -> Vec<Subject> {
-    fn add(value: &Value, subjects: &mut Vec<Subject>) {
-        match value {
-            Value::Text(text) => subjects.push(Subject::Text(text.clone())),
-            Value::List(items) => items.iter().for_each(|item| add(item, subjects)),
-            _ => {}
-        }
-    }
-    let mut subjects = Vec::new();
+    let mut texts = Vec::new();
     if let Some(text) = written_text(operation) {
         // What is appended to a list of words begins with a space.
-        subjects.extend([operation.label.clone(), format!(" {text}").into(), text.into()].map(Subject::Text));
+        texts.extend([operation.label.to_string(), format!(" {text}"), text]);
     }
-    operation
-        .input
-        .iter()
-        .filter(|_| operation.function == "txn")
-        .for_each(|value| add(value, &mut subjects));
-    subjects
+    texts.extend(written_steps(&operation.input).into_iter().map(|(_, value)| value.to_string()));
+    texts.extend(operation.output.first().filter(|_| operation.function == "generate").map(Value::to_string));
+    texts.into_iter().map(|it| Subject::Text(it.into())).collect()
+}
+
+/// The keys and values that the steps of a transaction, or of a request to a log, write.
+pub(super) fn written_steps(input: &[Value]) -> Vec<(&Value, &Value)> {
+    match input {
+        [Value::Text(_), key, value @ (Value::Int(_) | Value::Text(_))] => vec![(key, value)],
+        _ => input
+            .iter()
+            .flat_map(|it| if let Value::List(parts) = it { written_steps(parts) } else { Vec::new() })
+            .collect(),
+    }
 }
 
 /// The subjects of the facts that were reported in `event`.
@@ -64,7 +65,8 @@ pub(super) fn subjects_of_event(failure: &Failure, evidence: &Evidence, event: E
     let messages = failure.delivered(event).into_iter().chain(failure.sent_in(event)).map(|(id, _)| id);
     let of_message =
         |id: MessageId| evidence.message(id).into_iter().flat_map(|it| it.subjects.iter().cloned());
-    subjects_of_facts(&failure.trace, event).chain(messages.flat_map(of_message)).collect()
+    let of_rules = evidence.rules_in(event).iter().flat_map(|it| it.subjects.iter().cloned());
+    subjects_of_facts(&failure.trace, event).chain(of_rules).chain(messages.flat_map(of_message)).collect()
 }
 
 impl Topic {
@@ -98,7 +100,7 @@ impl Topic {
             names.filter(|it| matches!(it, Subject::Text(_)) && topic.rarity(it) == MAX_RARITY),
         );
         topic.add(names, CENTRAL);
-        topic.add_violation(failure, harm.event);
+        topic.add_violation(failure, harm.guarantee(), harm.event);
         // The fact that a value is acknowledged or stored usually gives the entry or the version that holds it.
         let is_value =
             |it: &Subject| matches!(it, Subject::Text(_)) && topic.weights.get(it) == Some(&CENTRAL);
@@ -110,21 +112,24 @@ impl Topic {
         topic
     }
 
-    /// Adds the subjects of the invariants that are violated in `event`.
-    pub fn add_violation(&mut self, failure @ Failure { trace, .. }: &Failure, event: EventId) {
-        for violation in trace.violations.iter().filter(|it| it.event == event) {
-            let named = trace.subjects_of(violation);
-            // A deadline is noticed at whichever event comes next, which is usually about something else.
-            let is_arbitrary = event == failure.harm.event && failure.is_deadline() && !named.is_empty();
-            let reported = subjects_of_facts(trace, event).filter(|_| !is_arbitrary);
-            let all = Vec::from_iter(named.iter().cloned().chain(reported));
-            self.actors.extend(
-                all.iter().filter_map(|it| if let Subject::Actor(actor) = it { Some(*actor) } else { None }),
-            );
-            self.actors.extend(trace.event(event).and_then(|record| record.actor));
-            self.add(all, if named.is_empty() { CENTRAL } else { RELATED });
-            self.add(named.iter().cloned(), CENTRAL);
+    /// Adds the subjects of the violation of `guarantee`, if that is an invariant, which is violated in `event`.
+    pub fn add_violation(
+        &mut self,
+        failure @ Failure { trace, .. }: &Failure,
+        guarantee: Option<&str>,
+        event: EventId,
+    ) {
+        if trace.violations.iter().all(|it| it.event != event) {
+            return;
         }
+        let named = Vec::from_iter(failure.subjects_of(guarantee).cloned());
+        // A deadline is noticed at whichever event comes next, which is usually about something else.
+        let is_arbitrary = event == failure.harm.event && failure.is_deadline() && !named.is_empty();
+        let reported = Vec::from_iter(subjects_of_facts(trace, event).filter(|_| !is_arbitrary));
+        self.actors.extend(named.iter().chain(&reported).filter_map(actor_of));
+        self.actors.extend(trace.event(event).and_then(|record| record.actor).filter(|_| !is_arbitrary));
+        self.add(reported, if named.is_empty() { CENTRAL } else { RELATED });
+        self.add(named, CENTRAL);
     }
 
     pub fn add(&mut self, subjects: impl IntoIterator<Item = Subject>, weight: u32) {
@@ -159,23 +164,39 @@ impl Topic {
 
     /// Whether `subjects` include one that the violation or its proof names.
     pub fn is_central(&self, subjects: &[Subject]) -> bool {
-        let is_central =
-            |it: &Subject| self.weights.get(it) == Some(&CENTRAL) && self.rarity(it) >= DISTINCTIVE - 1;
-        subjects.iter().any(|it| !matches!(it, Subject::Actor(_)) && is_central(it))
+        self.central_among(subjects).next().is_some()
     }
 
-    /// Whether `subjects` name another thing of a kind of which the violation itself names one, and not that one too.
-    pub fn is_about_another(&self, subjects: &[Subject]) -> bool {
-        let named =
-            self.weights.iter().filter(|(it, weight)| **weight == CENTRAL && self.rarity(it) >= DISTINCTIVE);
-        named.into_iter().any(|(ours, _)| {
-            let Subject::Id { kind, .. } = ours else { return false };
-            let mut theirs = subjects
-                .iter()
-                .filter(|it| matches!(it, Subject::Id { kind: other, .. } if other == kind))
-                .peekable();
-            theirs.peek().is_some() && theirs.all(|it| self.weights.get(it) != Some(&CENTRAL))
-        })
+    /// How well `subjects` agree with what the violation names. Each subject of a kind that it names counts for or against, and the
+    /// first counts double, because a rule names first what it is applied to.
+    pub fn agreement(&self, subjects: &[Subject]) -> i32 {
+        let kind = |subject: &Subject| match subject {
+            Subject::Id { kind, .. } => *kind,
+            Subject::Text(_) => "text",
+            Subject::Actor(actor) => {
+                if actor.is_node() {
+                    "node"
+                } else {
+                    "client"
+                }
+            }
+        };
+        let named = || self.weights.iter().filter(|(_, weight)| **weight == CENTRAL).map(|(it, _)| it);
+        let vote = |it: &Subject| {
+            if named().any(|own| own == it) {
+                1
+            } else {
+                -i32::from(named().any(|own| kind(own) == kind(it)))
+            }
+        };
+        subjects.first().map_or(0, vote) + SortedSet::from_iter(subjects).into_iter().map(vote).sum::<i32>()
+    }
+
+    /// The subjects of the violation or its proof that are among `subjects`, and that pick out one thing among many.
+    pub fn central_among<'s>(&self, subjects: &'s [Subject]) -> impl Iterator<Item = &'s Subject> {
+        let is_central =
+            |it: &&Subject| self.weights.get(*it) == Some(&CENTRAL) && self.rarity(it) >= DISTINCTIVE - 1;
+        subjects.iter().filter(|it| actor_of(it).is_none()).filter(is_central)
     }
 
     /// Whether `subjects` name only other things of a kind of which the failure is about one: slot 7, where the topic is slot 5.
@@ -194,4 +215,8 @@ impl Topic {
         };
         subjects.iter().any(has_rival) && !subjects.iter().any(is_shared)
     }
+}
+
+pub(super) fn actor_of(subject: &Subject) -> Option<ActorId> {
+    if let Subject::Actor(actor) = subject { Some(*actor) } else { None }
 }

@@ -176,12 +176,10 @@ async fn find_hints(run: Run, harm: Harm, meter: Arc<Meter>) -> Hints {
     };
     let runs_line =
         evidence.firings.iter().rfind(|it| it.executed_program_line_numbers.contains(&first.line));
-    if let Some(event) = diverges.or(runs_line.map(|it| it.event)) {
-        let clause = format!(
-            "at {}, {}",
-            failure.time_of(event),
-            super::program::describe_call(&meter, &narrator, event).await
-        );
+    if let Some(event) = diverges.or(runs_line.map(|it| it.event))
+        && let Some(call) = super::program::describe_call(&meter, &narrator, event).await
+    {
+        let clause = format!("at {}, {call}", failure.time_of(event));
         hints.question = format!(
             "{} Is that what a correct node would do?",
             polish(&run.lab().cast(&run.parameters), &clause)

@@ -1,160 +1,265 @@
-//! Records each node's state before and after every call of a handler that changes it.
+//! Records every call of a handler before the harm: what it was given, which lines ran, and what it changed and sent.
 
 use super::super::failure::Failure;
 use super::super::replay::Replay;
 use super::super::reruns::Meter;
 use super::super::steps::Narrator;
-use super::changes::{Change, changes};
-use serde_json::{Map, Value as Json};
-use sim::ids::{ActorId, EventId};
-use sim::ordered::SortedMap;
-use sim::timeline_data::{OperationRecord, Value};
-use sim::trace::EventKind;
+use super::changes::{Change, State, changes};
+use super::source::Source;
+use serde_json::Value as Json;
+use sim::ids::{ActorId, EventId, MessageId};
+use sim::ordered::{SortedMap, SortedSet};
+use sim::timeline_data::MessageArrow;
+use sim::trace::{EventKind, EventRecord};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The state is followed through at most this many events before the harm.
 const MAX_FOLLOWED_EVENTS: u64 = 6_000;
-/// The oldest calls are forgotten once the states of all calls have this many bytes of JSON.
+/// The states of the oldest calls are forgotten once those of all calls have this many bytes of JSON.
 const MAX_STATE_BYTES: usize = 4_000_000;
 /// Reading this many bytes of state counts as one event.
 const STATE_BYTES_PER_EVENT: usize = 100;
+/// The name of the fact that records a line of a program's log.
+pub(super) const LOG_FACT: &str = "says";
 
-pub(in crate::story) type State = Map<String, Json>;
+pub(super) struct Message {
+    pub arrow: MessageArrow,
+    /// It is null if the message is too long.
+    pub body: Json,
+}
 
-/// A call of a handler that changed the node's state.
+impl Message {
+    /// Whether it is a successful response with no fields of its own.
+    pub fn is_plain_ack(&self) -> bool {
+        self.body.as_object().is_some_and(|it| it.len() <= 2 && it.contains_key("in_reply_to"))
+            && self.body["type"] != "error"
+    }
+}
+
+pub(super) enum Input {
+    Start,
+    Restart,
+    Message(Message),
+    Timer,
+    /// A handler continues after a sleep.
+    Alarm,
+    /// A handler catches the timeout of a request, which is this one of those that its cause has sent.
+    Timeout(usize),
+    /// A handler continues after a flush.
+    Synced,
+}
+
+/// One call of a handler. A service, such as lin-kv, has calls too, and its state has an entry for each key.
 pub(super) struct Call {
     pub event: EventId,
     pub node: ActorId,
-    pub is_restart: bool,
-    /// Whether another node's message made it write to every node.
-    broadcasts: bool,
-    pub before: Arc<State>,
-    pub after: Arc<State>,
-}
-
-pub(super) async fn record(narrator: &Narrator<'_>, meter: &Meter) -> Vec<Call> {
-    let Failure { run, trace, harm, .. } = narrator.failure;
-    let nodes = || trace.story.lanes.iter().map(|lane| lane.actor).filter(|actor| actor.is_node());
-    let mut replay = Replay::new(run, meter);
-    let mut states = SortedMap::<ActorId, (String, Arc<State>)>::new();
-    let (mut calls, mut bytes) = (VecDeque::new(), 0);
-    // An external program may report its first state some time after it has started.
-    let mut silent = sim::ordered::SortedSet::new();
-    for event in (harm.event.0.saturating_sub(MAX_FOLLOWED_EVENTS)..=harm.event.0).map(EventId) {
-        let Some((kind, node)) = trace.event(event).and_then(|it| Some((it.kind, it.actor?))) else {
-            continue;
-        };
-        replay.skip_to(EventId(event.0 + 1)).await;
-        let Some(text) = replay.simulation.program_state(node) else { continue };
-        if text == "{}" && run.has_external_program() {
-            silent.insert(node);
-            continue;
-        }
-        let has_started = silent.contains(&node) || kind == EventKind::ActorStarted;
-        silent.remove(&node);
-        meter.charge_for_reading((text.len() / STATE_BYTES_PER_EVENT).max(1) as u64).await;
-        if states.get(&node).is_some_and(|(known, _)| *known == text) {
-            continue;
-        }
-        let (size, after) = (text.len(), Arc::new(serde_json::from_str::<State>(&text).unwrap_or_default()));
-        if let Some((_, before)) = states.insert(node, (text, after.clone())) {
-            let sends =
-                narrator.evidence.rules_in(event).iter().filter(|rule| rule.rule_id == "send").count();
-            let is_response =
-                narrator.failure.delivered(event).is_some_and(|(_, arrow)| arrow.from.is_node());
-            let (is_restart, broadcasts) =
-                (has_started, is_response && nodes().count() > 2 && sends + 1 >= nodes().count());
-            calls.push_back((size, Call { event, node, is_restart, broadcasts, before, after }));
-            bytes += size;
-        }
-        while bytes > MAX_STATE_BYTES {
-            bytes -= calls.pop_front().map_or(bytes, |(size, _)| size);
-        }
-    }
-    calls.into_iter().map(|(_, call)| call).collect()
+    pub input: Input,
+    /// The index of the call that sent its message or that it continues.
+    pub cause: Option<usize>,
+    /// The index of the first call in that chain, which usually handles a client's request.
+    pub root: usize,
+    pub lines: Vec<u32>,
+    pub changes: Vec<Change>,
+    pub sends: Vec<Message>,
+    /// The first line that it logs.
+    pub log: Option<String>,
+    /// The node's state afterwards.
+    pub state: Arc<State>,
 }
 
 impl Call {
-    /// The fields that changed, each with its old and its new value.
-    pub fn changes(&self) -> impl Iterator<Item = (&str, &Json, &Json)> {
-        let all = self
-            .after
-            .iter()
-            .map(|(field, now)| (field.as_str(), self.before.get(field).unwrap_or(&Json::Null), now));
-        all.filter(|(_, was, now)| was != now)
+    pub fn message(&self) -> Option<&Message> {
+        if let Input::Message(message) = &self.input { Some(message) } else { None }
     }
 
-    /// The entries that changed.
-    pub fn entry_changes(&self) -> Vec<Change<'_>> {
-        changes(&self.before, &self.after)
+    /// Whether it continues a handler that had been waiting.
+    pub fn is_resumed(&self) -> bool {
+        matches!(self.input, Input::Alarm | Input::Timeout(_) | Input::Synced)
+            || self.message().is_some_and(|it| !it.arrow.asks)
     }
 
-    /// Whether it deletes or overwrites entries of a list.
-    pub fn replaces_entries(&self) -> bool {
-        self.changes().any(|(_, was, now)| list_change(was, now).is_some_and(|it| !it.1.is_empty()))
+    pub fn response(&self) -> Option<&Message> {
+        self.sends.iter().find(|it| it.arrow.to.is_client() && !it.arrow.asks)
+    }
+}
+
+/// The calls of a run, in order.
+#[derive(Default)]
+pub(super) struct Calls {
+    pub all: Vec<Call>,
+    /// The index of the call that sent each message.
+    pub senders: SortedMap<MessageId, usize>,
+    /// For each node, the sender of each message that is waiting for the disk.
+    held: SortedMap<ActorId, VecDeque<usize>>,
+    /// The requests that have neither a response nor a timeout yet, each as the index of a call and of one of its messages.
+    unanswered: Vec<(usize, usize)>,
+}
+
+impl Calls {
+    pub async fn record(narrator: &Narrator<'_>, source: &Source<'_>, meter: &Meter) -> Self {
+        let Failure { run, trace, harm, .. } = narrator.failure;
+        let (mut calls, mut replay) = (Self::default(), Replay::new(run, meter));
+        let mut states = SortedMap::<ActorId, (String, Arc<State>)>::new();
+        // An external program may report its first state some time after it has started.
+        let mut silent = SortedSet::new();
+        let (mut sizes, mut bytes) = (VecDeque::new(), 0);
+        for event in (harm.event.0.saturating_sub(MAX_FOLLOWED_EVENTS)..=harm.event.0).map(EventId) {
+            let Some(mut call) = trace.event(event).and_then(|it| calls.begin(narrator, source, event, it))
+            else {
+                continue;
+            };
+            replay.skip_to(EventId(event.0 + 1)).await;
+            let known = states.get(&call.node);
+            let text =
+                replay.simulation.program_state(call.node).or_else(|| service_state(narrator, &call, known));
+            call.state = known.map(|(_, state)| state.clone()).unwrap_or_default();
+            if text.as_deref() == Some("{}") && run.has_external_program() {
+                silent.insert(call.node);
+            } else if let Some(text) = text {
+                meter.charge_for_reading((text.len() / STATE_BYTES_PER_EVENT).max(1) as u64).await;
+                if silent.contains(&call.node) && known.is_some() {
+                    call.input = Input::Restart;
+                }
+                silent.remove(&call.node);
+                if known.is_none_or(|(old, _)| *old != text) {
+                    let state = Arc::new(serde_json::from_str(&text).unwrap_or_default());
+                    if known.is_some() || call.node.is_client() {
+                        call.changes = changes(&[], &call.state, &state);
+                    }
+                    bytes += text.len();
+                    sizes.push_back((calls.all.len(), text.len()));
+                    call.state = Arc::clone(&state);
+                    states.insert(call.node, (text, state));
+                }
+            }
+            calls.finish(narrator, call);
+            while let Some((index, size)) = sizes.pop_front_if(|_| bytes > MAX_STATE_BYTES) {
+                bytes -= size;
+                let stale = calls.all[index].state.clone();
+                calls.all[index..]
+                    .iter_mut()
+                    .filter(|it| Arc::ptr_eq(&it.state, &stale))
+                    .for_each(|it| it.state = Arc::default());
+            }
+        }
+        calls
     }
 
-    /// Whether the node comes to lead: it says so or, if it has no role, a message moves it to a new phase, which it announces to
-    /// every node.
-    pub fn takes_charge(&self) -> bool {
-        let me = self.node.to_string();
-        self.changes().any(|(field, _, now)| {
-            now.as_str().is_some_and(|role| role.eq_ignore_ascii_case("leader"))
-                || field.to_lowercase().contains("leader") && *now == *me
-                || self.broadcasts && is_scalar(now) && self.after.get("role").is_none()
+    /// The index of the call in `event`.
+    pub fn at(&self, event: EventId) -> Option<usize> {
+        self.all.binary_search_by_key(&event, |call| call.event).ok()
+    }
+
+    /// Describes the input of `event`, if a node or a service handles it.
+    fn begin(
+        &self,
+        narrator: &Narrator<'_>,
+        source: &Source<'_>,
+        event: EventId,
+        record: EventRecord,
+    ) -> Option<Call> {
+        let (node, failure) = (record.actor?, narrator.failure);
+        let firings = narrator.evidence.rules_in(event).iter();
+        let lines =
+            SortedSet::from_iter(firings.flat_map(|it| it.executed_program_line_numbers.iter().copied()));
+        let is_in_timer = |line: &u32| source.function_of(*line).is_some_and(|(_, name)| name == "timer");
+        let (input, cause) = match (record.kind, failure.delivered(event)) {
+            (_, Some((id, arrow))) if node.is_node() || arrow.asks => {
+                (Input::Message(message(narrator, id, arrow)), self.senders.get(&id).copied())
+            }
+            _ if !node.is_node() => return None,
+            (EventKind::ActorStarted, _) => {
+                (if record.at.0 > 0 { Input::Restart } else { Input::Start }, None)
+            }
+            (EventKind::Timer(_), _) if lines.is_empty() || lines.iter().any(is_in_timer) => {
+                (Input::Timer, None)
+            }
+            (EventKind::Timer(_), _) => self.find_wait(node, &lines, source),
+            (EventKind::DiskSynced, _) => (Input::Synced, self.at(record.trigger)),
+            _ => return None,
+        };
+        let mut facts = failure.trace.facts.iter_for_event(event);
+        Some(Call {
+            event,
+            node,
+            input,
+            cause,
+            root: cause.map_or(self.all.len(), |cause| self.all[cause].root),
+            lines: lines.into_iter().collect(),
+            changes: Vec::new(),
+            sends: Vec::new(),
+            log: facts.find(|it| it.name == LOG_FACT).and_then(|it| Some(it.values.first()?.to_string())),
+            state: Arc::default(),
         })
     }
-}
 
-/// The state of each node just after `event`.
-pub(super) fn states_at(calls: &[Call], event: EventId) -> SortedMap<ActorId, &State> {
-    let mut states = SortedMap::new();
-    for call in calls {
-        if call.event <= event {
-            states.insert(call.node, &*call.after);
-        } else if states.get(&call.node).is_none() {
-            states.insert(call.node, &*call.before);
+    /// Finds what a handler of `node` was waiting for when it woke up and ran `lines`, and the call in which it began to wait.
+    fn find_wait(
+        &self,
+        node: ActorId,
+        lines: &SortedSet<u32>,
+        source: &Source<'_>,
+    ) -> (Input, Option<usize>) {
+        let waits_here = |call: &Call| {
+            call.node == node
+                && call.lines.iter().any(|it| lines.contains(it) && source.line(*it).contains("await "))
+        };
+        let has_caught = lines.iter().any(|it| source.line(*it).starts_with("except"));
+        match self.unanswered.iter().find(|(call, _)| has_caught && waits_here(&self.all[*call])) {
+            Some(&(call, request)) => (Input::Timeout(request), Some(call)),
+            None => (Input::Alarm, self.all.iter().rposition(waits_here)),
         }
     }
-    states
-}
 
-pub(super) fn is_scalar(json: &Json) -> bool {
-    !json.is_array() && !json.is_object()
-}
-
-/// If two values are lists of records, such as logs, returns the index at which they first differ and the rest of each.
-pub(super) fn list_change<'a>(was: &'a Json, now: &'a Json) -> Option<(usize, &'a [Json], &'a [Json])> {
-    let (was, now) = (was.as_array()?, now.as_array()?);
-    let same = was.iter().zip(now).take_while(|(was, now)| was == now).count();
-    was.iter().chain(now).any(|item| !is_scalar(item)).then(|| (same, &was[same..], &now[same..]))
-}
-
-/// The fields of `state` that contain the value that `write` wrote.
-pub(super) fn holders<'a>(state: &'a State, write: &OperationRecord) -> Vec<&'a str> {
-    state.iter().filter(|(_, value)| holds(value, write)).map(|(field, _)| field.as_str()).collect()
-}
-
-/// Whether a field or a message contains the value that `write` wrote. A bare number does not count, because it may be a term or
-/// an index. The value must be under the write's key, next to it in a copy of the request, or an element of a list.
-pub(super) fn holds(json: &Json, write: &OperationRecord) -> bool {
-    let Some(value) = write.input.iter().rfind(|value| !matches!(value, Value::List(_))) else {
-        return false;
-    };
-    let is = |json: &Json, text: &str| is_scalar(json) && json.to_string().trim_matches('"') == text;
-    let is_value = |json: &Json| is(json, &value.to_string());
-    let is_element = matches!(write.function, "add" | "send") || matches!(value, Value::Text(_));
-    match json {
-        Json::Array(items) => items.iter().any(|item| is_element && is_value(item) || holds(item, write)),
-        Json::Object(map) => {
-            let has_key = write.key.is_empty() || map.get("key").is_some_and(|key| is(key, &write.key));
-            let arguments = ["value", "to", "element", "message", "msg", "delta"];
-            has_key && arguments.iter().any(|name| map.get(*name).is_some_and(is_value))
-                || map.get(&*write.key).is_some_and(|entry| is_value(entry) || entry.get("value").is_some_and(is_value))
-                // Encoded bytes are numbers too, but not the clients' values.
-                || map.iter().any(|(name, item)| name != "bytes" && holds(item, write))
+    /// Adds `call`, and credits the messages that leave in its event to the calls that sent them.
+    fn finish(&mut self, narrator: &Narrator<'_>, call: Call) {
+        let (index, event, failure) = (self.all.len(), call.event, narrator.failure);
+        let held = self.held.entry(call.node).or_default();
+        held.retain(|_| !matches!(call.input, Input::Restart));
+        held.extend(
+            narrator.evidence.rules_in(event).iter().filter(|it| it.rule_id == "send").map(|_| index),
+        );
+        self.unanswered.retain(|&(asker, request)| match &call.input {
+            _ if self.all[asker].node != call.node => true,
+            Input::Message(it) => it.body["in_reply_to"] != self.all[asker].sends[request].body["msg_id"],
+            Input::Timeout(which) => (call.cause, *which) != (Some(asker), request),
+            other => !matches!(other, Input::Restart),
+        });
+        self.all.push(call);
+        let mut previous: Option<(MessageArrow, usize)> = None;
+        for (id, arrow) in failure.sent_in(event) {
+            let sent = message(narrator, id, arrow);
+            // The network may have duplicated the previous message.
+            let is_copy = |(other, sender): &(MessageArrow, usize)| {
+                other.to == arrow.to && self.all[*sender].sends.last().is_some_and(|it| it.body == sent.body)
+            };
+            let sender =
+                previous.filter(is_copy).map(|it| it.1).or_else(|| held.pop_front()).unwrap_or(index);
+            self.senders.insert(id, sender);
+            self.unanswered.extend(sent.body.get("msg_id").map(|_| (sender, self.all[sender].sends.len())));
+            self.all[sender].sends.push(sent);
+            previous = Some((arrow, sender));
         }
-        _ => false,
     }
+}
+
+fn message(narrator: &Narrator<'_>, id: MessageId, arrow: MessageArrow) -> Message {
+    Message { arrow, body: narrator.evidence.message(id).and_then(super::body_of).unwrap_or_default() }
+}
+
+/// The state of a key-value service after `call`, if that stores a value.
+fn service_state(
+    narrator: &Narrator<'_>,
+    call: &Call,
+    known: Option<&(String, Arc<State>)>,
+) -> Option<String> {
+    let (request, (id, arrow)) = (&call.message()?.body, narrator.failure.sent_in(call.event).next()?);
+    let value = request
+        .get("to")
+        .or(request.get("value"))
+        .filter(|_| message(narrator, id, arrow).body["type"] != "error")?;
+    let mut state = known.map(|(_, state)| State::clone(state)).unwrap_or_default();
+    state.insert(request["key"].to_string().trim_matches('"').to_owned(), value.clone());
+    Some(Json::Object(state).to_string())
 }

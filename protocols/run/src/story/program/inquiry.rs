@@ -1,177 +1,416 @@
-//! Ranks the calls of a program's handlers by how much they explain.
+//! Chooses the calls that explain the harm, knowing nothing about the program's protocol.
 //!
-//! A program has no correct version to compare with. So `flow` follows its data, and `signs` and `raft_reports` look for the kinds of
-//! trouble that replicated programs share. Each remark states something that the recorded states show.
+//! It starts from the calls that show the harm and from those that should have prevented it, and works backwards: to the sender of
+//! each call's message, and to the last changes of the entries that the call read. Among the calls that it reaches, it prefers those
+//! that lose or carry the failure's data, that run unusual code, or that show a sign of trouble (`signs` and `raft`).
 
+use super::super::links::total;
 use super::super::steps::Narrator;
-use super::calls::Call;
-use super::changes::{Change, How};
-use super::source::{Source, uses_field};
-use crate::sorting::SharedSort;
+use super::calls::{Call, Calls, Input, Message};
+use super::changes::Change;
+use super::data::Datum;
+use super::source::{Source, words};
+use serde_json::Value as Json;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
-use sim::timeline_data::{OperationRecord, Value};
-use sim::trace::EventKind;
+use sim::subject::Subject;
+use sim::timeline_data::OperationRecord;
 
-/// A call needs this score to be told.
-const MIN_SCORE: u32 = 6;
+/// The closeness of the call that shows the harm. Each step away from it costs a point or two.
+pub(super) const CLOSEST: i32 = 14;
+const MIN_SCORE: i32 = 9;
+pub(super) const MAX_CALLS_TOLD: usize = 6;
+/// How many of a node's earlier calls that change anything are searched for the entries that a call read.
+const MAX_CALLS_SEARCHED: usize = 300;
+/// An entry that changes more often than this, such as the time of the last heartbeat, says little.
+const ROUTINE_COUNT: usize = 8;
 
-/// A call that is worth telling, with the remarks that say why.
-#[derive(Default)]
-pub(super) struct Suspect {
-    pub event: EventId,
-    pub score: u32,
-    pub remarks: Vec<String>,
-    /// The fields whose changes make it suspect.
-    pub fields: Vec<String>,
-    /// The lines that make it suspect, other than those that change these fields.
+/// What is known about one call.
+#[derive(Clone, Default)]
+pub(super) struct Note {
+    pub closeness: i32,
+    /// Whether the harm shows in it, or it was the last chance to prevent the harm.
+    pub is_anchor: bool,
+    /// For the strongest sign of trouble in it.
+    pub points: i32,
+    /// Something that the recorded calls show, which the step adds.
+    pub remark: Option<String>,
+    /// The entries whose changes lead to the harm.
+    pub paths: Vec<Vec<String>>,
+    /// The lines that a sign of trouble points to.
     pub lines: Vec<u32>,
 }
 
 pub(super) struct Inquiry<'a> {
     pub narrator: &'a Narrator<'a>,
-    pub calls: &'a [Call],
     pub source: &'a Source<'a>,
-    pub suspects: SortedMap<EventId, Suspect>,
+    pub calls: &'a Calls,
+    /// One for each call.
+    pub notes: Vec<Note>,
+    /// The witnesses, and the last request of each client that the violation names.
+    pub requests: Vec<&'a OperationRecord>,
+    /// A request that is not among those, but whose effect is missing.
+    pub victim: Option<&'a OperationRecord>,
+    pub data: Vec<Datum>,
+    /// The index of the call that receives the last witness, if that writes nothing.
+    reader: Option<usize>,
     /// The lines that run in a rerun without faults, if the failure needs a fault.
-    pub fault_free_lines: Option<SortedSet<u32>>,
+    pub usual_lines: Option<SortedSet<u32>>,
+    /// The indices of each node's calls that change its state.
+    writers: SortedMap<ActorId, Vec<usize>>,
+    change_counts: SortedMap<(ActorId, &'a [String]), usize>,
+    /// The fields in which a request adds an entry, and removes it again as it moves on.
+    transient_fields: SortedSet<&'a str>,
 }
 
 impl<'a> Inquiry<'a> {
-    pub fn new(narrator: &'a Narrator<'a>, calls: &'a [Call], source: &'a Source<'a>) -> Self {
-        Self { narrator, calls, source, suspects: SortedMap::new(), fault_free_lines: None }
-    }
-
-    /// Returns the suspects, most telling first, and the request whose effect was lost, if it finds one.
-    pub fn rank(&mut self) -> (Vec<Suspect>, Option<&'a OperationRecord>) {
-        let failure = self.narrator.failure;
-        // In a textbook workload, a read has its key as an argument.
-        let is_write = |it: &&OperationRecord| !it.input.is_empty() && !crate::outage::is_read(it);
-        let writes = Vec::from_iter(self.narrator.witnesses.iter().copied().filter(is_write));
-        let has_conflict =
-            self.source.cursor().is_some_and(|cursor| self.find_conflicting_entries(&cursor).is_some());
-        let is_explained = self.find_rival_leaders().is_some()
-            | has_conflict
-            | self.check_raft_reports()
-            | self.find_stuck_election();
-        self.follow_responses(&writes, is_explained);
-        self.follow_values(&writes, is_explained);
-        self.find_forgetting();
-        self.find_repeated_entry();
-        self.find_other_responses();
-        self.find_false_progress();
-        let error = self
-            .narrator
-            .evidence
-            .firings
-            .iter()
-            .find(|it| it.rule_id == "error" && it.event <= failure.harm.event);
-        let anchors = Vec::from_iter(error.map(|it| it.event).into_iter().chain(self.anchors()));
-        if let Some(&anchor) = anchors.first().filter(|it| error.is_some() || **it == failure.harm.event) {
-            self.flag(anchor, 20, None);
-        }
-        let victim = if is_explained { None } else { self.follow_lost_effect() };
-        if !is_explained {
-            self.follow_subjects();
-            self.find_regressions();
-            self.find_other_log_lines();
-            // Once the lost request is known, what else the reader has seen hardly matters.
-            let points = if victim.is_some() { [MIN_SCORE, 0] } else { [11, 11] };
-            // Two responses that contradict each other are equally suspect.
-            let count = if writes.is_empty() && victim.is_none() { 2 } else { 1 };
-            for (anchor, points) in anchors.iter().zip(points).take(count) {
-                self.trace_back(*anchor, points, 0);
+    pub fn new(narrator: &'a Narrator<'a>, source: &'a Source<'a>, calls: &'a Calls) -> Self {
+        let (failure, mut requests) = (narrator.failure, narrator.witnesses.clone());
+        let mut data = Vec::from_iter(requests.iter().flat_map(|it| Datum::of(it)));
+        for subject in failure.subjects_of_harm() {
+            match subject {
+                Subject::Text(text) if narrator.witnesses.is_empty() || text.parse::<i64>().is_err() => {
+                    data.push(Datum::named(text))
+                }
+                Subject::Actor(client) if requests.iter().all(|it| it.client != *client) => {
+                    let mut all = failure.trace.story.operations.iter();
+                    let last = all.rfind(|it| it.client == *client && it.invoked_by < failure.harm.event);
+                    requests.splice(..0, last);
+                }
+                _ => {}
             }
-            self.narrator.told_requests().for_each(|request| _ = self.follow_timeout(request));
-            self.find_reused_numbers();
-            self.find_fault_handling(victim);
-            self.find_recovery();
         }
-        if !is_explained && (anchors.is_empty() || failure.harm.is_about_progress()) {
-            self.describe_standstill();
+        let (mut writers, mut change_counts) = (SortedMap::<_, Vec<_>>::new(), SortedMap::new());
+        for (index, call) in calls.all.iter().enumerate().filter(|(_, it)| !it.changes.is_empty()) {
+            writers.entry(call.node).or_default().push(index);
+            call.changes
+                .iter()
+                .for_each(|it| *change_counts.entry((call.node, &it.path[..])).or_default() += 1);
         }
-        self.find_late_messages();
-        let mut suspects = Vec::from_iter(
-            std::mem::take(&mut self.suspects)
-                .into_iter()
-                .map(|(_, it)| it)
-                .filter(|it| it.score >= MIN_SCORE),
-        );
-        suspects.order_by(|it| (std::cmp::Reverse(it.score), it.event));
-        (suspects, victim)
+        let mut transient_fields = SortedSet::new();
+        for call in calls.all.iter().filter(|it| !it.sends.is_empty()) {
+            let causes =
+                std::iter::successors(call.cause, |it| calls.all[*it].cause).take(MAX_CALLS_SEARCHED);
+            let added =
+                causes.map(|it| &calls.all[it]).filter(|it| it.node == call.node).flat_map(|it| &it.changes);
+            let removals = call
+                .changes
+                .iter()
+                .filter(|it| it.is_regression() && added.clone().any(|own| it.removes(own)));
+            transient_fields.extend(removals.map(Change::field));
+        }
+        let notes = vec![Note::default(); calls.all.len()];
+        Self {
+            narrator,
+            source,
+            calls,
+            notes,
+            requests,
+            victim: None,
+            data,
+            reader: None,
+            usual_lines: None,
+            writers,
+            change_counts,
+            transient_fields,
+        }
     }
 
-    pub fn flag(&mut self, event: EventId, points: u32, remarks: impl IntoIterator<Item = String>) {
-        let suspect = self.suspects.entry(event).or_default();
-        // A call that is suspect for several reasons gains only a little from each further one.
-        (suspect.event, suspect.score) = (event, suspect.score.max(points) + u32::from(suspect.score > 0));
-        suspect.remarks.extend(remarks);
+    pub fn call(&self, index: usize) -> &'a Call {
+        &self.calls.all[index]
     }
 
-    /// Says which of a flagged call's changes to tell first.
-    pub fn point_at(&mut self, event: EventId, field: &str) {
-        self.suspects.entry(event).or_default().fields.push(field.to_owned());
+    /// The calls that meet a condition, in order, each with its index.
+    pub fn select<F: Fn(&Call) -> bool>(
+        &self,
+        is_wanted: F,
+    ) -> impl DoubleEndedIterator<Item = (usize, &'a Call)> + use<'a, F> {
+        self.calls.all.iter().enumerate().filter(move |(_, call)| is_wanted(call))
     }
 
-    pub fn before(&self, event: EventId) -> impl DoubleEndedIterator<Item = &'a Call> + Clone + use<'a> {
-        self.calls[..self.calls.partition_point(|call| call.event < event)].iter()
+    /// The changes of `node` before the call at `end`, latest first, each with the index of its call.
+    pub fn changes_before(
+        &self,
+        node: ActorId,
+        end: usize,
+    ) -> impl Iterator<Item = (usize, &'a Change)> + Clone {
+        let (calls, own) = (self.calls, self.writers.get(&node).map_or(&[][..], Vec::as_slice));
+        let earlier = own[..own.partition_point(|it| *it < end)].iter().rev().take(MAX_CALLS_SEARCHED);
+        earlier.flat_map(move |index| calls.all[*index].changes.iter().map(|change| (*index, change)))
     }
 
-    pub fn call_at(&self, event: EventId) -> Option<&'a Call> {
-        self.calls.get(self.calls.binary_search_by_key(&event, |call| call.event).ok()?)
+    /// The call that responds to `request`.
+    pub fn responder(&self, request: &OperationRecord) -> Option<usize> {
+        self.calls.senders.get(&self.narrator.failure.delivered(request.completed_by?)?.0).copied()
     }
 
-    pub fn node_of(&self, event: EventId) -> Option<ActorId> {
-        self.narrator.failure.trace.event(event)?.actor.filter(|actor| actor.is_node())
-    }
-
-    /// Whether a node starts or restarts in `event`.
-    pub fn is_start(&self, event: EventId) -> bool {
-        self.narrator.failure.trace.event(event).is_some_and(|it| it.kind == EventKind::ActorStarted)
-    }
-
-    pub fn fired(&self, event: EventId, rule: &str) -> bool {
-        self.narrator.evidence.rules_in(event).iter().any(|firing| firing.rule_id == rule)
-    }
-
-    /// The event at which the handler that runs in `event` began. It is an earlier one if the handler has waited for the disk.
-    pub fn start_of(&self, event: EventId) -> EventId {
-        let failure = self.narrator.failure;
-        failure
-            .triggers(event)
-            .find(|it| failure.trace.event(*it).is_some_and(|it| it.kind != EventKind::DiskSynced))
-            .unwrap_or(event)
-    }
-
-    pub fn lines_run(&self, event: EventId) -> impl Iterator<Item = u32> + Clone + use<'a> {
-        self.narrator
-            .evidence
-            .rules_in(event)
-            .iter()
-            .flat_map(|firing| firing.executed_program_line_numbers.iter().copied())
-    }
-
-    /// Whether the handler that runs in `event` uses `field`. Without the source, that is assumed.
-    pub fn reads(&self, event: EventId, field: &str) -> bool {
-        let mut lines = self.lines_run(event).chain(self.lines_run(self.start_of(event))).peekable();
-        lines.peek().is_none() || lines.any(|line| uses_field(self.source.line(line), field))
-    }
-
-    /// Whether `change` only advances a client's entry to the ID of the request that `event` handles, as duplicate detection does.
-    pub fn only_records_request_id(&self, event: EventId, change: &Change<'_>) -> bool {
-        let (How::Set { now, .. }, [_, client]) = (&change.how, &change.path[..]) else { return false };
-        let Some(body) = self.narrator.failure.delivered(event).and_then(|(id, _)| self.body(id)) else {
-            return false;
+    /// The first call that handles `request`.
+    pub fn receiver(&self, request: &OperationRecord) -> Option<usize> {
+        let is_it = |call: &Call| {
+            call.message().is_some_and(|it| {
+                it.arrow.from == request.client
+                    && it.arrow.sent_by >= request.invoked_by
+                    && request.completed_by.is_none_or(|end| it.arrow.sent_by < end)
+            })
         };
-        let mut requests = body.as_object().into_iter().flat_map(|fields| fields.values()).chain([&body]);
-        client.parse().is_ok_and(ActorId::is_client)
-            && !change.is_regression()
-            && requests.any(|it| it.get("msg_id") == Some(now))
+        Some(self.select(is_it).next()?.0)
     }
 
-    /// The first line that the program logs in `event`.
-    pub fn log_line(&self, event: EventId) -> Option<Value> {
-        let mut facts = self.narrator.failure.trace.facts.iter_for_event(event);
-        facts.find(|fact| fact.name == super::LOG_FACT)?.values.first().cloned()
+    /// Whether `call` uses `field`. Without the source, that is assumed.
+    pub fn reads(&self, call: &Call, field: &str) -> bool {
+        call.lines.is_empty() || call.lines.iter().any(|line| self.source.reads(*line, field))
+    }
+
+    /// Whether an error in `call` stops its node.
+    pub fn fails(&self, call: &Call) -> bool {
+        self.narrator.evidence.rules_in(call.event).iter().any(|it| it.rule_id == "error")
+    }
+
+    pub fn has_data(&self, json: &Json) -> bool {
+        self.data.iter().any(|datum| datum.is_in(json))
+    }
+
+    pub fn moves_data(&self, change: &Change) -> bool {
+        self.data.iter().any(|datum| datum.around(change) != [false; 2])
+    }
+
+    pub fn is_routine(&self, call: &Call, change: &Change) -> bool {
+        let is_frequent = self.change_counts.get(&(call.node, &change.path[..])) > Some(&ROUTINE_COUNT);
+        (is_frequent || change.was.is_null() && change.now == 0) && !self.moves_data(change)
+    }
+
+    /// Whether `change` only keeps track of a request in progress.
+    pub fn is_transient(&self, change: &Change) -> bool {
+        self.transient_fields.contains(change.field())
+    }
+
+    /// The lines of `call` that run only because of the faults.
+    pub fn unusual_lines(&self, call: &Call) -> impl Iterator<Item = u32> {
+        let is_unusual = |line: &u32| self.usual_lines.as_ref().is_some_and(|it| !it.contains(line));
+        call.lines.iter().copied().filter(is_unusual).filter(|line| !self.source.is_boilerplate(*line))
+    }
+
+    /// Notes that the call at `index` leads to the harm.
+    pub fn reach(&mut self, index: usize, closeness: i32) -> &mut Note {
+        let note = &mut self.notes[index];
+        note.closeness = note.closeness.max(closeness);
+        note
+    }
+
+    pub fn anchor(&mut self, index: Option<usize>, closeness: i32) {
+        index.into_iter().for_each(|index| self.reach(index, closeness).is_anchor = true);
+    }
+
+    /// Notes a sign of trouble in the call at `index`.
+    pub fn flag(&mut self, index: usize, points: i32, remark: Option<String>) -> &mut Note {
+        let note = self.reach(index, MIN_SCORE);
+        note.remark =
+            if points >= note.points { remark.or(note.remark.take()) } else { note.remark.take().or(remark) };
+        note.points = note.points.max(points);
+        note
+    }
+
+    /// Returns the indices of the calls to tell, most telling first. A pothole strikes in the events of `strikes`.
+    pub fn rank(&mut self, strikes: &[EventId]) -> Vec<usize> {
+        self.reader =
+            self.requests.last().filter(|it| crate::outage::is_read(it)).and_then(|it| self.receiver(it));
+        self.find_anchors();
+        strikes.iter().for_each(|it| self.anchor(self.calls.at(*it), CLOSEST));
+        strikes.iter().filter_map(|it| self.calls.at(*it)).for_each(|it| _ = self.flag(it, CLOSEST, None));
+        self.follow_lost_effect();
+        self.check_raft();
+        for index in (0..self.notes.len()).rev() {
+            self.check_call(index);
+            if self.notes[index].closeness > 0 {
+                self.trace_back(index);
+            }
+        }
+        let mut scores = Vec::from_iter((0..self.notes.len()).map(|index| (self.score(index), index)));
+        scores.retain(|(score, _)| *score >= MIN_SCORE);
+        let mut told = Vec::new();
+        while let Some(&(score, best)) =
+            scores.iter().max().filter(|_| told.len() < MAX_CALLS_TOLD - usize::from(!strikes.is_empty()))
+            && score >= MIN_SCORE
+        {
+            told.push(best);
+            scores.retain(|(_, index)| *index != best);
+            scores.iter_mut().for_each(|(score, index)| *score -= self.overlap(best, *index));
+        }
+        told
+    }
+
+    fn find_anchors(&mut self) {
+        let failure = self.narrator.failure;
+        let is_decisive = |call: &Call| {
+            !matches!(call.input, Input::Timer)
+                || !call.changes.is_empty()
+                || call.log.is_some()
+                || self.fails(call)
+        };
+        self.anchor(
+            self.calls
+                .at(failure.harm.event)
+                .filter(|it| !failure.is_deadline() && is_decisive(self.call(*it))),
+            CLOSEST,
+        );
+        for request in self.narrator.told_requests() {
+            let ends = [self.receiver(request), self.responder(request)];
+            ends.into_iter().flatten().for_each(|it| _ = self.reach(it, MIN_SCORE));
+            // A read that the failure needs is usually the other side of a contradiction.
+            self.anchor(
+                ends[1].filter(|_| request.input.is_empty() && !request.output.is_empty()),
+                CLOSEST - 2,
+            );
+        }
+        for (age, request) in self.requests.clone().into_iter().rev().enumerate() {
+            let root = self.receiver(request);
+            let last = || {
+                self.select(|it| Some(it.root) == root && !it.lines.is_empty() && failure.is_deadline())
+                    .next_back()
+                    .map(|it| it.0)
+            };
+            self.anchor(self.responder(request).or_else(last), if age == 0 { CLOSEST } else { CLOSEST - 2 });
+        }
+        let stuck = failure.descendants_of_stuck_request().into_iter().filter_map(|it| self.calls.at(it));
+        self.anchor(stuck.rev().find(|it| !matches!(self.call(*it).input, Input::Synced)), CLOSEST);
+        for subject in failure.subjects_of_harm() {
+            let Subject::Actor(node) = *subject else { continue };
+            // A textbook algorithm is judged by what its nodes log.
+            let logs = Vec::from_iter(self.select(|it| it.node == node && it.log.is_some()));
+            let has_data = |call: &Call| {
+                call.log.iter().flat_map(|it| it.split(' ')).any(|it| self.has_data(&it.into()))
+            };
+            let is_judged =
+                self.calls.all.last().is_some_and(|it| it.event == failure.harm.event && it.log.is_some());
+            self.anchor(
+                logs.iter().rfind(|it| has_data(it.1)).or(logs.last().filter(|_| is_judged)).map(|it| it.0),
+                CLOSEST - 1,
+            );
+            if self.select(|it| it.node == node).any(|(index, _)| self.notes[index].is_anchor) {
+                continue;
+            }
+            let mut own = self
+                .changes_before(node, usize::MAX)
+                .filter(|(index, it)| !self.is_routine(self.call(*index), it));
+            let last = own.clone().find(|(_, it)| self.moves_data(it)).or_else(|| own.next()).map(|it| it.0);
+            drop(own);
+            self.anchor(last, CLOSEST - 2);
+        }
+    }
+
+    /// Passes a call's closeness on to the sender of its message, and to the last changes of what it read.
+    fn trace_back(&mut self, index: usize) {
+        let (call, closeness) = (self.call(index), self.notes[index].closeness);
+        // The sender of a harmful message has decided its contents.
+        if self.loses(index) && !call.is_resumed() {
+            let mut causes = std::iter::successors(call.cause, |it| self.call(*it).cause);
+            let decision =
+                causes.find(|it| !self.call(*it).changes.is_empty() && self.call(*it).cause.is_some());
+            decision.into_iter().for_each(|it| _ = self.flag(it, 1, None));
+        }
+        if let Some(cause) = call.cause {
+            let is_anchor = self.notes[index].is_anchor;
+            // A node that passes on a response has left the decision to the one that it asked.
+            let decided = self.call(cause).changes.iter().filter(|it| {
+                is_anchor
+                    && call.is_resumed()
+                    && call.changes.is_empty()
+                    && !self.is_routine(self.call(cause), it)
+            });
+            let decided = Vec::from_iter(decided.map(|it| it.path.clone()));
+            let note = self.reach(cause, closeness - i32::from(!call.changes.is_empty() || is_anchor));
+            note.paths.extend(decided);
+        }
+        let text = match call.message() {
+            Some(it) => format!("{} {}", it.arrow.from, it.body),
+            None => String::from_iter(self.narrator.topic.actors.iter().map(|it| format!("{it} "))),
+        };
+        let keys = SortedSet::from_iter(words(&text));
+        // Of a map, a handler usually reads the entry that its message names.
+        let is_named = |change: &Change| {
+            let key = change.path.get(usize::from(call.node.is_node()));
+            key.is_some_and(|key| words(key).all(|word| keys.contains(word)))
+        };
+        let earlier = self.changes_before(call.node, index);
+        let fields = SortedSet::from_iter(earlier.clone().map(|(_, it)| it.field()));
+        let mut read = Vec::new();
+        for field in fields
+            .into_iter()
+            .filter(|field| self.reads(call, field) && !matches!(call.input, Input::Restart))
+        {
+            let all = earlier.clone().filter(|(_, it)| it.field() == field);
+            let is_keyed = all.clone().any(|(_, it)| is_named(it)) || call.node.is_client();
+            let all = all.filter(|(_, it)| {
+                !is_keyed || is_named(it) || it.path.len() == 1 && call.node.is_node() || self.moves_data(it)
+            });
+            let mut ages = Vec::new();
+            for (writer, change) in all {
+                ages.extend((ages.last() != Some(&writer)).then_some(writer));
+                let cost = if self.moves_data(change) { 1 } else { 2 * ages.len() as i32 };
+                read.push((writer, change, cost + 3 * i32::from(self.is_routine(call, change))));
+            }
+        }
+        drop(earlier);
+        for (writer, change, cost) in read.into_iter().filter(|(.., cost)| *cost < closeness) {
+            let note = self.reach(writer, closeness - cost);
+            if closeness - cost + 2 >= note.closeness && !note.paths.contains(&change.path) {
+                note.paths.push(change.path.clone());
+            }
+        }
+    }
+
+    /// Whether the call at `index` takes away something on which the harm depends.
+    pub fn loses(&self, index: usize) -> bool {
+        let (call, paths) = (self.call(index), &self.notes[index].paths);
+        let is_loss =
+            |it: &Change| it.is_regression() && paths.contains(&it.path) && !self.is_routine(call, it);
+        call.changes.iter().any(|it| is_loss(it) && !self.is_transient(it))
+    }
+
+    fn score(&self, index: usize) -> i32 {
+        let (call, note) = (self.call(index), &self.notes[index]);
+        if note.closeness == 0 || !call.node.is_node() {
+            return 0;
+        }
+        let lasting = || call.changes.iter().filter(|it| !self.is_transient(it));
+        let has_data = lasting().any(|it| self.moves_data(it));
+        let is_relay = !has_data
+            && lasting().all(|it| !note.paths.contains(&it.path))
+            && note.points == 0
+            && call.log.is_none();
+        let is_unusual = self.unusual_lines(call).next().is_some() && !matches!(call.input, Input::Restart);
+        let is_ordinary = !note.is_anchor && note.points == 0 && !has_data;
+        let signs = [
+            (has_data, 3),
+            (self.loses(index), 4),
+            (is_unusual && note.points == 0, 4),
+            (self.narrator.failure.oddity_of(call.event).is_some() && !call.changes.is_empty(), 4),
+            (is_relay && !note.is_anchor, -7),
+            // How a read makes its way through the protocol rarely decides its result.
+            (is_ordinary && self.reader == Some(call.root), -5),
+            (is_ordinary && call.log.is_none() && Some(call.event) < self.narrator.failure.first_fault(), -3),
+            // The client's own step says as much.
+            (is_relay && call.is_resumed() && call.response().is_some_and(Message::is_plain_ack), -8),
+        ];
+        note.closeness + note.points + total(signs)
+    }
+
+    /// How much less the call at `other` adds to a story that has the one at `told`.
+    fn overlap(&self, told: usize, other: usize) -> i32 {
+        let ([one, next], is_anchor) = ([self.call(told), self.call(other)], self.notes[other].is_anchor);
+        let kind = |call: &'a Call| (&call.lines, call.message().map(|it| &it.body["type"]));
+        // Replicas do the same with the same data.
+        let is_copy = |it: &Change| {
+            one.changes.iter().any(|own| (&own.path, &own.was, &own.now) == (&it.path, &it.was, &it.now))
+        };
+        let is_echo = one.node != next.node && next.changes.iter().any(is_copy);
+        let is_alike = kind(one) == kind(next);
+        let penalty = total([(is_alike, 2), (is_echo || one.root == next.root && is_alike, 6)]);
+        let remark = &self.notes[other].remark;
+        match remark {
+            _ if is_anchor => 0,
+            Some(_) => 4 * penalty * i32::from(*remark == self.notes[told].remark),
+            None => penalty,
+        }
     }
 }

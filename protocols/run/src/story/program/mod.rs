@@ -2,201 +2,294 @@
 //! programs differ only in whether there is source code to quote.
 
 mod calls;
-pub(super) mod changes;
+mod changes;
+mod data;
 mod excerpt;
-mod fault_handling;
-mod flow;
 mod inquiry;
-mod raft_reports;
+mod raft;
 mod signs;
 pub(super) mod source;
-mod subjects;
 
+use super::conditions::without_faults;
 use super::failure::Failure;
+use super::mechanism::Misfire;
+use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Meter;
 use super::steps::{Beat, Narrator, Purpose};
-use crate::explanation::TraceExplainer;
 use crate::sorting::SharedSort;
-use calls::{Call, holds};
-use changes::{Change, shorten, show};
-use inquiry::{Inquiry, Suspect};
+use calls::{Call, Calls, Input, LOG_FACT, Message};
+use changes::{Change, MAX_VALUE_CHARS, Printer};
+use data::Datum;
+use inquiry::{CLOSEST, Inquiry};
 use serde_json::Value as Json;
-use sim::command::{Command, TimedCommand};
-use sim::ids::{EventId, MessageId};
+use sim::ids::EventId;
 use sim::kit::join_as_prose_list;
-use sim::ordered::SortedMap;
+use sim::ordered::{SortedMap, SortedSet};
+use sim::rules::RuleFiring;
 use sim::subject::MessageContents;
-use sim::timeline_data::Value;
-use sim::trace::EventKind;
-use source::{Source, uses_field, writes_field};
+use sim::timeline_data::{OperationRecord, Value};
+use source::{Source, words};
 
-const MAX_CALLS_TOLD: usize = 6;
 const MAX_CHANGES_PER_CALL: usize = 2;
-const MAX_RESPONSES_TOLD: usize = 4;
-/// A call with this score loses something, instead of only being involved.
-const STRONG_SCORE: u32 = 17;
-/// The name of the fact that records a line of a program's log.
-const LOG_FACT: &str = "says";
-/// How Python, Java, Go and Rust begin to report an exception, and how much of such a line is the same each time.
+/// How many lines are quoted for each step, from the most telling one down.
+const LINES_QUOTED: [usize; inquiry::MAX_CALLS_TOLD] = [5, 4, 3, 2, 2, 2];
+const MAX_LOG_CHARS: usize = 72;
+/// A sign of trouble with this many points is evidence against a line.
+const STRONG_SIGN: i32 = 8;
+/// How Python, Java, Go and Rust begin to report an exception.
 const EXCEPTION_MARKERS: [&str; 4] =
     ["Traceback (most recent", "Exception in thread", "panic: ", " panicked at "];
-const MARKER_BYTES: usize = 7;
 
 fn body_of(message: &MessageContents) -> Option<Json> {
     serde_json::from_str(message.body.as_deref()?).ok()
 }
 
 impl Narrator<'_> {
-    /// Whether a message carries what the witnesses wrote, or anything else that the violation names.
-    pub fn carries_data(&self, message: &MessageContents) -> bool {
-        match body_of(message) {
-            Some(body) => self.witnesses.iter().any(|write| holds(&body, write)),
-            None => self.topic.is_central(&message.subjects),
-        }
+    /// The witness whose value a program's message carries.
+    pub fn request_in(&self, message: &MessageContents) -> Option<&str> {
+        let body = body_of(message)?;
+        Some(&self.witnesses.iter().find(|it| Datum::of(it).iter().any(|datum| datum.is_in(&body)))?.label)
     }
+}
+
+/// The lines that run when the failing run's faults are removed, or `None` if that comparison would say nothing.
+async fn fault_free_lines(meter: &Meter, failure: &Failure) -> Option<SortedSet<u32>> {
+    let run = without_faults(&failure.run);
+    if failure.fault_count() == 0 || failure.is_busy() || run.has_external_program() {
+        return None;
+    }
+    let firings = Replay::new(&run, meter).rules_up_to(EventId(MAX_EXPLAINED_EVENTS), failure.harm.at).await;
+    Some(firings.iter().flat_map(|it| it.executed_program_line_numbers.iter().copied()).collect())
 }
 
 /// Adds a beat for each call of a handler that explains the harm.
-pub(super) async fn add_handlers(meter: &Meter, narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
-    let (source, calls) = (&Source::of(&narrator.failure.run), &calls::record(narrator, meter).await);
-    let mut inquiry = Inquiry::new(narrator, calls, source);
-    inquiry.fault_free_lines = fault_handling::fault_free_lines(meter, narrator).await;
-    beats.iter().flat_map(|beat| &beat.messages).for_each(|lost| _ = inquiry.follow_retry(*lost));
-    let (suspects, victim) = inquiry.rank();
-    if let Some(victim) = victim.filter(|it| {
-        beats.iter().all(|beat| Some(beat.event) != it.completed_by && beat.event != it.invoked_by)
-    }) {
-        beats.push(narrator.request_beat(victim, narrator.failure.harm.event));
+pub(super) async fn add_handlers(
+    meter: &Meter,
+    narrator: &Narrator<'_>,
+    misfire: &Misfire,
+    beats: &mut Vec<Beat>,
+) {
+    let strikes = &misfire.firings[..];
+    let (failure, source) = (narrator.failure, &Source::of(&narrator.failure.run));
+    let calls = &Calls::record(narrator, source, meter).await;
+    let mut inquiry = Inquiry::new(narrator, source, calls);
+    inquiry.usual_lines = fault_free_lines(meter, failure).await;
+    let told = inquiry.rank(&Vec::from_iter(strikes.iter().map(|it| it.event)));
+    for request in inquiry.victim.iter().chain(&inquiry.requests) {
+        let beat = narrator.request_beat(request, failure.harm.event);
+        beats.extend(beats.iter().all(|it| it.event != beat.event).then_some(beat));
     }
-    let strikes = Vec::from_iter(beats.iter().filter(|it| it.purpose == Purpose::Misfire).map(|it| it.event));
-    let mut suspects = Vec::from_iter(suspects.into_iter().take(MAX_CALLS_TOLD - strikes.len().min(2)));
-    // A pothole's rule says what is wrong, and the call says with which values.
-    let untold =
-        Vec::from_iter(strikes.iter().filter(|event| {
-            suspects.iter().all(|it| it.event != **event) && inquiry.call_at(**event).is_some()
-        }));
-    suspects.extend(untold.into_iter().map(|event| Suspect { event: *event, ..Suspect::default() }));
-    // The step of the handler that responds says what the response is.
-    let operations = &narrator.failure.trace.story.operations;
-    let ending_at = |event: EventId| operations.iter().rfind(|it| it.completed_by == Some(event));
+    // A call's step says which request it handles or responds to.
     beats.retain_mut(|beat| {
-        let Some(operation) = ending_at(beat.event).filter(|_| beat.purpose == Purpose::Request) else {
+        let is_its =
+            |it: &&OperationRecord| Some(beat.event) == it.completed_by || beat.event == it.invoked_by;
+        let Some(request) =
+            failure.trace.story.operations.iter().find(is_its).filter(|_| beat.purpose == Purpose::Request)
+        else {
             return true;
         };
-        let response =
-            narrator.failure.delivered(beat.event).and_then(|(id, it)| Some((it.from, inquiry.body(id)?)));
-        if let Some((node, body)) =
-            response.filter(|_| operation.output.iter().any(|it| matches!(it, Value::Text(_))))
+        let is_end = Some(beat.event) == request.completed_by;
+        let call = if is_end { inquiry.responder(request) } else { inquiry.receiver(request) };
+        // The client's own sentence has only the start of a text.
+        if let Some(index) =
+            call.filter(|_| is_end && request.output.iter().any(|it| matches!(it, Value::Text(_))))
         {
-            let (client, body) = (operation.client, show(&body, source.language));
-            beat.clause = format!("{node} responds to {client}'s request “{}” with {body}", operation.label);
+            beat.clause = inquiry
+                .describe_response(index, request, false)
+                .map_or(beat.clause.clone(), |it| format!("{} {it}", inquiry.call(index).node));
         }
-        suspects.iter().all(|it| {
-            narrator.response_event(operation) != Some(it.event) || inquiry.describe_sends(it.event).is_none()
-        })
+        call.is_none_or(|index| !told.contains(&index))
     });
-    for suspect in suspects {
-        beats.extend(narrator.odd_arrival_beat(suspect.event).filter(|_| !strikes.contains(&suspect.event)));
-        let mut beat = inquiry.beat(&suspect);
-        // One step describes a restart and what the node recovers.
-        let is_its_restart = |it: &Beat| {
-            matches!(it.faults[..], [TimedCommand { command: Command::Restart(_), .. }])
-                && it.event.0 + 1 == beat.event.0
+    for (rank, &index) in told.iter().enumerate() {
+        let Call { event, ref lines, .. } = *inquiry.call(index);
+        let strike = strikes.iter().find(|it| it.event == event);
+        let is_repeat = told[..rank].iter().any(|it| inquiry.call(*it).lines == *lines)
+            && inquiry.notes[index].lines.is_empty();
+        // If the bug is known, only its own line is quoted.
+        let lines = match strikes {
+            [] => inquiry.excerpt(index, &told, if is_repeat { 0 } else { LINES_QUOTED[rank] }),
+            _ => Vec::from_iter(
+                lines
+                    .iter()
+                    .copied()
+                    .filter(|it| strike.is_some() && words(source.line(*it)).any(|it| it == misfire.entry)),
+            ),
         };
-        if let Some(index) = beats.iter().position(is_its_restart).filter(|_| inquiry.is_start(beat.event)) {
-            beat.faults = beats.remove(index).faults;
-        }
-        beats.push(beat);
+        beats.retain(|it| (it.event, it.purpose) != (event, Purpose::Misfire));
+        beats.extend(narrator.odd_arrival_beat(event).filter(|_| strike.is_none()));
+        let purpose = if strike.is_some() { Purpose::Misfire } else { Purpose::Link };
+        let actors = Vec::from_iter(inquiry.call(index).message().map(|it| it.arrow.from));
+        let clause = inquiry.describe(index, &told, strike);
+        beats.push(Beat { actors, code: source.excerpt(&lines), ..Beat::new(event, purpose, clause) });
     }
-    add_lost_copy(narrator, beats);
     beats.extend(inquiry.logged_exception());
 }
 
-/// The lines that run in the calls which a story would tell. One that makes the change for which a call is strongly suspect comes with
-/// a sentence on that change.
+/// The lines that run in the calls which a story would tell. One that makes a change with a strong sign of trouble comes with a sentence
+/// on that change.
 pub(super) async fn suspect_lines(meter: &Meter, narrator: &Narrator<'_>) -> SortedMap<u32, Option<String>> {
-    let (source, calls) = (&Source::of(&narrator.failure.run), &calls::record(narrator, meter).await);
-    let mut inquiry = Inquiry::new(narrator, calls, source);
-    let mut lines = SortedMap::<u32, Option<String>>::new();
-    for suspect in inquiry.rank().0.iter().take(MAX_CALLS_TOLD) {
-        let changes = inquiry.call_at(suspect.event).map_or_else(Vec::new, Call::entry_changes);
-        let is_flagged = |it: &&Change<'_>| {
-            suspect.score >= STRONG_SCORE && suspect.fields.iter().any(|field| field == it.field())
-        };
-        for line in inquiry.lines_run(suspect.event) {
-            let change =
-                changes.iter().filter(is_flagged).find(|it| writes_field(source.line(line), it.field()));
-            let at = narrator.failure.time_of(suspect.event);
-            let sign = lines.entry(line).or_default();
-            *sign =
-                sign.take().or(change.map(|it| format!("Here, at {at}, {}.", it.describe(source.language))));
+    let source = &Source::of(&narrator.failure.run);
+    let calls = &Calls::record(narrator, source, meter).await;
+    let (mut inquiry, mut lines) = (Inquiry::new(narrator, source, calls), SortedMap::new());
+    for index in inquiry.rank(&[]).into_iter().rev() {
+        let call = inquiry.call(index);
+        call.lines.iter().for_each(|line| _ = lines.entry(*line).or_default());
+        let change = inquiry
+            .changes_to_tell(index)
+            .into_iter()
+            .next()
+            .filter(|_| inquiry.notes[index].points >= STRONG_SIGN);
+        if let Some((change, line)) = change.and_then(|it| Some((it, inquiry.writer(call, it)?))) {
+            let (at, what) = (narrator.failure.time_of(call.event), inquiry.print(|it| it.describe(change)));
+            lines.insert(line, Some(format!("Here, at {at}, {what}.")));
         }
     }
     lines
 }
 
 /// Describes what the handler does in `event`, as a story would.
-pub(super) async fn describe_call(meter: &Meter, narrator: &Narrator<'_>, event: EventId) -> String {
-    let (source, calls) = (&Source::of(&narrator.failure.run), &calls::record(narrator, meter).await);
-    Inquiry::new(narrator, calls, source).beat(&Suspect { event, ..Suspect::default() }).clause
+pub(super) async fn describe_call(meter: &Meter, narrator: &Narrator<'_>, event: EventId) -> Option<String> {
+    let source = &Source::of(&narrator.failure.run);
+    let calls = &Calls::record(narrator, source, meter).await;
+    Some(Inquiry::new(narrator, source, calls).describe(calls.at(event)?, &[], None))
 }
 
-impl Inquiry<'_> {
-    fn body(&self, id: MessageId) -> Option<Json> {
-        body_of(self.narrator.evidence.message(id)?)
+impl<'a> Inquiry<'a> {
+    pub(super) fn print(&self, write: impl FnOnce(&Printer<'_>) -> String) -> String {
+        write(&Printer {
+            language: self.source.language,
+            room: MAX_VALUE_CHARS,
+            is_wanted: &|json| self.has_data(json) || self.has_data(&vec![json.clone()].into()),
+        })
     }
 
-    /// Says what the handler that begins at `start` is called with.
-    fn opening(&self, start: EventId) -> String {
-        let (Failure { run, trace, .. }, rule) =
-            (self.narrator.failure, self.narrator.evidence.rules_in(start).first());
-        let Some(record) = trace.event(start) else { return String::new() };
-        let message =
-            self.narrator.failure.delivered(start).and_then(|(id, arrow)| Some((self.body(id)?, arrow)));
-        match (message, rule) {
-            (Some((body, arrow)), _) => {
-                let (to, body) = (arrow.to, show(&body, self.source.language));
-                let from = if arrow.from == to { "itself".to_owned() } else { arrow.from.to_string() };
-                match (arrow.asks && !run.has_external_program(), arrow.from.is_client()) {
-                    (true, true) => format!("{to}'s request() handles {body} from {from}"),
-                    (true, false) => format!("{to}'s message() handles {body} from {from}"),
-                    (false, _) => format!("{to} receives {body} from {from}"),
-                }
-            }
-            _ if record.kind == EventKind::ActorStarted
-                && record.at > sim::Time::ZERO
-                && let Some(node) = record.actor =>
-            {
-                format!("{node} restarts")
-            }
-            (None, Some(rule)) => format!("{} {}", rule.actor, rule.explanation),
-            _ => TraceExplainer::new(trace).describe_event_kind(record),
-        }
+    fn show(&self, message: &Message) -> String {
+        self.print(|it| it.show(&message.body))
     }
 
-    /// Says what the handler sends in `event`, if it is the first kind of message of several.
-    fn describe_sends(&self, event: EventId) -> Option<String> {
-        let failure = self.narrator.failure;
-        // Messages that wait for the disk leave in the event that finishes the sync.
-        let is_release = |it: &EventId| {
-            failure.trace.event(*it).is_some_and(|it| it.kind == EventKind::DiskSynced && it.trigger == event)
+    /// The few changes of the call at `index` that bear most on the harm.
+    fn changes_to_tell(&self, index: usize) -> Vec<&'a Change> {
+        let (call, note) = (self.call(index), &self.notes[index]);
+        let weight = |it: &Change| {
+            super::links::total([
+                (note.paths.contains(&it.path), 3),
+                (
+                    note.paths.first() == Some(&it.path) && note.points > 0,
+                    if (5..CLOSEST).contains(&note.points) { 8 } else { 2 },
+                ),
+                (self.moves_data(it), 3),
+                (it.is_regression(), 1),
+                (self.is_transient(it) && note.points < 5, -11),
+                (self.is_routine(call, it), -3),
+                // Most programs keep each client's last request, to detect duplicates.
+                (it.path.last().is_some_and(|key| key.parse().is_ok_and(sim::ActorId::is_client)), -2),
+            ])
         };
-        let release = (event.0 + 1..=failure.harm.event.0).take(200).map(EventId).find(is_release);
-        let sent = [event].into_iter().chain(release).flat_map(|it| failure.sent_in(it));
-        let mut sent = Vec::from_iter(sent.filter_map(|(id, arrow)| Some((self.body(id)?, arrow.to))));
-        // One sync can release the responses of several handlers, and the trace does not say which is whose.
-        let responses = Vec::from_iter(sent.iter().filter(|(_, to)| to.is_client()));
-        if responses.iter().any(|(_, to)| *to != responses[0].1) && responses.len() <= MAX_RESPONSES_TOLD {
-            let each =
-                responses.iter().map(|(body, to)| format!("{} to {to}", show(body, self.source.language)));
-            return Some(format!("the node sends {}", join_as_prose_list(each)));
+        let mut changes = Vec::from_iter(call.changes.iter().map(|it| (weight(it), it)));
+        changes.order_by(|(weight, _)| -weight);
+        changes.dedup_by(|next, kept| (&next.1.was, &next.1.now) == (&kept.1.was, &kept.1.now));
+        // The first change is told unless the call has something better to show.
+        let best = changes.first().map_or(0, |it| it.0).min(7) - 1;
+        let least = if call.sends.is_empty() && call.log.is_none() { best } else { best.max(0) };
+        changes.into_iter().take_while(|it| it.0 >= least).take(MAX_CHANGES_PER_CALL).map(|it| it.1).collect()
+    }
+
+    /// Says what the call at `index` is given.
+    fn opening(&self, index: usize) -> String {
+        let (call, node) = (self.call(index), self.call(index).node);
+        match &call.input {
+            Input::Start => format!("{node} starts"),
+            Input::Restart => format!("{node} restarts"),
+            Input::Message(message @ Message { arrow, .. }) => {
+                let from = if arrow.from == node { "itself".to_owned() } else { arrow.from.to_string() };
+                let verb = match (arrow.asks && !call.lines.is_empty(), arrow.from.is_client()) {
+                    (true, true) => "'s request() handles",
+                    (true, false) => "'s message() handles",
+                    (false, _) => " receives",
+                };
+                // Any field of a decisive message may matter.
+                let room =
+                    MAX_VALUE_CHARS * if (5..CLOSEST).contains(&self.notes[index].points) { 2 } else { 1 };
+                let body = self.print(|it| Printer { room, ..*it }.show(&message.body));
+                format!(
+                    "{node}{verb} {} from {from}",
+                    if message.body.is_null() { "a long message" } else { &body }
+                )
+            }
+            _ if let Some(request) = self.timed_out_request(call) => {
+                format!("{node} times out waiting for {} to answer {}", request.arrow.to, self.show(request))
+            }
+            Input::Synced => format!("{node} resumes after flush()"),
+            Input::Timer | Input::Alarm | Input::Timeout(_) => {
+                let rule = self.narrator.evidence.rules_in(call.event).first();
+                format!("{node} {}", rule.map_or("wakes up", |it| &it.explanation))
+            }
         }
-        sent.order_by(|(_, to)| (to.is_node(), !self.narrator.topic.actors.contains(to)));
-        sent.dedup();
-        let body = &sent.first()?.0;
-        let mut receivers = Vec::from_iter(sent.iter().filter(|it| it.0 == *body).map(|it| it.1));
-        receivers.order_with(Ord::cmp);
-        Some(format!("it sends {} to {}", show(body, self.source.language), join_as_prose_list(receivers)))
+    }
+
+    /// Says how the call at `index` responds to `request`. `is_known` says whether the step has already named that request.
+    fn describe_response(&self, index: usize, request: &OperationRecord, is_known: bool) -> Option<String> {
+        let response = self.call(index).sends.iter().find(|it| it.arrow.to == request.client)?;
+        let whose = format!("{}'s “{}”", request.client, request.label);
+        Some(match (response.is_plain_ack(), is_known) {
+            (true, true) => "acknowledges the request".to_owned(),
+            (true, false) => format!("acknowledges {whose}"),
+            (false, true) => format!("responds with {}", self.show(response)),
+            (false, false) => format!("responds to {whose} with {}", self.show(response)),
+        })
+    }
+
+    /// Says how the call at `index` responds to a client. Another message is told if the call does nothing else, or if it carries the
+    /// failure's data to a call that is not among the `told`.
+    fn describe_sends(&self, index: usize, told: &[usize], is_idle: bool) -> Option<String> {
+        let call = self.call(index);
+        let mut requests = self.requests.iter().copied().chain(&self.narrator.failure.trace.story.operations);
+        if let Some(request) = requests.find(|it| self.responder(it) == Some(index)) {
+            let is_known = call.message().is_some_and(|it| it.arrow.from == request.client);
+            return Some(format!("it {}", self.describe_response(index, request, is_known)?));
+        }
+        let is_told =
+            told.iter().any(|it| self.call(*it).cause == Some(index) && self.call(*it).message().is_some());
+        let best = call
+            .sends
+            .iter()
+            .rev()
+            .filter(|it| !it.body.is_null())
+            .max_by_key(|it| (self.has_data(&it.body), it.arrow.asks))
+            .filter(|it| is_idle || !is_told && self.has_data(&it.body))?;
+        let receivers = SortedSet::from_iter(
+            call.sends.iter().filter(|it| self.show(it) == self.show(best)).map(|it| it.arrow.to),
+        );
+        Some(format!("it sends {} to {}", self.show(best), join_as_prose_list(receivers)))
+    }
+
+    /// Words the call at `index` as a clause. `strike` is what a pothole makes it do.
+    fn describe(&self, index: usize, told: &[usize], strike: Option<&RuleFiring>) -> String {
+        let (call, failure) = (self.call(index), self.narrator.failure);
+        let changes = self.changes_to_tell(index);
+        let mut results = Vec::from_iter(changes.iter().map(|change| self.print(|it| it.describe(change))));
+        results.truncate(MAX_CHANGES_PER_CALL - usize::from(call.log.is_some() || strike.is_some()));
+        results
+            .extend(call.log.iter().map(|line| format!("it logs “{}”", shorten::after(line, MAX_LOG_CHARS))));
+        if self.fails(call) {
+            let error = failure.trace.facts.iter_for_event(call.event).rfind(|it| it.matters);
+            results.extend(error.map(|fact| fact.sentence.to_string()));
+        }
+        results.extend(self.describe_sends(index, told, results.is_empty()));
+        let mut clause = self.opening(index);
+        clause.extend(strike.map(|it| format!(", and {}", it.explanation)));
+        if !results.is_empty() {
+            clause += &format!(": {}", join_as_prose_list(results));
+        } else if strike.is_none()
+            && call.changes.is_empty()
+            && call.message().is_some()
+            && !call.state.is_empty()
+        {
+            let waits =
+                call.lines.iter().any(|it| self.source.line(*it).contains("await ")) && !call.is_resumed();
+            clause += if waits { ", and begins to wait" } else { ", and changes nothing" };
+        }
+        clause + &self.notes[index].remark.as_ref().map(|it| format!("; {it}")).unwrap_or_default()
     }
 
     /// Tells the first uncaught exception in the program's own log. A thread can die of one while the process carries on.
@@ -210,117 +303,14 @@ impl Inquiry<'_> {
         let (event, node, opening) = lines.find(|(.., line)| is_opening(line))?;
         // Python names the exception after the stack, whose lines are indented.
         let mut rest = lines.clone().take_while(|(other, ..)| *other == event).map(|(.., line)| line);
-        let name =
-            rest.find(|line| line.contains("Error") && !line.starts_with(' ')).unwrap_or(opening.clone());
-        let times =
-            1 + lines.filter(|(.., line)| line.get(..MARKER_BYTES) == opening.get(..MARKER_BYTES)).count();
+        let name = rest.find(|line| line.contains("Error") && !line.starts_with(' ')).unwrap_or(opening);
+        let times = 1 + lines.filter(|(.., line)| is_opening(line)).count();
         let again = if times > 1 { format!(", the first of {times}") } else { String::new() };
+        let input = self.calls.at(event).map(|it| self.opening(it) + ", and ").unwrap_or_default();
         let clause = format!(
-            "{}, and {node} logs an uncaught exception{again}: “{}”",
-            self.opening(self.start_of(event)),
-            shorten(&name)
+            "{input}{node} logs an uncaught exception{again}: “{}”",
+            shorten::after(&name, MAX_LOG_CHARS)
         );
         Some(Beat::new(event, Purpose::Link, clause))
-    }
-
-    /// Shows the whole list, such as the votes, to which the call adds the sender of its message.
-    fn describe_tally(&self, call: &Call) -> Option<String> {
-        let sender = Json::from(self.narrator.failure.delivered(call.event)?.1.from.to_string());
-        let (field, _, list) =
-            call.changes().find(|(.., now)| now.as_array().is_some_and(|it| it.contains(&sender)))?;
-        Some(format!("`{field}` at {}", show(list, self.source.language)))
-    }
-
-    fn beat(&self, suspect: &Suspect) -> Beat {
-        let (event, call) = (suspect.event, self.call_at(suspect.event));
-        let mut changes = call.map_or_else(Vec::new, |call| call.entry_changes());
-        // A restart is meant to reset whatever the program does not store.
-        let is_pointed_at = |change: &Change<'_>| suspect.fields.iter().any(|field| field == change.field());
-        let anchor = self.anchors().first().copied();
-        changes.retain(|it| {
-            let is_missed = || {
-                it.is_regression()
-                    && anchor.is_some_and(|anchor| {
-                        self.lines_run(anchor).any(|line| uses_field(self.source.line(line), it.field()))
-                    })
-            };
-            call.is_some_and(|call| !call.is_restart)
-                || self.source.stores(it.field())
-                || is_pointed_at(it)
-                || is_missed()
-        });
-        changes.retain(|it| !self.only_records_request_id(event, it));
-        changes.order_by(|it| {
-            (!is_pointed_at(it), !it.is_regression(), it.path.len() > 1, !self.source.stores(it.field()))
-        });
-        changes.dedup_by(|next, kept| next.how == kept.how);
-        changes.truncate(MAX_CHANGES_PER_CALL - usize::from(self.log_line(event).is_some()));
-        let mut results = Vec::from_iter(changes.iter().map(|change| change.describe(self.source.language)));
-        results.extend(self.log_line(event).map(|line| format!("it logs “{}”", shorten(&line.to_string()))));
-        let error = self
-            .narrator
-            .failure
-            .trace
-            .facts
-            .iter_for_event(event)
-            .rfind(|it| it.matters && self.fired(event, "error"));
-        results.extend(error.map(|fact| fact.sentence.to_string()));
-        let mut operations = self.narrator.failure.trace.story.operations.iter();
-        if results.len() < MAX_CHANGES_PER_CALL
-            || operations.any(|it| self.narrator.response_event(it) == Some(event))
-        {
-            results.extend(self.describe_sends(event));
-        }
-        let start = self.start_of(event);
-        let mut clause = self.opening(start);
-        if self
-            .before(event)
-            .rev()
-            .take_while(|it| it.event > start)
-            .any(|it| Some(it.node) == self.node_of(event))
-        {
-            let began = self.narrator.failure.time_of(start);
-            clause += &format!(" at {began}, and resumes now, after another handler has changed the state");
-        }
-        if results.is_empty()
-            && call.is_none()
-            && self.narrator.failure.delivered(event).is_some()
-            && !self.calls.is_empty()
-        {
-            clause += ", and changes nothing";
-        }
-        clause.extend((!results.is_empty()).then(|| format!(": {}", join_as_prose_list(results))));
-        if let Some(call) = call.filter(|call| call.takes_charge()) {
-            clause.extend(self.describe_tally(call).map(|tally| format!(", with {tally}")));
-        }
-        clause.extend(suspect.remarks.last().map(|remark| format!("; {remark}")));
-        let actors = Vec::from_iter(self.narrator.failure.delivered(event).map(|(_, arrow)| arrow.from));
-        Beat { actors, code: self.excerpt(suspect, &changes), ..Beat::new(event, Purpose::Link, clause) }
-    }
-}
-
-/// Adds a beat for the first lost message that carried a witness's value, unless a fault's beat has named one.
-fn add_lost_copy(narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
-    let failure @ Failure { trace, harm, .. } = narrator.failure;
-    for write in narrator.witnesses.iter().filter(|it| !it.input.is_empty()) {
-        let carries = |id: MessageId| {
-            narrator.evidence.message(id).and_then(body_of).is_some_and(|body| holds(&body, write))
-        };
-        if let Some(fault) = beats.iter_mut().find(|beat| beat.messages.iter().copied().any(carries)) {
-            fault.clause += &format!(", and that message carries “{}”", write.label);
-            return;
-        }
-        let mut lost = failure
-            .sent_between(write.invoked, harm.at)
-            .filter(|(_, it)| it.end.is_lost() && it.from.is_node() && it.end_event < harm.event);
-        if let Some((id, arrow)) = lost.find(|(id, _)| carries(*id)) {
-            let clause = format!(
-                "{}, and it carries “{}”",
-                TraceExplainer::new(trace).describe_lost_message(&arrow),
-                write.label
-            );
-            return beats
-                .push(Beat { messages: vec![id], ..Beat::new(arrow.end_event, Purpose::Link, clause) });
-        }
     }
 }

@@ -1,438 +1,318 @@
-//! Looks for the signs of trouble that replicated programs share: two nodes that execute different entries at one index, two leaders
-//! with one number, a stored field that is forgotten, a client's value that disappears, and a late message that is acted on.
+//! Looks for the kinds of trouble that all distributed programs share: a request whose effect does not spread or is undone, state that a
+//! crash loses, a race across an `await`, a timeout and a timer that stops. Each remark states something that the recorded calls show.
 
-use super::calls::{Call, State, holders, holds, is_scalar, list_change, states_at};
-use super::changes::{is_lower, show};
-use super::inquiry::Inquiry;
-use super::source::Cursor;
-use crate::causal_cone::compute_causal_past;
-use serde_json::Value as Json;
-use sim::code::Language;
-use sim::ids::EventId;
+use super::calls::{Call, Input, Message};
+use super::changes::{Change, State, entry_at, items};
+use super::data::Datum;
+use super::inquiry::{CLOSEST, Inquiry};
+use sim::ids::ActorId;
 use sim::kit::join_as_prose_list;
 use sim::ordered::SortedMap;
-use sim::timeline_data::{OperationRecord, Value};
+use sim::time::Span;
+use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 
-/// A field with one of these words in its name numbers the leaders.
-const EPOCH_WORDS: [&str; 4] = ["term", "ballot", "epoch", "view"];
+/// How many of the last requests before a read are followed forwards.
+const MAX_REQUESTS_FOLLOWED: usize = 200;
+/// A request has had time to spread after this long, and a node whose timers have been silent for this long has none left.
+const LONG_TIME: Span = Span::millis(1_000);
+const DISK_WRITES: [&str; 2] = ["write", "disk_append"];
 
-/// The field that numbers the leaders, and its value.
-fn epoch(state: &State) -> Option<(&str, &Json)> {
-    let is_epoch = |field: &str| EPOCH_WORDS.iter().any(|word| field.to_lowercase().ends_with(word));
-    state
-        .iter()
-        .map(|(field, value)| (field.as_str(), value))
-        .find(|(field, value)| value.is_number() && is_epoch(field) && !field.starts_with("snapshot"))
-}
-
-/// A list's entry without its own numbers, such as its ballot, which may differ between copies of the same command.
-fn command_of(entry: &Json) -> Json {
-    let mut command = entry.clone();
-    if let Json::Object(fields) = &mut command {
-        fields.retain(|_, value| !value.is_number());
-    }
-    command
-}
-
-fn entry_at<'a>(state: &'a State, list: &str, index: u64) -> Option<&'a Json> {
-    state.get(list)?.get(usize::try_from(index).ok()?)
-}
-
-/// Says how each list of records ends, as in "its `log` ends at index 3 with `{term: 2}`".
-fn describe_lists(state: &State, language: Language) -> Vec<String> {
-    let describe = |(field, value): (&String, &Json)| {
-        let mut last = value.as_array()?.last()?.as_object()?.clone();
-        last.retain(|_, value| is_scalar(value));
-        Some(format!(
-            "its `{field}` ends at index {} with {}",
-            value.as_array()?.len() - 1,
-            show(&Json::Object(last), language)
-        ))
-    };
-    state.iter().filter_map(describe).collect()
-}
-
-impl Inquiry<'_> {
-    /// Finds the first index at which two calls execute different commands, and the calls that led to each.
-    pub(super) fn find_conflicting_entries(&mut self, cursor: &Cursor) -> Option<()> {
-        let mut executed = SortedMap::<u64, (&Call, &Json)>::new();
-        let (index, first, second) = self.calls.iter().find_map(|call| {
-            let count = |state: &State| state.get(&cursor.counter).and_then(Json::as_u64);
-            let from = if call.is_restart { 0 } else { count(&call.before)? };
-            let entries = (from..count(&call.after)?).map(|it| it + cursor.offset);
-            entries.map_while(|index| Some((index, entry_at(&call.after, &cursor.list, index)?))).find_map(
-                |(index, entry)| {
-                    let first = *executed.entry(index).or_insert((call, entry));
-                    (command_of(first.1) != command_of(entry)).then_some((index, first, (call, entry)))
-                },
-            )
-        })?;
-        let place = format!("`{}[{index}]`", cursor.list);
-        let has = |state: &State, entry: &Json| {
-            entry_at(state, &cursor.list, index).is_some_and(|it| command_of(it) == command_of(entry))
-        };
-        for (call, entry) in [first, second] {
-            let others = states_at(self.calls, call.event).into_iter().filter(|(node, _)| *node != call.node);
-            let lacking =
-                join_as_prose_list(others.filter(|(_, state)| !has(state, entry)).map(|(node, _)| node));
-            let but = if lacking.is_empty() { String::new() } else { format!(", which is not on {lacking}") };
-            self.flag(
-                call.event,
-                14,
-                [format!("it executes {} at {place}{but}", show(entry, self.source.language))],
-            );
-            self.point_at(call.event, &cursor.counter);
-        }
-        // A node that has executed one of the two commands never executes the other, even if its list changes.
-        let server = self.narrator.witnesses.last().and_then(|it| it.answered_by);
-        let server = server.filter(|node| ![first.0.node, second.0.node].contains(node));
-        let is_past = |state: &State| {
-            state
-                .get(&cursor.counter)
-                .and_then(Json::as_u64)
-                .is_some_and(|count| count + cursor.offset > index)
-        };
-        if let Some(call) = self.calls.iter().find(|it| Some(it.node) == server && is_past(&it.after)) {
-            let entry = entry_at(&call.after, &cursor.list, index);
-            self.flag(
-                call.event,
-                8,
-                entry.map(|it| format!("it executes {place}, which is {}", show(it, self.source.language))),
-            );
-        }
-
-        let gains = |call: &&Call, entry| !has(&call.before, entry) && has(&call.after, entry);
-        let origin = self.calls.iter().find(|call| gains(call, second.1))?;
-        // The last leader to take charge with the second command is the one that spreads it.
-        let leaders = self
-            .before(second.0.event)
-            .filter(|call| call.takes_charge() && call.event > first.0.event.min(origin.event));
-        let proposer = self
-            .before(EventId(origin.event.0 + 1))
-            .rfind(|call| call.node == origin.node && call.takes_charge());
-        let winner = leaders.into_iter().rfind(|call| has(&call.after, second.1));
-        self.flag(origin.event, 5, None);
-        for (leader, points) in [(winner, 11), (proposer, if winner.is_some() { 7 } else { 11 })] {
-            self.flag_election(leader, points);
-        }
-        let loses = |call: &&Call| has(&call.before, first.1) && !has(&call.after, first.1);
-        let Some(loss) = self.before(EventId(second.0.event.0 + 1)).find(loses) else { return Some(()) };
-        let is_executed = loss.event > first.0.event;
-        self.flag(
-            loss.event,
-            if is_executed { 9 } else { 6 },
-            is_executed.then(|| format!("{} had already executed that entry", first.0.node)),
-        );
-        Some(())
-    }
-
-    /// Flags the call in which a node takes charge, and the one on another node that sent the deciding message.
-    fn flag_election(&mut self, leader: Option<&Call>, points: u32) {
-        let Some(leader) = leader else { return };
-        self.flag(leader.event, points, describe_lists(&leader.after, self.source.language));
-        // The message may have waited for a flush.
-        let sent: Vec<EventId> = self.narrator.failure.triggers(leader.event).take(3).collect();
-        if let Some(vote) =
-            self.before(leader.event).rfind(|call| sent.contains(&call.event) && call.node != leader.node)
-        {
-            self.flag(vote.event, points - 1, describe_lists(&vote.after, self.source.language));
-        }
-    }
-
-    /// If a majority makes no progress because its nodes are all still campaigning, flags the last changes of two of them.
-    pub(super) fn find_stuck_election(&mut self) -> bool {
-        const CHANGES_PER_NODE: usize = 3;
-        let harm = &self.narrator.failure.harm;
-        let is_campaigning = |state: &State| {
-            state.get("role").and_then(Json::as_str).is_some_and(|it| it.ends_with("candidate"))
-        };
-        let states = states_at(self.calls, harm.event).into_iter();
-        let stuck = Vec::from_iter(states.filter(|(_, state)| is_campaigning(state)).map(|(node, _)| node));
-        if harm.guarantee() != Some("majority-progress") || stuck.len() < 2 {
-            return false;
-        }
-        for node in &stuck[..2] {
-            let changes =
-                self.before(harm.event).rev().filter(|it| it.node == *node && it.changes().next().is_some());
-            for (age, call) in changes.take(CHANGES_PER_NODE).enumerate() {
-                self.flag(
-                    call.event,
-                    15,
-                    (age == 0).then(|| "that is the last change of its state".to_owned()),
-                );
-            }
-        }
-        true
-    }
-
-    /// Finds two nodes that take charge with the same number, and whatever let a node back both.
-    pub(super) fn find_rival_leaders(&mut self) -> Option<()> {
-        let leaders = || self.calls.iter().filter(|call| call.takes_charge());
-        let (first, second) = leaders().find_map(|second| {
-            let is_rival = |it: &&Call| {
-                it.event < second.event && it.node != second.node && epoch(&it.after) == epoch(&second.after)
+impl<'a> Inquiry<'a> {
+    /// Goes forwards from the request that the last witness has missed, to where its effect stopped or was undone.
+    pub(super) fn follow_lost_effect(&mut self) {
+        let (failure, requests) = (self.narrator.failure, self.requests.clone());
+        let answer = requests.last().filter(|it| Datum::of(it).is_empty()).and_then(|it| self.responder(it));
+        let mut writes = Vec::from_iter(requests.iter().copied().filter(|it| !Datum::of(it).is_empty()));
+        if let Some(answer) = answer.filter(|_| writes.is_empty()) {
+            // The proof of a wrong sum does not say which addition is missing.
+            let began = failure.time_of(self.call(answer).event);
+            let is_due = |it: &&OperationRecord| {
+                it.function == "add"
+                    && it.input.last() != Some(&Value::Int(0))
+                    && it.outcome == OperationOutcome::Ok
+                    && it.completed.is_some_and(|at| at + LONG_TIME <= began)
             };
-            Some((leaders().find(is_rival)?, second))
-        })?;
-        let (field, number) = epoch(&second.after)?;
-        self.flag(first.event, 15, [format!("its `{field}` is {number}")]);
-        self.flag(
-            second.event,
-            16,
-            [format!("{} took charge with the same `{field}`, {number}", first.node)],
-        );
-        let names = |call: &Call, leader: &Call| {
-            let name = leader.node.to_string();
-            let is_vote = |(field, _, now): &(&str, &Json, &Json)| {
-                **now == *name && !field.to_lowercase().contains("leader")
-            };
-            call.changes()
-                .find(is_vote)
-                .map(|(field, ..)| field.to_owned())
-                .filter(|_| epoch(&call.after) == epoch(&second.after))
-        };
-        let double_vote = self.before(second.event).find_map(|later| {
-            let field = names(later, second)?;
             let earlier =
-                self.before(later.event).rfind(|it| it.node == later.node && names(it, first).is_some())?;
-            Some((earlier, later, field))
-        });
-        let Some((earlier, later, field)) = double_vote else {
-            let choice = self
-                .before(second.event)
-                .rfind(|it| it.node == second.node && epoch(&it.before) != epoch(&it.after))?;
-            self.flag(choice.event, 13, None);
-            let mut later = self.calls.iter().filter(|it| it.event > second.event);
-            if let Some(clash) = later.find(|it| it.replaces_entries()) {
-                self.flag(clash.event, 12, None);
-            }
-            return Some(());
-        };
-        let between = self.before(later.event).filter(|it| it.node == later.node && it.event > earlier.event);
-        for call in between.filter(|call| call.changes().any(|(changed, ..)| changed == field)) {
-            self.flag(call.event, 18, None);
-            self.point_at(call.event, &field);
+                failure.trace.story.operations.iter().rev().filter(is_due).take(MAX_REQUESTS_FOLLOWED);
+            self.victim = earlier.filter(|it| self.is_missing(it, answer) == Some(true)).last();
+            writes.extend(self.victim);
+            // Once the missing request is known, what else the reader has seen hardly matters.
+            self.notes[answer].closeness -= 4 * i32::from(self.victim.is_some());
         }
-        self.flag(earlier.event, 15, None);
-        [earlier, later].into_iter().for_each(|call| self.point_at(call.event, &field));
-        self.flag(
-            later.event,
-            15,
-            [format!("it has now backed both {} and {} with that number", first.node, second.node)],
-        );
+        let named =
+            failure.subjects_of_harm().filter_map(super::super::topic::actor_of).filter(|it| it.is_node());
+        let nodes = Vec::from_iter(answer.map(|it| self.call(it).node).into_iter().chain(named));
+        for write in &writes {
+            self.find_undoing(write, answer);
+            if let Some(origin) = self
+                .receiver(write)
+                .filter(|_| failure.is_deadline() || matches!(write.function, "add" | "send"))
+            {
+                let writer = self.call(origin).node;
+                nodes.iter().copied().find(|it| *it != writer).into_iter().for_each(|reader| {
+                    self.follow_spread(write, origin, reader, answer.unwrap_or(self.notes.len()))
+                });
+            } else if let Some(response) = self.responder(write).filter(|_| write.function != "txn") {
+                [Some(response), answer].into_iter().flatten().for_each(|it| self.locate(write, it));
+            }
+        }
+        let is_stuck = failure.is_deadline() || failure.harm.guarantee() == Some("majority-progress");
+        nodes.into_iter().filter(|_| is_stuck).for_each(|node| _ = self.find_stopped_timer(node));
+    }
+
+    /// What `write` changes at the node that receives it, in the fields that `answer` reads.
+    fn effects(&self, write: &OperationRecord, answer: Option<usize>) -> Vec<(usize, &'a Change)> {
+        let Some(root) = self.receiver(write) else { return Vec::new() };
+        let calls = self.select(|it| it.root == root && it.node == self.call(root).node);
+        let all = calls.flat_map(|(index, call)| call.changes.iter().map(move |it| (index, it)));
+        let is_read = |change: &Change| answer.is_some_and(|it| self.reads(self.call(it), change.field()));
+        all.filter(|(_, it)| is_read(it) && !self.is_transient(it)).collect()
+    }
+
+    /// Whether the node of `answer` lacks the effect of `write`, or of any later request at the same node.
+    fn is_missing(&self, write: &OperationRecord, answer: usize) -> Option<bool> {
+        let Some(&(origin, change)) = self.effects(write, Some(answer)).first() else {
+            return self
+                .responder(write)
+                .map(|it| Some(it) == self.receiver(write) && self.call(it).changes.is_empty());
+        };
+        let seen = entry_at(&self.call(answer).state, &change.path);
+        let mut later =
+            self.changes_before(self.call(origin).node, answer).take_while(|(index, _)| *index >= origin);
+        let is_seen = |(index, it): (usize, &Change)| {
+            let is_own =
+                self.call(self.call(index).root).message().is_some_and(|it| it.arrow.from.is_client());
+            is_own
+                && it.path == change.path
+                && (it.now == *seen || it.index.is_some() && items(seen).ends_with(items(&it.now)))
+        };
+        // The reader may keep its copy of a field under another name, so a message that it acts on is taken to bring the change.
+        let has_arrived = change.path.len() == 1
+            && self
+                .first_arrival(origin, self.call(answer).node, |_| true)
+                .is_some_and(|it| !it.1.changes.is_empty());
+        Some(!has_arrived && !later.any(is_seen))
+    }
+
+    /// Flags the first call that takes away what `write` had changed, or the one that acknowledges it and changes nothing.
+    fn find_undoing(&mut self, write: &OperationRecord, answer: Option<usize>) {
+        let (effects, label) = (self.effects(write, answer), &write.label);
+        if let Some(origin) = self.receiver(write) {
+            let is_ignored = self.responder(write) == Some(origin) && self.call(origin).changes.is_empty();
+            self.reach(origin, CLOSEST - 2).is_anchor |= is_ignored;
+        }
+        for (origin, effect) in effects {
+            self.reach(origin, CLOSEST - 2).paths.push(effect.path.clone());
+            let nodes = [Some(origin), answer].into_iter().flatten().map(|it| self.call(it).node);
+            let later = nodes.flat_map(|node| self.changes_before(node, answer.unwrap_or(usize::MAX)));
+            let undoings = later.filter(|(index, it)| {
+                *index > origin
+                    && it.removes(effect)
+                    && (it.now.is_number() || self.moves_data(it) && !holds(&self.call(*index).state, write))
+            });
+            if let Some((index, change)) = undoings.min_by_key(|it| it.0) {
+                self.flag(index, 8, Some(format!("that undoes “{label}”"))).paths.push(change.path.clone());
+            }
+        }
+    }
+
+    /// The first call in which `reader` handles a wanted message that another node has sent since its call at `origin`.
+    fn first_arrival(
+        &self,
+        origin: usize,
+        reader: ActorId,
+        is_wanted: impl Fn(&Message) -> bool,
+    ) -> Option<(usize, &'a Call)> {
+        let Call { node, event, .. } = *self.call(origin);
+        let is_it = |it: &Message| it.arrow.from == node && it.arrow.sent_by >= event && is_wanted(it);
+        self.select(|call| call.node == reader && call.message().is_some_and(is_it)).next()
+    }
+
+    /// Flags the message that should have brought `write` to `reader`, and the last call in which its first node could have sent another.
+    fn follow_spread(&mut self, write: &OperationRecord, origin: usize, reader: ActorId, until: usize) {
+        let (node, data, is_sum) = (self.call(origin).node, Datum::of(write), self.victim.is_some());
+        // A counter's messages have totals, in which an addition cannot be recognised.
+        let carries = |it: &Message| {
+            it.arrow.to.is_node() && (is_sum || data.iter().any(|datum| datum.is_in(&it.body)))
+        };
+        if let Some((index, call)) = self.first_arrival(origin, reader, carries) {
+            self.flag(index, 3, None).is_anchor |= call.changes.is_empty();
+            if is_sum {
+                // The sender may have left the change out.
+                call.cause
+                    .filter(|_| call.changes.is_empty())
+                    .into_iter()
+                    .for_each(|sender| _ = self.flag(sender, 1, None));
+                return;
+            }
+        }
+        let is_between = |call: &Call| {
+            self.timed_out_request(call)
+                .is_some_and(|it| [[node, reader], [reader, node]].contains(&[it.arrow.from, it.arrow.to]))
+        };
+        let timeouts =
+            [node, reader].map(|end| self.select(|it| it.node == end && is_between(it)).next_back());
+        timeouts.into_iter().flatten().for_each(|(index, _)| _ = self.flag(index, 5, None));
+        // A node either pushes its data on a timer, or sends it when it is asked.
+        let own = || {
+            self.calls.all[..until]
+                .iter()
+                .enumerate()
+                .skip(origin + 1)
+                .filter(|(_, it)| it.node == node && !it.lines.is_empty())
+        };
+        let kind = |call: &'a Call| call.message().map(|it| (it.arrow.from, &it.body["type"]));
+        let answered =
+            own().find(|(_, it)| kind(it).is_some_and(|it| it.0 == reader) && it.sends.iter().any(carries));
+        let asked = answered.and_then(|(_, it)| kind(it));
+        let chance = own().rfind(|(_, it)| kind(it) == asked && !matches!(it.input, Input::Synced));
+        if self.find_stopped_timer(node).is_none()
+            && let Some((index, call)) = chance
+            && !call.sends.iter().any(|it| it.arrow.to == reader && carries(it))
+        {
+            self.anchor(Some(index), CLOSEST - 1);
+            self.flag(index, 0, Some(format!("it does not send “{}” to {reader}", write.label)));
+        }
+    }
+
+    /// Flags the last call in which `node` wakes up or cancels a timer, if it then stays asleep for a long time.
+    fn find_stopped_timer(&mut self, node: ActorId) -> Option<()> {
+        let (failure, source) = (self.narrator.failure, self.source);
+        let runs = |call: &Call, function| call.lines.iter().any(|it| source.calls(*it, &[function]));
+        let is_wakeup = |call: &Call| {
+            call.message().is_none() && !matches!(call.input, Input::Synced) || runs(call, "cancel_timer")
+        };
+        let (index, call) =
+            self.select(|it| it.node == node && !it.lines.is_empty() && is_wakeup(it)).next_back()?;
+        let mut crashes = failure.trace.facts_by_name_up_to(failure.harm.event, "crashed");
+        let is_down = crashes.any(|it| it.actor == node && it.event > call.event);
+        let all_lines = || 1..=source.line_count();
+        let has_timers = all_lines().any(|line| source.calls(line, &["set_timer", "sleep", "rpc"]));
+        if is_down
+            || !has_timers
+            || matches!(call.input, Input::Start)
+            || failure.time_of(call.event) + LONG_TIME >= failure.harm.at
+        {
+            return None;
+        }
+        let function = source.function_of(call.lines[0]);
+        let skipped =
+            all_lines().find(|it| source.calls(*it, &["set_timer"]) && source.function_of(*it) == function);
+        let remark = match skipped {
+            _ if self.calls.all[index..].iter().any(|it| it.node == node && runs(it, "set_timer")) => {
+                format!("no timer of {node} is due again before {}", failure.harm.at)
+            }
+            Some(line) => {
+                format!("it skips the set_timer() in line {line}, and none of {node}'s timers fires again")
+            }
+            None => format!("none of {node}'s timers fires again"),
+        };
+        self.anchor(Some(index), CLOSEST - 1);
+        self.flag(index, 2, Some(remark));
         Some(())
     }
 
-    /// Flags the calls that answer the witnesses, and says where the written values are at those moments.
-    pub(super) fn follow_responses(&mut self, writes: &[&OperationRecord], is_explained: bool) {
-        let narrator = self.narrator;
-        for (index, operation) in narrator.witnesses.iter().enumerate() {
-            let Some(event) =
-                narrator.response_event(operation).filter(|it| *it <= narrator.failure.harm.event)
+    /// Says which nodes have `write` after the call at `index`, if some lack it.
+    fn locate(&mut self, write: &OperationRecord, index: usize) {
+        let calls = &self.calls.all[..=index];
+        let states =
+            SortedMap::from_iter(calls.iter().filter(|it| it.node.is_node()).map(|it| (it.node, &it.state)));
+        let holders = Vec::from_iter(states.iter().filter(|(_, it)| holds(it, write)).map(|(node, _)| *node));
+        let is_news = match Some(index) == self.responder(write) {
+            true => matches!(write.function, "write" | "cas") && 2 * holders.len() <= states.len(),
+            false => !holders.contains(&calls[index].node),
+        };
+        if is_news && !holders.is_empty() {
+            self.notes[index].remark.get_or_insert(format!(
+                "“{}” is now only in {}",
+                write.label,
+                join_as_prose_list(holders)
+            ));
+        }
+    }
+
+    /// The request whose timeout `call` catches.
+    pub(super) fn timed_out_request(&self, call: &Call) -> Option<&'a Message> {
+        let Input::Timeout(which) = call.input else { return None };
+        self.call(call.cause?).sends.get(which)
+    }
+
+    /// Looks for trouble in the call at `index`, once the closeness of all later ones is known.
+    pub(super) fn check_call(&mut self, index: usize) {
+        let call = self.call(index);
+        match call.input {
+            Input::Restart => _ = self.check_recovery(index),
+            _ if self.notes[index].closeness < CLOSEST / 2 => {}
+            // A service has no code to show, so its change is told with the request for it.
+            _ if call.node.is_client() => {
+                let Some((asker, change)) = call.cause.zip(call.changes.first()) else { return };
+                let remark = (!change.was.is_null())
+                    .then(|| format!("at {}, {}", call.node, self.print(|it| it.describe(change))));
+                self.flag(asker, if self.loses(index) { 6 } else { 2 }, remark);
+            }
+            Input::Timeout(_) => _ = self.flag(index, 2, None),
+            _ if call.is_resumed() => _ = self.check_resumption(index),
+            _ => {}
+        }
+    }
+
+    /// Flags a restart that loses what the harm depends on, and the call that had not waited for the disk to store it.
+    fn check_recovery(&mut self, index: usize) -> Option<()> {
+        let (restart, paths) = (self.call(index), self.notes[index].paths.clone());
+        let later = self.select(|it| it.node == restart.node && it.event > restart.event);
+        let (_, reader) = later
+            .max_by_key(|(other, _)| self.notes[*other].closeness)
+            .filter(|it| self.notes[it.0].closeness >= CLOSEST / 2)?;
+        if restart.changes.iter().all(|it| !paths.contains(&it.path)) && !self.narrator.failure.is_busy() {
+            // The recorded states do not show that a tuple has come back as a list, or a number as a string.
+            let read =
+                self.changes_before(restart.node, index).filter(|(_, it)| self.reads(reader, it.field()));
+            let lines = Vec::from_iter(read.filter_map(|(_, it)| self.writer(restart, it)));
+            self.flag(index, i32::from(!lines.is_empty()), None).lines.extend(lines);
+        }
+        for lost in restart.changes.iter().filter(|it| paths.contains(&it.path)) {
+            self.flag(index, 3, None);
+            let Some((last, _)) =
+                self.changes_before(restart.node, index).find(|(_, it)| it.path.starts_with(&lost.path))
             else {
                 continue;
             };
-            let mut remarks = Vec::new();
-            let states = states_at(self.calls, event);
-            let mut is_unfounded = false;
-            for write in writes.iter().filter(|write| write.invoked_by < event) {
-                if self.calls.iter().all(|call| holders(&call.after, write).is_empty()) {
-                    continue;
-                }
-                let (held, without): (Vec<_>, Vec<_>) = states
-                    .iter()
-                    .map(|(node, it)| (node, holders(it, write)))
-                    .partition(|it| !it.1.is_empty());
-                // In a textbook workload, a request that returns data may be a read whose argument names what to read.
-                if held.is_empty() && write.output.iter().any(|it| matches!(it, Value::Text(_))) {
-                    continue;
-                }
-                is_unfounded |= write.id == operation.id
-                    && without.iter().any(|(node, _)| Some(**node) == operation.answered_by);
-                let place = |(node, fields): &(_, Vec<&str>)| {
-                    format!("{node}'s {}", join_as_prose_list(fields.iter().map(|it| format!("`{it}`"))))
-                };
-                let (label, places) = (&write.label, held.iter().map(place).collect::<Vec<_>>().join(", "));
-                remarks.push(match (held.is_empty(), without.is_empty()) {
-                    (true, _) if self.before(event).all(|call| holders(&call.after, write).is_empty()) => {
-                        format!("no node has stored “{label}” yet")
-                    }
-                    (true, _) => format!("no node has “{label}” now"),
-                    (_, true) => format!("“{label}” is now in {places}"),
-                    _ => format!("“{label}” is now only in {places}"),
-                });
-            }
-            let is_last = index + 1 == narrator.witnesses.len();
-            let points = match (is_unfounded, is_explained, is_last) {
-                (true, ..) => 17,
-                (_, true, _) => 0,
-                (_, false, true) => 12,
-                (_, false, false) => 6,
-            };
-            self.flag(event, points, remarks);
-        }
-    }
-
-    /// Flags the calls in which a node loses a written value, applies it again, or takes charge without it.
-    pub(super) fn follow_values(&mut self, writes: &[&OperationRecord], is_explained: bool) {
-        let past = compute_causal_past(&self.narrator.failure.trace, self.narrator.failure.harm.event);
-        for write in writes {
-            // For each node, the fields that have held the value since the node started.
-            let mut seen = SortedMap::<_, Vec<&str>>::new();
-            for call in self.calls.iter().filter(|call| call.event > write.invoked_by) {
-                let (before, after, label) =
-                    (holders(&call.before, write), holders(&call.after, write), &write.label);
-                let is_known = seen.iter().any(|(_, fields)| !fields.is_empty());
-                let own = seen.entry(call.node).or_default();
-                own.retain(|_| !call.is_restart);
-                let again =
-                    after.iter().find(|field| !before.contains(field) && own.contains(field)).copied();
-                own.extend(after.iter().filter(|field| !before.contains(field) || call.is_restart));
-                if !past.contains(call.event) {
-                    continue;
-                }
-                if !before.is_empty() && after.is_empty() {
-                    self.flag(
-                        call.event,
-                        if is_explained { 3 } else { 9 },
-                        [format!("{} no longer has “{label}” in memory", call.node)],
-                    );
-                } else if let Some(field) = again.filter(|_| !is_explained) {
-                    self.flag(
-                        call.event,
-                        13,
-                        [format!("“{label}” is back in its `{field}`, after it had been overwritten")],
-                    );
-                } else if call.takes_charge() && after.is_empty() && is_known && !is_explained {
-                    self.flag(call.event, 0, [format!("it does not have “{label}”")]);
-                    self.flag_election(Some(call), 8);
-                }
-            }
-        }
-    }
-
-    /// Flags each restart that changes a field which the program stores, and the last call to have set that field.
-    pub(super) fn find_forgetting(&mut self) {
-        for restart in self.calls.iter().filter(|call| call.is_restart) {
-            for (field, was, now) in restart.changes().filter(|(field, ..)| self.source.stores(field)) {
-                let sets = |call: &&Call| {
-                    call.node == restart.node && call.changes().any(|(changed, ..)| changed == field)
-                };
-                let Some(last) = self.before(restart.event).rfind(sets) else { continue };
-                let is_flushed = self.fired(last.event, "flush");
-                // A counter that is stored only now and then is meant to fall back.
-                if !is_flushed && list_change(was, now).is_none() {
-                    continue;
-                }
-                self.flag(restart.event, 17, None);
-                self.point_at(restart.event, field);
-                self.flag(
-                    last.event,
-                    if is_flushed { 4 } else { 17 },
-                    (!is_flushed).then(|| "it does not call flush()".to_owned()),
-                );
-                self.point_at(last.event, field);
-            }
-        }
-    }
-
-    /// Flags a restart that resets a counter, such as a version, if a peer then ignores a message that carries that counter.
-    pub(super) fn find_reused_numbers(&mut self) {
-        let idle =
-            self.suspects.iter().map(|(event, _)| *event).filter(|event| self.call_at(*event).is_none());
-        let resets = Vec::from_iter(idle.filter_map(|event| {
-            let (id, arrow) = self.narrator.failure.delivered(event)?;
-            let (body, restart) = (
-                self.body(id)?,
-                self.before(arrow.sent_by).rfind(|it| it.is_restart && it.node == arrow.from)?,
-            );
-            let (field, ..) = restart
-                .changes()
-                .find(|(field, was, now)| is_lower(now, was) && body.get(field).is_some())?;
-            Some((restart.event, field))
-        }));
-        for (event, field) in resets {
-            self.flag(event, 14, None);
-            self.point_at(event, field);
-        }
-    }
-
-    /// Flags the late and duplicated messages that are already suspect, and the last of the others that changed a list.
-    pub(super) fn find_late_messages(&mut self) {
-        let is_odd = |call: &&Call| self.narrator.failure.oddity_of(call.event).is_some();
-        let odd: Vec<&Call> = self.calls.iter().filter(is_odd).collect();
-        for call in odd.into_iter().filter(|call| call.takes_charge() || call.replaces_entries()) {
-            let points = self.suspects.get(&call.event).map_or(6, |it| it.score + 2);
-            self.flag(call.event, points, None);
-        }
-    }
-
-    /// Flags the first call in which a list gains a second copy of a witness's request.
-    pub(super) fn find_repeated_entry(&mut self) {
-        let is_witness =
-            |entry: &Json| self.narrator.witnesses.iter().any(|it| !it.input.is_empty() && holds(entry, it));
-        let repeat = self.calls.iter().find_map(|call| {
-            call.changes().find_map(|(field, was, now)| {
-                let (_, _, new) = list_change(was, now)?;
-                let copies = |entry| {
-                    now.as_array().into_iter().flatten().filter(move |it| command_of(it) == command_of(entry))
-                };
-                new.iter()
-                    .any(|entry| is_witness(entry) && copies(entry).count() > 1)
-                    .then_some((call.event, field))
-            })
-        });
-        if let Some((event, field)) = repeat {
-            self.flag(event, 8, [format!("its `{field}` now has the same request more than once")]);
-        }
-    }
-
-    /// Flags a call in which a node credits another with more entries than that one has, and the call that it answers.
-    pub(super) fn find_false_progress(&mut self) -> Option<()> {
-        let list = self.source.cursor()?.list;
-        let last_index = |state: &State| Some(state.get(&list)?.as_array()?.len().checked_sub(1)? as u64);
-        let at_harm = states_at(self.calls, self.narrator.failure.harm.event);
-        let errors = self.calls.iter().filter_map(|call| {
-            let (field, was, now) =
-                call.changes().find(|(field, ..)| field.to_lowercase().contains("match"))?;
-            states_at(self.calls, call.event).into_iter().find_map(|(node, state)| {
-                let name = node.to_string();
-                let claimed = now.get(&name).filter(|it| was.get(&name) != Some(*it))?.as_u64()?;
-                let last = last_index(state).filter(|last| claimed > *last)?;
-                let is_lasting =
-                    at_harm.get(&node).and_then(|it| last_index(it)).is_some_and(|last| claimed > last);
-                let remark = format!("{node}'s `{list}` ends at index {last}");
-                Some((call, is_lasting, node, field, remark))
-            })
-        });
-        // An error that the other node never makes up for comes first.
-        let (call, _, node, field, remark) = errors.min_by_key(|(_, is_lasting, ..)| !is_lasting)?;
-        self.flag(call.event, 13, [remark]);
-        self.point_at(call.event, field);
-        let mut handled = self.narrator.failure.triggers(call.event).skip(1).take(2);
-        let request = handled.find(|event| !self.narrator.evidence.rules_in(*event).is_empty())?;
-        self.flag(request, 12, None);
-        // The response may have been true when it was sent.
-        let since = self.before(call.event).filter(|it| it.node == node && it.event > request);
-        for loss in since.filter(|it| last_index(&it.after) < last_index(&it.before)) {
-            self.flag(loss.event, 14, ["it had already acknowledged that".to_owned()]);
+            let (call, closeness) = (self.call(last), self.notes[index].closeness);
+            let writes =
+                Vec::from_iter(call.lines.iter().copied().filter(|it| self.source.calls(*it, &DISK_WRITES)));
+            let is_hasty = !writes.is_empty() && call.sends.iter().any(|it| it.arrow.sent_by == call.event);
+            let note = self.reach(last, closeness - 2);
+            note.paths.push(lost.path.clone());
+            note.lines.extend(writes);
+            self.flag(last, 3, is_hasty.then(|| "it responds without waiting for flush()".to_owned()));
         }
         Some(())
     }
 
-    /// Flags the calls that also respond to a witness's request, although the client acts on another response.
-    pub(super) fn find_other_responses(&mut self) {
-        for operation in &self.narrator.witnesses {
-            let failure = self.narrator.failure;
-            let Some(end) = self.narrator.response_event(operation) else { continue };
-            let mut sent =
-                failure.sent_between(operation.invoked, failure.time_of(end)).map(|(_, arrow)| arrow);
-            if let Some(other) =
-                sent.find(|it| it.to == operation.client && (operation.invoked_by..end).contains(&it.sent_by))
-            {
-                let remark = "that is not the response that the client accepts".to_owned();
-                self.flag(self.narrator.deciding_event(other.sent_by), 8, [remark]);
-            }
-        }
+    /// Flags a handler that acts on state which another one has changed while it waited.
+    fn check_resumption(&mut self, index: usize) -> Option<()> {
+        let (call, closeness) = (self.call(index), self.notes[index].closeness);
+        let mut causes = std::iter::successors(call.cause, |it| self.call(*it).cause);
+        let began = causes.find(|it| self.call(*it).node == call.node).filter(|_| !call.lines.is_empty())?;
+        let is_stale = |it: &Change| {
+            self.reads(self.call(began), it.field())
+                && call.changes.iter().any(|own| own.path == it.path)
+                && !self.is_routine(call, it)
+        };
+        let between = self.changes_before(call.node, index).take_while(|(other, _)| *other > began);
+        let (other, change) =
+            between.into_iter().find(|(other, it)| self.call(*other).root != call.root && is_stale(it))?;
+        let remark = format!("it resumes after another handler has changed `{}`", change.field());
+        self.flag(index, 5, Some(remark)).paths.push(change.path.clone());
+        self.reach(other, closeness - 1).paths.push(change.path.clone());
+        self.anchor(Some(began), closeness);
+        let wait = self.call(began).lines.iter().rposition(|it| call.lines.contains(it))?;
+        self.notes[began].lines.extend(self.calls.all[began].lines[..=wait].iter().rev().take(4));
+        Some(())
     }
+}
+
+/// Whether `state` contains what `write` wrote.
+fn holds(state: &State, write: &OperationRecord) -> bool {
+    Datum::of(write).iter().any(|datum| state.values().any(|it| datum.is_in(it)))
 }

@@ -7,14 +7,6 @@ use sim::ordered::SortedSet;
 
 const MAX_LINE_CHARS: usize = 150;
 
-/// A list whose entries the program executes in order, and the counter that says how far it has got.
-pub(in crate::story) struct Cursor {
-    pub list: String,
-    pub counter: String,
-    /// 1 if the counter is the index of the last executed entry, and 0 if it is that of the next one.
-    pub offset: u64,
-}
-
 pub(in crate::story) struct Source<'a> {
     lines: Vec<&'a str>,
     indents: Vec<usize>,
@@ -78,24 +70,50 @@ impl<'a> Source<'a> {
         })
     }
 
-    /// Whether line `number` appears to call `reply` or `fail`.
-    pub fn responds(&self, number: u32) -> bool {
-        self.line(number).split(' ').any(|word| word.starts_with("reply(") || word.starts_with("fail("))
+    /// Whether line `number` appears to call one of these functions.
+    pub fn calls(&self, number: u32, functions: &[&str]) -> bool {
+        let line = self.line(number);
+        let is_called =
+            |(at, _): (usize, _)| words(&line[..at]).next_back().is_some_and(|it| functions.contains(&it));
+        !line.contains("def ") && !line.starts_with("fn ") && line.match_indices('(').any(is_called)
     }
 
-    /// Whether line `number` appears to send a request or a message.
-    pub fn sends(&self, number: u32) -> bool {
-        self.line(number).split(' ').any(|word| word.starts_with("send(") || word.starts_with("rpc("))
+    /// The part of line `number` that names what it assigns to or changes in place, such as `self.log[index]`.
+    pub fn target(&self, number: u32) -> &'a str {
+        const CHANGES: &str = " = , += , -= , |= ,.push(,.pop(,.append(,.insert(,.remove(,.truncate(,.clear(,.shift(,\
+            .add(,.discard(,.extend(,.update(,.popleft(,.setdefault(,.sort(";
+        let line = self.line(number);
+        let end = CHANGES.split(',').filter_map(|change| line.find(change)).max();
+        line.strip_prefix("del ").unwrap_or(&line[..end.unwrap_or(0)])
+    }
+
+    /// Whether line `number` appears to use the value of `name`, instead of only assigning to it.
+    pub fn reads(&self, number: u32, name: &str) -> bool {
+        let line = self.line(number);
+        let value = line.split_once(" = ").filter(|_| !self.is_condition(number)).map_or(line, |it| it.1);
+        words(value).any(|word| word == name)
+    }
+
+    /// Whether line `number` would tell a reader nothing, because it only opens a block, tests a message's type, copies a field of
+    /// a message or passes a message on.
+    pub fn is_boilerplate(&self, number: u32) -> bool {
+        let line = self.line(number);
+        let has_any = |parts: &[&str]| parts.iter().any(|it| line.contains(it));
+        let is_dispatch = has_any(&["\"type\"] ==", "'type'] ==", ".type ==", "kind ==", "name == \""]);
+        let is_alias = line.split_once(" = ").is_some_and(|(target, value)| {
+            !target.contains(['.', '[']) && !value.contains(['(', '.', '+', '-'])
+        });
+        let is_plain_call = line.ends_with("(r)") || line.ends_with("(m)");
+        has_any(&["def ", "fn ", "match ", "case "])
+            || words(line).count() < 2
+            || is_plain_call && !self.is_condition(number)
+            || is_alias
+            || line == "while True:"
+            || is_dispatch && line.ends_with([':', '{']) && !has_any(&[" and ", " or ", "&&", "||"])
     }
 
     pub fn is_condition(&self, number: u32) -> bool {
-        ["if ", "elif ", "} else if "].iter().any(|it| self.line(number).starts_with(it))
-    }
-
-    /// Whether line `number` tests nothing but a message's type.
-    pub fn is_dispatch(&self, number: u32) -> bool {
-        let has_any = |parts: &[&str]| parts.iter().any(|it| self.line(number).contains(it));
-        has_any(&["\"type\"] ==", "'type'] ==", ".type =="]) && !has_any(&[" and ", " or ", "&&", "||"])
+        ["if ", "elif ", "while ", "} else if "].iter().any(|it| self.line(number).starts_with(it))
     }
 
     /// Sorts `numbers`, and adds the lines without which an excerpt would mislead: the `else` or `except` that a line is under, and the `return` of a guard.
@@ -121,77 +139,8 @@ impl<'a> Source<'a> {
         }
         all.into_iter().collect()
     }
-
-    /// Whether the program writes a field to disk anywhere.
-    pub fn stores(&self, field: &str) -> bool {
-        self.lines.iter().any(|line| stores_field(line, field))
-    }
-
-    /// Finds a line such as `this.log[this.lastApplied]` next to one that increments the counter.
-    pub fn cursor(&self) -> Option<Cursor> {
-        const NEARBY_LINES: usize = 3;
-        let state = self.language.state_variable();
-        self.lines.iter().enumerate().find_map(|(index, line)| {
-            let (before, after) = line.split_once(&format!("[{state}."))?;
-            let (list, counter) = (before.rsplit_once(&format!("{state}."))?.1, after.split_once(']')?.0);
-            let increments = |line: &&str| line.starts_with(&format!("{state}.{counter} += 1"));
-            let (earlier, later) = self.lines.split_at(index);
-            let offset = match earlier.iter().rev().take(NEARBY_LINES).any(increments) {
-                true => 1,
-                false => later.iter().take(NEARBY_LINES).any(increments).then_some(0)?,
-            };
-            Some(Cursor { list: list.to_owned(), counter: counter.to_owned(), offset })
-        })
-    }
 }
 
-/// The rest of `line` after each use of a field of the node's state.
-fn after_field<'a>(line: &'a str, field: &str) -> Vec<&'a str> {
-    let rests = ["this.", "self."]
-        .into_iter()
-        .flat_map(|state| line.split(state).skip(1))
-        .filter_map(|rest| rest.strip_prefix(field));
-    rests.filter(|rest| !rest.starts_with(|letter: char| letter.is_alphanumeric() || letter == '_')).collect()
-}
-
-pub(super) fn uses_field(line: &str, field: &str) -> bool {
-    !after_field(line, field).is_empty()
-}
-
-/// Whether `line` assigns or adds to a local variable that `user` mentions.
-pub(super) fn changes_local_of(line: &str, user: &str) -> bool {
-    let is_separator = |it: char| !it.is_alphanumeric() && it != '_';
-    let line = line.trim_start_matches("let ");
-    let (name, rest) = line.split_at(line.find(is_separator).unwrap_or(0));
-    let is_change = [" = ", " += ", "[", ".append(", ".push("].iter().any(|it| rest.starts_with(it));
-    // A mere alias, such as `peer = m["src"]`, explains nothing.
-    let is_alias = rest.strip_prefix(" = ").is_some_and(|value| !value.contains([' ', '(']));
-    is_change && !is_alias && !name.is_empty() && user.split(is_separator).any(|word| word == name)
-}
-
-/// Whether a line looks as if it assigns to a field or changes it in place.
-pub(super) fn writes_field(line: &str, field: &str) -> bool {
-    const CHANGES: &str = "= ,+= ,-= ,|= ,.push(,.pop(,.append(,.insert(,.remove(,.truncate(,.clear(,.shift(,.pad(,\
-        .add(,.discard(,.extend(,.update(,.popleft(,.setdefault(";
-    // Python also has `del self.log[index:]` and `self.term, self.vote = term, None`.
-    let deleted = line.strip_prefix("del ").and_then(|rest| rest.split('[').next());
-    let targets = deleted.or(line.split_once(" = ").map(|(targets, _)| targets)).unwrap_or_default();
-    targets.split([',', ':']).any(|target| target.trim().strip_prefix("self.") == Some(field))
-        || after_field(line, field).into_iter().any(|rest| {
-            // Skip the subscripts, as in `self.pending[m["src"]].clear()`.
-            let mut depth = 0;
-            let rest = rest.trim_start_matches(|letter| {
-                depth += i32::from(letter == '[');
-                let is_subscript = depth > 0;
-                depth -= i32::from(letter == ']');
-                is_subscript
-            });
-            CHANGES.split(',').any(|change| rest.trim_start().starts_with(change))
-        })
-}
-
-/// Whether a line looks as if it writes a field to disk.
-pub(super) fn stores_field(line: &str, field: &str) -> bool {
-    let is_named = || [format!("(\"{field}\""), format!("('{field}'")].iter().any(|it| line.contains(it));
-    (line.contains("write(") || line.contains("disk_append(")) && (uses_field(line, field) || is_named())
+pub(super) fn words(text: &str) -> impl DoubleEndedIterator<Item = &str> + Clone {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_').filter(|word| !word.is_empty())
 }
