@@ -55,8 +55,8 @@ impl<'a> MessageLossCauseFinder<'a> {
 }
 
 /// The keywords of the commands that start or end message loss, plus `site`, which assigns nodes to sites.
-const MESSAGE_LOSS_COMMAND_KEYWORDS: [&str; 10] =
-    ["cut", "mend", "heal", "crash", "disk", "pause", "slow", "link", "drop", "site"];
+const MESSAGE_LOSS_COMMAND_KEYWORDS: [&str; 11] =
+    ["cut", "mend", "heal", "crash", "restart", "disk", "pause", "slow", "link", "drop", "site"];
 
 /// Whether `command`, such as `heal`, ends every earlier fault that could have caused the message `arrow` to be lost.
 fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> bool {
@@ -66,6 +66,9 @@ fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> b
                 || these.iter().any(|who| {
                     selector_may_match_actor(who, arrow.from) || selector_may_match_actor(who, arrow.to)
                 })
+        }
+        Command::Restart(ActorSelector::Actor(node)) => {
+            arrow.end == MessageOutcome::ReceiverDown && *node == arrow.to
         }
         Command::Link { links, quality: None, .. } => {
             arrow.end == MessageOutcome::LostOnLink && may_include_link(links, arrow.from, arrow.to)
@@ -229,7 +232,14 @@ mod tests {
             (MessageOutcome::LostToPartition, &["site a n1", "site b n2", "cut a | b", "mend n1 | n2"], None),
             (MessageOutcome::ReceiverDown, &["site a n2 n3", "crash a", "crash n3"], Some("crash a")),
             (MessageOutcome::ReceiverDown, &["crash n2", "crash n1", "cut n2"], Some("crash n2")),
+            (MessageOutcome::ReceiverDown, &["crash n2", "restart n2"], None),
+            (MessageOutcome::ReceiverDown, &["crash n2", "crash n1", "restart n1"], Some("crash n2")),
             (MessageOutcome::NeverSent, &["crash n1", "crash n2"], Some("crash n1")),
+            (
+                MessageOutcome::DroppedByCommand,
+                &["drop next 1 n1→n2", "drop n1→n2"],
+                Some("drop next 1 n1→n2"),
+            ),
             (
                 MessageOutcome::DroppedByCommand,
                 &["drop next 1 n1→n2", "drop n2→n1"],
