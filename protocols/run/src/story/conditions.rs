@@ -47,14 +47,17 @@ pub(super) struct Minimal {
     pub fails_without_faults_at: Option<Time>,
 }
 
-/// When a partition, a pause or a Byzantine fault ends by itself. Returns `None` for any other command.
-pub(super) fn end_of_drastic_fault(timed: &TimedCommand) -> Option<Time> {
+/// When a fault ends by itself. Returns `None` for one that needs a repair, and for any other command.
+pub(super) fn end_of_fault(timed: &TimedCommand) -> Option<Time> {
     match timed.command {
         Command::Lie { span: None, .. } => Some(Time::MAX),
         Command::Cut { span, .. }
         | Command::CutOneWay { span, .. }
         | Command::Pause { span, .. }
-        | Command::Lie { span, .. } => Some(timed.at.at + span?),
+        | Command::Lie { span, .. }
+        | Command::Slow { span, .. }
+        | Command::Clock { span, .. }
+        | Command::Disk { span, .. } => Some(timed.at.at + span?),
         _ => None,
     }
 }
@@ -171,8 +174,6 @@ pub(super) async fn minimize(
         let recent = commands.iter().filter(|timed| timed.at.at + super::faults::REACH >= began).count();
         let tested = recent.clamp(*BUSY_RUN_COMMANDS_TESTED.start(), *BUSY_RUN_COMMANDS_TESTED.end());
         search.smallest.untested = commands[..commands.len().saturating_sub(tested)].to_vec();
-        // However long ago it began, a fault that lasts into the incident may be its cause.
-        search.smallest.untested.retain(|timed| end_of_drastic_fault(timed) < Some(began));
     }
     // Each removal can make another condition unnecessary.
     while !search.reruns.is_exhausted() {

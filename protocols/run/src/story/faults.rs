@@ -2,13 +2,13 @@
 //!
 //! Among many faults, most are necessary only because they set the timing. Those are summarised by the state that they leave.
 
-use super::conditions::{Minimal, end_of_drastic_fault, is_request};
+use super::conditions::{Minimal, end_of_fault, is_request};
 use super::failure::Failure;
 use super::fix::Remedy;
 use super::harm::Harm;
-use super::links::{identities, identity};
+use super::links::{identities, identity, total};
 use super::replay::Replay;
-use super::reruns::Reruns;
+use super::reruns::{Rerun, Reruns};
 use super::steps::{Beat, Narrator, Purpose};
 use super::topic::MAX_FACTS_READ;
 use crate::explanation::TraceExplainer;
@@ -23,8 +23,8 @@ use sim::time::{Span, Time};
 use sim::timeline_data::{ExecutedCommand, MessageArrow, RoleCategory, TimelineActorState};
 use sim::trace::{FactRecord, Trace};
 
-/// If more faults than this are necessary, only those that bear on the other steps are told, unless the run has no others.
-const MAX_FAULTS_TOLD: usize = 5;
+/// How many of a busy run's faults are told.
+const MAX_FAULTS_TOLD: usize = 4;
 /// A fault may bear on an event this much later.
 pub(super) const REACH: Span = Span::secs(2);
 /// How long after the harm a rerun's facts still count as having happened.
@@ -50,67 +50,59 @@ struct Fault<'a> {
     actors: Vec<ActorId>,
     /// The most telling message that it cost, with that message's other copies.
     lost: Vec<(MessageId, MessageArrow)>,
-    /// Whether that message is about the failure's own data.
-    costs_data: bool,
-    /// The senders and receivers of the messages that this fault dropped.
-    cut_off: SortedSet<ActorId>,
+    /// Above 0 if that message is about the failure's own data, and highest if a misfire sent it.
+    loss_weight: i32,
     /// When a later command ends it, if that is before the harm.
     repaired_at: Option<Time>,
-    /// The last time at which it is known to have had an effect.
-    in_force_until: Time,
 }
 
-/// A bug may strike long before the harm, among the commands that the minimiser has left untested. Tests those that follow such a
-/// strike closely and bear on it, so that the necessary ones can be told.
-pub(super) async fn test_early_faults(
+/// A lost message, with the event of the command that cost it.
+type Loss = (MessageId, MessageArrow, EventId);
+
+/// The messages that commands have cost between `from` and the harm.
+fn losses(failure @ Failure { trace, harm, .. }: &Failure, from: Time) -> Vec<Loss> {
+    let finder = MessageLossCauseFinder::new(&trace.story.sites, &trace.story.marks);
+    let lost =
+        failure.sent_between(from, harm.at).filter(|(_, it)| it.end.is_lost() && it.end_event <= harm.event);
+    lost.take(MAX_FACTS_READ)
+        .filter_map(|(id, it)| Some((id, it, finder.cause_of_loss(&it)?.event)))
+        .collect()
+}
+
+/// Keeps the few faults that touch `beats` most directly. The minimiser leaves most faults of a busy run untested, so a rerun tests these.
+async fn keep_direct_faults(
     reruns: &Reruns,
     narrator: &Narrator<'_>,
-    original: &Harm,
+    (original, minimal): (&Harm, &mut Minimal),
     beats: &[Beat],
-    minimal: &mut Minimal,
+    faults: &mut Vec<Fault<'_>>,
 ) {
-    let failure = narrator.failure;
-    let misfires = beats.iter().filter(|it| it.purpose == Purpose::Misfire).map(|it| it.event);
-    let (strikes, outages) =
-        (misfires.clone().map(|it| failure.time_of(it)), restarts(&failure.trace, failure.harm.event));
-    let is_near = |timed: &TimedCommand| {
-        let (start, end) = (timed.at.at, end_of_drastic_fault(timed).unwrap_or(timed.at.at));
-        strikes.clone().any(|at| at <= end && start <= at + REACH)
-    };
-    // What a strike leaves unsynced or unwritten is lost in the node's next crash, however much later that is.
-    let is_next_crash = |event: EventId| {
-        misfires.clone().any(|strike| {
-            let node = failure.trace.event(strike).and_then(|it| it.actor);
-            outages.iter().find(|it| Some(it.0) == node && it.1 > strike).is_some_and(|it| it.1 == event)
-        })
-    };
-    let early = failure.commands().filter(|(_, it, mark)| {
-        (is_near(it) || is_next_crash(mark.event))
-            && !is_request(&it.command)
-            && minimal.untested.contains(it)
-    });
-    let mut faults =
-        Vec::from_iter(early.map(|(index, timed, mark)| Fault::new(narrator, index, timed, mark)));
-    keep_those_that_bear_on(narrator, beats, &mut faults);
+    let contacts = faults.drain(..).map(|it| (it.contact(narrator, beats), it));
+    let mut direct =
+        Vec::from_iter(contacts.filter(|(contact, it)| *contact > 0 && !is_repair(&it.timed.command)));
+    direct.order_by(|(contact, it)| std::cmp::Reverse((*contact, it.index)));
     let reruns = Reruns { until: minimal.until, ..reruns.share(50) };
-    for fault in faults {
+    for (rank, (contact, fault)) in direct.into_iter().take(MAX_FAULTS_TOLD).enumerate() {
         let mut without = minimal.run.clone();
         without.commands.retain(|it| it != fault.timed);
-        if reruns
-            .test(&without)
-            .await
-            .is_some_and(|it| it.harm.is_none_or(|harm| !original.is_same_incident(&harm)))
-        {
+        let is_another = |it: Rerun| it.harm.is_none_or(|harm| !original.is_same_incident(&harm));
+        if !minimal.untested.contains(fault.timed) || reruns.test(&without).await.is_some_and(is_another) {
             minimal.untested.retain(|it| it != fault.timed);
+            faults.push(fault);
+        } else if rank == 0 && contact > 1 {
+            // Another fault would have done the same damage, so this one is told without being blamed.
+            faults.push(fault);
         }
     }
+    faults.order_by(|fault| fault.index);
 }
 
-/// Adds a beat for each necessary fault that bears on `beats`. Also returns the number of the others.
+/// Adds a beat for each necessary fault that bears on `beats`. Also returns the number of the others. `original` is the harm that the
+/// user saw.
 pub(super) async fn add_faults(
     reruns: &Reruns,
     narrator: &Narrator<'_>,
-    minimal: &Minimal,
+    (original, minimal): (&Harm, &mut Minimal),
     beats: &mut Vec<Beat>,
 ) -> (Vec<Counterfactual>, usize) {
     let failure @ Failure { run, harm, .. } = narrator.failure;
@@ -119,11 +111,13 @@ pub(super) async fn add_faults(
             .commands()
             .filter(|(_, timed, _)| !is_request(&timed.command) && minimal.run.commands.contains(timed)),
     );
-    let tested = all.iter().filter(|(_, timed, _)| !minimal.untested.contains(timed));
-    let mut faults =
-        Vec::from_iter(tested.map(|&(index, timed, mark)| Fault::new(narrator, index, timed, mark)));
-    if minimal.was_busy && all.len() > 2 || minimal.fails_without_faults_at.is_some() {
-        keep_those_that_bear_on(narrator, beats, &mut faults);
+    let is_busy = minimal.was_busy && all.len() > 2 || minimal.fails_without_faults_at.is_some();
+    let first = beats.iter().min_by_key(|it| (it.purpose != Purpose::Misfire, it.event)).filter(|_| is_busy);
+    let losses =
+        losses(failure, Time(first.map_or(0, |it| failure.time_of(it.event).0.saturating_sub(SLACK.0))));
+    let mut faults = Vec::from_iter(all.iter().map(|command| Fault::new(narrator, *command, &losses, beats)));
+    if is_busy {
+        keep_direct_faults(reruns, narrator, (original, minimal), beats, &mut faults).await;
     }
     let omitted = all.len() - faults.len();
     faults.dedup_by(|next, kept| {
@@ -153,10 +147,11 @@ pub(super) async fn add_faults(
         };
         let news = request(&beat).filter(|it| beats.iter().all(|other| request(other) != Some(it)));
         beat.clause.extend(news.map(|it| format!("; that message carries “{it}”")));
+        beat.faults.retain(|it| !minimal.untested.contains(it));
         beats.push(beat);
         let mut without = run.clone();
         without.commands.remove(fault.index);
-        let rerun = if faults.len() <= 2 * MAX_FAULTS_TOLD && !failure.runs_program() {
+        let rerun = if faults.len() <= 2 * MAX_FAULTS_TOLD && !is_busy && !failure.runs_program() {
             reruns.test(&without).await
         } else {
             None
@@ -201,52 +196,6 @@ fn time_of_repair(failure: &Failure, fault: &Command, mark: &ExecutedCommand) ->
     repair.map(|(.., it)| it.at).or(restart.map(|(.., event)| failure.time_of(event)))
 }
 
-/// Keeps the faults that cost a message with the failure's data, or that hit one of the story's nodes while it goes on.
-fn keep_those_that_bear_on(narrator: &Narrator<'_>, beats: &[Beat], faults: &mut Vec<Fault<'_>>) {
-    let failure = narrator.failure;
-    let begins = beats
-        .iter()
-        .map(|it| failure.time_of(it.event))
-        .chain(narrator.witnesses.iter().map(|it| it.invoked));
-    let begins = begins.min().unwrap_or(failure.harm.at);
-    let told = beats.iter().filter_map(|it| failure.trace.event(it.event)?.actor);
-    let named = beats.iter().flat_map(|it| it.actors.iter().copied());
-    let nodes = SortedSet::from_iter(told.chain(named).chain(narrator.topic.actors.iter().copied()));
-    let score = |fault: &Fault<'_>| {
-        let is_told = |actor: &ActorId| nodes.contains(actor);
-        let is_drastic = matches!(
-            fault.timed.command,
-            Command::Crash { .. }
-                | Command::Cut { .. }
-                | Command::CutOneWay { .. }
-                | Command::Pause { .. }
-                | Command::Lie { .. }
-        );
-        super::links::total([
-            (fault.costs_data, 4),
-            (beats.iter().any(|it| failure.time_of(it.event) == fault.mark.at), 3),
-            (fault.actors.iter().any(is_told), 2),
-            (fault.cut_off.iter().any(is_told), 1),
-            (is_drastic, 2),
-            (
-                matches!(
-                    fault.timed.command,
-                    Command::Verb { .. } | Command::Clock { .. } | Command::Disk { .. } | Command::Restart(_)
-                ),
-                1,
-            ),
-            (fault.in_force_until + SLACK < begins, -1),
-            (fault.in_force_until + REACH < begins, -2),
-        ])
-    };
-    // Once an invariant has failed, later faults only decide when a client notices.
-    let damage = beats.iter().filter(|it| it.purpose == Purpose::Evidence).map(|it| it.event).min();
-    faults.retain(|fault| score(fault) >= 3 && damage.is_none_or(|it| fault.mark.event <= it));
-    faults.order_by(|fault| std::cmp::Reverse((score(fault), fault.index)));
-    faults.truncate(MAX_FAULTS_TOLD);
-    faults.order_by(|fault| fault.index);
-}
-
 /// Describes the cluster just before the first of `beats`, which `count` faults that are not told have brought about.
 pub(super) async fn summary_beat(reruns: &Reruns, failure: &Failure, beats: &[Beat], count: usize) -> Beat {
     let event = beats.iter().map(|it| it.event).min().unwrap_or(failure.harm.event);
@@ -276,11 +225,11 @@ pub(super) async fn summary_beat(reruns: &Reruns, failure: &Failure, beats: &[Be
 impl<'a> Fault<'a> {
     fn new(
         narrator: &Narrator<'_>,
-        index: usize,
-        timed: &'a TimedCommand,
-        mark: &'a ExecutedCommand,
+        (index, timed, mark): (usize, &'a TimedCommand, &'a ExecutedCommand),
+        losses: &[Loss],
+        beats: &[Beat],
     ) -> Self {
-        let failure @ Failure { trace, harm, .. } = narrator.failure;
+        let failure @ Failure { trace, .. } = narrator.failure;
         let mut actors = Vec::from_iter(
             trace.facts.iter_for_event(mark.event).filter(FactRecord::is_crash).map(|it| it.actor),
         );
@@ -288,14 +237,12 @@ impl<'a> Fault<'a> {
             let words = mark.text.split(|letter: char| !letter.is_alphanumeric());
             actors.extend(words.filter_map(|word| word.parse::<ActorId>().ok()));
         }
-        let finder = MessageLossCauseFinder::new(&trace.story.sites, &trace.story.marks);
-        let sent = failure.sent_between(mark.at, harm.at);
-        let lost = sent
-            .filter(|(_, arrow)| arrow.end.is_lost() && (mark.event..=harm.event).contains(&arrow.end_event));
-        let lost = lost
-            .take(MAX_FACTS_READ)
-            .filter(|(_, arrow)| finder.cause_of_loss(arrow).is_some_and(|it| it.event == mark.event));
-        let lost = Vec::from_iter(lost);
+        let lost = Vec::from_iter(losses.iter().filter(|it| it.2 == mark.event).map(|it| (it.0, it.1)));
+        let is_misfired = |arrow: &MessageArrow| {
+            beats.iter().any(|it| {
+                it.purpose == Purpose::Misfire && it.event == narrator.deciding_event(arrow.sent_by)
+            })
+        };
         let has_data = |id: MessageId| {
             let message = narrator.evidence.message(id);
             message.is_some_and(|it| match it.body {
@@ -307,6 +254,7 @@ impl<'a> Fault<'a> {
             // Nodes that stop hearing from their leader replace it, which explains more than the votes that are lost afterwards.
             let is_from_leader = arrow.rank == RoleCategory::Leader && arrow.to.is_node();
             (
+                is_misfired(arrow),
                 has_data(*id) && arrow.from.is_node(),
                 is_from_leader,
                 !arrow.routine,
@@ -317,8 +265,9 @@ impl<'a> Fault<'a> {
         let is_copy = |(_, arrow): &(MessageId, MessageArrow)| {
             best.is_some_and(|(_, it)| (it.sent_by, it.kind) == (arrow.sent_by, arrow.kind))
         };
-        let costs_data =
-            best.is_some_and(|(id, arrow)| has_data(id) && (!arrow.routine || failure.runs_program()));
+        let loss_weight = best.map_or(0, |(id, arrow)| {
+            total([(is_misfired(&arrow), 5), (has_data(id) && (!arrow.routine || failure.runs_program()), 2)])
+        });
         Self {
             index,
             timed,
@@ -326,13 +275,65 @@ impl<'a> Fault<'a> {
             companions: Vec::new(),
             actors,
             repaired_at: time_of_repair(failure, &timed.command, mark),
-            cut_off: lost.iter().flat_map(|(_, it)| [it.from, it.to]).collect(),
-            in_force_until: end_of_drastic_fault(timed)
-                .or(lost.last().map(|(_, arrow)| arrow.sent))
-                .map_or(mark.at, |end| end.min(harm.at).max(mark.at)),
             lost: lost.into_iter().filter(is_copy).collect(),
-            costs_data,
+            loss_weight,
         }
+    }
+
+    /// How directly it touches `beats`. It is 0 if the fault can only have shifted their timing.
+    fn contact(&self, narrator: &Narrator<'_>, beats: &[Beat]) -> i32 {
+        let (failure, command, start) = (narrator.failure, &self.timed.command, self.mark.at);
+        let end = self.repaired_at.or(end_of_fault(self.timed)).unwrap_or(start);
+        let is_drastic = matches!(
+            command,
+            Command::Crash { .. }
+                | Command::Cut { .. }
+                | Command::CutOneWay { .. }
+                | Command::Pause { .. }
+                | Command::Lie { .. }
+        );
+        let ends = self.lost.iter().flat_map(|(_, it)| [it.from, it.to]).filter(|_| is_drastic);
+        let hit = Vec::from_iter(self.actors.iter().copied().chain(ends));
+        let touches = |beat: &Beat| {
+            let (at, node) =
+                (failure.time_of(beat.event), failure.trace.event(beat.event).and_then(|it| it.actor));
+            let is_hit = node.iter().chain(&beat.actors).any(|it| it.is_node() && hit.contains(it));
+            let is_strike =
+                beat.purpose == Purpose::Misfire && node.is_some_and(|it| self.actors.contains(&it));
+            // What a strike leaves unsynced or undone is lost in the node's next crash, however much later that is.
+            let next_crash = || {
+                let crashes = failure.trace.facts_by_name_up_to(failure.harm.event, "crashed");
+                crashes.filter(|it| Some(it.actor) == node && it.event > beat.event).last().map(|it| it.event)
+            };
+            total([
+                (
+                    is_hit && (start..=end).contains(&at) && (is_drastic || is_strike),
+                    3 + i32::from(is_strike),
+                ),
+                (is_hit && is_drastic && end < at && at <= end + SLACK, 2),
+                (
+                    is_hit
+                        && is_drastic
+                        && beat.purpose == Purpose::Misfire
+                        && (at..=at + SLACK).contains(&start),
+                    4,
+                ),
+                (
+                    is_strike
+                        && matches!(command, Command::Crash { .. })
+                        && next_crash() == Some(self.mark.event),
+                    2,
+                ),
+                (
+                    is_hit && at == start
+                        || matches!(command, Command::Verb { .. }) && (start..=start + REACH).contains(&at),
+                    3,
+                ),
+            ])
+        };
+        // Once an invariant has failed, later faults only decide when a client notices.
+        let is_late = beats.iter().any(|it| it.purpose == Purpose::Evidence && it.event < self.mark.event);
+        if is_late { 0 } else { self.loss_weight + beats.iter().map(touches).max().unwrap_or(0) }
     }
 
     /// If it drops one message, the event in which that was sent, and its kind.
@@ -373,17 +374,7 @@ impl<'a> Fault<'a> {
                 };
                 format!("{} crashes{writes}", self.name_with_role(trace, node))
             }
-            (Command::Restart(_), &[node]) => {
-                let crash = restarts(trace, failure.harm.event)
-                    .into_iter()
-                    .find(|it| it.0 == node && it.2 > self.mark.event);
-                format!(
-                    "{node} restarts{}",
-                    crash
-                        .map(|it| format!(" after its crash at {}", failure.time_of(it.1)))
-                        .unwrap_or_default()
-                )
-            }
+            (Command::Restart(_), &[node]) => format!("{node} restarts"),
             (Command::Pause { span: Some(span), .. }, &[node]) => {
                 format!("{} pauses for {span}", self.name_with_role(trace, node))
             }
@@ -406,7 +397,8 @@ impl<'a> Fault<'a> {
         };
         let is_drop = self.dropped().is_some();
         // What a crashed node misses matters less than the state that it loses, and what a partition cuts off is easily guessed.
-        let is_news = is_drop || self.costs_data || count == 1 && !matches!(command, Command::Crash { .. });
+        let is_news =
+            is_drop || self.loss_weight > 0 || count == 1 && !matches!(command, Command::Crash { .. });
         let (lost, mut event) = (if is_news { &self.lost[..] } else { &[] }, self.mark.event);
         if let [(_, first), ..] = lost {
             let noun = TraceExplainer::new(trace).message_type_noun(first);

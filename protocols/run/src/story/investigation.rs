@@ -162,8 +162,8 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         .topic
         .add(misfire.firings.iter().flat_map(|it| subjects_of_facts(&failure.trace, it.event)), RELATED);
     let mut beats = narrator.essential_beats(misfire, remedy);
-    faults::test_early_faults(&reruns, &narrator, &harm, &beats, &mut minimal).await;
-    let (counterfactuals, omitted) = &faults::add_faults(&reruns, &narrator, &minimal, &mut beats).await;
+    let (counterfactuals, omitted) =
+        &faults::add_faults(&reruns, &narrator, (&harm, &mut minimal), &mut beats).await;
     faults::add_crashes(&reruns, &failure, remedy, &mut beats).await;
     if failure.runs_program() {
         program::add_handlers(&reruns.meter, &narrator, misfire, &mut beats).await;

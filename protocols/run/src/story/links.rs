@@ -95,8 +95,7 @@ fn collect_clues<'a>(narrator: &Narrator<'a>, misfire: &Misfire) -> Vec<Clue<'a>
     let is_silent = |it: &&RuleFiring| {
         let has_no_fact = || trace.facts.iter_for_event(it.event).next().is_none();
         it.event <= harm.event
-            && is_clue(it.event)
-            && (has_no_fact() || misfire.other_strikes.contains(&it.event))
+            && (is_clue(it.event) && has_no_fact() || misfire.other_strikes.contains(&it.event))
     };
     let rules = narrator.evidence.firings.iter().rev().filter(is_silent).take(MAX_FACTS_READ).map(|it| {
         let subjects =
@@ -127,6 +126,10 @@ struct Judge<'a> {
     /// The causal pasts of the events that are told, and the events that directly led to them.
     pasts: Vec<EventSet>,
     chains: Vec<EventId>,
+    /// The events in which the witnesses were sent, and those that directly led to their responses.
+    witness_chains: Vec<EventId>,
+    /// For each misfire, the last earlier event in which its node did something significant with the same thing.
+    previous_writes: Vec<EventId>,
     /// The events that decided the responses to reads, which say where a value came from.
     reads: Vec<EventId>,
     acknowledgements: Vec<EventId>,
@@ -181,6 +184,22 @@ impl<'a> Judge<'a> {
             let is_own = |it: &EventId| trace.event(*it).is_some_and(|it| it.actor == Some(won.actor));
             Vec::from_iter(failure.triggers(won.event).skip(1).take(MAX_HOPS).filter(is_own))
         };
+        let previous_writes = |firing: &'a RuleFiring| {
+            let facts = subjects_of_facts(trace, firing.event).chain(firing.subjects.iter().cloned());
+            let own = Vec::from_iter(facts.filter(|it| narrator.topic.is_distinctive(it)));
+            let is_earlier = move |it: &&Clue<'_>| {
+                let is_write = matches!(&it.source, Source::Fact(fact) if fact.matters);
+                is_write
+                    && it.actor == firing.actor
+                    && it.event < firing.event
+                    && it.subjects.iter().any(|it| own.contains(it))
+            };
+            clues.iter().find(is_earlier).map(|it| it.event)
+        };
+        let ends = narrator.witnesses.iter().filter_map(|it| it.completed_by);
+        let witness_chains = ends
+            .flat_map(|end| failure.triggers(end).take(MAX_HOPS))
+            .chain(narrator.witnesses.iter().map(|it| it.invoked_by));
         let actors = findings.misfire.firings.iter().map(|it| it.actor);
         Self {
             narrator,
@@ -190,6 +209,8 @@ impl<'a> Judge<'a> {
             pasts: key_events.clone().map(|event| compute_causal_past(trace, event)).collect(),
             chains: key_events.flat_map(|event| failure.triggers(event).take(MAX_HOPS)).collect(),
             reads: reads.filter_map(|it| narrator.response_event(it)).collect(),
+            witness_chains: witness_chains.collect(),
+            previous_writes: findings.misfire.firings.iter().filter_map(previous_writes).collect(),
             receipts,
             acknowledgements: writes.filter_map(|it| narrator.response_event(it)).collect(),
             candidacies: victories.flat_map(own_triggers).collect(),
@@ -208,6 +229,7 @@ impl<'a> Judge<'a> {
         let (Narrator { failure, topic, .. }, event) = (self.narrator, clue.event);
         let is_cause = failure.is_deadline() || self.pasts.iter().any(|past| past.contains(event));
         let (is_involved, is_central) = (self.actors.contains(&clue.actor), topic.is_central(&clue.subjects));
+        let is_strike = self.misfire.other_strikes.contains(&event);
         let own = match &clue.source {
             Source::Rule(rule) => {
                 topic.relevance(&clue.subjects) / if rule.subjects.is_empty() { 2 } else { 1 }
@@ -248,15 +270,18 @@ impl<'a> Judge<'a> {
             (
                 failure.is_busy()
                     && failure.time_of(event) + REACH < failure.time_of(self.start)
-                    && !(is_current_election || is_central && failure.is_deadline()),
+                    && !(is_central && failure.is_deadline()),
                 -9,
             ),
             (self.chains.contains(&event), 2),
+            (event == failure.harm.event && failure.is_deadline() && !is_central, -9),
             (self.reads.contains(&event), 5),
             // The client's step says that its write was acknowledged, and an election's outcome implies its start.
             (self.acknowledgements.contains(&event), -5),
             (!is_current_election && self.candidacies.contains(&event), -6),
-            (self.misfire.other_strikes.contains(&event) && is_central, 2),
+            (is_strike && (is_central || is_cause && is_involved), 2),
+            (is_strike && self.witness_chains.contains(&event), 6),
+            (self.previous_writes.contains(&event), 5),
             (is_current_election, if is_involved { 5 } else { 1 }),
             (!is_current_election && topic.strays(&clue.subjects), -4),
             (is_central && topic.agreement(&clue.subjects) > 1, 2),

@@ -5,6 +5,7 @@
 //! which the fix still helps, which bisection finds. Among those, the story prefers the ones that share subjects with the harm,
 //! because fixing any other may only have shifted the timing.
 
+use super::anomaly::find_missed_operation;
 use super::conditions::assignment;
 use super::failure::Failure;
 use super::fix::{Change, Remedy};
@@ -190,7 +191,8 @@ fn keep_own_strikes(narrator: &Narrator<'_>, strikes: &mut Vec<Strike>) {
     if best <= 0 || !narrator.failure.is_busy() && strikes.iter().all(|it| it.firing.subjects.is_empty()) {
         return;
     }
-    strikes.retain(|it| agreement(narrator, &it.firing) >= (best - 1).max(1));
+    let top = strikes.iter().map(|it| it.score).max();
+    strikes.retain(|it| agreement(narrator, &it.firing) >= (best - 1).max(1) || Some(it.score) == top);
     if narrator.failure.is_deadline() && !narrator.failure.is_gradual() && narrator.failure.is_busy() {
         // Work that never finishes has stopped at its last strike.
         strikes.drain(..strikes.len() - 1);
@@ -212,6 +214,9 @@ impl Inquiry<'_> {
         let last = (!failure.is_gradual()).then_some(harm.event);
         let ends = witnesses.iter().filter_map(|it| it.completed_by).chain(internal).chain(last);
         let on_the_way = Vec::from_iter(ends.flat_map(|end| failure.triggers(end).take(MAX_HOPS)));
+        // A stale read is about the write that it misses, more than about the one that it returns.
+        let missed = find_missed_operation(witnesses).and_then(|it| it.completed_by);
+        let missed = Vec::from_iter(missed.into_iter().flat_map(|end| failure.triggers(end).take(MAX_HOPS)));
         let mut firings =
             Vec::from_iter(evidence.firings.iter().filter(|it| it.event <= harm.event && self.is_buggy(it)));
         firings.order_by(|it| (it.event, Reverse(agreement(self.narrator, it))));
@@ -235,6 +240,7 @@ impl Inquiry<'_> {
                 (topic.actors.contains(&firing.actor), 1),
                 (trace.facts.iter_for_event(event).any(|it| !it.is_from_kernel()), 1),
                 (last_chance.is_some_and(|it| evidence.step_start(it) == evidence.step_start(event)), 3),
+                (missed.contains(&event), 3),
                 (internal.is_some_and(|it| it < event), -2),
                 (topic.strays(&subjects) && firing.subjects.is_empty(), -2),
             ];
@@ -312,7 +318,9 @@ impl Inquiry<'_> {
                 let is_repeat = (it.firing.actor, it.firing.source_location) == (actor, source_location);
                 strike.score + if is_repeat { -1 } else { 3 } >= it.score
             });
-            let is_last_chance = last_chance.is_some_and(|it| evidence.step_start(it) == start);
+            // In a busy run, the last chance may only have been one to shift the timing.
+            let is_last_chance = last_chance.is_some_and(|it| evidence.step_start(it) == start)
+                && (rank == 0 || !failure.is_busy());
             if !is_news || rank >= MAX_STRIKES_RERUN && !is_last_chance || blamed.len() == MAX_STRIKES_BLAMED
             {
                 continue;

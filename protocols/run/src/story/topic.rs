@@ -39,15 +39,15 @@ pub(super) fn subjects_of_operation(operation: &OperationRecord) -> Vec<Subject>
         // What is appended to a list of words begins with a space.
         texts.extend([operation.label.to_string(), format!(" {text}"), text]);
     }
-    texts.extend(written_steps(&operation.input).into_iter().map(|(_, value)| value.to_string()));
+    texts.extend(written_steps(&operation.input).into_iter().map(|[.., value]| value.to_string()));
     texts.extend(operation.output.first().filter(|_| operation.function == "generate").map(Value::to_string));
     texts.into_iter().map(|it| Subject::Text(it.into())).collect()
 }
 
-/// The keys and values that the steps of a transaction, or of a request to a log, write.
-pub(super) fn written_steps(input: &[Value]) -> Vec<(&Value, &Value)> {
+/// The steps of a transaction, or of a request to a log, that write a value, each as its verb, key and value.
+pub(super) fn written_steps(input: &[Value]) -> Vec<[&Value; 3]> {
     match input {
-        [Value::Text(_), key, value @ (Value::Int(_) | Value::Text(_))] => vec![(key, value)],
+        [verb @ Value::Text(_), key, value @ (Value::Int(_) | Value::Text(_))] => vec![[verb, key, value]],
         _ => input
             .iter()
             .flat_map(|it| if let Value::List(parts) = it { written_steps(parts) } else { Vec::new() })
@@ -146,6 +146,11 @@ impl Topic {
         ((self.fact_count + 16) / count).max(1).ilog2().min(MAX_RARITY)
     }
 
+    /// Whether `subject` picks out one thing among many.
+    pub fn is_distinctive(&self, subject: &Subject) -> bool {
+        actor_of(subject).is_none() && self.rarity(subject) >= DISTINCTIVE - 1
+    }
+
     /// From 0 for unrelated subjects to 7.
     pub fn relevance(&self, subjects: &[Subject]) -> i32 {
         let (mut best, mut second) = ((0, None), 0);
@@ -194,9 +199,7 @@ impl Topic {
 
     /// The subjects of the violation or its proof that are among `subjects`, and that pick out one thing among many.
     pub fn central_among<'s>(&self, subjects: &'s [Subject]) -> impl Iterator<Item = &'s Subject> {
-        let is_central =
-            |it: &&Subject| self.weights.get(*it) == Some(&CENTRAL) && self.rarity(it) >= DISTINCTIVE - 1;
-        subjects.iter().filter(|it| actor_of(it).is_none()).filter(is_central)
+        subjects.iter().filter(|it| self.weights.get(*it) == Some(&CENTRAL) && self.is_distinctive(it))
     }
 
     /// Whether `subjects` name only other things of a kind of which the failure is about one: slot 7, where the topic is slot 5.

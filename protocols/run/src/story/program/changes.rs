@@ -188,7 +188,7 @@ impl Printer<'_> {
         parts.order_by(|(_, is_optional, key, it)| (*is_optional, !key.is_empty() && !is_scalar(it)));
         let (count, mut shown) = (parts.len(), Vec::new());
         for (at, _, key, part) in parts.into_iter().take(MAX_VALUE_CHARS) {
-            let text = key + &self.write(part, room);
+            let text = format!("{key}{}", self.write(part, room));
             if text.len() <= room || shown.is_empty() && room > 0 {
                 room = room.saturating_sub(text.len() + 2);
                 shown.push((at, text));

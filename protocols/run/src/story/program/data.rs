@@ -27,8 +27,12 @@ impl Datum {
         if crate::outage::is_read(operation) {
             return data;
         }
-        for (key, value) in written_steps(&operation.input) {
-            data.push(Self { key: key.to_string(), ..Self::named(&value.to_string()) });
+        for [verb, key, value] in written_steps(&operation.input) {
+            data.push(Self {
+                key: key.to_string(),
+                value: value.to_string(),
+                is_element: *verb != "w".into(),
+            });
         }
         let last = operation.input.iter().rfind(|it| !matches!(it, Value::List(_)));
         data.extend(last.map(|value| Self {
@@ -56,7 +60,8 @@ impl Datum {
     }
 
     fn is_in_entry(&self, name: &str, json: &Json) -> bool {
-        let is_own = name == self.key || ARGUMENTS.contains(&name);
+        // What is under the key of a list may be its length or an offset.
+        let is_own = name == self.key && (!self.is_element || json.is_array()) || ARGUMENTS.contains(&name);
         is_own && (is(json, &self.value) || items(json).iter().any(|it| is(it, &self.value)))
             || name == self.value && (self.is_element && self.key.is_empty() || self.value.parse::<i64>().is_err())
             // Encoded bytes are numbers too, but not the clients' values.
@@ -65,8 +70,13 @@ impl Datum {
 
     /// Whether the entry that `change` is about holds the value before it and after it.
     pub fn around(&self, change: &Change) -> [bool; 2] {
-        let holds =
-            |json: &Json| !json.is_null() && change.path.iter().any(|name| self.is_in_entry(name, json));
+        // A list may be kept as a map from offsets to items.
+        let is_item = change.path.iter().rev().skip(1).any(|name| *name == self.key);
+        let holds = |json: &Json| {
+            !json.is_null()
+                && (change.path.iter().any(|name| self.is_in_entry(name, json))
+                    || is_item && is(json, &self.value))
+        };
         [&change.was, &change.now].map(holds)
     }
 }

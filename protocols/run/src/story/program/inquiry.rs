@@ -269,7 +269,16 @@ impl<'a> Inquiry<'a> {
                     .next_back()
                     .map(|it| it.0)
             };
-            self.anchor(self.responder(request).or_else(last), if age == 0 { CLOSEST } else { CLOSEST - 2 });
+            // The client's own step says enough about a request that is acknowledged at once.
+            let is_prompt = root.is_some()
+                && self.responder(request) == root
+                && !request.input.is_empty()
+                && self.reader.is_none();
+            let is_judged_by_log =
+                self.calls.at(failure.harm.event).is_some_and(|it| self.call(it).log.is_some());
+            let closeness =
+                if is_prompt && is_judged_by_log { CLOSEST / 3 } else { CLOSEST - 2 * age.min(1) as i32 };
+            self.anchor(self.responder(request).or_else(last), closeness);
         }
         let stuck = failure.descendants_of_stuck_request().into_iter().filter_map(|it| self.calls.at(it));
         self.anchor(stuck.rev().find(|it| !matches!(self.call(*it).input, Input::Synced)), CLOSEST);
@@ -308,19 +317,6 @@ impl<'a> Inquiry<'a> {
                 causes.find(|it| !self.call(*it).changes.is_empty() && self.call(*it).cause.is_some());
             decision.into_iter().for_each(|it| _ = self.flag(it, 1, None));
         }
-        if let Some(cause) = call.cause {
-            let is_anchor = self.notes[index].is_anchor;
-            // A node that passes on a response has left the decision to the one that it asked.
-            let decided = self.call(cause).changes.iter().filter(|it| {
-                is_anchor
-                    && call.is_resumed()
-                    && call.changes.is_empty()
-                    && !self.is_routine(self.call(cause), it)
-            });
-            let decided = Vec::from_iter(decided.map(|it| it.path.clone()));
-            let note = self.reach(cause, closeness - i32::from(!call.changes.is_empty() || is_anchor));
-            note.paths.extend(decided);
-        }
         let text = match call.message() {
             Some(it) => format!("{} {}", it.arrow.from, it.body),
             None => String::from_iter(self.narrator.topic.actors.iter().map(|it| format!("{it} "))),
@@ -331,6 +327,33 @@ impl<'a> Inquiry<'a> {
             let key = change.path.get(usize::from(call.node.is_node()));
             key.is_some_and(|key| words(key).all(|word| keys.contains(word)))
         };
+        if let Some(cause) = call.cause {
+            let (sender, is_anchor) = (self.call(cause), self.notes[index].is_anchor);
+            // The message reports a removal, or a node that passes on a response has left the decision to the one that it asked.
+            let is_passed_on = is_anchor && call.is_resumed() && call.changes.is_empty();
+            let is_reported = |it: &&Change| {
+                (is_passed_on || it.is_regression() && is_named(it)) && !self.is_routine(sender, it)
+            };
+            let reported =
+                Vec::from_iter(sender.changes.iter().filter(is_reported).map(|it| it.path.clone()));
+            self.reach(cause, closeness - i32::from(!call.changes.is_empty() || is_anchor))
+                .paths
+                .extend(reported);
+            // Of two nodes in a conflict, one may have given the other its consent.
+            let is_party = |node| {
+                self.requests
+                    .iter()
+                    .any(|it| it.answered_by == Some(node) && it.input.is_empty() && it.output.is_empty())
+            };
+            if sender.message().is_some_and(|it| it.arrow.from == call.node)
+                && sender.node != call.node
+                && is_party(sender.node)
+                && is_party(call.node)
+                && closeness >= MIN_SCORE
+            {
+                self.flag(cause, 4, None);
+            }
+        }
         let earlier = self.changes_before(call.node, index);
         let fields = SortedSet::from_iter(earlier.clone().map(|(_, it)| it.field()));
         let mut read = Vec::new();

@@ -289,7 +289,8 @@ impl<'a> Inquiry<'a> {
                 call.lines.iter().any(|it| self.source.line(*it).contains("await ")) && !call.is_resumed();
             clause += if waits { ", and begins to wait" } else { ", and changes nothing" };
         }
-        clause + &self.notes[index].remark.as_ref().map(|it| format!("; {it}")).unwrap_or_default()
+        clause.extend(self.notes[index].remark.iter().map(|it| format!("; {it}")));
+        clause
     }
 
     /// Tells the first uncaught exception in the program's own log. A thread can die of one while the process carries on.

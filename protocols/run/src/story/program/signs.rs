@@ -1,6 +1,7 @@
 //! Looks for the kinds of trouble that all distributed programs share: a request whose effect does not spread or is undone, state that a
 //! crash loses, a race across an `await`, a timeout and a timer that stops. Each remark states something that the recorded calls show.
 
+use super::super::anomaly::find_missed_operation;
 use super::calls::{Call, Input, Message};
 use super::changes::{Change, State, entry_at, items};
 use super::data::Datum;
@@ -99,7 +100,7 @@ impl<'a> Inquiry<'a> {
         let (effects, label) = (self.effects(write, answer), &write.label);
         if let Some(origin) = self.receiver(write) {
             let is_ignored = self.responder(write) == Some(origin) && self.call(origin).changes.is_empty();
-            self.reach(origin, CLOSEST - 2).is_anchor |= is_ignored;
+            self.reach(origin, CLOSEST - if answer.is_some() { 2 } else { 6 }).is_anchor |= is_ignored;
         }
         for (origin, effect) in effects {
             self.reach(origin, CLOSEST - 2).paths.push(effect.path.clone());
@@ -222,7 +223,14 @@ impl<'a> Inquiry<'a> {
             true => matches!(write.function, "write" | "cas") && 2 * holders.len() <= states.len(),
             false => !holders.contains(&calls[index].node),
         };
-        if is_news && !holders.is_empty() {
+        let is_missed = self.responder(write) != Some(index)
+            && find_missed_operation(&self.requests).is_some_and(|it| it.id == write.id);
+        if is_missed
+            && let Some((field, _)) =
+                calls[index].state.iter().find(|(_, it)| Datum::of(write).iter().any(|datum| datum.is_in(it)))
+        {
+            self.notes[index].remark.get_or_insert(format!("its `{field}` has “{}”", write.label));
+        } else if is_news && !holders.is_empty() {
             self.notes[index].remark.get_or_insert(format!(
                 "“{}” is now only in {}",
                 write.label,
