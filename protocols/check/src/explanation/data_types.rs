@@ -1,6 +1,6 @@
 //! Explains linearizability violations in objects other than registers, using the names of their functions.
 
-use super::{FALLBACK_HEADLINE, HeadlineAndReasons, NO_VALID_ORDER_SENTENCE, ViolationExplainer};
+use super::{FALLBACK_HEADLINE, HeadlineAndReasons, NO_VALID_ORDER_CLAUSE, ViolationExplainer};
 use crate::history::{Operation, Outcome};
 use crate::models::{LockCall, LockModel, to_call_unless_failed};
 use crate::names::DataModelName;
@@ -156,7 +156,7 @@ impl ViolationExplainer<'_> {
         let earlier_results = match before[..] {
             [] => {
                 return (
-                    format!("{last_result}. {NO_VALID_ORDER_SENTENCE}"),
+                    format!("{last_result}, {NO_VALID_ORDER_CLAUSE}"),
                     self.ordering_constraint_sentences(),
                 );
             }

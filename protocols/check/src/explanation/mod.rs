@@ -22,9 +22,9 @@ use crate::value::Value;
 /// The maximum number of sentences about ordering constraints in one explanation.
 const MAX_LISTED_REASONS: usize = 8;
 
-/// The last sentence of the headline for a linearizability violation that has no more specific explanation.
-const NO_VALID_ORDER_SENTENCE: &str =
-    "No order that respects real time explains both this result and the other operations in the proof.";
+/// The end of the headline for a linearizability violation that has no more specific explanation.
+const NO_VALID_ORDER_CLAUSE: &str =
+    "but no order that respects real time explains both this result and the other operations in the proof.";
 
 /// The summary of a linearizability violation whose counterexample has no completed operation whose result could be described.
 const FALLBACK_HEADLINE: &str = "No order of these operations explains every response.";

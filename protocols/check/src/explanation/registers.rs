@@ -1,8 +1,8 @@
 //! Explains linearizability violations in registers and key-value stores.
 
 use super::{
-    FALLBACK_HEADLINE, GENERAL_REGISTER_MODEL, HeadlineAndReasons, NO_VALID_ORDER_SENTENCE,
-    ViolationExplainer, has_definite_outcome,
+    FALLBACK_HEADLINE, GENERAL_REGISTER_MODEL, HeadlineAndReasons, NO_VALID_ORDER_CLAUSE, ViolationExplainer,
+    has_definite_outcome,
 };
 use crate::english::capitalized;
 use crate::history::{Operation, Outcome};
@@ -355,7 +355,7 @@ impl ViolationExplainer<'_> {
         let headline =
             match last.and_then(|last| Some((last, to_call_unless_failed(&GENERAL_REGISTER_MODEL, last)?))) {
                 Some((last, call)) => {
-                    format!("{}. {NO_VALID_ORDER_SENTENCE}", self.describe_call_past_tense(last, &call, None))
+                    format!("{}, {NO_VALID_ORDER_CLAUSE}", self.describe_call_past_tense(last, &call, None))
                 }
                 None => FALLBACK_HEADLINE.to_string(),
             };
