@@ -111,8 +111,12 @@ pub(super) async fn add_faults(
             .commands()
             .filter(|(_, timed, _)| !is_request(&timed.command) && minimal.run.commands.contains(timed)),
     );
-    let is_busy = minimal.was_busy && all.len() > 2 || minimal.fails_without_faults_at.is_some();
-    let first = beats.iter().min_by_key(|it| (it.purpose != Purpose::Misfire, it.event)).filter(|_| is_busy);
+    let is_busy =
+        minimal.was_busy && all.len() > MAX_FAULTS_TOLD || minimal.fails_without_faults_at.is_some();
+    let first = beats
+        .iter()
+        .min_by_key(|it| (it.purpose != Purpose::Misfire, it.event))
+        .filter(|_| is_busy && !failure.is_deadline());
     let losses =
         losses(failure, Time(first.map_or(0, |it| failure.time_of(it.event).0.saturating_sub(SLACK.0))));
     let mut faults = Vec::from_iter(all.iter().map(|command| Fault::new(narrator, *command, &losses, beats)));
@@ -121,7 +125,12 @@ pub(super) async fn add_faults(
     }
     let omitted = all.len() - faults.len();
     faults.dedup_by(|next, kept| {
-        let is_copy = kept.dropped().zip(next.dropped()).is_some_and(|(one, other)| one == other);
+        let is_copy = kept.dropped().zip(next.dropped()).is_some_and(|(one, other)| {
+            let is_repeat =
+                (one.from, one.to) == (other.from, other.to) && kept.loss_weight == next.loss_weight;
+            one.kind == other.kind
+                && (one.sent_by == other.sent_by || is_repeat && kept.lost.iter().all(|it| it.1.to == one.to))
+        });
         if is_copy {
             kept.companions.push(next.timed);
             kept.lost.append(&mut next.lost);
@@ -336,12 +345,10 @@ impl<'a> Fault<'a> {
         if is_late { 0 } else { self.loss_weight + beats.iter().map(touches).max().unwrap_or(0) }
     }
 
-    /// If it drops one message, the event in which that was sent, and its kind.
-    fn dropped(&self) -> Option<(EventId, u16)> {
+    /// The first message that it drops, if each of its commands drops one.
+    fn dropped(&self) -> Option<&MessageArrow> {
         let is_drop = matches!(self.timed.command, Command::Drop(_) | Command::DropNext { .. });
-        let (_, arrow) =
-            self.lost.first().filter(|_| is_drop && self.lost.len() == 1 + self.companions.len())?;
-        Some((arrow.sent_by, arrow.kind))
+        self.lost.first().filter(|_| is_drop && self.lost.len() == 1 + self.companions.len()).map(|it| &it.1)
     }
 
     /// The facts that nodes report in `trace` between this fault and `until`, except for those whose identity is among `others`.
@@ -397,8 +404,10 @@ impl<'a> Fault<'a> {
         };
         let is_drop = self.dropped().is_some();
         // What a crashed node misses matters less than the state that it loses, and what a partition cuts off is easily guessed.
-        let is_news =
-            is_drop || self.loss_weight > 0 || count == 1 && !matches!(command, Command::Crash { .. });
+        let is_notable = self.lost.iter().any(|(_, it)| !it.routine || it.rank == RoleCategory::Leader);
+        let is_news = is_drop
+            || self.loss_weight > 0
+            || count == 1 && is_notable && !matches!(command, Command::Crash { .. });
         let (lost, mut event) = (if is_news { &self.lost[..] } else { &[] }, self.mark.event);
         if let [(_, first), ..] = lost {
             let noun = TraceExplainer::new(trace).message_type_noun(first);
@@ -407,6 +416,10 @@ impl<'a> Fault<'a> {
                 if first.sent > self.mark.at + SLACK { format!(" at {}", first.sent) } else { String::new() };
             if is_drop {
                 clause = format!("the network drops {}'s {noun} to {receivers}", first.from);
+                let later = Vec::from_iter(lost.iter().filter(|(_, it)| it.sent_by != first.sent_by));
+                clause.extend(
+                    later.last().map(|(_, last)| format!(", and {} more by {}", later.len(), last.ended)),
+                );
                 event = first.end_event;
             } else {
                 let fails = if when.is_empty() { "never reaches" } else { "will not reach" };

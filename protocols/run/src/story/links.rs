@@ -27,6 +27,8 @@ const MIN_SCORES: [(usize, i32); 4] = [(2, 4), (4, 7), (6, 9), (8, 12)];
 const MAX_LINKS: usize = 6;
 /// How far back the triggers of a told event are followed.
 const MAX_HOPS: usize = 5;
+/// How many events can lie between a request and its response.
+const MAX_REQUEST_HOPS: usize = 32;
 /// Scoring a clue takes about as long as simulating this many events.
 const CLUE_COST: u64 = 4;
 /// A kind of fact that is reported this often is routine.
@@ -95,7 +97,10 @@ fn collect_clues<'a>(narrator: &Narrator<'a>, misfire: &Misfire) -> Vec<Clue<'a>
     let is_silent = |it: &&RuleFiring| {
         let has_no_fact = || trace.facts.iter_for_event(it.event).next().is_none();
         it.event <= harm.event
-            && (is_clue(it.event) && has_no_fact() || misfire.other_strikes.contains(&it.event))
+            && (is_clue(it.event) && has_no_fact()
+                || misfire
+                    .strike_in(it.event)
+                    .is_some_and(|strike| strike.source_location == it.source_location))
     };
     let rules = narrator.evidence.firings.iter().rev().filter(is_silent).take(MAX_FACTS_READ).map(|it| {
         let subjects =
@@ -128,6 +133,8 @@ struct Judge<'a> {
     chains: Vec<EventId>,
     /// The events in which the witnesses were sent, and those that directly led to their responses.
     witness_chains: Vec<EventId>,
+    /// The events in which a node with a misfire works on the last witness, and in which a slow witness last reaches a node.
+    encounters: Vec<EventId>,
     /// For each misfire, the last earlier event in which its node did something significant with the same thing.
     previous_writes: Vec<EventId>,
     /// The events that decided the responses to reads, which say where a value came from.
@@ -201,6 +208,32 @@ impl<'a> Judge<'a> {
             .flat_map(|end| failure.triggers(end).take(MAX_HOPS))
             .chain(narrator.witnesses.iter().map(|it| it.invoked_by));
         let actors = findings.misfire.firings.iter().map(|it| it.actor);
+        let mut encounters = Vec::new();
+        if let Some(last) = narrator.witnesses.iter().max_by_key(|it| it.completed_by)
+            && let Some(end) = last.completed_by
+        {
+            let is_culprit = |event: &EventId| {
+                trace.event(*event).is_some_and(|it| actors.clone().any(|actor| Some(actor) == it.actor))
+            };
+            encounters.extend(
+                failure
+                    .triggers(end)
+                    .take(MAX_REQUEST_HOPS)
+                    .take_while(|it| *it > last.invoked_by)
+                    .filter(is_culprit)
+                    .last(),
+            );
+            let is_slow = last.invoked + SLACK < failure.time_of(end);
+            let is_sent = |it: &&Clue<'_>| {
+                (last.invoked_by..end).contains(&it.event)
+                    && failure.delivered(it.event).is_some_and(|(_, it)| it.from == last.client)
+            };
+            let own = clues
+                .iter()
+                .filter(is_sent)
+                .max_by_key(|it| (actors.clone().any(|actor| actor == it.actor), it.event));
+            encounters.extend(own.filter(|_| is_slow).map(|it| it.event));
+        }
         Self {
             narrator,
             misfire: findings.misfire,
@@ -210,6 +243,7 @@ impl<'a> Judge<'a> {
             chains: key_events.flat_map(|event| failure.triggers(event).take(MAX_HOPS)).collect(),
             reads: reads.filter_map(|it| narrator.response_event(it)).collect(),
             witness_chains: witness_chains.collect(),
+            encounters,
             previous_writes: findings.misfire.firings.iter().filter_map(previous_writes).collect(),
             receipts,
             acknowledgements: writes.filter_map(|it| narrator.response_event(it)).collect(),
@@ -229,7 +263,7 @@ impl<'a> Judge<'a> {
         let (Narrator { failure, topic, .. }, event) = (self.narrator, clue.event);
         let is_cause = failure.is_deadline() || self.pasts.iter().any(|past| past.contains(event));
         let (is_involved, is_central) = (self.actors.contains(&clue.actor), topic.is_central(&clue.subjects));
-        let is_strike = self.misfire.other_strikes.contains(&event);
+        let is_strike = self.misfire.strike_in(event).is_some();
         let own = match &clue.source {
             Source::Rule(rule) => {
                 topic.relevance(&clue.subjects) / if rule.subjects.is_empty() { 2 } else { 1 }
@@ -280,8 +314,18 @@ impl<'a> Judge<'a> {
             (self.acknowledgements.contains(&event), -5),
             (!is_current_election && self.candidacies.contains(&event), -6),
             (is_strike && (is_central || is_cause && is_involved), 2),
-            (is_strike && self.witness_chains.contains(&event), 6),
-            (self.previous_writes.contains(&event), 5),
+            (is_strike && (is_current_election || self.witness_chains.contains(&event)), 6),
+            (self.previous_writes.contains(&event) || self.encounters.contains(&event), 6),
+            (
+                is_strike
+                    && failure.is_deadline()
+                    && self
+                        .misfire
+                        .firings
+                        .iter()
+                        .any(|it| it.actor == clue.actor && it.rule_id == clue.kind),
+                -4,
+            ),
             (is_current_election, if is_involved { 5 } else { 1 }),
             (!is_current_election && topic.strays(&clue.subjects), -4),
             (is_central && topic.agreement(&clue.subjects) > 1, 2),
@@ -325,6 +369,7 @@ pub(super) async fn add_links(
             || failure.becomes_leader(clue.actor, clue.event)
                 && judge.misfire.firings.iter().any(|it| it.event == clue.event)
     });
+    let mut decisions = SortedSet::from_iter(findings.misfire.firings.iter().map(|it| it.source_location));
     for _ in 0..MAX_LINKS {
         let told = beats.iter().filter(|it| it.purpose != Purpose::Fault).count();
         let needed =
@@ -352,7 +397,12 @@ pub(super) async fn add_links(
         beats.extend(
             narrator.odd_arrival_beat(best.event).filter(|_| beats.iter().all(|it| it.event != best.event)),
         );
-        beats.push(best.to_beat());
+        // A strike says what is wrong with the event, and the fact of an election says who won it.
+        let strike = findings.misfire.strike_in(best.event).filter(|it| decisions.insert(it.source_location));
+        beats.extend(strike.map(|it| Beat::of_rule(it, Purpose::Link)));
+        beats.extend(
+            (strike.is_none() || failure.becomes_leader(best.actor, best.event)).then(|| best.to_beat()),
+        );
         clues.retain(|other| other.event != best.event);
         let at = failure.time_of(best.event);
         for other in &mut clues {

@@ -48,8 +48,14 @@ pub(super) struct Misfire {
     pub instead: Option<RuleFiring>,
     /// For a harm that builds up, how often the rule fires from then on in the failing run and in the fixed one.
     pub repeats: Option<(usize, usize)>,
-    /// The other events in which the bug is known to strike.
-    pub other_strikes: Vec<EventId>,
+    /// The known strikes of the bug that read differently from a correct decision.
+    pub strikes: Vec<RuleFiring>,
+}
+
+impl Misfire {
+    pub fn strike_in(&self, event: EventId) -> Option<&RuleFiring> {
+        self.strikes.iter().find(|it| it.event == event)
+    }
 }
 
 #[derive(Clone)]
@@ -58,6 +64,8 @@ struct Strike {
     instead: Option<RuleFiring>,
     /// How much it has to do with the harm.
     score: i32,
+    /// Whether it changes only the node's bookkeeping, and so reads like a correct decision.
+    is_hidden: bool,
 }
 
 /// Returns `run` with `change` made at the moment `at`.
@@ -112,6 +120,7 @@ pub(super) async fn find(
     let mut candidates = inquiry.candidates(last_chance);
     let mut strikes = inquiry.probe(&candidates).await;
     let is_probed = !strikes.is_empty();
+    let mut visible = Vec::from_iter(strikes.iter().filter(|it| !it.is_hidden).map(|it| it.firing.clone()));
     let fixed =
         if is_probed && !failure.is_gradual() { Vec::new() } else { inquiry.firings_with_fix().await };
     if !is_probed {
@@ -144,21 +153,22 @@ pub(super) async fn find(
             strikes
                 .iter()
                 .rev()
-                .max_by_key(|it| (earliness(it).map(|it| it.0), it.score, earliness(it)))
+                .max_by_key(|it| (!it.is_hidden, earliness(it).map(|it| it.0), it.score, earliness(it)))
                 .cloned(),
         );
     }
     // The fix may come too late for the event that violates an invariant, if it needs bookkeeping that an earlier event has skipped.
-    let last = narrator
-        .evidence
-        .rules_in(harm.event)
+    let last = visible
         .iter()
+        .filter(|it| it.event == harm.event)
+        .chain(narrator.evidence.rules_in(harm.event))
         .find(|it| change.pothole.is_some() && inquiry.is_buggy(it));
     if let Some(firing) = last.filter(|_| {
         !failure.is_deadline()
+            && (blamed.is_empty() || !failure.runs_program())
             && blamed.iter().all(|it| it.instead.is_none() && it.firing.event != harm.event)
     }) {
-        blamed.push(Strike { firing: firing.clone(), instead: None, score: 0 });
+        blamed.push(Strike { firing: firing.clone(), instead: None, score: 0, is_hidden: false });
     }
     let repeats = blamed.first().filter(|_| is_example).map(|first| {
         let is_same = |it: &&RuleFiring| {
@@ -166,13 +176,18 @@ pub(super) async fn find(
         };
         (narrator.evidence.firings.iter().filter(is_same).count(), fixed.iter().filter(is_same).count())
     });
+    // A repeat of a blamed decision is of interest only if it is about the same thing.
+    visible.retain(|it| {
+        strikes.iter().any(|own| own.firing.event == it.event)
+            || blamed.iter().all(|own| own.firing.source_location != it.source_location)
+    });
     Misfire {
         entry: change.pothole.map_or_else(|| assignment(run, change.index), |it| it.id.to_owned()),
         is_example,
         instead: blamed.first().and_then(|it| it.instead.clone()),
         repeats: repeats.filter(|(count, fixed)| *count > 2 * (fixed + 1)),
         firings: blamed.into_iter().map(|it| it.firing).collect(),
-        other_strikes: strikes.iter().filter(|_| is_probed).map(|it| it.firing.event).collect(),
+        strikes: visible,
     }
 }
 
@@ -186,13 +201,19 @@ fn agreement(Narrator { failure, topic, .. }: &Narrator<'_>, firing: &RuleFiring
 
 /// Drops the strikes on another write, order or slot than the violation's. Fixing one may avoid the harm too, but only by shifting the timing.
 fn keep_own_strikes(narrator: &Narrator<'_>, strikes: &mut Vec<Strike>) {
-    let best = strikes.iter().map(|it| agreement(narrator, &it.firing)).max().unwrap_or(0);
+    let visible = strikes.iter().filter(|it| !it.is_hidden);
+    let best = visible.map(|it| agreement(narrator, &it.firing)).max().unwrap_or(0);
     // In a quiet run, the reruns are a better guide than the facts that happen to be reported with a rule.
     if best <= 0 || !narrator.failure.is_busy() && strikes.iter().all(|it| it.firing.subjects.is_empty()) {
         return;
     }
-    let top = strikes.iter().map(|it| it.score).max();
-    strikes.retain(|it| agreement(narrator, &it.firing) >= (best - 1).max(1) || Some(it.score) == top);
+    let (top, is_busy) = (strikes.iter().map(|it| it.score).max(), narrator.failure.is_busy());
+    let least = if is_busy { (best - 1).max(1) } else { best - 2 };
+    strikes.retain(|it| {
+        agreement(narrator, &it.firing) >= least
+            || Some(it.score) == top
+            || !is_busy && it.firing.event == narrator.failure.harm.event
+    });
     if narrator.failure.is_deadline() && !narrator.failure.is_gradual() && narrator.failure.is_busy() {
         // Work that never finishes has stopped at its last strike.
         strikes.drain(..strikes.len() - 1);
@@ -247,6 +268,7 @@ impl Inquiry<'_> {
             Strike {
                 firing: firing.clone(),
                 instead: None,
+                is_hidden: false,
                 score: topic.relevance(&subjects)
                     + 2 * agreement(self.narrator, firing)
                     + super::links::total(signs),
@@ -292,14 +314,16 @@ impl Inquiry<'_> {
             // A rule may fire once for each partition or receiver, and differ for only one of them.
             let ours = evidence.rules_in(event);
             let changed = ours.iter().filter(|it| self.is_buggy(it) && !occurs_in(it, &theirs));
-            let firing =
-                changed.rev().max_by_key(|it| agreement(self.narrator, it)).unwrap_or(&candidate.firing);
+            let firing = changed
+                .rev()
+                .max_by_key(|it| (!it.subjects.is_empty(), agreement(self.narrator, it)))
+                .unwrap_or(&candidate.firing);
             let others = || theirs.iter().filter(|it| it.actor == actor && !occurs_in(it, ours));
             let likeness = |it: &&RuleFiring| (it.subjects == firing.subjects, it.rule_id == firing.rule_id);
             let instead = others().rev().max_by_key(likeness).cloned();
-            // A strike that changes only the node's bookkeeping reads like a correct decision.
-            let score = candidate.score - 3 * i32::from(occurs_in(firing, &theirs));
-            strikes.push(Strike { firing: firing.clone(), instead, score });
+            let is_hidden = occurs_in(firing, &theirs);
+            let score = candidate.score - 3 * i32::from(is_hidden);
+            strikes.push(Strike { firing: firing.clone(), instead, score, is_hidden });
         }
         strikes
     }
@@ -310,6 +334,8 @@ impl Inquiry<'_> {
         let Failure { run, harm, .. } = failure;
         let Some(value) = run.parameters.value_at(change.index) else { return Vec::new() };
         let (reruns, mut blamed) = (self.reruns.until_soon_after(harm), Vec::<Strike>::new());
+        let is_violation =
+            |it: &Strike| it.firing.event == harm.event && !it.is_hidden && !failure.is_deadline();
         for (rank, strike) in strikes.iter().enumerate() {
             let RuleFiring { event, actor, at, source_location, .. } = strike.firing;
             let start = evidence.step_start(event);
@@ -321,8 +347,8 @@ impl Inquiry<'_> {
             // In a busy run, the last chance may only have been one to shift the timing.
             let is_last_chance = last_chance.is_some_and(|it| evidence.step_start(it) == start)
                 && (rank == 0 || !failure.is_busy());
-            if !is_news || rank >= MAX_STRIKES_RERUN && !is_last_chance || blamed.len() == MAX_STRIKES_BLAMED
-            {
+            let has_room = (rank < MAX_STRIKES_RERUN || is_last_chance) && blamed.len() < MAX_STRIKES_BLAMED;
+            if !(is_news && has_room || is_violation(strike)) {
                 continue;
             }
             let fixed = changed_from(run, change, failure.position_after_events(start.0));
@@ -334,6 +360,9 @@ impl Inquiry<'_> {
             if is_last_chance || avoids_harm().await {
                 blamed.push(strike.clone());
             }
+        }
+        if blamed.iter().any(|it| !it.is_hidden) {
+            blamed.retain(|it| !it.is_hidden);
         }
         blamed
     }

@@ -191,7 +191,14 @@ impl<'a> Inquiry<'a> {
         // The first change is told unless the call has something better to show.
         let best = changes.first().map_or(0, |it| it.0).min(7) - 1;
         let least = if call.sends.is_empty() && call.log.is_none() { best } else { best.max(0) };
-        changes.into_iter().take_while(|it| it.0 >= least).take(MAX_CHANGES_PER_CALL).map(|it| it.1).collect()
+        // A number or a name that changes along with it, such as a cursor or a primary, costs few words.
+        let is_brief = |it: &Change| it.was.is_number() || it.was.is_string() && it.now.is_string();
+        changes
+            .into_iter()
+            .filter(|(weight, it)| *weight >= least || *weight >= 0 && is_brief(it) && call.sends.is_empty())
+            .take(MAX_CHANGES_PER_CALL)
+            .map(|it| it.1)
+            .collect()
     }
 
     /// Says what the call at `index` is given.
@@ -268,7 +275,7 @@ impl<'a> Inquiry<'a> {
         let (call, failure) = (self.call(index), self.narrator.failure);
         let changes = self.changes_to_tell(index);
         let mut results = Vec::from_iter(changes.iter().map(|change| self.print(|it| it.describe(change))));
-        results.truncate(MAX_CHANGES_PER_CALL - usize::from(call.log.is_some() || strike.is_some()));
+        results.truncate(MAX_CHANGES_PER_CALL - usize::from(call.log.is_some()));
         results
             .extend(call.log.iter().map(|line| format!("it logs “{}”", shorten::after(line, MAX_LOG_CHARS))));
         if self.fails(call) {
@@ -277,7 +284,13 @@ impl<'a> Inquiry<'a> {
         }
         results.extend(self.describe_sends(index, told, results.is_empty()));
         let mut clause = self.opening(index);
-        clause.extend(strike.map(|it| format!(", and {}", it.explanation)));
+        // An event's first rule only names the handler.
+        let handler = self.narrator.evidence.rules_in(call.event).first().map(|it| it.source_location);
+        clause.extend(
+            strike
+                .filter(|it| Some(it.source_location) != handler)
+                .map(|it| format!(", and {}", it.explanation)),
+        );
         if !results.is_empty() {
             clause += &format!(": {}", join_as_prose_list(results));
         } else if strike.is_none()

@@ -102,7 +102,7 @@ impl<'a> Inquiry<'a> {
             let is_ignored = self.responder(write) == Some(origin) && self.call(origin).changes.is_empty();
             self.reach(origin, CLOSEST - if answer.is_some() { 2 } else { 6 }).is_anchor |= is_ignored;
         }
-        for (origin, effect) in effects {
+        for &(origin, effect) in &effects {
             self.reach(origin, CLOSEST - 2).paths.push(effect.path.clone());
             let nodes = [Some(origin), answer].into_iter().flatten().map(|it| self.call(it).node);
             let later = nodes.flat_map(|node| self.changes_before(node, answer.unwrap_or(usize::MAX)));
@@ -112,7 +112,16 @@ impl<'a> Inquiry<'a> {
                     && (it.now.is_number() || self.moves_data(it) && !holds(&self.call(*index).state, write))
             });
             if let Some((index, change)) = undoings.min_by_key(|it| it.0) {
-                self.flag(index, 8, Some(format!("that undoes “{label}”"))).paths.push(change.path.clone());
+                // A request may change several numbers, of which only some are set back.
+                let Call { node, state, .. } = self.call(index);
+                let is_kept = |(at, it): &(usize, &Change)| {
+                    self.call(*at).node == *node
+                        && it.now.is_number()
+                        && !self.moves_data(change)
+                        && entry_at(state, &it.path) == &it.now
+                };
+                let remark = (!effects.iter().any(is_kept)).then(|| format!("that undoes “{label}”"));
+                self.flag(index, 8, remark).paths.push(change.path.clone());
             }
         }
     }
