@@ -139,7 +139,20 @@ fn stories_say_only_what_the_recordings_show() {
     let steps = |case: Case| case.replay("original").1["story"]["steps"].to_string();
     assert!(!steps(YRS).contains("carries “add 3”"), "a byte of an update is not a client's value");
     assert!(!steps(PYSYNCOBJ).contains("took charge"), "no two nodes lead one term");
-    assert!(steps(SPLIT_VOTE).contains("from `candidate` to `pre-candidate`"));
+}
+
+#[test]
+fn stories_tell_the_step_at_which_each_library_goes_wrong() {
+    for (case, phrase) in [
+        (YRS, "n2 receives `update 3"),
+        (FOCA, "n2 receives `Announce`"),
+        (PYSYNCOBJ, "`term` goes from `2` to `0`"),
+        (SPLIT_VOTE, "`pre-candidate`; n1's state does not change again"),
+        (FLAPPING_LINK, "`term` goes from `3` to `4`"),
+    ] {
+        let steps = case.replay("original").1["story"]["steps"].to_string();
+        assert!(steps.contains(phrase) && !steps.contains("flush()"), "{phrase}: {steps}");
+    }
 }
 
 #[testkit::needs(deep, "python3")]

@@ -523,6 +523,13 @@ fn a_bug_that_strikes_long_before_the_harm_is_told_with_the_faults_around_it() {
 }
 
 #[test]
+fn the_decision_that_does_the_damage_is_blamed_and_not_the_send_before_it() {
+    let story = tell(&gallery("newest-note"));
+    let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
+    assert!(strike.text.contains("overwrites its own copy"), "{story:#?}");
+}
+
+#[test]
 fn a_request_that_is_applied_twice_is_not_said_to_be_undone() {
     let story = tell(&parse(&read("protocols/run/tests/learner_bugs/log-replayed-over-snapshot.txt")));
     let restart = story.steps.iter().find(|step| step.text.contains("from `5` to `10`")).unwrap();

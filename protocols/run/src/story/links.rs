@@ -131,6 +131,8 @@ struct Judge<'a> {
     /// The causal pasts of the events that are told, and the events that directly led to them.
     pasts: Vec<EventSet>,
     chains: Vec<EventId>,
+    /// The event that sent the message on which an invariant fails, if the receiver reports nothing of note.
+    last_sender: Option<EventId>,
     /// The events in which the witnesses were sent, and those that directly led to their responses.
     witness_chains: Vec<EventId>,
     /// The events in which a node with a misfire works on the last witness, and in which a slow witness last reaches a node.
@@ -242,6 +244,16 @@ impl<'a> Judge<'a> {
             pasts: key_events.clone().map(|event| compute_causal_past(trace, event)).collect(),
             chains: key_events.flat_map(|event| failure.triggers(event).take(MAX_HOPS)).collect(),
             reads: reads.filter_map(|it| narrator.response_event(it)).collect(),
+            last_sender: failure
+                .triggers(harm.event)
+                .take(2)
+                .find_map(|it| failure.delivered(it))
+                .map(|(_, it)| narrator.deciding_event(it.sent_by))
+                .filter(|_| {
+                    !failure.is_deadline()
+                        && !failure.has_proof()
+                        && trace.facts.iter_for_event(harm.event).all(|it| narrator.topic.is_reading(&it))
+                }),
             witness_chains: witness_chains.collect(),
             encounters,
             previous_writes: findings.misfire.firings.iter().filter_map(previous_writes).collect(),
@@ -274,13 +286,7 @@ impl<'a> Judge<'a> {
                 topic.relevance(&clue.subjects)
                     + total([
                         (fact.matters, 3),
-                        // A mere reading, such as the length of a queue.
-                        (
-                            !fact.matters
-                                && clue.subjects.iter().all(|it| matches!(it, Subject::Actor(_)))
-                                && !is_central,
-                            -3,
-                        ),
+                        (topic.is_reading(fact) && clue.subjects.iter().all(|it| actor_of(it).is_some()), -3),
                         (self.receipts.contains(&event), if self.receipts.len() > 1 { 8 } else { 1 }),
                         (self.with_fix.as_ref().is_some_and(is_absent), 1),
                         (self.counterfactuals.iter().any(|it| it.fault < event && is_absent(&it.facts)), 1),
@@ -308,6 +314,7 @@ impl<'a> Judge<'a> {
                 -9,
             ),
             (self.chains.contains(&event), 2),
+            (self.last_sender == Some(event), 4),
             (event == failure.harm.event && failure.is_deadline() && !is_central, -9),
             (self.reads.contains(&event), 5),
             // The client's step says that its write was acknowledged, and an election's outcome implies its start.
@@ -316,15 +323,10 @@ impl<'a> Judge<'a> {
             (is_strike && (is_central || is_cause && is_involved), 2),
             (is_strike && (is_current_election || self.witness_chains.contains(&event)), 6),
             (self.previous_writes.contains(&event) || self.encounters.contains(&event), 6),
+            // The work went on after an earlier strike, so that one did not stop it.
             (
-                is_strike
-                    && failure.is_deadline()
-                    && self
-                        .misfire
-                        .firings
-                        .iter()
-                        .any(|it| it.actor == clue.actor && it.rule_id == clue.kind),
-                -4,
+                is_strike && failure.is_deadline() && self.misfire.firings.iter().all(|it| event < it.event),
+                -9,
             ),
             (is_current_election, if is_involved { 5 } else { 1 }),
             (!is_current_election && topic.strays(&clue.subjects), -4),
@@ -355,11 +357,20 @@ pub(super) async fn add_links(
         add_surges(narrator, remedy, &mut clues, beats);
     }
     beats.extend(stall_beat(narrator).filter(|stall| beats.iter().all(|it| it.event != stall.event)));
-    let (judge, mut leaders) = (Judge::new(narrator, findings, beats, &clues), SortedSet::new());
+    let judge = Judge::new(narrator, findings, beats, &clues);
+    let (mut leaders, mut later_kinds) = (SortedSet::new(), SortedSet::new());
     for clue in &mut clues {
         let is_election = matches!(&clue.source, Source::Fact(fact) if fact.matters)
             && failure.becomes_leader(clue.actor, clue.event);
         clue.score = judge.score(clue, is_election && leaders.insert(clue.actor));
+        // Work that never finishes is explained by its last steps.
+        if failure.is_deadline()
+            && !failure.is_gradual()
+            && narrator.topic.is_central(&clue.subjects)
+            && !later_kinds.insert(clue.kind)
+        {
+            clue.score -= 5;
+        }
         meter.charge_for_reading(CLUE_COST).await;
     }
     // A told event gets a second step only for a significant fact that its first step, a rule, need not mention.

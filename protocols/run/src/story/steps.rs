@@ -285,7 +285,12 @@ impl<'a> Narrator<'a> {
             // The headline names only the write.
             beats.push(Beat::new(harm.event, Purpose::Evidence, opening_of(&harm.evidence).to_owned()));
         } else if beats.iter().all(|beat| beat.event != harm.event) && !self.failure.runs_program() {
-            beats.extend(self.detection_beat());
+            // An invariant with a time limit is also noticed at an event that is about something else.
+            let is_late =
+                beats.iter().all(|it| self.failure.time_of(it.event) + super::faults::REACH < harm.at);
+            let is_unrelated =
+                self.failure.is_busy() && is_late && !self.topic.is_central(&self.subjects_of(harm.event));
+            beats.extend(self.detection_beat().filter(|_| !is_unrelated));
         }
         let others = remedy.into_iter().flat_map(|remedy| self.failure.related_violations(remedy));
         let seen = others.filter(|it| !it.violation.operations.is_empty() && it.violation.event > harm.event);
@@ -304,18 +309,19 @@ impl<'a> Narrator<'a> {
 
     /// Tells the event at which an invariant failed, unless that is a deadline, which is noticed at whichever event comes next.
     fn detection_beat(&self) -> Option<Beat> {
-        let Failure { trace, harm, .. } = self.failure;
-        let facts = trace
-            .facts
-            .iter_for_event(harm.event)
-            .filter(|fact| !fact.is_from_kernel() && !self.failure.is_deadline());
+        let Failure { trace, harm, .. } = Some(self.failure).filter(|it| !it.is_deadline())?;
+        let facts = trace.facts.iter_for_event(harm.event).filter(|fact| !fact.is_from_kernel());
         let best = facts.rev().max_by_key(|fact| {
             (
                 self.topic.relevance(&fact.subjects()) + 4 * i32::from(fact.matters),
                 self.topic.agreement(&fact.subjects()),
             )
         })?;
-        Some(Beat::of_fact(&best, Purpose::Evidence))
+        let rule = self.evidence.rules_in(harm.event).first().filter(|_| self.topic.is_reading(&best));
+        Some(rule.map_or_else(
+            || Beat::of_fact(&best, Purpose::Evidence),
+            |it| Beat::of_rule(it, Purpose::Evidence),
+        ))
     }
 
     /// Puts the beats in order, and words each as a step.

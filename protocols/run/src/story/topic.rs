@@ -9,7 +9,7 @@ use sim::ids::{ActorId, EventId, MessageId};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::subject::Subject;
 use sim::timeline_data::{OperationRecord, Value};
-use sim::trace::Trace;
+use sim::trace::{FactRecord, Trace};
 
 /// How closely a subject is tied to the failure. The violation or its proof names a central one, and a related one occurs together
 /// with those.
@@ -144,6 +144,11 @@ impl Topic {
         let count =
             self.counts.binary_search_by(|(other, _)| other.cmp(subject)).map_or(1, |at| self.counts[at].1);
         ((self.fact_count + 16) / count).max(1).ilog2().min(MAX_RARITY)
+    }
+
+    /// Whether `fact` is a mere reading, such as the length of a queue.
+    pub fn is_reading(&self, fact: &FactRecord<'_>) -> bool {
+        !fact.matters && !self.is_central(&fact.subjects())
     }
 
     /// Whether `subject` picks out one thing among many.

@@ -133,6 +133,13 @@ impl Calls {
                     states.insert(call.node, (text, state));
                 }
             }
+            // An external program does not wait for a flush. Only its output does.
+            if let (Input::Synced, Some(cause), true) = (&call.input, call.cause, run.has_external_program())
+            {
+                let cause = &mut calls.all[cause];
+                cause.changes.append(&mut call.changes);
+                (cause.state, cause.log) = (call.state.clone(), cause.log.take().or(call.log.take()));
+            }
             calls.finish(narrator, call);
             while let Some((index, size)) = sizes.pop_front_if(|_| bytes > MAX_STATE_BYTES) {
                 bytes -= size;
@@ -146,9 +153,13 @@ impl Calls {
         calls
     }
 
-    /// The index of the call in `event`.
+    /// The index of the call in `event`, or of the one that began a flush if the end of that flush runs no code.
     pub fn at(&self, event: EventId) -> Option<usize> {
-        self.all.binary_search_by_key(&event, |call| call.event).ok()
+        let index = self.all.binary_search_by_key(&event, |call| call.event).ok()?;
+        let Call { input, lines, changes, cause, .. } = &self.all[index];
+        cause
+            .filter(|_| matches!(input, Input::Synced) && lines.is_empty() && changes.is_empty())
+            .or(Some(index))
     }
 
     /// Describes the input of `event`, if a node or a service handles it.

@@ -9,6 +9,7 @@ use sim::ids::ActorId;
 impl<'a> Inquiry<'a> {
     pub(super) fn check_raft(&mut self) {
         self.find_double_vote();
+        self.find_stuck_candidates();
         // Once a term has two leaders, everything else follows.
         if self.find_elections().is_none() {
             let conflict = self.find_conflicting_commit();
@@ -77,6 +78,7 @@ impl<'a> Inquiry<'a> {
                 self.flag(index, points, end);
             }
             self.flag_change(last, 5, None);
+            self.find_missing_commit(last.0);
             self.changes_of("votedfor")
                 .filter(|it| Some(it.0) == calls.all[last.0].cause)
                 .for_each(|vote| self.flag_change(vote, 5, None));
@@ -86,6 +88,42 @@ impl<'a> Inquiry<'a> {
         self.flag_change(first, 6, None);
         self.flag_change(second, 8, Some(remark));
         Some(())
+    }
+
+    /// Flags the first commit of an entry that the winner of the call at `election` lacks, and the call that had appended that entry.
+    fn find_missing_commit(&mut self, election: usize) -> Option<()> {
+        let theirs = &self.call(election).state;
+        let (commit, index, entry) =
+            self.changes_of("commitindex").take_while(|it| it.0 < election).find_map(|commit| {
+                let index = commit.1.now.as_u64().filter(|it| *it > count(theirs, "snapshotindex"))?;
+                let entry = self.entry(&self.call(commit.0).state, index)?;
+                (field(theirs, "log").is_array() && self.entry(theirs, index) != Some(entry))
+                    .then_some((commit, index, entry))
+            })?;
+        let node = self.call(commit.0).node;
+        let is_append = |(at, it): &(usize, &Change)| {
+            *at <= commit.0 && self.call(*at).node == node && items(&it.now).contains(entry)
+        };
+        self.changes_of("log").rfind(is_append).into_iter().for_each(|it| self.flag_change(it, 5, None));
+        self.flag_change(commit, 6, None);
+        self.flag(election, 6, Some(format!("it lacks entry {index}, which {node} has committed")));
+        Some(())
+    }
+
+    /// If the cluster makes no progress, flags the last changes of the nodes that are left campaigning.
+    fn find_stuck_candidates(&mut self) {
+        const CHANGES_PER_NODE: usize = 3;
+        let failure = self.narrator.failure;
+        let is_stalled = failure.harm.guarantee() == Some("majority-progress");
+        for node in failure.trace.story.lanes.iter().map(|it| it.actor).filter(|_| is_stalled) {
+            let role = self.state_before(node, self.notes.len()).and_then(|it| field(it, "role").as_str());
+            let mut last = Vec::from_iter(self.changes_before(node, usize::MAX).map(|it| it.0));
+            last.dedup();
+            last.retain(|_| role.is_some_and(|it| it.ends_with("candidate")));
+            for (age, index) in last.into_iter().take(CHANGES_PER_NODE).enumerate() {
+                self.flag(index, 9, (age == 0).then(|| format!("{node}'s state does not change again")));
+            }
+        }
     }
 
     /// Flags the first call that takes back a vote within its term, and the call that had cast it.
@@ -148,6 +186,7 @@ impl<'a> Inquiry<'a> {
                             && it.is_regression()
                             && count(&self.call(*other).state, "snapshotindex") < index
                             && items(&it.was).contains(entry)
+                            && self.entry(&self.call(*other).state, index) != Some(entry)
                     };
                     self.changes_of("log").find(is_loss).map(|it| it.0)
                 })?,

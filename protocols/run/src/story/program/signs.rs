@@ -145,8 +145,12 @@ impl<'a> Inquiry<'a> {
         let carries = |it: &Message| {
             it.arrow.to.is_node() && (is_sum || data.iter().any(|datum| datum.is_in(&it.body)))
         };
-        if let Some((index, call)) = self.first_arrival(origin, reader, carries) {
-            self.flag(index, 3, None).is_anchor |= call.changes.is_empty();
+        // A library encodes its data, so any of its messages may have it.
+        let is_opaque = self.narrator.failure.run.has_external_program();
+        if let Some((index, call)) = self.first_arrival(origin, reader, |it| is_opaque || carries(it)) {
+            let is_unchanged = call.changes.is_empty() && !call.sends.is_empty() && !call.state.is_empty();
+            self.flag(index, 3, is_unchanged.then(|| "its state does not change".to_owned())).is_anchor |=
+                call.changes.is_empty();
             if is_sum {
                 // The sender may have left the change out.
                 call.cause
