@@ -4,6 +4,7 @@
 use super::{Ballot, Slot, SlotValue};
 use sim::prelude::*;
 use smallvec::SmallVec;
+use std::cmp::Ordering;
 
 /// A value proposed in one ballot, and the acceptors that accepted it.
 #[derive(Clone, Debug)]
@@ -45,7 +46,16 @@ impl AcceptorVoteTally {
     /// `on_disk` returns the ballot of the vote that its disk holds for a slot.
     pub(super) fn drop_unsynced_votes(&mut self, node: ActorId, on_disk: impl Fn(Slot) -> Option<Ballot>) {
         let Some(recent) = self.votes_since_restart.remove(&node) else { return };
-        for (slot, ballot) in recent.iter().filter(|(slot, ballot)| on_disk(*slot) < Some(*ballot)) {
+        // Writes reach the disk in order, so a vote was durable if a later one for its slot is. A bug can give that one a lower ballot.
+        let (mut lost, mut stored) = (Vec::new(), SortedMap::new());
+        for (index, (slot, ballot)) in recent.iter().enumerate() {
+            match on_disk(*slot).cmp(&Some(*ballot)) {
+                Ordering::Less => lost.push((index, slot, ballot)),
+                Ordering::Equal => _ = stored.insert(*slot, index),
+                Ordering::Greater => {}
+            }
+        }
+        for (_, slot, ballot) in lost.into_iter().filter(|(index, slot, _)| stored.get(*slot) < Some(index)) {
             let Some(mut proposals) = self.proposals_by_slot.get(slot.0 - 1).cloned() else { continue };
             for proposal in proposals.iter_mut().filter(|proposal| proposal.ballot == *ballot) {
                 proposal.acceptor_bitmask &= !node_bitmask(node);
@@ -90,6 +100,18 @@ mod tests {
             tally.record_vote(n2, slot, ballot, &SlotValue::NoOp);
             tally.drop_unsynced_votes(n2, |_| stored);
             assert_eq!(tally.chosen_values(slot, 3).count(), chosen, "{stored:?}");
+        }
+    }
+
+    #[test]
+    fn a_durable_vote_counts_after_a_lower_ballot_has_overwritten_it() {
+        let (n1, n2, slot, high, low) = (ActorId::node(1), ActorId::node(2), Slot(1), Ballot(20), Ballot(18));
+        for (votes, chosen) in [([high, low], 1), ([low, high], 0)] {
+            let mut tally = AcceptorVoteTally::default();
+            tally.record_vote(n1, slot, high, &SlotValue::NoOp);
+            votes.into_iter().for_each(|ballot| tally.record_vote(n2, slot, ballot, &SlotValue::NoOp));
+            tally.drop_unsynced_votes(n2, |_| Some(low));
+            assert_eq!(tally.chosen_values(slot, 3).count(), chosen, "{votes:?}");
         }
     }
 }
