@@ -288,11 +288,14 @@ impl Monitor {
         let seen = self.settings.witness_ids().filter_map(|id| self.entries_by_node.get(&id)?.get(log_index));
         let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
         if let Some(other) = others.first().filter(|_| same.len() < self.settings.witness_majority_size()) {
-            let (shop, payee) = (sold.to, other.to);
-            let witnesses = pluralize(others.len() as u64, "witness");
+            let witnesses = pluralize(others.iter().filter(|it| *it == other).count() as u64, "witness");
+            let (shop, instead) = match other.coin == sold.coin {
+                true => (sold.to, format!("that coin went to {}", other.to)),
+                false => (sold.to, format!("that entry says that {other}")),
+            };
             let sentence = format!(
                 "the shop, {shop}, delivered the order because its log says that {sold}, but according to \
-                 {witnesses}, that coin went to {payee}"
+                 {witnesses}, {instead}"
             );
             report.violation(DeliveredGoodsArePaid, sentence);
             let entry_at = |id: &ActorId| self.entries_by_node.get(id).and_then(|log| log.get(log_index));
@@ -367,6 +370,27 @@ mod tests {
             let names: Vec<_> =
                 report.all_violations().map(|(place, _)| Invariant::ALL[place].name).collect();
             assert_eq!(names, broken);
+        }
+    }
+
+    #[test]
+    fn a_witness_with_another_coin_is_not_said_to_dispute_the_payee() {
+        let parameters = Parameters::defaults(Settings::PARAMETERS);
+        for (coin, is_same) in [(1, true), (2, false)] {
+            let (mut monitor, mut entries) =
+                (Monitor::new(&Settings::of(&parameters), &parameters), ChunkedVec::new());
+            entries.push(payment(coin, ActorId::node(1)));
+            monitor.entries_by_node.insert(ActorId::node(2), entries);
+            let sold = Fact::Delivers {
+                text: "tea".into(),
+                to: ActorId::client(1),
+                at: 1,
+                payment: payment(1, SHOP),
+            };
+            let mut report = MonitorReport::default();
+            monitor.observe(Time::ZERO, SHOP, &MonitorEvent::Fact(&sold), None, &mut report);
+            let (_, violation) = report.all_violations().next().unwrap();
+            assert_eq!(violation.contains("that coin went to"), is_same, "{violation}");
         }
     }
 
