@@ -530,6 +530,13 @@ fn the_decision_that_does_the_damage_is_blamed_and_not_the_send_before_it() {
 }
 
 #[test]
+fn a_skipped_record_is_blamed_on_the_consumer_that_committed_it() {
+    let story = chaotic("log", 28832, "commit_before_work=on");
+    let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
+    assert!(story.headline.starts_with("Offset 0") && strike.text.contains("at offset 0"), "{story:#?}");
+}
+
+#[test]
 fn a_request_that_is_applied_twice_is_not_said_to_be_undone() {
     let story = tell(&parse(&read("protocols/run/tests/learner_bugs/log-replayed-over-snapshot.txt")));
     let restart = story.steps.iter().find(|step| step.text.contains("from `5` to `10`")).unwrap();

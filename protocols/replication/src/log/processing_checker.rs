@@ -47,7 +47,8 @@ impl ConsumerProcessingChecker {
             report
                 .violation(Invariant::NoRecordSkipped, format!("offset {offset} was never processed: {how}"));
             let missed = committed_records.get(offset).map(Record::display_text);
-            report.concerns(&(consumer, missed, RecordPosition { partition, offset }, processed));
+            // The consumer that reveals the gap need not be the one that caused it.
+            report.concerns(&(missed, RecordPosition { partition, offset }));
         };
         if let Some(passed) = first_consumer_visible_offset(is_offset_visible, from, offset) {
             skipped(passed, format!("{} without first processing offset {passed}", describe()));

@@ -331,7 +331,7 @@ impl<'a> Fault<'a> {
                     is_strike
                         && matches!(command, Command::Crash { .. })
                         && next_crash() == Some(self.mark.event),
-                    2,
+                    5,
                 ),
                 (
                     is_hit && at == start
