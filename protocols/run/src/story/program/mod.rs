@@ -193,9 +193,15 @@ impl<'a> Inquiry<'a> {
         let least = if call.sends.is_empty() && call.log.is_none() { best } else { best.max(0) };
         // A number or a name that changes along with it, such as a cursor or a primary, costs few words.
         let is_brief = |it: &Change| it.was.is_number() || it.was.is_string() && it.now.is_string();
+        // An external program has no lines to quote in place of a change.
+        let is_only_evidence =
+            |it: &Change| self.narrator.failure.run.has_external_program() && note.paths.contains(&it.path);
         changes
             .into_iter()
-            .filter(|(weight, it)| *weight >= least || *weight >= 0 && is_brief(it) && call.sends.is_empty())
+            .filter(|(weight, it)| {
+                *weight >= least
+                    || *weight >= 0 && (is_brief(it) && call.sends.is_empty() || is_only_evidence(it))
+            })
             .take(MAX_CHANGES_PER_CALL)
             .map(|it| it.1)
             .collect()

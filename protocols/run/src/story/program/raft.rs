@@ -106,6 +106,7 @@ impl<'a> Inquiry<'a> {
         };
         self.changes_of("log").rfind(is_append).into_iter().for_each(|it| self.flag_change(it, 5, None));
         self.flag_change(commit, 6, None);
+        self.notes[commit.0].is_anchor = true;
         self.flag(election, 6, Some(format!("it lacks entry {index}, which {node} has committed")));
         Some(())
     }
