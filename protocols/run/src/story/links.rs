@@ -135,9 +135,9 @@ struct Judge<'a> {
     last_sender: Option<EventId>,
     /// The events in which the witnesses were sent, and those that directly led to their responses.
     witness_chains: Vec<EventId>,
-    /// The events in which a node with a misfire works on the last witness, and in which a slow witness last reaches a node.
+    /// The event in which a blamed node handles the proof's last request and, if that request was slow, its last delivery.
     encounters: Vec<EventId>,
-    /// For each misfire, the last earlier event in which its node did something significant with the same thing.
+    /// For each misfire, its node's previous significant fact about the same key, slot or request.
     previous_writes: Vec<EventId>,
     /// The events that decided the responses to reads, which say where a value came from.
     reads: Vec<EventId>,

@@ -59,7 +59,7 @@ pub(super) struct Inquiry<'a> {
     /// The indices of each node's calls that change its state.
     writers: SortedMap<ActorId, Vec<usize>>,
     change_counts: SortedMap<(ActorId, &'a [String]), usize>,
-    /// The fields in which a request adds an entry, and removes it again as it moves on.
+    /// The fields that hold a temporary entry for each request in progress.
     transient_fields: SortedSet<&'a str>,
 }
 
@@ -307,7 +307,7 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// Passes a call's closeness on to the sender of its message, and to the last changes of what it read.
+    /// Propagates a call's score to the call that sent its message, and to the last writers of the entries that it read.
     fn trace_back(&mut self, index: usize) {
         let (call, closeness) = (self.call(index), self.notes[index].closeness);
         // The sender of a harmful message has decided its contents.
