@@ -17,6 +17,7 @@ mod deprecated;
 pub mod assignment;
 mod bundled;
 pub mod check;
+mod command;
 pub mod condition;
 pub mod draft;
 #[doc(hidden)]

@@ -1,14 +1,9 @@
 //! Lessons that use more than one lab. A step whose `first:` line begins with `lab ID …` starts a new run, described like the
 //! header's `lab:` line.
 
+use crate::command::StepCommand;
 use crate::file::{Lesson, StepAction};
 use crate::header::LabRunSpec;
-
-/// Parses an action such as `lab paxos 1 seed=3`, which switches the lesson to a new run. Returns `None` for any other action.
-pub(crate) fn parse_lab_switch_action(action: &StepAction) -> Option<Result<LabRunSpec, String>> {
-    let StepAction::Command(text) = action else { return None };
-    Some(LabRunSpec::parse(text.strip_prefix("lab ")?))
-}
 
 /// Splits a lesson before each step that starts a new run with a `lab` action. Returns one lesson per run, with that run's lab,
 /// seed and settings.
@@ -17,8 +12,8 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
     let mut scenes = vec![empty.clone()];
     for step in &lesson.steps {
         let mut step = step.clone();
-        if let Some(Ok(LabRunSpec { lab_id, revision, seed, setting_assignments })) =
-            step.first.first().and_then(parse_lab_switch_action)
+        if let Some(StepCommand::Lab(LabRunSpec { lab_id, revision, seed, setting_assignments })) =
+            step.first.first().and_then(StepAction::command)
         {
             step.first.remove(0);
             // Unlike the header, an action that names no revision runs the current one.

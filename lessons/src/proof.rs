@@ -4,6 +4,7 @@ use run::Playback;
 use sim::Span;
 
 use crate::check::{LessonProblem, check_referenced_names};
+use crate::command::StepCommand;
 use crate::condition::{Condition, ConditionEventWindow};
 use crate::file::{Lesson, LessonStep, StepAction};
 use crate::notes::problem;
@@ -56,9 +57,10 @@ impl Counterexample {
 
     /// What removes the assumption, in words, such as "Pothole: Vote not persisted".
     pub fn cause(&self, lesson: &Lesson) -> String {
-        let switch =
-            self.actions.first().and_then(crate::multi_lab::parse_lab_switch_action).and_then(Result::ok);
-        let lab = catalog::lab(switch.as_ref().map_or(&lesson.lab, |spec| &spec.lab_id));
+        let lab = match self.actions.first().and_then(StepAction::command) {
+            Some(StepCommand::Lab(spec)) => catalog::lab(&spec.lab_id),
+            _ => catalog::lab(&lesson.lab),
+        };
         let Some(lab) = lab.filter(|_| self.fault.is_none()) else {
             return format!("Action: {}", self.unless);
         };

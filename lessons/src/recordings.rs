@@ -3,8 +3,6 @@
 
 use run::Run;
 
-use crate::file::StepAction;
-
 macro_rules! recordings {
     ($($name:literal)*) => {
         &[$(($name, if cfg!(target_arch = "wasm32") { "" } else { include_str!(concat!("../recordings/", $name, ".potholes")) })),*]
@@ -17,12 +15,6 @@ const RECORDINGS: &[(&str, &str)] = recordings!("pysyncobj-restart" "raft-rs-spl
 /// The setting that plays a recording's fixed build.
 #[doc(hidden)]
 pub const FIXED_BUILD: &str = "build=fixed";
-
-/// The recording that `action` opens, if it is a `replay` action.
-pub(crate) fn name_in(action: &StepAction) -> Option<&str> {
-    let StepAction::Command(text) = action else { return None };
-    text.strip_prefix("replay ")
-}
 
 /// Returns the recording's embedded text, or says which names there are.
 pub(crate) fn find(name: &str) -> Result<&'static str, String> {

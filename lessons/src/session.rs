@@ -4,6 +4,7 @@
 //! ([`StepPhase::AwaitingPrediction`]), waits for the learner to act ([`StepPhase::AwaitingLearnerAction`]) and then is done ([`StepPhase::Done`]). The start of
 //! each step is a checkpoint. This module never reads a clock: the caller supplies the learner's idle time.
 
+use crate::command::StepCommand;
 use crate::condition::{Condition, ConditionEventWindow, ConditionValue};
 use crate::file::{AnswerChoice, HintKind, Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
@@ -334,8 +335,7 @@ impl LessonSession {
         // A run without a program must not pass on the lab's built-in solution.
         run.parameters.set_code(learner_run.parameters.code().or(checkpoint.parameters.code()).cloned());
         for action in &self.step().solution {
-            if let StepAction::Command(text) = action
-                && let Ok(sim::Command::Set { parameter, .. }) = sim::command::parse_command(text)
+            if let Some(StepCommand::Simulator(sim::Command::Set { parameter, .. })) = action.command()
                 && let Ok((index, _)) = run.parameters.find(&parameter)
                 && let Some(value) = learner_run.parameters.value_at(index)
             {
@@ -708,30 +708,10 @@ impl LessonSession {
         action: &StepAction,
         playback: &mut Playback,
     ) -> Result<(), SolutionReplayError> {
-        let new_run = crate::multi_lab::parse_lab_switch_action(action).map(|spec| spec?.to_run());
-        if let Some(run) = new_run.or_else(|| crate::recordings::name_in(action).map(crate::recordings::open))
-        {
-            *playback =
-                Playback::new(run.map_err(|reason| self.solution_error(action.to_string(), &reason))?);
-            return Ok(());
-        }
         match action {
-            // Only the UI has the learner's saved programs, so it handles `continue`.
-            _ if crate::staged_challenges::parse_continue_command_target(action).is_some() => {}
-            StepAction::Command(text) => {
-                let wrong = |reason: String| self.solution_error(text.clone(), &reason);
-                let command = sim::command::parse_command(text).map_err(|e| wrong(e.to_string()))?;
-                if let sim::Command::Set { parameter, value } = &command {
-                    playback
-                        .set_parameter(&format!("{parameter}={value}"))
-                        .map_err(|e| wrong(e.to_string()))?;
-                    while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET)
-                        != run::PlaybackProgress::Done
-                    {}
-                } else {
-                    playback.issue_command(command).map_err(|e| wrong(e.to_string()))?;
-                }
-            }
+            StepAction::Command(text) => StepCommand::parse(text)
+                .and_then(|command| perform_command(command, playback))
+                .map_err(|reason| self.solution_error(text.clone(), &reason))?,
             StepAction::Program(name) => {
                 let code = match self.lesson.node_program_source(name) {
                     Some(text) => Some(ProgramSource::new(text)),
@@ -846,6 +826,25 @@ impl LessonSession {
             time_expression.evaluate(playback, ConditionEventWindow::default())
         }
     }
+}
+
+fn perform_command(command: StepCommand<'_>, playback: &mut Playback) -> Result<(), String> {
+    match command {
+        StepCommand::Lab(spec) => *playback = Playback::new(spec.to_run()?),
+        StepCommand::Replay(name) => *playback = Playback::new(crate::recordings::open(name)?),
+        // Only the UI has the learner's saved programs, so it handles `continue`.
+        StepCommand::Continue { .. } => {}
+        StepCommand::Simulator(sim::Command::Set { parameter, value }) => {
+            playback.set_parameter(&format!("{parameter}={value}")).map_err(|e| e.to_string())?;
+            while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET) != run::PlaybackProgress::Done
+            {
+            }
+        }
+        StepCommand::Simulator(command) => {
+            playback.issue_command(command).map_err(|e| e.to_string())?;
+        }
+    }
+    Ok(())
 }
 
 crate::deprecated::aliases!(session);

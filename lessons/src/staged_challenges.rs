@@ -3,6 +3,7 @@
 //! `first: program starter; continue LESSON~STEP` loads the starter, which the window replaces with the learner's program from
 //! that step, if there is one. `continue #STEP` names a step of the same lesson. Checks always use the starter.
 
+use crate::command::StepCommand;
 use crate::file::{Lesson, LessonStep, StepAction};
 
 /// Splits a step reference, `LESSON~STEP` or `#STEP`, into (lesson ID, step ID). The lesson ID is `None` for `#STEP`. Returns
@@ -14,19 +15,14 @@ pub(crate) fn parse_absolute_or_relative_reference(reference: &str) -> Option<(O
     }
 }
 
-/// Parses a `continue` action, which carries over the learner's code from an earlier step. Returns that step as (lesson ID, step
-/// ID), where the lesson ID is `None` for the same lesson. Returns `None` for any other action.
-pub(crate) fn parse_continue_command_target(action: &StepAction) -> Option<(Option<&str>, &str)> {
-    let StepAction::Command(text) = action else { return None };
-    parse_absolute_or_relative_reference(text.strip_prefix("continue ")?)
-}
-
 impl LessonStep {
     /// Returns the earlier step from which this step takes over the learner's code, as (lesson ID, step ID). Returns `None` if
     /// this step's setup has no `continue` action. `lesson` is the lesson that contains this step.
     pub fn step_supplying_starting_program<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
-        let (other, step) = self.first.iter().find_map(parse_continue_command_target)?;
-        Some((other.unwrap_or(&lesson.id), step))
+        self.first.iter().find_map(|action| match action.command()? {
+            StepCommand::Continue { lesson: other, step } => Some((other.unwrap_or(&lesson.id), step)),
+            _ => None,
+        })
     }
 
     /// Whether the step's solution loads a node program, which means that the learner solves the step by editing code.

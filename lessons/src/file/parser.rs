@@ -5,6 +5,7 @@ use super::{
     MAX_PROSE_WORDS_PER_STEP, MAX_RUNS_PER_SEARCH_ACTION, MAX_STEPS_PER_LESSON, PredictionQuestion,
     REVEALABLE_UI_ELEMENTS, StepAction, StepInstructionLineNumbers,
 };
+use crate::command::{CONTINUE_USAGE, StepCommand};
 use crate::condition::Condition;
 use crate::exercise::Spec;
 use crate::header::{ASSIGNMENT_HEADER_KEYS, ASSIGNMENT_REQUIREMENT_KEYS, LabRunSpec, display_file_name};
@@ -574,17 +575,7 @@ impl LessonParser<'_> {
                 Some(("back", step)) => StepAction::Back(step.trim_start_matches('#').to_owned()),
                 Some(("look", moment)) => StepAction::Look(self.parse_time_expression(moment)?),
                 Some(("program", name)) => StepAction::Program(name.to_owned()),
-                Some(("continue", step)) => {
-                    if !is_setup
-                        || crate::staged_challenges::parse_absolute_or_relative_reference(step).is_none()
-                    {
-                        return Err(self.error(
-                            "“continue” belongs in a “first:” line and names a step, as in “continue #elect” or \
-                             “continue election.md~elect”",
-                        ));
-                    }
-                    StepAction::Command(format!("continue {step}"))
-                }
+                Some(("continue", _)) if !is_setup => return Err(self.error(CONTINUE_USAGE)),
                 Some(("search", runs)) => {
                     let wrong =
                         |_| self.error(format!("“search {runs}” needs a number of runs, as in “search 100”"));
@@ -601,18 +592,10 @@ impl LessonParser<'_> {
                         format!("“{verb}” starts a new run, so it must come at the start of a “first:” line");
                     return Err(self.error(reason));
                 }
-                Some(("replay", name)) => {
-                    crate::recordings::find(name).map_err(|e| self.error(e))?;
-                    StepAction::Command(format!("replay {name}"))
-                }
-                Some(("lab", lab_spec)) => {
-                    LabRunSpec::parse(lab_spec)
-                        .and_then(|lab_spec| lab_spec.to_run())
-                        .map_err(|e| self.error(e))?;
-                    StepAction::Command(format!("lab {lab_spec}"))
-                }
                 _ => {
-                    sim::command::parse_command(part).map_err(|e| self.error(e.to_string()))?;
+                    if let StepCommand::Lab(spec) = StepCommand::parse(part).map_err(|e| self.error(e))? {
+                        spec.to_run().map_err(|e| self.error(e))?;
+                    }
                     StepAction::Command(part.to_owned())
                 }
             };

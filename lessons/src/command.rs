@@ -1,0 +1,43 @@
+//! The typed form of [`StepAction::Command`]. The released [`StepAction`] cannot gain variants, so that one holds the source text
+//! of several kinds of action. Add a new kind here, and perform it in `session`.
+
+use crate::file::StepAction;
+use crate::header::LabRunSpec;
+use crate::staged_challenges::parse_absolute_or_relative_reference;
+
+pub(crate) const CONTINUE_USAGE: &str = "“continue” belongs in a “first:” line and names a step, as in “continue #elect” or \
+     “continue election.md~elect”";
+
+pub(crate) enum StepCommand<'a> {
+    Simulator(sim::Command),
+    /// `lab paxos 1 seed=3` starts a new run.
+    Lab(LabRunSpec),
+    /// `replay NAME` opens a recording.
+    Replay(&'a str),
+    /// `continue LESSON~STEP` carries the learner's program over. `lesson` is `None` for a step of the same lesson.
+    Continue {
+        lesson: Option<&'a str>,
+        step: &'a str,
+    },
+}
+
+impl<'a> StepCommand<'a> {
+    pub fn parse(text: &'a str) -> Result<Self, String> {
+        match text.split_once(char::is_whitespace).map(|(verb, rest)| (verb, rest.trim_start())) {
+            Some(("lab", spec)) => LabRunSpec::parse(spec).map(Self::Lab),
+            Some(("replay", name)) => crate::recordings::find(name).map(|_| Self::Replay(name)),
+            Some(("continue", reference)) => {
+                let (lesson, step) = parse_absolute_or_relative_reference(reference).ok_or(CONTINUE_USAGE)?;
+                Ok(Self::Continue { lesson, step })
+            }
+            _ => sim::command::parse_command(text).map(Self::Simulator).map_err(|error| error.to_string()),
+        }
+    }
+}
+
+impl StepAction {
+    pub(crate) fn command(&self) -> Option<StepCommand<'_>> {
+        let StepAction::Command(text) = self else { return None };
+        StepCommand::parse(text).ok()
+    }
+}
