@@ -3,7 +3,6 @@
 mod lines;
 pub(crate) mod log;
 pub(crate) mod reference;
-mod traceback;
 mod typeahead;
 
 use eframe::egui::text_edit::TextEditState;
@@ -292,9 +291,10 @@ impl ProgramPanel {
             .or(new_suspect)
             .or(first_line);
         let error = buffer.syntax_error.clone().or(stopped);
-        let (message, callers) = traceback::split(error.as_ref().map_or("", |error| &error.text));
+        let traceback = state.program_traceback().filter(|_| is_running && buffer.syntax_error.is_none());
+        let callers = traceback.map_or(&[][..], |traceback| &traceback.callers);
         let status = match (&error, self.executed_lines.caption()) {
-            (Some(_), _) => message.to_owned(),
+            (Some(error), _) => traceback.map_or(&error.text, |traceback| &traceback.message).clone(),
             (None, _) if !suspects.is_empty() => {
                 format!("Suspect lines: {}", sim::kit::join_as_prose_list(&suspects))
             }
@@ -351,7 +351,7 @@ impl ProgramPanel {
                     });
                 }
             }
-            for (function, line) in &callers {
+            for (function, line) in callers {
                 if widgets::text_link(ui, &format!("Called from {function} at line {line}")).clicked() {
                     self.line_to_scroll_to = Some(*line);
                 }

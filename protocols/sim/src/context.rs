@@ -262,6 +262,14 @@ impl<P: Protocol> Context<'_, P> {
         self.reported_facts.push(fact);
     }
 
+    /// Attaches typed data to this event, outside the trace hash. Use it for data that a released fact has no field for.
+    #[doc(hidden)]
+    pub fn annotate(&mut self, value: impl std::any::Any + Send + Sync) {
+        if let Some(trace) = self.recorder.trace.as_deref_mut() {
+            trace.facts.annotations.push((self.current_event, std::sync::Arc::new(value)));
+        }
+    }
+
     /// Records a note for the user that explains a decision of this handler, such as the rule it applied and the values it
     /// compared. `text` is called only when notes are being collected. Notes affect neither the state nor the trace hash.
     pub fn note_decision(&mut self, text: impl FnOnce() -> String) {

@@ -173,6 +173,8 @@ pub struct FactLog {
     pub(crate) display_names: DisplayNames,
     /// What the monitor said that the first violation of each invariant concerns, by the invariant's index.
     pub(crate) violation_subjects: crate::ordered::SortedMap<usize, Vec<Subject>>,
+    /// The values passed to [`Context::annotate`](crate::Context::annotate), in the order of their events.
+    pub(crate) annotations: Vec<(EventId, Arc<dyn Any + Send + Sync>)>,
     rewording: Option<fn(String) -> String>,
 }
 
@@ -351,6 +353,7 @@ impl Clone for FactLog {
             kernel_facts: self.kernel_facts.clone(),
             display_names: self.display_names,
             violation_subjects: self.violation_subjects.clone(),
+            annotations: self.annotations.clone(),
             rewording: self.rewording,
         }
     }

@@ -400,6 +400,14 @@ impl Trace {
         self.facts.violation_subjects.get(&violation.invariant).map_or(&[], Vec::as_slice)
     }
 
+    /// The value of type `T` that the handler of `event` passed to [`Context::annotate`](crate::Context::annotate).
+    #[doc(hidden)]
+    pub fn annotation<T: 'static>(&self, event: EventId) -> Option<&T> {
+        let all = &self.facts.annotations;
+        let from_event = &all[all.partition_point(|(other, _)| *other < event)..];
+        from_event.iter().take_while(|(other, _)| *other == event).find_map(|(_, value)| value.downcast_ref())
+    }
+
     /// The approximate memory use, in bytes.
     pub fn size_bytes(&self) -> u64 {
         let operations =
@@ -430,6 +438,7 @@ impl Trace {
         let before = |event: EventId| event < event_count;
         self.events.truncate(usize::try_from(event_count.0).unwrap_or(usize::MAX));
         self.facts.truncate(self.facts.first_fact_index_from_event(event_count));
+        self.facts.annotations.retain(|(event, _)| before(*event));
         self.violations.truncate(self.violations.partition_point(|v| before(v.event)));
         self.history.truncate(self.history.partition_point(|(event, _)| before(*event)));
         let story = &mut self.story;

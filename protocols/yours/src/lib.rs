@@ -81,7 +81,7 @@ use message::Message;
 use node::Node;
 use program::Program;
 #[doc(hidden)]
-pub use python_node::PYTHON_MODULE;
+pub use python_node::{PYTHON_MODULE, Traceback};
 pub use service::ServiceActor;
 use settings::Settings;
 use sim::code::{ProgramError, ProgramTimers};

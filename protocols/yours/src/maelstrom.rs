@@ -8,6 +8,7 @@ use super::{Context, Fact, Timer};
 use serde_json::Value as Json;
 use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::prelude::*;
+use sim::trace::FactRecord;
 use workload::{KafkaGenerator, MaelstromClient, RequestOutcome, WorkloadOptions, WorkloadRequest};
 
 /// When clients start to send. The nodes have until then to initialise.
@@ -51,13 +52,23 @@ pub(crate) fn service_delay(context: &mut Context<'_>) -> Span {
     Span(round_trip.0.saturating_sub(2 * MIN_LATENCY.0))
 }
 
+/// The error behind a [`Fact::Refused`], which holds only a description of it.
+struct ErrorResponse {
+    code: u32,
+    text: String,
+}
+
 /// The outcome of `request` that a client's fact reports, if it reports one.
-pub fn reported_outcome(fact: &Fact, request: &WorkloadRequest) -> Option<RequestOutcome> {
-    Some(match fact {
+pub fn reported_outcome(
+    trace: &sim::Trace,
+    fact: &FactRecord<'_>,
+    request: &WorkloadRequest,
+) -> Option<RequestOutcome> {
+    Some(match fact.downcast()? {
         Fact::Answered { output, .. } => RequestOutcome::Ok(output.to_vec()),
-        Fact::Refused { why, .. } => {
-            let (text, code) = why.strip_suffix(')')?.rsplit_once(" (code ")?;
-            request.error_outcome(code.parse().ok()?, text.to_owned())
+        Fact::Refused { .. } => {
+            let ErrorResponse { code, text } = trace.annotation(fact.event)?;
+            request.error_outcome(*code, text.clone())
         }
         Fact::Nonsense { .. } => MaelstromClient::malformed_outcome(),
         Fact::GaveUp { .. } => request.timeout_outcome(),
@@ -135,7 +146,6 @@ impl TimedClient {
     }
 
     /// Interprets a response, and logs any flaw that Maelstrom tolerates.
-    /// The text of an error ends with its code, where [`reported_outcome`] finds it.
     pub fn on_response(
         &mut self,
         node: ActorId,
@@ -152,6 +162,7 @@ impl TimedClient {
         });
         self.complete(request, outcome.as_ref().unwrap_or(&MaelstromClient::malformed_outcome()));
         if let Ok(RequestOutcome::Failed(code, text) | RequestOutcome::Unknown(code, text)) = &mut outcome {
+            context.annotate(ErrorResponse { code: *code, text: text.clone() });
             *text = format!("{text} (code {code})");
         }
         outcome

@@ -301,6 +301,10 @@ impl Node {
             let on_line = |text| ProgramError { line, column: 0, text };
             self.apply_effect(effect, line, &run, context).map_err(on_line)?;
         }
+        if let Some(mut traceback) = handled.traceback {
+            traceback.message = super::errors::reword_error_with_hint(&traceback.message).into_owned();
+            context.annotate(*traceback);
+        }
         handled.outcome.and(within_budget)
     }
 

@@ -69,6 +69,7 @@ pub(crate) struct HandlerResult {
     pub effects: Vec<(u32, HostEffect)>,
     pub steps_used: u64,
     pub outcome: Result<(), ProgramError>,
+    pub traceback: Option<Box<crate::Traceback>>,
 }
 
 impl fmt::Debug for Program {
@@ -212,7 +213,12 @@ impl Program {
                 column: 0,
                 text: "a Python program runs only in a simulation".to_owned(),
             };
-            return HandlerResult { effects: Vec::new(), steps_used: 0, outcome: Err(error) };
+            return HandlerResult {
+                effects: Vec::new(),
+                steps_used: 0,
+                outcome: Err(error),
+                traceback: None,
+            };
         };
         let mut meter = ResourceMeter::new(limits);
         let evaluator = Evaluator::new(&program.script, &program.globals, &mut host, &mut meter);
@@ -230,7 +236,7 @@ impl Program {
             _ => error,
         };
         let outcome = outcome.map_err(placed);
-        HandlerResult { effects: host.effects, steps_used: meter.steps_used(), outcome }
+        HandlerResult { effects: host.effects, steps_used: meter.steps_used(), outcome, traceback: None }
     }
 
     /// The line on which a handler begins, for errors that have no line of their own.

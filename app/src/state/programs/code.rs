@@ -117,8 +117,21 @@ impl State {
 
     /// The error in the user's program that has stopped a node, if any.
     pub fn program_error(&self) -> Option<ProgramError> {
+        self.stopped_node().map(|(_, error)| error.clone())
+    }
+
+    /// The calls that led to [`Self::program_error`].
+    pub(crate) fn program_traceback(&self) -> Option<&yours::Traceback> {
+        let (node, _) = self.stopped_node()?;
+        let trace = self.playback.trace();
+        let periods = &trace.story.lanes.iter().find(|lane| lane.actor == node)?.bands;
+        // The node has been down since the event in which it failed.
+        trace.annotation(periods.iter().rfind(|period| period.event < self.playback.view().events)?.event)
+    }
+
+    fn stopped_node(&self) -> Option<(sim::ActorId, &ProgramError)> {
         let mut actors = self.playback.view().actors.iter();
-        actors.find_map(|actor| Some(ProgramError::clone(actor.aborted.as_ref()?.mistake.as_ref()?)))
+        actors.find_map(|actor| Some((actor.id, actor.aborted.as_ref()?.mistake.as_deref()?)))
     }
 }
 

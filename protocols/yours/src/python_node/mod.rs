@@ -11,6 +11,7 @@ mod outbox;
 mod program;
 mod scan;
 mod snapshot;
+mod traceback;
 mod workload_script;
 
 use crate::host::Clocks;
@@ -26,8 +27,9 @@ use key_lists::KeyLists;
 use outbox::Outbox;
 pub(crate) use program::PythonProgram;
 use python::{Error, Key, Limits, Machine, Value, View};
-use sim::code::ProgramError;
 use sim::prelude::{Role, SortedSet};
+pub use traceback::Traceback;
+use traceback::program_error;
 pub(crate) use workload_script::WorkloadScript;
 
 /// The source of the `potholes` module, which runs a Python node under CPython.
@@ -39,7 +41,6 @@ const PYTHON_STEPS_PER_STEP: u64 = 4;
 /// `rpc` numbers its requests from here upwards.
 pub(crate) const MIN_RPC_ID: u64 = 100_000_000_000;
 const MAX_ERROR_CHARS: usize = 400;
-const MAX_CALLERS_SHOWN: usize = 4;
 
 /// What a node's program can see and use during one event.
 pub(crate) struct Environment<'a> {
@@ -112,6 +113,7 @@ impl PythonNode {
         HandlerResult {
             effects,
             steps_used: self.machine.usage().steps / PYTHON_STEPS_PER_STEP,
+            traceback: outcome.as_ref().err().and_then(Traceback::of).map(Box::new),
             outcome: outcome.map_err(|error| program_error(&error, program.line_of_handler(input.handler()))),
         }
     }
@@ -251,22 +253,4 @@ fn python_limits(limits: PerEventLimits) -> Limits {
         max_allocated_bytes: limits.max_allocated_bytes,
         max_live_bytes: 2 * limits.max_value_bytes,
     }
-}
-
-/// Converts an error, with its traceback, to one line of text. `default_line` is used if none of the learner's code was running.
-fn program_error(error: &Error, default_line: u32) -> ProgramError {
-    let mut text = shorten::to_fit(&error.summary(), MAX_ERROR_CHARS);
-    if error.kind == python::ErrorKind::Unsupported && text.contains("'asyncio") {
-        text.push_str(". Use sleep(), rpc(), spawn() and gather(), which need no import");
-    }
-    let mut frames: Vec<_> = error.traceback.iter().rev().collect();
-    frames.dedup();
-    if let [innermost, callers @ ..] = &frames[..]
-        && !callers.is_empty()
-    {
-        let callers = callers.iter().take(MAX_CALLERS_SHOWN);
-        let callers: Vec<_> = callers.map(|it| format!("from {} at line {}", it.function, it.line)).collect();
-        text = format!("{text} (in {}, called {})", innermost.function, callers.join(", "));
-    }
-    ProgramError { line: if error.line == 0 { default_line } else { error.line }, column: error.column, text }
 }

@@ -24,15 +24,16 @@ pub(super) fn judge(test: &Test, execution: &RunExecution, document: &JsonReport
     let mut record =
         SimulatedRun::new(&test.config, (clients, services), &test.faults, document.report.virtual_ns);
     let (mut requests, final_reads) = (BTreeMap::new(), maelstrom::final_reads_start(settings));
-    for (at, actor, fact) in trace.facts_of_type::<Fact>() {
-        if let Fact::Says { text, .. } = fact {
+    for fact in trace.facts.iter() {
+        let (at, actor) = (fact.at, fact.actor);
+        if let Some(Fact::Says { text, .. }) = fact.downcast() {
             record.log(at.0, index(actor), text);
-        } else if let Fact::Asked { node, question, .. } = fact {
+        } else if let Some(Fact::Asked { node, question, .. }) = fact.downcast() {
             let is_final = Some(at) >= final_reads && question.is_read_only();
             record.invoke(at.0, (index(actor), index(*node)), question, is_final);
             requests.insert(actor, question);
         } else if let Some(outcome) =
-            requests.get(&actor).and_then(|it| maelstrom::reported_outcome(fact, it))
+            requests.get(&actor).and_then(|it| maelstrom::reported_outcome(trace, &fact, it))
         {
             record.complete(at.0, index(actor), &outcome);
         }
