@@ -159,8 +159,9 @@ fn show_command_tooltip(ui: &mut Ui, names: DisplayNames, executed: &ExecutedCom
 /// Describes an executed command in plain English, for its tooltip's heading. Falls back to the command's text if it cannot be
 /// parsed.
 fn describe_executed_command(names: DisplayNames, executed: &ExecutedCommand) -> String {
-    sim::command::parse_command(&executed.text)
-        .map_or_else(|_| executed.text.to_string(), |command| capitalized(&names.describe_command(&command)))
+    executed
+        .command()
+        .map_or_else(|| executed.text.to_string(), |command| capitalized(&names.describe_command(&command)))
 }
 
 /// The body of a command flag's tooltip: the command as it would be typed, when it ran, and whether the user or chaos mode issued

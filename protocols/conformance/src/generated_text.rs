@@ -219,7 +219,7 @@ impl LabTextSample {
                 self.add_command(lab, &command);
             }
         }
-        let commands = trace.story.marks.iter().filter_map(|mark| command::parse_command(&mark.text).ok());
+        let commands = trace.story.marks.iter().filter_map(|mark| mark.command());
         commands.for_each(|command| self.add_command(lab, &command));
     }
 

@@ -3,7 +3,7 @@
 
 use crate::offered_guarantees::{self, GuaranteeToCheck};
 use crate::run::Run;
-use sim::command::{self, ActorSelector, ClockChange, Command, DiskFaultOrRepair};
+use sim::command::{ActorSelector, ClockChange, Command, DiskFaultOrRepair};
 use sim::ids::EventId;
 use sim::lab::{FaultClass, GuaranteeClaim, Invariant, Lab};
 use sim::time::Span;
@@ -218,9 +218,8 @@ fn is_part_of_crash(trace: &Trace, mark: &ExecutedCommand) -> bool {
     let mut arrows = trace.story.arrows.range(usize::try_from(message.0).unwrap_or(usize::MAX)..).peekable();
     let Some(&first) = arrows.peek().filter(|arrow| arrow.sent == mark.at) else { return false };
     let crashes_sender = |other: &ExecutedCommand| {
-        let crashed = command::parse_command(&other.text);
         !other.nothing_to_do
-            && matches!(crashed, Ok(Command::Crash { who: ActorSelector::Actor(who), .. }) if who == first.from)
+            && matches!(other.command(), Some(Command::Crash { who: ActorSelector::Actor(who), .. }) if who == first.from)
     };
     let later = &trace.story.marks[trace.story.marks.partition_point(|other| other.event <= mark.event)..];
     later.iter().take_while(|other| other.at == mark.at).any(crashes_sender)
@@ -262,8 +261,7 @@ pub(crate) fn find_command_outside_fault_model(
     };
     let never = |command: &Command| is_late(command) || is_beyond(command);
     let mark = first_untolerated_command(commands, &claim.stands, &excluded_verbs, never)?;
-    let fault = command::parse_command(&mark.text)
-        .map_or_else(|_| mark.text.to_string(), |fault| lab.names().describe_command(&fault));
+    let fault = mark.describe(lab.names());
     Some(ViolationCause::Outside {
         command: mark.text.clone(),
         event: mark.event,
@@ -279,7 +277,7 @@ pub(crate) fn injected_bugs_enabled_up_to(
     event: EventId,
 ) -> Vec<&'static sim::lab::Pothole> {
     let marks = trace.story.marks.iter().filter(|mark| mark.event <= event && &*mark.word == "set");
-    let set: Vec<Command> = marks.filter_map(|mark| command::parse_command(&mark.text).ok()).collect();
+    let set: Vec<Command> = marks.filter_map(ExecutedCommand::command).collect();
     // For each `set` command on this pothole, whether it enabled the pothole.
     let times_set = |id: &str| {
         let on = |value: &str| {

@@ -107,9 +107,9 @@ fn is_fire_command_for_actor(trace: &Trace, mark_index: u32, actor: Option<Actor
     let Some(mark) = trace.story.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire") else {
         return false;
     };
-    match sim::command::parse_command(&mark.text) {
-        Ok(Command::Fire { who: ActorSelector::Actor(whose), .. }) => actor == Some(whose),
-        Ok(Command::Fire { .. }) => true,
+    match mark.command() {
+        Some(Command::Fire { who: ActorSelector::Actor(whose), .. }) => actor == Some(whose),
+        Some(Command::Fire { .. }) => true,
         _ => false,
     }
 }

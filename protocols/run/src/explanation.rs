@@ -151,8 +151,7 @@ impl<'a> TraceExplainer<'a> {
     fn describe_command(&self, event: EventId, record: EventRecord) -> Option<String> {
         let EventKind::Command(at) = record.kind else { return None };
         let mark = self.trace.story.marks.get(at as usize).filter(|mark| mark.event == event)?;
-        let told = sim::command::parse_command(&mark.text)
-            .map_or_else(|_| mark.text.to_string(), |command| self.trace.names().describe_command(&command));
+        let told = mark.describe(self.trace.names());
         let by = if mark.by_chaos { RANDOM_FAULT_DESCRIPTION_SUFFIX } else { "" };
         let nothing = if mark.nothing_to_do { " (no effect)" } else { "" };
         Some(format!("{told}{by}{nothing}"))

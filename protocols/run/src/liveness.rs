@@ -2,7 +2,7 @@
 
 use crate::breach::GuaranteeViolation;
 use crate::outage::has_definite_response;
-use sim::command::{self, ActorSelector, Command, DiskFaultOrRepair};
+use sim::command::{ActorSelector, Command, DiskFaultOrRepair};
 use sim::ids::{ActorId, EventId};
 use sim::lab::{FaultClass, GuaranteeClaim};
 use sim::time::{Span, Time};
@@ -119,7 +119,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
 /// duration is the command's last argument, such as `2s` in `surge c1 16x 2s`. Returns `None` for any other command, or if
 /// `claim` does not tolerate the fault.
 fn self_healing_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
-    let Ok(Command::Verb { verb, words, .. }) = command::parse_command(&executed.text) else { return None };
+    let Some(Command::Verb { verb, words, .. }) = executed.command() else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
         FaultClass::Verb(text) => text.split(' ').next() == Some(&*verb),
         _ => false,
@@ -147,15 +147,17 @@ fn command_health_effect(
     if executed.nothing_to_do && &*executed.word != "heal" {
         return CommandEffectOnClusterHealth::NeitherHarmsNorHeals;
     }
-    match command::parse_command(&executed.text) {
-        Ok(Command::Heal(who)) if who.is_empty() || (allows_partial_heal && who.len() * 2 > node_count) => {
+    match executed.command() {
+        Some(Command::Heal(who)) if who.is_empty() || (allows_partial_heal && who.len() * 2 > node_count) => {
             CommandEffectOnClusterHealth::HealsNodes(who)
         }
-        Ok(Command::Lie { how, .. }) if &*how == "off" => CommandEffectOnClusterHealth::NeitherHarmsNorHeals,
+        Some(Command::Lie { how, .. }) if &*how == "off" => {
+            CommandEffectOnClusterHealth::NeitherHarmsNorHeals
+        }
         // A site may hold more Byzantine nodes than the lab tolerates.
-        Ok(Command::Lie { who: ActorSelector::Site(_), .. }) => CommandEffectOnClusterHealth::InjectsFault,
-        Ok(Command::Lie { who, .. }) => CommandEffectOnClusterHealth::MakesByzantine(who),
-        Ok(
+        Some(Command::Lie { who: ActorSelector::Site(_), .. }) => CommandEffectOnClusterHealth::InjectsFault,
+        Some(Command::Lie { who, .. }) => CommandEffectOnClusterHealth::MakesByzantine(who),
+        Some(
             Command::Heal(_)
             | Command::Mend(_)
             | Command::Restart(_)
@@ -166,16 +168,16 @@ fn command_health_effect(
             | Command::Apart { .. }
             | Command::Deliver(_),
         ) => CommandEffectOnClusterHealth::NeitherHarmsNorHeals,
-        Ok(Command::Disk { change: DiskFaultOrRepair::Healthy, .. }) => {
+        Some(Command::Disk { change: DiskFaultOrRepair::Healthy, .. }) => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Ok(Command::Link { quality: None, .. } | Command::Slow { factor: 0 | 1, .. }) => {
+        Some(Command::Link { quality: None, .. } | Command::Slow { factor: 0 | 1, .. }) => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Ok(Command::Verb { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
+        Some(Command::Verb { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Ok(Command::Verb { .. }) => CommandEffectOnClusterHealth::RestartsLivenessDeadline,
+        Some(Command::Verb { .. }) => CommandEffectOnClusterHealth::RestartsLivenessDeadline,
         _ => CommandEffectOnClusterHealth::InjectsFault,
     }
 }

@@ -1,6 +1,6 @@
 //! Determines which guarantees a lab offers under a run's settings, including settings changed during the run.
 
-use sim::command::{self, Command};
+use sim::command::Command;
 use sim::ids::EventId;
 use sim::lab::{FaultClass, GuaranteeClaim, Lab};
 use sim::parameter::Parameters;
@@ -75,7 +75,7 @@ pub(crate) fn settings_after_each_change(
     let mut parameters = initial.clone();
     let marks = trace.story.marks.iter().filter(move |mark| mark.event < event_count && &*mark.word == "set");
     marks.filter_map(move |mark| {
-        let Ok(Command::Set { parameter, value }) = command::parse_command(&mark.text) else { return None };
+        let Command::Set { parameter, value } = mark.command()? else { return None };
         parameters.set(&parameter, &value).ok().map(|_| parameters.clone())
     })
 }

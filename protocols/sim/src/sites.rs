@@ -3,7 +3,6 @@
 //! A site's name is shorthand. Before a command runs, [`Sites::expand_command`] replaces it with the site's current members, so
 //! `cut east | west` becomes a partition between lists of actors. The kernel uses sites only for latency.
 
-use crate::command::parse::parse_command;
 use crate::command::syntax::{ActorSelector, Command, LinkSelector, MessageSelector};
 use crate::ids::ActorId;
 use crate::time::Span;
@@ -120,7 +119,7 @@ pub fn expand_sites_in_recorded_commands<'a>(
     let mut sites = initial_sites.clone();
     let mut given = Vec::new();
     for record in records {
-        let Ok(command) = parse_command(&record.text) else { continue };
+        let Some(command) = record.command() else { continue };
         if let Command::Site { name, who } = &command {
             sites.set_members(name, who);
         }

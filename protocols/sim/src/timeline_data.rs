@@ -2,7 +2,9 @@
 //! from a run, an imported history or external logs, and does not depend on its source.
 
 use crate::command::syntax::KERNEL_COMMAND_IDS;
+use crate::command::{Command, parse_command};
 use crate::ids::{ActorId, EventId, MessageId, OperationId, narrow_id_to_u32, widen_id_to_u64};
+use crate::names::DisplayNames;
 use crate::paged_vec::{List, PagedVec, list};
 use crate::sites::Sites;
 use crate::time::Time;
@@ -464,6 +466,14 @@ impl OperationRecord {
     /// Returns the operation's `label` followed by its result, as in `read: milk`, or the label alone if there is no successful
     /// result. A read-only transaction shows the values that it read; other transactions show no result.
     pub fn result_label(&self) -> String {
+        self.result_text()
+            .map_or_else(|| self.label.to_string(), |result| format!("{}: {result}", self.label))
+    }
+
+    /// The result in [`Self::result_label`], if it has one.
+    #[doc(hidden)]
+    pub fn result_text(&self) -> Option<String> {
+        let first = self.output.first().filter(|_| self.outcome == OperationOutcome::Ok)?;
         if self.function == "txn" {
             // The last element identifies the version of an append-only list.
             let seen = |step: &Value| match step {
@@ -473,20 +483,13 @@ impl OperationRecord {
                 },
                 _ => None,
             };
-            let seen: Option<Vec<String>> = self.output.iter().map(seen).collect();
-            return match seen.filter(|seen| self.outcome == OperationOutcome::Ok && !seen.is_empty()) {
-                Some(seen) => format!("{}: {}", self.label, seen.join(", ")),
-                None => self.label.to_string(),
-            };
+            return Some(self.output.iter().map(seen).collect::<Option<Vec<_>>>()?.join(", "));
         }
-        match (self.outcome, self.output.first()) {
+        Some(match first {
             // A list encoded as words that each follow a space.
-            (OperationOutcome::Ok, Some(Value::Text(text))) if text.starts_with(' ') => {
-                format!("{}: {}", self.label, text.trim_start().replace(' ', ", "))
-            }
-            (OperationOutcome::Ok, Some(value)) => format!("{}: {value}", self.label),
-            _ => self.label.to_string(),
-        }
+            Value::Text(text) if text.starts_with(' ') => text.trim_start().replace(' ', ", "),
+            value => value.to_string(),
+        })
     }
 }
 
@@ -510,6 +513,19 @@ pub struct ExecutedCommand {
 }
 
 impl ExecutedCommand {
+    /// The command that ran. This released type holds it in the syntax of a run file, and cannot gain a field.
+    /// Returns `None` for a fault in an imported history, which may have any name.
+    #[doc(hidden)]
+    pub fn command(&self) -> Option<Command> {
+        parse_command(&self.text).ok()
+    }
+
+    /// Describes the command as a clause, such as "n2 crashes".
+    #[doc(hidden)]
+    pub fn describe(&self, names: DisplayNames) -> String {
+        self.command().map_or_else(|| self.text.to_string(), |command| names.describe_command(&command))
+    }
+
     /// Whether the command makes a client send a request, as `put c1 list=milk` does. The timeline already shows such a command
     /// as an operation in that client's row.
     pub fn is_client_request(&self) -> bool {

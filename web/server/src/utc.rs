@@ -23,6 +23,12 @@ impl UtcDateTime {
         self.date().format("%a, %d %b %Y %T GMT").to_string()
     }
 
+    /// ISO 8601's basic format, which is valid in a file name: `19941106T084937Z`.
+    #[doc(hidden)]
+    pub fn to_file_name(self) -> String {
+        self.date().format("%Y%m%dT%H%M%SZ").to_string()
+    }
+
     fn date(self) -> DateTime<Utc> {
         let date =
             i64::try_from(self.unix_seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
@@ -43,6 +49,7 @@ mod tests {
     #[test]
     fn dates_match_the_calendar() {
         assert_eq!(UtcDateTime { unix_seconds: 784_111_777 }.to_http_date(), "Sun, 06 Nov 1994 08:49:37 GMT");
+        assert_eq!(UtcDateTime { unix_seconds: 784_111_777 }.to_file_name(), "19941106T084937Z");
         assert_eq!(UtcDateTime { unix_seconds: 0 }.to_string(), "1970-01-01 00:00:00 UTC");
         assert_eq!(UtcDateTime { unix_seconds: 1_709_251_199 }.to_string(), "2024-02-29 23:59:59 UTC");
         assert_eq!(UtcDateTime { unix_seconds: 4_107_542_400 }.to_string(), "2100-03-01 00:00:00 UTC");

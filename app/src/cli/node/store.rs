@@ -57,8 +57,7 @@ pub(super) fn write_default_results_folder(finished_run: &FinishedRun) -> Result
 /// Creates a folder that is named after the current time, such as `20260301T140509Z`, and returns its name.
 fn create_run_folder(parent: &Path) -> io::Result<String> {
     fs::create_dir_all(parent)?;
-    let now = UtcDateTime::from_system_time(SystemTime::now()).to_string();
-    let time = now.replace(" UTC", "Z").replace(' ', "T").replace(['-', ':'], "");
+    let time = UtcDateTime::from_system_time(SystemTime::now()).to_file_name();
     let (mut name, mut attempt) = (time.clone(), 1);
     loop {
         match fs::create_dir(parent.join(&name)) {

@@ -374,12 +374,10 @@ fn describe_operation_status(operation: Option<&OperationRecord>, now: Time) -> 
     let done = operation.completed.filter(|at| *at <= now);
     let label = &operation.label;
     let description = match (operation.outcome, done) {
-        (OperationOutcome::Ok, Some(_)) => {
-            match operation.result_label().strip_prefix(&format!("{label}: ")) {
-                Some(result) => format!("gets “{result}” in response to “{label}”"),
-                None => format!("gets an acknowledgement for “{label}”"),
-            }
-        }
+        (OperationOutcome::Ok, Some(_)) => match operation.result_text() {
+            Some(result) => format!("gets “{result}” in response to “{label}”"),
+            None => format!("gets an acknowledgement for “{label}”"),
+        },
         (OperationOutcome::Failed, Some(_)) => format!("gets an error in response to “{label}”"),
         (OperationOutcome::Unknown, Some(_)) => format!("gives up on “{label}”"),
         _ => format!("is waiting for a response to “{label}”"),

@@ -3,9 +3,8 @@
 
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
 use run::{Playback, PlaybackProgress, Run};
-use sim::command::{self, Command};
+use sim::command::Command;
 use sim::kit::capitalized;
-use sim::timeline_data::ExecutedCommand;
 use sim::{Lab, RunPosition, Span, Time, TimedCommand};
 
 use super::headline::VerdictHeadline;
@@ -307,12 +306,6 @@ impl RunSummaryState {
     }
 }
 
-/// Describes a command that has run, as a sentence: `crash n2` becomes `n2 crashes`.
-pub(in crate::state) fn describe_executed_command(lab: &dyn Lab, executed: &ExecutedCommand) -> String {
-    command::parse_command(&executed.text)
-        .map_or_else(|_| executed.text.to_string(), |command| lab.names().describe_command(&command))
-}
-
 /// Summarises a run that did not fail by listing its first few faults up to `until`. Such a summary has no headline, so it is
 /// shown only if the link has a caption.
 fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummary {
@@ -325,7 +318,7 @@ fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummar
     });
     for (timed, mark) in faults.take(MAX_FAULTS_LISTED) {
         let Some(moment) = playback.position_after_event(mark.event) else { continue };
-        let told = playback.actor_roles().label_ids_with_actor_kinds(&describe_executed_command(lab, mark));
+        let told = playback.actor_roles().label_ids_with_actor_kinds(&mark.describe(lab.names()));
         summary.chapters.push(SummaryStep { moment, told: capitalized(&told), by_hand: true });
         summary.faults.push((moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
     }

@@ -6,7 +6,7 @@ use sim::timeline_data::ExecutedCommand;
 
 use super::lecture::ActiveLecture;
 use crate::state::State;
-use crate::state::failures::run_summary::{self, RunSummaryState};
+use crate::state::failures::run_summary::RunSummaryState;
 
 /// The text that explains a run: the summary of a run opened from a shared link, or the captions of a presentation. A run
 /// embedded in a web page can have both. Back and Forward restore this state together with its run.
@@ -33,9 +33,7 @@ fn describe_latest_event(playback: &Playback) -> String {
     let fact = fact.and_then(|index| trace.facts.get(index));
     let marks = &trace.story.marks;
     let mark = marks[..marks.partition_point(|mark| mark.event < events)].last();
-    let describe = |mark: &ExecutedCommand| {
-        format!("{}: {}", mark.at, run_summary::describe_executed_command(playback.lab(), mark))
-    };
+    let describe = |mark: &ExecutedCommand| format!("{}: {}", mark.at, mark.describe(playback.lab().names()));
     match (fact, mark) {
         (Some(fact), Some(mark)) if mark.event > fact.event => describe(mark),
         (Some(fact), _) => format!("{}: {}", fact.at, fact.sentence),

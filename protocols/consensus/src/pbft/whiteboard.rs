@@ -3,7 +3,7 @@
 
 use super::{Digest, Fact, Pbft, SequenceNumber, Settings, View};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM, last_log_positions};
-use sim::command::{ActorSelector, Command, parse_timed_command};
+use sim::command::{ActorSelector, Command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
 use sim::timeline_data::{MessageOutcome, TimelineActorState};
@@ -76,13 +76,12 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
         marks.partition_point(|mark| mark.event < past.next_event_id() && mark.at <= past.time_in_view());
     let recent = marks[..count].iter().rev().take(100).take_while(|mark| &*mark.text != "heal");
     let mut lies = recent.filter(|mark| &*mark.word == "lie");
-    let is_lying =
-        lies.find_map(|mark| match parse_timed_command(&format!("0s {}", mark.text)).ok()?.command {
-            Command::Lie { who: ActorSelector::Actor(who), how, span, .. } if who == replica => {
-                Some(&*how != "off" && span.is_none_or(|span| past.time_in_view() <= mark.at + span))
-            }
-            _ => None,
-        });
+    let is_lying = lies.find_map(|mark| match mark.command()? {
+        Command::Lie { who: ActorSelector::Actor(who), how, span, .. } if who == replica => {
+            Some(&*how != "off" && span.is_none_or(|span| past.time_in_view() <= mark.at + span))
+        }
+        _ => None,
+    });
     is_lying == Some(true)
 }
 

@@ -1,7 +1,7 @@
 //! Shows network partitions in a diagram of lanes.
 
 use super::{ClickAction, DiagramItem, ItemStyle, Swimlanes, TraceSoFar};
-use crate::command::{Command, parse_command};
+use crate::command::Command;
 use crate::english::{join_as_prose_list, pluralize};
 use crate::ids::ActorId;
 use crate::time::Time;
@@ -66,11 +66,10 @@ impl TraceSoFar<'_> {
         let mut ends = later.take_while(|mark| mark.at <= limit && mark.event < self.next_event_id());
         let end = ends.find(|mark| matches!(&*mark.word, "mend" | "heal")).map_or(limit, |mark| mark.at);
         // A partition with a duration ends without a command.
-        let duration =
-            self.last_cut_at(blocked_at).and_then(|mark| match parse_command(&mark.text).ok()? {
-                Command::Cut { span, .. } | Command::CutOneWay { span, .. } => Some(mark.at + span?),
-                _ => None,
-            });
+        let duration = self.last_cut_at(blocked_at).and_then(|mark| match mark.command()? {
+            Command::Cut { span, .. } | Command::CutOneWay { span, .. } => Some(mark.at + span?),
+            _ => None,
+        });
         duration.filter(|expiry| *expiry >= blocked_at).map_or(end, |expiry| expiry.min(end))
     }
 }
