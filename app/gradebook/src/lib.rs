@@ -1,4 +1,4 @@
-//! The files of a class: what students hand in, who each file belongs to, and the gradebook that Canvas or Moodle imports.
+//! Grading: what students hand in, who each file belongs to, its marks, and the gradebook that Canvas or Moodle imports.
 //!
 //! The crate exists for `potholes grade` and `potholes serve`, and has no stable API.
 
@@ -6,13 +6,25 @@
 #![allow(missing_docs, clippy::missing_errors_doc)]
 
 #[doc(hidden)]
-pub mod owners;
+pub mod class;
 #[doc(hidden)]
-pub mod programs;
+pub mod graded;
 #[doc(hidden)]
-pub mod receipt;
+pub mod gradescope;
 #[doc(hidden)]
-pub mod roster;
+pub mod job;
+#[doc(hidden)]
+pub mod marking;
+#[doc(hidden)]
+pub mod report;
+#[doc(hidden)]
+pub mod submissions;
 #[doc(hidden)]
 pub mod uploads;
+
+mod file_names;
+mod owners;
+mod programs;
+mod receipt;
+mod roster;
 mod zip;

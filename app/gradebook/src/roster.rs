@@ -6,6 +6,7 @@ use std::path::Path;
 use lessons::assignment::deadline::{Lateness, parse_timestamp};
 use lessons::assignment::scheme::format_points;
 
+use crate::file_names::is_number;
 use crate::uploads;
 
 const MAX_ROSTER_BYTES: usize = 16 << 20;
@@ -73,10 +74,6 @@ fn column_key(title: &str) -> String {
 
 fn find_column(header: &[String], key: &str) -> Option<usize> {
     header.iter().position(|title| column_key(title) == key)
-}
-
-pub fn is_number(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Parses a mark with a decimal point or a decimal comma. `1,000` could be either of two numbers, so it is refused.

@@ -8,7 +8,7 @@ use lessons::assignment::deadline::Lateness;
 use run::pasted_link::{extract_link, looks_like_file_name};
 use run::text_format::{MAX_RUN_TEXT_BYTES, has_run_header};
 
-use crate::owners::{parse_canvas_name, parse_moodle_name};
+use crate::file_names::{parse_canvas_name, parse_moodle_name};
 use crate::programs::{is_program, without_comments};
 use crate::receipt::SubmissionReceipt;
 use crate::zip;

@@ -6,9 +6,9 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::terminal::Console;
-use super::{CliError, EXIT_INVALID_REQUEST, EXIT_OK};
+use super::{EXIT_INVALID_REQUEST, EXIT_OK};
 use args::adapt::AdaptArgs;
+use console::{CliError, Console};
 
 macro_rules! embedded {
     ($($name:literal,)*) => { &[$(($name, include_str!(concat!("../../adapters/mit-6.5840/", $name))),)*] };
@@ -89,7 +89,7 @@ impl Drop for UnpackedAdapter {
 }
 
 /// Runs `potholes adapt`, and returns the exit code.
-pub(super) fn run_adapt_command(args: &AdaptArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(super) fn run_adapt_command(args: &AdaptArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let absolute =
         |path: &Path| std::path::absolute(path).map_err(|error| CliError::from_file_io(path, error));
     std::fs::metadata(&args.checkout).map_err(|error| CliError::from_file_io(&args.checkout, error))?;

@@ -16,11 +16,11 @@ use ::check::read::{
     NilReadMeaning,
 };
 use ::check::{Outcome, Value};
+use console::{CliError, Console};
 use serde::{Serialize, Serializer};
 use sim::kit::pluralize;
 
-use super::terminal::Console;
-use super::{CliError, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, run_spec, wording};
+use super::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, run_spec, wording};
 use args::CheckArgs;
 
 /// The maximum number of steps that the checker runs in one batch, before the time budget is checked again.
@@ -35,7 +35,7 @@ const DEFAULT_TIME_BUDGET: Duration = Duration::from_secs(10);
 
 /// Runs `potholes check`: checks each history file and prints its report. Returns the most severe of the files' exit codes; see
 /// [`worse_exit_code`].
-pub(crate) fn run_check_command(args: &CheckArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_check_command(args: &CheckArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let check_options = CheckOptions::new(args)?;
     let mut worst = EXIT_OK;
     for (index, path) in args.files.iter().enumerate() {
@@ -99,7 +99,10 @@ impl CheckOptions {
             None => DEFAULT_TIME_BUDGET,
             Some(text) => {
                 let span: sim::Span = text.parse().map_err(|error| {
-                    CliError::Other(format!("--budget {}: {error}", super::truncate_for_error_message(text)))
+                    CliError::Other(format!(
+                        "--budget {}: {error}",
+                        console::truncate_for_error_message(text)
+                    ))
                 })?;
                 Duration::from_nanos(span.0)
             }
@@ -160,7 +163,7 @@ fn parse_cli_history_value(text: &str) -> Value {
 fn check_history_file(
     path: &Path,
     check_options: &CheckOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<HistoryReport, CliError> {
     let link = path.to_str().filter(|text| {
         !path.exists() && (text.contains('#') || ::run::pasted_link::extract_link(text).is_ok())
@@ -200,7 +203,7 @@ fn check_history(
     path: &Path,
     file: HistoryFile,
     check_options: &CheckOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<HistoryReport, CliError> {
     let started = Instant::now();
     let mut checking =

@@ -4,12 +4,12 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use console::{CliError, Console, truncate_for_error_message};
 use sim::kit::pluralize;
 use sim::{ActorId, Time};
 use yours::external::{self, ProcessIncarnation};
 
-use super::terminal::Console;
-use super::{CliError, EXIT_OK, EXIT_VIOLATION, truncate_for_error_message};
+use super::{EXIT_OK, EXIT_VIOLATION};
 use args::DebugArgs;
 
 /// How long `potholes debug` waits after sending the last input to the `--exec` process before it closes that process's standard
@@ -18,7 +18,7 @@ const GRACE_PERIOD_AFTER_LAST_INPUT: Duration = Duration::from_millis(500);
 
 /// Runs `potholes debug` and returns the exit code. It replays one node's inputs from a run to the `--exec` process, which a
 /// debugger can attach to, or prints them if there is no `--exec`.
-pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let run = super::run_spec::build_run_from_args(&args.what)?;
     if !run.has_external_program() {
         return Err(CliError::Other(
@@ -39,7 +39,7 @@ pub(super) fn run_debug_command(args: &DebugArgs, out: &mut Console<'_, '_>) -> 
 fn select_node_incarnation<'a>(
     incarnations: &'a [ProcessIncarnation],
     args: &DebugArgs,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<&'a ProcessIncarnation, CliError> {
     let (name, node) = (truncate_for_error_message(&args.node), args.node.parse::<ActorId>().ok());
     let starts: Vec<_> = incarnations.iter().filter(|incarnation| Some(incarnation.node()) == node).collect();

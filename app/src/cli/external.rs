@@ -10,11 +10,11 @@ mod wasi_module;
 use std::path::{Path, PathBuf};
 
 use ::run::Run;
+use console::{CliError, Console, atomic_write, escape_control_chars};
 use sim::{ProgramSource, RunPosition, Time};
 use yours::external::{self, Launcher, ProgramDescription};
 
-use super::terminal::{Console, escape_control_chars};
-use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write};
+use super::{EXIT_INCONCLUSIVE, EXIT_OK};
 use args::ProgramOptions;
 use launcher::SupervisedLauncher;
 pub(super) use wasi_module::is_wasi_module;
@@ -138,11 +138,7 @@ pub(super) fn describe_nondeterminism(run: &Run, max_processes: usize) -> Option
 /// Checks that the run's external program is deterministic, and returns the exit code to use. If it is not, this prints a warning
 /// and turns [`EXIT_OK`] into [`EXIT_INCONCLUSIVE`]; other codes are unchanged. A passing run gets a spot check of the first node
 /// process, while any other run has all its node processes checked.
-pub(super) fn downgrade_success_if_nondeterministic(
-    run: &Run,
-    exit_code: u8,
-    out: &mut Console<'_, '_>,
-) -> u8 {
+pub(super) fn downgrade_success_if_nondeterministic(run: &Run, exit_code: u8, out: &mut Console<'_>) -> u8 {
     let max_processes = if exit_code == EXIT_OK { 1 } else { usize::MAX };
     let Some(sentence) = describe_nondeterminism(run, max_processes) else { return exit_code };
     out.print_error(&format!("potholes: this run will not repeat. {sentence}"));
@@ -157,7 +153,7 @@ pub(super) fn save_run(
     opening_position: RunPosition,
     trace_digest: u64,
     path: &Path,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     let mut saved = run.clone();
     if let Some(program) = external_program_source(run) {

@@ -5,14 +5,13 @@ use std::sync::atomic::Ordering;
 use ::run::figure::compare::{self, ReferenceComparison};
 use ::run::figure::{FigurePlan, SimulatedCurve, provenance};
 use ::run::report::JSON_SCHEMA_VERSION;
+use console::{CliError, Console, Table, atomic_write, truncate_for_error_message};
 use eframe::egui::{Theme, Vec2};
 use serde_json::{Value, json};
 use sim::Lab;
 use sim::figure::Figure;
 
-use super::table::Table;
-use super::terminal::Console;
-use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write, run_spec, truncate_for_error_message};
+use super::{EXIT_INCONCLUSIVE, EXIT_OK, run_spec};
 use crate::background::BackgroundFigureComputation;
 use crate::canvas::labels::LabelCache;
 use crate::number_format::format_number;
@@ -31,7 +30,7 @@ const LEGEND_HEIGHT: f32 = 60.0;
 const FIGURE_MARGIN: f32 = 14.0;
 
 /// Runs `potholes figure`: computes the named figure, or lists the lab's figures if none is named.
-pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let lab = run_spec::find_lab(&args.lab)?;
     let Some(id) = &args.id else { return list_figures(lab, args.json, out) };
     let figure = find_figure(lab, id)?;
@@ -128,7 +127,7 @@ fn find_figure(lab: &'static dyn Lab, id: &str) -> Result<&'static Figure, CliEr
     })
 }
 
-fn list_figures(lab: &'static dyn Lab, json: bool, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+fn list_figures(lab: &'static dyn Lab, json: bool, out: &mut Console<'_>) -> Result<u8, CliError> {
     if json {
         let one = |figure: &Figure| json!({ "schema": JSON_SCHEMA_VERSION, "id": figure.id, "title": figure.title, "source": figure.source });
         let all: Value = lab.figures().iter().map(one).collect();

@@ -5,11 +5,11 @@ use std::path::Path;
 use ::lessons::Assignment;
 use ::lessons::assignment::audit::{self, CopyOutcome};
 use ::lessons::assignment::{leaks, ready};
+use console::{CliError, Console, atomic_write};
 use rayon::prelude::*;
 use serde::Serialize;
 
-use super::terminal::Console;
-use super::{CliError, EXIT_OK, atomic_write};
+use super::EXIT_OK;
 
 /// The number of pairs of students between whom copying is tried.
 const COPY_TRIALS: usize = 200;
@@ -20,7 +20,7 @@ const MIN_COPY_FAILURE_PERCENT: f64 = 95.0;
 type Finding = (usize, String);
 
 /// Runs `potholes assignments`. A file that exists is kept, because the teacher may have edited it.
-pub(super) fn write_ready_assignments(folder: &Path, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(super) fn write_ready_assignments(folder: &Path, out: &mut Console<'_>) -> Result<u8, CliError> {
     std::fs::create_dir_all(folder).map_err(|error| CliError::from_file_io(folder, error))?;
     for (id, text) in ready::ALL {
         let path = folder.join(format!("{id}.md"));
@@ -37,7 +37,7 @@ pub(super) fn write_ready_assignments(folder: &Path, out: &mut Console<'_, '_>) 
 }
 
 /// Runs `potholes variant`. Its output is itself an assignment file, which `run` and `grade` accept.
-pub(super) fn print_variant(path: &Path, student: &str, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(super) fn print_variant(path: &Path, student: &str, out: &mut Console<'_>) -> Result<u8, CliError> {
     let text = super::lessons::read_lesson_text(path)?;
     // Parsing the original first gives an error the line number that it has in the teacher's file.
     Assignment::parse(&path.to_string_lossy(), &text).map_err(CliError::from_display)?;
@@ -97,7 +97,7 @@ pub(super) fn inspect(assignment: &Assignment, text: &str) -> (Vec<Finding>, Vec
 pub(super) fn ensure_fit_for_students(
     path: &Path,
     assignment: &Assignment,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     super::lessons::print_assignment_warnings(path, assignment, out);
     out.show_progress("Checking the assignment…");

@@ -5,19 +5,19 @@ use ::run::failure_search::{FailureSearch, SearchBudget, SearchGoal};
 use ::run::story::Harm;
 use ::run::story::hints::{HintBuilder, HintStage, Hints};
 use args::hint::HintArgs;
+use console::{CliError, Console};
 use serde_json::json;
 use sim::RunPosition;
 
 use super::run::simulate_with_guarantee_checks;
 use super::story::wrap;
-use super::terminal::Console;
 use super::violation_search::{POLL_INTERVAL, format_progress, variation_from_args};
-use super::{CliError, EXIT_OK, EXIT_VIOLATION, run_spec};
+use super::{EXIT_OK, EXIT_VIOLATION, run_spec};
 use crate::background::BackgroundFailureSearch;
 
 const EVENTS_PER_PROGRESS_UPDATE: u64 = 20_000;
 
-pub(super) fn run_hint_command(args: &HintArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(super) fn run_hint_command(args: &HintArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let given = run_spec::build_run_from_args(&args.what)?;
     if !Hints::apply_to(&given) {
         return Err(CliError::Other(
@@ -51,13 +51,13 @@ pub(super) fn run_hint_command(args: &HintArgs, out: &mut Console<'_, '_>) -> Re
     Ok(EXIT_VIOLATION)
 }
 
-fn harm_in(run: Run, out: &mut Console<'_, '_>) -> Option<(Run, Harm)> {
+fn harm_in(run: Run, out: &mut Console<'_>) -> Option<(Run, Harm)> {
     let harm = simulate_with_guarantee_checks(&run, out).harm().filter(Harm::is_failure)?;
     Some((run, harm))
 }
 
 /// Returns the failing run that `potholes break` finds with the same arguments.
-fn search(args: &HintArgs, base: &Run, out: &mut Console<'_, '_>) -> Option<Run> {
+fn search(args: &HintArgs, base: &Run, out: &mut Console<'_>) -> Option<Run> {
     let (variation, budget) = (variation_from_args(&args.what, base), SearchBudget::default_for(base));
     let mut search = BackgroundFailureSearch::run(
         FailureSearch::within(base, SearchGoal::AnyViolation, variation, budget),

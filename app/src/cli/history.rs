@@ -4,18 +4,16 @@ use std::path::Path;
 
 use ::check::names::Guarantee;
 use ::check::write::OutputFormat;
+use console::{CliError, Console, atomic_write};
 use run::Run;
 use sim::Trace;
-
-use super::terminal::Console;
-use super::{CliError, atomic_write};
 
 /// Writes the operation history in `trace` to `path`. The extension selects EDN or JSON, and any other gives JSON Lines.
 pub(super) fn write_history_file(
     run: &Run,
     trace: &Trace,
     path: &Path,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     let file = ::run::history::export_run_history(run, trace).map_err(CliError::from_display)?;
     if file.history.asked == [Guarantee::Progress] {

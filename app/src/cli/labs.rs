@@ -3,15 +3,14 @@
 mod text;
 
 use ::run::{Run, api};
+use console::{CliError, Console, Table};
 use lessons::condition::{ObservedProtocolNames, collect_names_from_sample_runs};
 use serde_json::{Value, json};
 use sim::names::{Name, NameKind};
 use sim::rules::{PseudocodeLine, Rule, RuleCard};
 use sim::{Lab, Parameters};
 
-use super::table::Table;
-use super::terminal::Console;
-use super::{CliError, EXIT_OK, run_spec};
+use super::{EXIT_OK, run_spec};
 
 /// The kinds of ID in the `names` array of `potholes lab --json`, with the value of their `kind` key.
 const JSON_LABEL_BY_NAME_KIND: [(NameKind, &str); 9] = [
@@ -27,7 +26,7 @@ const JSON_LABEL_BY_NAME_KIND: [(NameKind, &str); 9] = [
 ];
 
 /// Runs `potholes labs`: prints the list of labs, as a table or JSON, and returns the exit code.
-pub(crate) fn list_labs(json: bool, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn list_labs(json: bool, out: &mut Console<'_>) -> Result<u8, CliError> {
     if json {
         out.print_json(&api::labs_to_json(catalog::labs()))?;
         return Ok(EXIT_OK);
@@ -73,7 +72,7 @@ fn trace_ids_from_sample_runs(lab: &'static dyn Lab) -> ObservedProtocolNames {
 }
 
 /// Runs `potholes lab`: prints a description of the lab with this ID, as text or JSON, and returns the exit code.
-pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_>) -> Result<u8, CliError> {
     let lab = run_spec::find_lab(id)?;
     let observed = trace_ids_from_sample_runs(lab);
     if json {

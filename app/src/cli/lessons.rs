@@ -8,12 +8,12 @@ use ::lessons::{
     Assignment, CourseFileKind, Lesson, LessonFileError, LessonHandle, LessonStep, check, closest_match,
     guessability, link_encoding, warnings,
 };
+use console::{CliError, Console, atomic_write, truncate_for_error_message};
 use serde_json::json;
 use sim::kit::pluralize;
 
 use super::handout::{self, CopyRate};
-use super::terminal::Console;
-use super::{CliError, EXIT_OK, EXIT_VIOLATION, atomic_write, run_spec, truncate_for_error_message};
+use super::{EXIT_OK, EXIT_VIOLATION, run_spec};
 use crate::action::WindowLayoutMode;
 use crate::files::local_lessons;
 use crate::state::learning::lecture;
@@ -21,7 +21,7 @@ use crate::state::learning::lesson::find_lesson;
 use args::LessonCommand;
 
 /// Runs a `potholes lesson` subcommand and returns its exit code.
-pub(crate) fn run_lesson_command(command: &LessonCommand, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_lesson_command(command: &LessonCommand, out: &mut Console<'_>) -> Result<u8, CliError> {
     match command {
         LessonCommand::Check { names, json } => check_and_report_lessons(names, *json, out),
         LessonCommand::New { from: file_or_link, output } => {
@@ -82,7 +82,7 @@ impl LessonCheckResult {
     }
 }
 
-fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_>) -> Result<u8, CliError> {
     let mut code = EXIT_OK;
     for target in resolve_lessons_to_check(names)? {
         let (
@@ -296,7 +296,7 @@ fn resolve_lessons_to_check(names: &[String]) -> Result<Vec<LessonToCheck>, CliE
 
 /// Prints a warning for each name in the assignment's goal, such as a message or a role, that its lab does not seem to have.
 /// Called before the assignment is handed out or graded.
-pub(super) fn print_assignment_warnings(path: &Path, assignment: &Assignment, out: &mut Console<'_, '_>) {
+pub(super) fn print_assignment_warnings(path: &Path, assignment: &Assignment, out: &mut Console<'_>) {
     for warning in warnings::assignment_warnings(assignment) {
         out.print_error(&format!("potholes: {}: warning: {warning}", path.display()));
     }
@@ -336,7 +336,7 @@ pub(super) fn load_lesson(name: &str) -> Result<LessonHandle, CliError> {
 fn write_draft_lesson(
     file_or_link: &str,
     output: Option<&Path>,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let opened = run_spec::load_run(file_or_link)?;
     let name = output.and_then(Path::file_name).map(|name| name.to_string_lossy().into_owned());
@@ -366,7 +366,7 @@ fn print_lesson_link(
     path: &Path,
     page_url: &str,
     lecture_layout: Option<WindowLayoutMode>,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let text = read_lesson_text(path)?;
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();

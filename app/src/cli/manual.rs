@@ -5,8 +5,9 @@ use std::path::Path;
 use clap::{Command, CommandFactory};
 use clap_mangen::Man;
 use clap_mangen::roff::{Roff, roman};
+use console::CliError;
 
-use super::{CliError, EXIT_OK};
+use super::EXIT_OK;
 use args::Cli;
 
 /// Writes a man page for each command (`potholes.1`, `potholes-run.1` and so on) to `folder`, and returns the exit code.

@@ -7,16 +7,12 @@
 //! | file | contents |
 //! |-|-|
 //! | `entry` | the program's entry points |
-//! | `args` | the commands and their options |
-//! | `out` | standard output and standard error |
-//! | `table`, `wording` | aligned columns, and the phrases that several commands share |
+//! | `wording` | the phrases that several commands share |
 //! | `run_spec` | builds a run from options, scripts, files and links |
-//! | `run`, `sweep`, `break_it`, `labs`, `figure`, `lessons`, `screenshot`, `serve`, `grade`, `window` | the commands |
-//! | `link_previews` | chat previews of links to the served web app |
+//! | `run`, `sweep`, `violation_search`, `labs`, `figure`, `lessons`, `screenshot`, `serve`, `grade`, `window` | the commands |
+//! | `link_previews`, `card_content` | chat previews of links to the served web app |
 //! | `handout` | the ready-made assignments, and the checks before students receive an assignment |
-//! | `submissions` | receives students' submissions |
 //! | `worker` | the child processes in which `grade` and `serve` run other people's links |
-//! | `marking`, `card_content` | the jobs of those child processes: grading one submission, and making one preview |
 //! | `check` | checks histories that were recorded from other systems |
 //! | `history` | writes a run's history to a file |
 //! | `node` | runs real programs as nodes |
@@ -25,7 +21,6 @@
 //! | `manual` | the manual pages |
 
 mod adapt;
-mod atomic_write;
 mod card_content;
 mod check;
 mod debug;
@@ -40,7 +35,6 @@ mod labs;
 mod lessons;
 mod link_previews;
 mod manual;
-mod marking;
 mod node;
 mod overwrite;
 mod run;
@@ -48,10 +42,7 @@ mod run_spec;
 mod screenshot;
 mod serve;
 mod story;
-mod submissions;
 mod sweep;
-mod table;
-mod terminal;
 mod violation_search;
 mod window;
 mod wording;
@@ -61,7 +52,6 @@ pub use window::LaunchTarget;
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
-use std::path::Path;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -72,7 +62,7 @@ use clap::{CommandFactory, FromArgMatches};
 use args::adapt::AdaptArgs;
 use args::class::{ClassOptions, assignments_folder};
 use args::{Cli, CliCommand};
-use terminal::Console;
+use console::{CliError, Console};
 
 /// Exit code: every guarantee held.
 pub const EXIT_OK: u8 = 0;
@@ -95,41 +85,6 @@ pub struct CliEnvironment<'a> {
     pub window: &'a dyn Fn(Option<LaunchTarget>) -> Result<(), String>,
     /// Starts handling Ctrl-C and returns the flag that Ctrl-C sets. Only commands that can stop early call it.
     pub interrupted: &'a dyn Fn() -> Arc<AtomicBool>,
-}
-
-/// An error that is printed to standard error and gives exit code 2.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum CliError {
-    /// The requested run is invalid.
-    #[error(transparent)]
-    InvalidRequest(#[from] ::run::api::ApiRequestError),
-    /// A file cannot be read or written.
-    #[error("{path}: {error}")]
-    FileIo { path: String, error: io::Error },
-    /// Any other error, as a message for the user.
-    #[error("{0}")]
-    Other(String),
-    /// Writing to standard output failed, for a reason other than a closed pipe.
-    #[error("cannot write to standard output: {0}")]
-    Stdout(#[from] io::Error),
-    /// A result could not be serialised as JSON.
-    #[error("cannot write the result as JSON: {0}")]
-    Json(#[from] serde_json::Error),
-}
-
-impl CliError {
-    fn from_file_io(path: &Path, error: io::Error) -> CliError {
-        CliError::FileIo { path: path.display().to_string(), error }
-    }
-
-    fn from_display(error: impl std::fmt::Display) -> CliError {
-        CliError::Other(error.to_string())
-    }
-}
-
-/// Returns the first 40 characters of user input, for quoting in an error message.
-fn truncate_for_error_message(text: &str) -> String {
-    shorten::prefix(text, 40).to_owned()
 }
 
 /// Runs the command given by the process's arguments.
@@ -161,7 +116,8 @@ pub fn run_with_environment(
     args: impl IntoIterator<Item = OsString>,
     environment: &mut CliEnvironment<'_>,
 ) -> u8 {
-    let mut out = Console::new(environment);
+    let mut out =
+        Console::new(environment.out, environment.err, environment.watched, environment.interrupted);
     let words = args::restore_double_hyphens(args.into_iter().collect());
     let is_node = words.get(1).is_some_and(|command| command == "node");
     let wants_python_module = words.get(1).is_some_and(|flag| flag == "--python-module");
@@ -197,7 +153,12 @@ pub fn run_with_environment(
             (Some(folder), ..) => handout::write_ready_assignments(&folder, &mut out),
             (.., Some((path, student))) => handout::print_variant(path, student, &mut out),
             (_, Some(args), _) => adapt::run_adapt_command(&args, &mut out),
-            _ => window::run_window_command(cli.file.or(cli.open).as_deref(), &cli.program, &mut out),
+            _ => window::run_window_command(
+                cli.file.or(cli.open).as_deref(),
+                &cli.program,
+                environment.window,
+                &mut out,
+            ),
         },
         Some(order) => dispatch_command(order, &class, &mut out),
     };
@@ -210,7 +171,7 @@ pub fn run_with_environment(
 fn dispatch_command(
     command: CliCommand,
     class: &ClassOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     overwrite::ensure_inputs_not_overwritten(&command)?;
     run_spec::warn_about_referenced_runs(&command, out);

@@ -14,12 +14,11 @@ use ::node::{
 use ::run::export::{ExportFormat, TimeRange};
 use check::check::CounterexampleOperation;
 use check::names::Guarantee;
+use console::{CliError, Console, Table, atomic_write, escape_control_chars};
 use sim::kit::{capitalized, pluralize};
 
 use super::check::verdicts;
-use super::table::Table;
-use super::terminal::{Console, escape_control_chars};
-use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, atomic_write};
+use super::{EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION};
 use args::NodeArgs;
 
 /// The maximum number of program errors, and separately of warnings, that the text report lists. The JSON report has them all.
@@ -28,7 +27,7 @@ const MAX_PRINTED_FINDINGS: usize = 10;
 const MAX_PRINTED_FAULTS: usize = 30;
 
 /// Runs a cluster of the user's program, and reports which guarantees held.
-pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let mut plan = build_run_config(args)?;
     validate_output_folders(args)?;
     if args.virtual_time {
@@ -70,7 +69,7 @@ pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_, '_>) -> Re
     Ok(EXIT_OK)
 }
 
-fn print_test_heading(args: &NodeArgs, number: u32, out: &mut Console<'_, '_>) -> Result<(), CliError> {
+fn print_test_heading(args: &NodeArgs, number: u32, out: &mut Console<'_>) -> Result<(), CliError> {
     if args.test_count == 1 {
         return Ok(());
     }
@@ -82,7 +81,7 @@ fn print_test_heading(args: &NodeArgs, number: u32, out: &mut Console<'_, '_>) -
 fn store_by_default(
     args: &NodeArgs,
     finished_run: &FinishedRun,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<Option<PathBuf>, CliError> {
     if args.store.is_some() || args.no_store {
         return Ok(None);
@@ -101,7 +100,7 @@ fn store_by_default(
 fn run_real_time_test(
     args: &NodeArgs,
     plan: &RunConfig,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<FinishedRun, CliError> {
     let interrupted = out.interrupt_flag();
     let mut on_event = |event: RunProgressEvent<'_>| match event {

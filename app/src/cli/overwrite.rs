@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use super::CliError;
 use args::{CliCommand, LessonCommand, RunOutputOptions, SimulationOptions};
+use console::CliError;
 
 /// Fails if an output of the command is the same file as one of its inputs, under any name.
 pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), CliError> {

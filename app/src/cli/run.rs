@@ -11,11 +11,11 @@ use ::run::export::{ExportFormat, ExportSelection, ExportSource, TimeRange};
 use ::run::report::{DEFAULT_CHECKER_STEP_BUDGET, JsonReportDocument, RunExecution};
 use ::run::story::Story;
 use ::run::{Playback, Run};
+use console::{CliError, Console, atomic_write};
 use eframe::egui::Theme;
 use sim::RunPosition;
 
-use super::terminal::Console;
-use super::{CliError, atomic_write, external, history, run_spec, story};
+use super::{external, history, run_spec, story};
 use crate::files::export;
 use args::{RunOutputOptions, RunSelectionArgs};
 
@@ -26,7 +26,7 @@ const STEPS_PER_PROGRESS_UPDATE: u64 = 200_000;
 pub(crate) fn run_simulation_command(
     run_spec: &RunSelectionArgs,
     output_options: &RunOutputOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let run = super::run_spec::build_run_from_args(run_spec)?;
     validate_output_options(output_options)?;
@@ -38,7 +38,7 @@ pub(crate) fn run_simulation_command(
 pub(crate) fn run_replay_command(
     file_or_link: &str,
     output_options: &RunOutputOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let opened = run_spec::load_run(file_or_link)?;
     if let Some(warning) = &opened.warning {
@@ -78,7 +78,7 @@ pub(super) fn trace_digest_at(run: &Run, moment: RunPosition) -> u64 {
 }
 
 /// Simulates a run to its end and checks its guarantees.
-pub(super) fn simulate_with_guarantee_checks(run: &Run, out: &mut Console<'_, '_>) -> RunExecution {
+pub(super) fn simulate_with_guarantee_checks(run: &Run, out: &mut Console<'_>) -> RunExecution {
     let (mut execution, mut progress) = (RunExecution::new(run), progress::Progress::new(run));
     while !progress.advance(&mut execution, out) {}
     finish_checks(&mut execution, out);
@@ -86,7 +86,7 @@ pub(super) fn simulate_with_guarantee_checks(run: &Run, out: &mut Console<'_, '_
 }
 
 /// Runs the checkers of a run that has ended, until they finish or exhaust their budget.
-pub(super) fn finish_checks(execution: &mut RunExecution, out: &mut Console<'_, '_>) {
+pub(super) fn finish_checks(execution: &mut RunExecution, out: &mut Console<'_>) {
     let mut left = DEFAULT_CHECKER_STEP_BUDGET;
     while left > 0 && !execution.poll_checkers_done(STEPS_PER_PROGRESS_UPDATE) {
         left = left.saturating_sub(STEPS_PER_PROGRESS_UPDATE);
@@ -140,7 +140,7 @@ pub(super) fn write_output_files(
     execution: &RunExecution,
     story: Option<&Story>,
     output_options: &RunOutputOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     if let Some(path) = &output_options.save {
         external::save_run(run, RunPosition::end_of(run.end), execution.trace_digest(), path, out)?;
@@ -208,7 +208,7 @@ pub(super) fn write_outputs_and_report(
     execution: &RunExecution,
     page_url: Option<&str>,
     output_options: &RunOutputOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let story = story::investigate(run, execution, out);
     write_output_files(run, execution, story.as_ref(), output_options, out)?;

@@ -5,14 +5,14 @@ use std::path::Path;
 
 use ::run::api::RunRequest;
 use ::run::pasted_link::{self, ExtractLinkError, looks_like_file_name};
+use ::run::pasted_link::{RunOrLink, parse_run_or_link};
 use ::run::text_format::split_first_word;
 use ::run::{ParsedRun, Run};
+use console::{CliError, Console, truncate_for_error_message};
 use lessons::{Assignment, CourseFileKind, Lesson, session};
 use sim::kit::capitalized;
 use sim::{Lab, ProgramSource, RunPosition, TimedCommand};
 
-use super::terminal::Console;
-use super::{CliError, truncate_for_error_message};
 use crate::state::links::link_params::ParsedLinkParams;
 use args::{CliCommand, LessonCommand, RunSelectionArgs, SimulationOptions};
 
@@ -204,38 +204,6 @@ fn initial_run_of_teaching_file(path: &Path, text: &str) -> Result<Option<Run>, 
     })
 }
 
-/// The result of parsing user input: either a complete run, or a link that has yet to be decoded.
-pub(super) enum RunOrLink {
-    Run(Box<ParsedRun>),
-    /// A link that encodes a run, reduced to its URL fragment. It starts with `#`.
-    Link(String),
-}
-
-/// Parses the text as a run, or else extracts a link from it. The text is a file's contents or a command-line argument.
-pub(super) fn parse_run_or_link(text: &str) -> Result<RunOrLink, String> {
-    let parse = || match Run::parse_checking_truncation(text, catalog::labs()) {
-        Ok(opened) => Ok(RunOrLink::Run(Box::new(opened))),
-        Err(error) => Err(error.to_string()),
-    };
-    if ::run::text_format::has_run_header(text) {
-        return parse();
-    }
-    let trimmed = text.trim();
-    match pasted_link::extract_link(text) {
-        Ok(link) => Ok(RunOrLink::Link(link)),
-        Err(ExtractLinkError::NoLinkFound) if trimmed.is_empty() => Err("the input is empty".to_owned()),
-        Err(ExtractLinkError::NoLinkFound) if trimmed.starts_with("potholes") => parse(),
-        // Opening a single word as a link gives the more precise error.
-        Err(ExtractLinkError::NoLinkFound) if !trimmed.contains(char::is_whitespace) => {
-            Ok(RunOrLink::Link(format!("#{}", ::run::link::url_payload(trimmed))))
-        }
-        Err(ExtractLinkError::NoLinkFound) => {
-            Err(format!("{}. A run file must start with “potholes 1”", ExtractLinkError::NoLinkFound))
-        }
-        Err(error) => Err(error.to_string()),
-    }
-}
-
 /// Decodes the run in `link`. If the link holds an assignment or a lesson instead, returns the run that it starts with.
 fn load_run_from_link(link: &str) -> Result<ParsedRun, String> {
     Run::from_link(link, catalog::labs()).or_else(|error| {
@@ -253,7 +221,7 @@ fn load_run_from_link(link: &str) -> Result<ParsedRun, String> {
 
 /// Parses the contents of a run file or a pasted link. Returns the run and its link, without the leading `#`.
 fn parse_run_returning_link(text: &str) -> Result<(ParsedRun, String), String> {
-    match parse_run_or_link(text)? {
+    match parse_run_or_link(text, catalog::labs())? {
         RunOrLink::Run(opened) => {
             let link = opened.run.to_link(opened.shown, opened.digest);
             Ok((*opened, link))
@@ -264,7 +232,7 @@ fn parse_run_returning_link(text: &str) -> Result<(ParsedRun, String), String> {
 
 /// Prints any load warning, such as a version mismatch, for each run file or link in a command's arguments. Does nothing for
 /// `replay` and `grade`, which print these warnings themselves.
-pub(super) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console<'_, '_>) {
+pub(super) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console<'_>) {
     fn referenced_run_files_or_links<'a>(
         lab: Option<&'a str>,
         options: &'a SimulationOptions,
@@ -290,7 +258,7 @@ pub(super) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console
 
 /// Loads the run in a file or a link only to print its warning, if it has one, such as a version mismatch. Ignores load errors,
 /// and skips a pipe because it can be read only once.
-pub(super) fn print_run_load_warning(file_or_link: &str, out: &mut Console<'_, '_>) {
+pub(super) fn print_run_load_warning(file_or_link: &str, out: &mut Console<'_>) {
     // A pipe can be read only once, and the command needs it.
     let is_pipe = std::fs::metadata(file_or_link).is_ok_and(|found| !found.is_file());
     if !is_pipe && let Ok(ParsedRun { warning: Some(warning), .. }) = load_run(file_or_link) {

@@ -3,13 +3,13 @@
 use std::path::Path;
 
 use ::run::Playback;
+use console::{CliError, Console, atomic_write, truncate_for_error_message};
 use eframe::egui::{Theme, Vec2};
 use sim::names::NameKind;
 use sim::{ActorId, RunPosition};
 
-use super::terminal::Console;
 use super::window::{self, LaunchTarget};
-use super::{CliError, EXIT_OK, atomic_write, lessons, truncate_for_error_message};
+use super::{EXIT_OK, lessons};
 use crate::action::{self, Selection, UiAction};
 use crate::raster::{self, ScreenshotOptions};
 use crate::screenshot;
@@ -28,10 +28,7 @@ const MAX_IMAGE_SIDE_POINTS: u16 = 8_192;
 const MAX_IMAGE_PIXELS: f32 = 36e6;
 
 /// Runs `potholes picture`: renders the window and writes it to a PNG file.
-pub(crate) fn run_screenshot_command(
-    args: &ScreenshotArgs,
-    out: &mut Console<'_, '_>,
-) -> Result<u8, CliError> {
+pub(crate) fn run_screenshot_command(args: &ScreenshotArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let shot = parse_screenshot_options(args)?;
     check_png_extension(&args.output)?;
     let mut state = build_app_state(args, out)?;
@@ -150,7 +147,7 @@ fn parse_screenshot_options(args: &ScreenshotArgs) -> Result<ScreenshotOptions, 
 
 /// Builds the app state to take a screenshot of. If `args` names a lab, its run is simulated and shown at its end. Otherwise the
 /// state shows a lesson, a link or the start screen.
-fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_, '_>) -> Result<State, CliError> {
+fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_>) -> Result<State, CliError> {
     let Some(lab) = &args.lab else { return build_lesson_or_link_state(args) };
     let run = super::run_spec::build_run(&args.how, lab)?;
     let end = run.end;

@@ -11,11 +11,11 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use ::lessons::folder::COURSE_FILE_NAME;
+use console::{CliError, Console};
+use gradebook::submissions::SubmissionCollector;
 use server::{GeneratedResponse, PageRequest, ResponseGenerator, Server, StaticFiles, Website};
 
-use super::submissions::SubmissionCollector;
-use super::terminal::Console;
-use super::{CliError, EXIT_OK, link_previews, run_spec};
+use super::{EXIT_OK, link_previews, run_spec};
 use crate::files::{local_lessons, web_app};
 use crate::state::learning::user_lessons::UserLessonContent;
 use crate::state::links::link_params::percent_encode;
@@ -28,7 +28,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const ACCEPTS_SUBMISSIONS_META_TAG: &str = "<meta name=\"potholes-collects\" content=\"\">\n</head>";
 
 /// Runs `potholes serve`: serves the web app over HTTP until Ctrl-C, and returns the exit code.
-pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let files = find_web_app(args.folder.as_deref())?;
     let LandingPageContent { url_fragment, extra_file_contents_by_name } = args
         .open
@@ -82,7 +82,7 @@ pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> 
 /// Tells the teacher which submissions were saved since the last call, and which were not.
 fn print_submission_outcomes(
     outcomes: &mpsc::Receiver<Result<String, String>>,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     for outcome in outcomes.try_iter() {
         match outcome {
@@ -101,10 +101,7 @@ struct LandingPageContent {
     extra_file_contents_by_name: Vec<(String, String)>,
 }
 
-fn load_landing_content(
-    file_or_link: &str,
-    out: &mut Console<'_, '_>,
-) -> Result<LandingPageContent, CliError> {
+fn load_landing_content(file_or_link: &str, out: &mut Console<'_>) -> Result<LandingPageContent, CliError> {
     let path = Path::new(file_or_link);
     let own =
         if path.exists() { local_lessons::load_lesson_content(path).map_err(CliError::Other)? } else { None };

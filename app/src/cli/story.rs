@@ -4,14 +4,13 @@ use ::run::Run;
 use ::run::report::RunExecution;
 use ::run::story::Story;
 use ::run::story::hints::Hints;
-
-use super::terminal::Console;
+use console::Console;
 
 /// The width at which a story is wrapped, in characters.
 const WIDTH: usize = 100;
 
 /// Investigates what went wrong in a finished run. Returns `None` if nothing did.
-pub(super) fn investigate(run: &Run, execution: &RunExecution, out: &mut Console<'_, '_>) -> Option<Story> {
+pub(super) fn investigate(run: &Run, execution: &RunExecution, out: &mut Console<'_>) -> Option<Story> {
     let harm = execution.harm()?;
     out.show_progress(&format!("{}. Rerunning to find the causes", harm.name));
     Some(Story::tell(run, harm))

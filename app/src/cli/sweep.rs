@@ -12,10 +12,10 @@ use std::time::{Duration, Instant};
 
 use ::run::sweep::{self, SeedRange, SeedResult, SweepSummary, SweepViolationRecord};
 use ::run::{Run, guarantees, randomize};
+use console::{CliError, Console, truncate_for_error_message};
 use sim::Lab;
 
-use super::terminal::Console;
-use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, external, run, truncate_for_error_message, wording};
+use super::{EXIT_INCONCLUSIVE, EXIT_OK, external, run, wording};
 use args::{RunOutputOptions, SweepArgs};
 
 /// The pseudo-invariant ID under which a sweep reports that two runs with the same seed differed.
@@ -79,7 +79,7 @@ struct CompletedSeed {
 }
 
 /// Runs `potholes sweep` and returns its exit code.
-pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
+pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     run::validate_output_options(&args.to)?;
     if args.what.how.seed.is_some() {
         return Err(CliError::Other("a sweep uses --seeds A..B instead of --seed".to_owned()));
@@ -151,7 +151,7 @@ fn save_failing_seed(
     plan: &SweepRunTemplate,
     seed: u64,
     output_options: &RunOutputOptions,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     if output_options.save.is_none() && output_options.history.is_none() && output_options.export.is_empty() {
         return Ok(());
@@ -268,14 +268,14 @@ fn violation_for_internal_bug(
 }
 
 /// Collects the results of a sweep from the worker threads, which finish in any order, and prints them in seed order.
-struct SweepReporter<'t, 's, 'a> {
+struct SweepReporter<'t, 'a> {
     lab: &'static dyn Lab,
     summary: SweepSummary,
     out_of_order_results: BTreeMap<u64, CompletedSeed>,
     next_seed_index: u64,
     total_seed_count: u64,
     args: &'t SweepArgs,
-    out: &'t mut Console<'s, 'a>,
+    out: &'t mut Console<'a>,
     last_progress_at: Instant,
     /// The first seed with a violation.
     first_failing_seed: Option<u64>,
@@ -283,8 +283,8 @@ struct SweepReporter<'t, 's, 'a> {
     is_finished: bool,
 }
 
-impl<'t, 's, 'a> SweepReporter<'t, 's, 'a> {
-    fn new(base_run: &Run, total_seed_count: u64, args: &'t SweepArgs, out: &'t mut Console<'s, 'a>) -> Self {
+impl<'t, 'a> SweepReporter<'t, 'a> {
+    fn new(base_run: &Run, total_seed_count: u64, args: &'t SweepArgs, out: &'t mut Console<'a>) -> Self {
         Self {
             lab: base_run.lab(),
             summary: SweepSummary::new(base_run),

@@ -10,16 +10,15 @@ use ::run::failure_search::{
 use ::run::report::JSON_SCHEMA_VERSION;
 use ::run::story::Story;
 use ::run::{Run, guarantees, sweep};
+use console::{CliError, Console, Table};
 use serde_json::json;
 use sim::kit::{capitalized, pluralize};
 use sim::names::NameKind;
 use sim::{RunPosition, Span};
 
 use super::run::{simulate_with_guarantee_checks, trace_digest_at};
-use super::table::Table;
-use super::terminal::Console;
 use super::wording;
-use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external, story};
+use super::{EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external, story};
 use crate::background::{BackgroundFailureSearch, FailureSearchStatus};
 use args::ViolationSearchArgs;
 
@@ -36,7 +35,7 @@ pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// code.
 pub(crate) fn run_violation_search(
     args: &ViolationSearchArgs,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let mut base_run = super::run_spec::build_run_from_args(&args.what)?;
     external::ensure_program_available(&base_run)?;
@@ -153,7 +152,7 @@ pub(super) fn variation_from_args(args: &args::RunSelectionArgs, run: &Run) -> V
 }
 
 /// Warns if the run's clients send nothing by themselves, as in most assignments.
-fn warn_if_idle(run: &Run, out: &mut Console<'_, '_>) {
+fn warn_if_idle(run: &Run, out: &mut Console<'_>) {
     let (quiet, mut parameters) = (run.lab().quiet(), run.parameters.clone());
     if !quiet.is_empty()
         && quiet.iter().all(|setting| parameters.assign(setting).is_ok())

@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use console::{CliError, Console, truncate_for_error_message};
 use eframe::egui::ViewportBuilder;
 use eframe::icon_data::from_png_bytes;
 
-use super::terminal::Console;
-use super::{CliError, EXIT_OK, run_spec, truncate_for_error_message};
+use super::{EXIT_OK, run_spec};
 use crate::files::local_lessons;
 use crate::shell::App;
 use crate::state::history::ImportedHistorySession;
@@ -39,7 +39,8 @@ pub enum LaunchTarget {
 pub(crate) fn run_window_command(
     file_or_link: Option<&str>,
     program: &ProgramOptions,
-    out: &mut Console<'_, '_>,
+    open_window: &dyn Fn(Option<LaunchTarget>) -> Result<(), String>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     // The program stays registered for as long as this run exists, which is until the window closes.
     let with_program =
@@ -51,7 +52,7 @@ pub(crate) fn run_window_command(
     if let (Some(file_or_link), Some(LaunchTarget::Run(_))) = (file_or_link, &target) {
         run_spec::print_run_load_warning(file_or_link, out);
     }
-    out.open_window(target).map_err(|wrong| CliError::Other(format!("{wrong}\n{HEADLESS_COMMANDS_HELP}")))?;
+    open_window(target).map_err(|wrong| CliError::Other(format!("{wrong}\n{HEADLESS_COMMANDS_HELP}")))?;
     Ok(EXIT_OK)
 }
 

@@ -22,13 +22,6 @@ pub(super) fn format_inconclusive_verdict(guarantee_titles: &[String]) -> String
     format!("Inconclusive: the checker could not decide {subject}.")
 }
 
-/// Turns a clause into a sentence with a full stop. It gets a capital letter unless it starts with an ID or a file name.
-pub(super) fn punctuate_as_sentence(text: &str) -> String {
-    let stop = if text.ends_with(['.', '?', '!']) { "" } else { "." };
-    let starts_with_id = text.split(' ').next().is_some_and(|word| word.contains(['_', '=', '.', '/']));
-    format!("{}{stop}", if starts_with_id { text.to_owned() } else { capitalized(text) })
-}
-
 /// Returns the name that a user passes to `--guarantee` to select the guarantee with this ID. It is the guarantee's alias, or
 /// else its ID, with hyphens in place of spaces.
 pub(super) fn guarantee_cli_name(lab: &dyn Lab, id: &str) -> String {

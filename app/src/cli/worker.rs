@@ -12,9 +12,10 @@ use std::process::{Command, ExitCode, ExitStatus, Stdio};
 use std::sync::{OnceLock, mpsc};
 use std::time::Duration;
 
+use gradebook::marking;
 use serde::{Deserialize, Serialize};
 
-use super::{card_content, marking};
+use super::{card_content, external};
 
 /// The command-line flag that makes this executable act as a worker subprocess. It is the worker's only argument.
 pub(super) const WORKER_MODE_FLAG: &str = "--internal-worker";
@@ -32,13 +33,7 @@ static WORKER_EXECUTABLE: OnceLock<io::Result<PathBuf>> = OnceLock::new();
 pub(super) enum WorkerJob {
     /// Grades a submission, against the teacher's assignment file if there is one.
     #[serde(rename = "Mark")]
-    GradeSubmission {
-        #[serde(rename = "hand_in")]
-        submission: marking::Submission,
-        assignment: Option<marking::AssignmentFile>,
-        /// The IDs of the student who submitted it, if they are known.
-        ids: Vec<String>,
-    },
+    GradeSubmission(marking::GradingRequest),
     /// Describes the run that `link` encodes, for the link preview that a chat app shows.
     #[serde(rename = "Describe")]
     DescribeLink { link: String },
@@ -165,8 +160,8 @@ fn classify_child_failure(status: ExitStatus, stderr_tail: &str) -> WorkerFailur
 
 fn execute_job_in_process(job: &WorkerJob) -> Vec<u8> {
     let json = match job {
-        WorkerJob::GradeSubmission { submission, assignment, ids } => {
-            serde_json::to_vec(&marking::grade_submission(submission, assignment.as_ref(), ids))
+        WorkerJob::GradeSubmission(request) => {
+            serde_json::to_vec(&marking::grade_submission(request, external::attach_external_program))
         }
         WorkerJob::DescribeLink { link } => serde_json::to_vec(&card_content::build_link_preview(link)),
         WorkerJob::RenderPreview { link } => {

@@ -16,6 +16,8 @@ pub mod incident;
 #[doc(hidden)]
 pub mod leaks;
 #[doc(hidden)]
+pub mod link;
+#[doc(hidden)]
 pub mod observations;
 #[doc(hidden)]
 pub mod practice;

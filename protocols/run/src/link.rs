@@ -91,7 +91,8 @@ pub fn url_payload(link: &str) -> &str {
 }
 
 /// Returns the encoded run in a link, without options such as `&present`.
-fn encoded_run_without_options(link: &str) -> &str {
+#[doc(hidden)]
+pub fn encoded_run_without_options(link: &str) -> &str {
     let is_run = |word: &&str| !word.contains('=') && !matches!(*word, "" | "embed" | "present" | "play");
     url_payload(link).split('&').find(is_run).unwrap_or_default()
 }

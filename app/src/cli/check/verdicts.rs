@@ -4,9 +4,9 @@ use crate::text_format::{is_read_of_unwritten_value, violation_name};
 use ::check::check::{Counterexample, CounterexampleOperation, GuaranteeResult};
 use ::check::names::Guarantee;
 use ::run::guarantees;
+use console::Table;
 use sim::kit::{join_as_prose_list, pluralize};
 
-use crate::cli::table::Table;
 use crate::cli::wording;
 
 /// The maximum number of operations printed for a counterexample. The same limit applies separately to its lines of reasoning.
@@ -96,7 +96,7 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
             &format_time_range(operation),
         ]);
     }
-    let mut lines = vec![wording::punctuate_as_sentence(&evidence.sentence)];
+    let mut lines = vec![console::punctuate_as_sentence(&evidence.sentence)];
     lines.extend(operations.format_lines());
     lines.extend(omitted(evidence.operations.len(), "more operation"));
     lines.extend(evidence.because.iter().take(MAX_PRINTED_COUNTEREXAMPLE_ENTRIES).cloned());

@@ -1,6 +1,7 @@
 //! Runs a WASI module as an ordinary process with real clocks, for `potholes node` and `potholes debug --exec`. That process is
 //! this executable, started again with [`HOST_MODE_FLAG`].
 
+use console::CliError;
 use std::error::Error;
 use std::ffi::{OsStr, OsString};
 use std::hash::{BuildHasher, RandomState};
@@ -14,7 +15,6 @@ use std::time::{Duration, Instant, UNIX_EPOCH};
 use supervisor::{ClockReadings, ProcessExit};
 
 use super::wasi_module::{describe_stop, is_wasi_module, load_module};
-use crate::cli::CliError;
 
 /// The first argument of a host process. The module and its arguments follow.
 const HOST_MODE_FLAG: &str = "--wasi-host";

@@ -4,11 +4,11 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
+use console::CliError;
 use wasi::{LoadError, StopReason};
 use yours::external::{Launcher, Process, ProcessInput, ProcessOutput};
 
 use super::launcher::{clock_readings, describe_exit, log_lines, to_process_output, to_single_line};
-use crate::cli::CliError;
 
 pub(super) const BUILD_COMMANDS: &str = if cfg!(windows) {
     "Build a module with `$env:GOOS='wasip1'; $env:GOARCH='wasm'; go build -o node.wasm` (in PowerShell) or \

@@ -1,6 +1,7 @@
 //! The terminal output of `potholes lab`.
 
 use ::run::{api, guarantees};
+use console::Table;
 use lessons::condition::ObservedProtocolNames;
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{FaultClass, GuaranteeClaim, InvariantMode};
@@ -8,7 +9,6 @@ use sim::names::{DisplayNames, Name, NameKind};
 use sim::rules::RuleCard;
 use sim::{Lab, Parameters};
 
-use crate::cli::table::Table;
 use crate::cli::wording;
 
 /// Descriptions are wrapped at this many characters, not counting their indentation.

@@ -9,10 +9,9 @@ use ::run::export::perfetto::{
 };
 use ::run::export::{ExportError, ExportFormat, TimeRange, shiviz};
 use check::read::NetworkMessage;
+use console::{CliError, truncate_for_error_message};
 use sim::Time;
 use sim::kit::pluralize;
-
-use crate::cli::{CliError, truncate_for_error_message};
 
 /// The ID of the Perfetto thread that shows a node's or client's messages.
 const PERFETTO_MESSAGES_THREAD_ID: u64 = 1;

@@ -5,10 +5,10 @@ use std::time::{Duration, SystemTime};
 use std::{fs, io};
 
 use ::node::FinishedRun;
+use console::{CliError, atomic_write};
 use server::UtcDateTime;
 
 use super::json_report;
-use crate::cli::{CliError, atomic_write};
 
 /// The folder in which `potholes node` saves the results of its runs by default, relative to the working directory.
 const DEFAULT_STORE_FOLDER: &str = "store";

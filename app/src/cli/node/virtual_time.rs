@@ -9,14 +9,14 @@ use ::node::{FinishedRun, OverallVerdict, RunConfig};
 use ::run::Run;
 use ::run::report::RunExecution;
 use ::run::story::Story;
+use console::{CliError, Console, atomic_write, escape_control_chars};
 use sim::{RunPosition, Span, Time};
 use yours::invariants::Invariant;
 use yours::maelstrom::WORKLOAD_START;
 
 use super::store;
 use crate::cli::run::progress::Progress;
-use crate::cli::terminal::{Console, escape_control_chars};
-use crate::cli::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, atomic_write, external, run, story};
+use crate::cli::{EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external, run, story};
 use args::{NodeArgs, RunOutputOptions};
 use setup::Test;
 
@@ -29,7 +29,7 @@ const SPOT_CHECK_DURATION: Span = Span::secs(2);
 pub(super) fn run_in_virtual_time(
     args: &NodeArgs,
     config: &RunConfig,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let files = RunOutputOptions {
         save: args.save.clone(),
@@ -74,7 +74,7 @@ pub(super) fn run_in_virtual_time(
 
 /// Simulates and checks a test. It shortens the run to end when the clients have finished or a node has failed, because any later
 /// gossip would count towards the messages per request.
-fn simulate(test: &mut Test, out: &mut Console<'_, '_>) -> RunExecution {
+fn simulate(test: &mut Test, out: &mut Console<'_>) -> RunExecution {
     let (mut execution, mut progress) = (RunExecution::new(&test.run), Progress::new(&test.run));
     let (latest_end, mut idle_since) = (test.run.end, test.last_phase_start);
     loop {
@@ -103,7 +103,7 @@ fn has_node_failed(execution: &RunExecution) -> bool {
     execution.trace().violations.iter().any(|it| it.invariant == Invariant::NoProgramError as usize)
 }
 
-fn exit_code(run: &Run, finished: &FinishedRun, out: &mut Console<'_, '_>) -> u8 {
+fn exit_code(run: &Run, finished: &FinishedRun, out: &mut Console<'_>) -> u8 {
     let mut repeated = run.clone();
     let code = match finished.report.overall_verdict() {
         OverallVerdict::GuaranteesHeld => {
@@ -142,7 +142,7 @@ fn store_results(
     run: &Run,
     execution: &RunExecution,
     finished: &FinishedRun,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     if let Some(folder) = &args.store {
         store::write_results_folder(folder, finished)?;

@@ -2,14 +2,13 @@
 
 use ::run::Run;
 use ::run::report::execute_run;
+use console::Console;
 use sim::chaos::ChaosLevel;
 use sim::command::{ActorSelector, Command};
 use yours::settings::{Settings, WorkloadKind};
 
-use crate::cli::terminal::Console;
-
 /// Reruns a failing run with only its partitions between nodes, and prints a note if it then passes.
-pub(in crate::cli) fn note_if_beyond_maelstrom(run: &Run, out: &mut Console<'_, '_>) {
+pub(in crate::cli) fn note_if_beyond_maelstrom(run: &Run, out: &mut Console<'_>) {
     use WorkloadKind::{Election, LinKv, Lock};
     // Gossip Glomers has none of these workloads, and a Raft must tolerate more than partitions.
     if !run.has_external_program()

@@ -3,11 +3,10 @@
 use std::path::Path;
 
 use ::run::Run;
+use console::Table;
 use sim::kit::pluralize;
 use sim::trace::Trace;
 use sim::{ActorId, Time};
-
-use crate::cli::table::Table;
 
 /// The report shows this many lines from the end of the output.
 const MAX_EXCERPT_LINES: usize = 20;

@@ -4,10 +4,10 @@ use std::time::{Duration, Instant};
 
 use ::run::Run;
 use ::run::report::RunExecution;
+use console::Console;
 use sim::Time;
 
 use super::STEPS_PER_PROGRESS_UPDATE;
-use crate::cli::terminal::Console;
 
 /// An external program's events take far longer than a lab's, so its slices are this many times smaller.
 const EXTERNAL_SLICE_DIVISOR: u64 = 40;
@@ -32,7 +32,7 @@ impl Progress {
     }
 
     /// Simulates one slice. Returns true when the run has ended.
-    pub fn advance(&mut self, execution: &mut RunExecution, out: &mut Console<'_, '_>) -> bool {
+    pub fn advance(&mut self, execution: &mut RunExecution, out: &mut Console<'_>) -> bool {
         let divisor = if self.is_external { EXTERNAL_SLICE_DIVISOR } else { 1 };
         if execution.poll_run_ended(STEPS_PER_PROGRESS_UPDATE / divisor) {
             return true;

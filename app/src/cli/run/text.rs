@@ -6,12 +6,12 @@ use ::run::report::{
 };
 use ::run::story::Story;
 use ::run::{Run, RunReport, guarantees, sweep};
+use console::{Table, punctuate_as_sentence};
 use sim::kit::{join_as_prose_list, plural_form, pluralize};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Lab, Span, Time};
 
-use crate::cli::table::Table;
-use crate::cli::wording::{self, punctuate_as_sentence};
+use crate::cli::wording::{self};
 
 /// The maximum number of rows in the report's "Last response to each client" table.
 const MAX_LISTED_CLIENTS: usize = 6;

@@ -2,13 +2,13 @@
 
 use ::run::guarantees;
 use ::run::sweep::{SweepSummary, SweepViolationRecord};
+use console::{Table, punctuate_as_sentence};
 use sim::kit::pluralize;
 use sim::names::NameKind;
 use sim::{Lab, Time};
 
 use super::{describe_internal_check_failure, violated_property_id};
-use crate::cli::table::Table;
-use crate::cli::wording::{self, format_metric_value, punctuate_as_sentence};
+use crate::cli::wording::{self, format_metric_value};
 
 /// The violations of one seed, earliest first.
 pub(super) fn sorted_by_time(violations: &[SweepViolationRecord]) -> Vec<&SweepViolationRecord> {

@@ -79,7 +79,6 @@ impl ParsedLinkParams {
     /// ignored.
     pub fn parse(link: &str) -> ParsedLinkParams {
         let mut linked = ParsedLinkParams::default();
-        let (mut task, mut goal, mut faults) = (String::new(), None, None);
         let mut step = None;
         for word in run::link::url_payload(link).split('&') {
             match word.split_once('=').unwrap_or((word, "")) {
@@ -92,16 +91,13 @@ impl ParsedLinkParams {
                         linked.wrong = Some(error);
                     }
                 }
-                ("assignment", text) => linked.parse_linked_assignment(text),
+                ("assignment" | "task" | "goal" | "faults", _) => {}
                 ("text", text) => match decode_text_from_url(text) {
                     Ok(text) => linked.text = Some(text),
                     Err(error) => {
                         linked.wrong = Some(format!("Could not read the lesson in this link: {error}"))
                     }
                 },
-                ("task", text) => task = percent_decode(text),
-                ("goal", text) => goal = Some(percent_decode(text)),
-                ("faults", number) => faults = number.parse().ok(),
                 ("say", text) => linked.say = Some(percent_decode(text)),
                 ("beside", text) => linked.beside = parse_compared_run_difference(&percent_decode(text)),
                 ("step", id) => step = Some(percent_decode(id)),
@@ -116,35 +112,12 @@ impl ParsedLinkParams {
         if linked.lecture.is_any_param_set() && linked.stage == WindowLayoutMode::AllPanels {
             linked.stage = WindowLayoutMode::Presentation;
         }
-        if let Some(goal) = goal {
-            let run = linked.run.as_deref().and_then(|run| run::Run::from_link(run, catalog::labs()).ok());
-            match Assignment::from_legacy_link_fields(
-                &task,
-                &goal,
-                faults,
-                run.as_ref().map(|opened| &opened.run),
-            ) {
-                Ok(assignment) => linked.assignment = Some(assignment),
-                Err(error) => linked.wrong = Some(format!("Could not read the goal in this link: {error}")),
-            }
+        linked.file = lessons::assignment::link::file_name(link);
+        match lessons::assignment::link::read(link) {
+            Ok(assignment) => linked.assignment = assignment,
+            Err(error) => linked.wrong = Some(error.to_string()),
         }
         linked
-    }
-
-    /// Parses the value of a link's `assignment=` parameter, which is either the name of a `.md` file or the whole assignment,
-    /// encoded for a URL. Stores the result, or an error message, in `self`.
-    fn parse_linked_assignment(&mut self, value: &str) {
-        let name = percent_decode(value);
-        if name.ends_with(".md") {
-            self.file = Some(name);
-            return;
-        }
-        let read = decode_text_from_url(value)
-            .and_then(|text| Assignment::parse("assignment.md", &text).map_err(|error| error.to_string()));
-        match read {
-            Ok(assignment) => self.assignment = Some(assignment),
-            Err(error) => self.wrong = Some(format!("Could not read the assignment in this link: {error}")),
-        }
     }
 }
 

@@ -7,6 +7,10 @@
 //! Both the command line and the UI read pasted links through [`extract_link`].
 
 mod encodings;
+mod run_or_link;
+
+#[doc(hidden)]
+pub use run_or_link::{RunOrLink, parse_run_or_link};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

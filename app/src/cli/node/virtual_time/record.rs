@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use ::node::{FinishedRun, MisbehaviourFinding, SimulatedRun};
 use ::run::report::{InvariantReport, JsonReportDocument, RunExecution};
+use console::Console;
 use sim::ids::EventId;
 use sim::timeline_data::MessageOutcome;
 use sim::{ActorId, Trace};
@@ -11,7 +12,6 @@ use yours::invariants::Invariant;
 use yours::{Fact, maelstrom};
 
 use super::setup::Test;
-use crate::cli::terminal::Console;
 use args::NodeArgs;
 
 /// Checks the test's history as `potholes node` does in real time, and adds the violations that the lab found.
@@ -101,7 +101,7 @@ fn lab_findings(trace: &Trace, document: &JsonReportDocument) -> Vec<Misbehaviou
 }
 
 /// Prints what the `--log` options ask for, in order of time.
-pub(super) fn print_logs(args: &NodeArgs, test: &Test, trace: &Trace, out: &mut Console<'_, '_>) {
+pub(super) fn print_logs(args: &NodeArgs, test: &Test, trace: &Trace, out: &mut Console<'_>) {
     let name = |actor: ActorId| {
         let service =
             actor.number().checked_sub(test.settings.total_clients() + 1).filter(|_| actor.is_client());

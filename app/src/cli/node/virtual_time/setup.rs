@@ -7,12 +7,13 @@ use ::node::{FaultKind, FaultSchedule, FaultTargets, LatencyDistributionKind, Ru
 use ::run::Run;
 use ::run::api::RunRequest;
 use ::run::run::MAX_COMMANDS;
+use console::CliError;
 use sim::Time;
 use sim::kit::join_with;
 use yours::maelstrom::{self, WORKLOAD_START};
 use yours::settings::Settings;
 
-use crate::cli::{CliError, external, run_spec};
+use crate::cli::{external, run_spec};
 use crate::within::Within;
 use args::{NodeArgs, ProgramOptions};
 

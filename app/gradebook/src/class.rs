@@ -6,21 +6,19 @@
 use std::path::Path;
 use std::time::SystemTime;
 
-use ::lessons::assignment::deadline::Lateness;
-use ::lessons::assignment::scheme::{describe_points, format_points};
-use ::lessons::assignment::variants::normalize_id;
 use args::class::ClassOptions;
+use console::{CliError, Console, Table, atomic_write, escape_control_chars, punctuate_as_sentence};
+use lessons::assignment::scheme::{describe_points, format_points};
+use lessons::assignment::variants::normalize_id;
 use sim::kit::pluralize;
 
-use super::{GradedSubmission, Job, most_similar_submission, replace_control_chars};
-use crate::cli::marking::Marked;
-use crate::cli::table::Table;
-use crate::cli::terminal::{Console, escape_control_chars};
-use crate::cli::wording::punctuate_as_sentence;
-use crate::cli::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write};
-use gradebook::owners::{self, HandIn};
-use gradebook::roster::{Format, Roster, Student};
-use gradebook::uploads::{self, Upload};
+use crate::file_names::parse_canvas_name;
+use crate::graded::{GradedSubmission, most_similar_submission, replace_control_chars};
+use crate::job::{Job, describe_lateness, grade_in_parallel};
+use crate::marking::Marked;
+use crate::owners::{self, HandIn};
+use crate::roster::{Format, Roster, Student};
+use crate::uploads::{self, Upload};
 
 enum Outcome {
     Marked(f64),
@@ -56,14 +54,15 @@ impl Entry {
     }
 }
 
-/// Grades `uploads`, prints a line for each student on the roster, and writes the gradebook file to `output`.
-pub(super) fn grade_class(
+/// Grades `uploads`, prints a line for each student on the roster, and writes the gradebook file to `output`. Returns whether
+/// anything is left for the teacher to review.
+pub fn grade_class(
     job: &Job<'_>,
     uploads: &[Upload],
     roster_path: &Path,
     output: &Path,
-    out: &mut Console<'_, '_>,
-) -> Result<u8, CliError> {
+    out: &mut Console<'_>,
+) -> Result<bool, CliError> {
     let in_roster = |reason: &str| CliError::Other(format!("{}: {reason}", roster_path.display()));
     let mut roster = Roster::read(roster_path, job.class.column.as_deref().unwrap_or(&job.title))
         .map_err(|reason| in_roster(&reason))?;
@@ -140,7 +139,7 @@ pub(super) fn grade_class(
         pluralize(counts.unmatched as u64, "unmatched file")
     ))?;
     advice(&counts, &roster, job.class).iter().try_for_each(|line| out.print_line(line))?;
-    Ok(if counts.to_review + counts.unmatched > 0 { EXIT_INCONCLUSIVE } else { EXIT_OK })
+    Ok(counts.to_review + counts.unmatched > 0)
 }
 
 struct Counts {
@@ -259,8 +258,7 @@ fn enter(
 /// The name of a student's feedback file. If the work came from Canvas, it starts as the submission's name does, so that Canvas's
 /// “Re-Upload Submissions” attaches it to that submission.
 fn feedback_file_name(student: &Student, upload: &Upload) -> String {
-    let is_own =
-        |part: &&str| owners::parse_canvas_name(part).is_some_and(|name| name.user_id == student.key);
+    let is_own = |part: &&str| parse_canvas_name(part).is_some_and(|name| name.user_id == student.key);
     let stem = match upload.source.split(['/', '\\']).rfind(is_own) {
         Some(name) => name.rsplit_once('.').map_or(name, |(stem, _)| stem),
         None => &student.key,
@@ -279,7 +277,7 @@ fn grade_students(
     roster: &Roster,
     files: &[Vec<HandIn<'_>>],
     total: f64,
-    out: &mut Console<'_, '_>,
+    out: &mut Console<'_>,
 ) -> Vec<Entry> {
     let (mut entries, mut chosen) = (Vec::new(), Vec::new());
     for (index, (student, files)) in roster.students.iter().zip(files).enumerate() {
@@ -288,7 +286,7 @@ fn grade_students(
             Err(entry) => entries.push((index, entry)),
         }
     }
-    let graded = super::grade_in_parallel(&chosen, out, |hand_in| {
+    let graded = grade_in_parallel(&chosen, out, |hand_in| {
         let student = &roster.students[hand_in.student];
         let ids = if student.ids.is_empty() { std::slice::from_ref(&student.key) } else { &student.ids[..] };
         GradedSubmission {
@@ -390,19 +388,4 @@ fn assess(job: &Job<'_>, hand_in: &HandIn<'_>, graded: &GradedSubmission, total:
         (None, _) => {}
     }
     entry
-}
-
-/// Says how late a submission was and what that cost. `deduction` is a percentage, or `None` if it cannot be computed.
-pub(super) fn describe_lateness(lateness: Lateness, deduction: Option<u64>) -> Option<String> {
-    let late = match lateness {
-        Lateness::Days(days) => format!("{} late", pluralize(days, "day")),
-        Lateness::Late if deduction.is_none() => "late by an unknown number of days".to_owned(),
-        Lateness::Late => "late".to_owned(),
-        Lateness::Unknown if deduction.is_none() => "it is not known whether this was on time".to_owned(),
-        Lateness::Unknown | Lateness::OnTime => return None,
-    };
-    Some(match deduction {
-        Some(percent @ 1..) => format!("{late}; {percent}% deducted"),
-        _ => format!("{late}; nothing deducted"),
-    })
 }

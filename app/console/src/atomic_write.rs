@@ -7,12 +7,12 @@ use std::path::Path;
 use super::CliError;
 
 /// Writes these bytes to a file, atomically.
-pub(super) fn write_atomically(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), CliError> {
+pub fn write_atomically(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), CliError> {
     write_atomically_with(path, |file| file.write_all(bytes.as_ref()))
 }
 
 /// Writes a file atomically, using a callback that streams its contents.
-pub(super) fn write_atomically_with(
+pub fn write_atomically_with(
     path: &Path,
     write_contents: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>,
 ) -> Result<(), CliError> {

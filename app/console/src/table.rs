@@ -6,7 +6,8 @@ use std::ops::Range;
 const MAX_COLUMN_WIDTH: usize = 200;
 
 /// Rows of cells, each optionally followed by indented lines of detail.
-pub(super) struct Table {
+#[derive(Default)]
+pub struct Table {
     indent: &'static str,
     right_aligned_columns: Range<usize>,
     rows: Vec<TableRow>,
@@ -19,36 +20,36 @@ struct TableRow {
 
 impl Table {
     /// Creates an empty table whose rows are indented by two spaces, to go below a heading.
-    pub(super) fn new() -> Self {
-        Self { indent: "  ", right_aligned_columns: 0..0, rows: Vec::new() }
+    pub fn new() -> Self {
+        Self { indent: "  ", ..Self::default() }
     }
 
-    pub(super) fn unindented() -> Self {
-        Self { indent: "", ..Self::new() }
+    pub fn unindented() -> Self {
+        Self::default()
     }
 
-    pub(super) fn with_right_aligned_columns(self, columns: Range<usize>) -> Self {
+    pub fn with_right_aligned_columns(self, columns: Range<usize>) -> Self {
         Self { right_aligned_columns: columns, ..self }
     }
 
-    pub(super) fn add_row(&mut self, cells: impl IntoIterator<Item = impl Into<String>>) {
+    pub fn add_row(&mut self, cells: impl IntoIterator<Item = impl Into<String>>) {
         self.rows
             .push(TableRow { cells: cells.into_iter().map(Into::into).collect(), detail_lines: Vec::new() });
     }
 
     /// Adds a line below the latest row. It does not affect the column widths.
-    pub(super) fn add_detail_line(&mut self, text: impl Into<String>) {
+    pub fn add_detail_line(&mut self, text: impl Into<String>) {
         if let Some(row) = self.rows.last_mut() {
             row.detail_lines.push(text.into());
         }
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }
 
     /// The formatted lines. Columns that are empty in every row are left out.
-    pub(super) fn format_lines(&self) -> Vec<String> {
+    pub fn format_lines(&self) -> Vec<String> {
         let columns = self.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
         let width = |column| {
             let cells = self.rows.iter().filter_map(|row| row.cells.get(column));
@@ -72,7 +73,7 @@ impl Table {
     }
 
     /// Appends a blank line, the heading and the table. An empty table appends nothing.
-    pub(super) fn append_to(&self, lines: &mut Vec<String>, heading: &str) {
+    pub fn append_to(&self, lines: &mut Vec<String>, heading: &str) {
         if !self.is_empty() {
             lines.push(format!("\n{heading}"));
             lines.extend(self.format_lines());

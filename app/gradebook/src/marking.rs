@@ -3,19 +3,19 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use ::lessons::Assignment;
-use ::lessons::assignment::scheme::{self, Scheme, Score};
-use ::lessons::assignment::similarity::SubmissionFingerprint;
-use ::lessons::assignment::variants::{normalize_id, personalize};
-use ::lessons::assignment::{Grade, Grader};
-use ::run::{ParsedRun, Run};
 use args::ProgramOptions;
-use gradebook::programs::{is_program, without_comments};
+use lessons::Assignment;
+use lessons::assignment::link::{self, LinkError};
+use lessons::assignment::scheme::{self, Scheme, Score};
+use lessons::assignment::similarity::SubmissionFingerprint;
+use lessons::assignment::variants::{normalize_id, personalize};
+use lessons::assignment::{Grade, Grader};
+use run::pasted_link::{RunOrLink, parse_run_or_link};
+use run::{ParsedRun, Run};
 use serde::{Deserialize, Serialize};
 use sim::RunPosition;
 
-use super::run_spec::{self, RunOrLink};
-use crate::state::links::link_params::ParsedLinkParams;
+use crate::programs::{is_program, without_comments};
 
 /// The number of events to simulate between checks of an external program's time limit.
 const EVENTS_PER_DEADLINE_CHECK: u64 = 4_000;
@@ -30,29 +30,42 @@ struct ParsedSubmission {
 /// The name and contents of the teacher's assignment file, in a form that can be sent to the child process that grades a
 /// submission.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct AssignmentFile {
+pub struct AssignmentFile {
     pub name: String,
     pub text: String,
 }
 
 impl AssignmentFile {
-    pub(super) fn parse(&self) -> Result<Assignment, String> {
+    pub fn parse(&self) -> Result<Assignment, String> {
         Assignment::parse(&self.name, &self.text).map_err(|error| error.to_string())
     }
 }
 
 /// What a student handed in.
 #[derive(Serialize, Deserialize)]
-pub(super) enum Submission {
+pub enum Submission {
     /// A link, a saved run or a program's source.
     Text(String),
     /// The path of a WebAssembly module.
     Module(PathBuf),
 }
 
+/// What the child process needs to grade one submission.
+#[derive(Serialize, Deserialize)]
+pub struct GradingRequest {
+    #[serde(rename = "hand_in")]
+    pub submission: Submission,
+    pub assignment: Option<AssignmentFile>,
+    /// The IDs of the student who submitted it, if they are known.
+    pub ids: Vec<String>,
+}
+
+/// Makes the nodes of a run execute an external program.
+pub type AttachProgram = fn(&ProgramOptions, &mut Run) -> Result<(), console::CliError>;
+
 /// A submission that could be read, and its grade.
 #[derive(Default, Serialize, Deserialize)]
-pub(super) struct Marked {
+pub struct Marked {
     /// The assignment's title.
     pub title: String,
     pub score: Score,
@@ -71,20 +84,20 @@ pub(super) struct Marked {
 
 impl Marked {
     /// The grade, with the remarks that students do not see.
-    pub(super) fn grade_for_teacher(&self) -> Grade {
+    pub fn grade_for_teacher(&self) -> Grade {
         let mut grade = self.score.grade();
         grade.remarks.extend(self.published_overlap.clone());
         grade
     }
 
     /// The share of the points earned, from 0 to 1. It is a mark only if the grade is decided.
-    pub(super) fn credit(&self) -> f64 {
+    pub fn credit(&self) -> f64 {
         self.score.credit() * (100 - self.deduction) as f64 / 100.0
     }
 }
 
 /// The error says why the submission cannot be read.
-pub(super) type GradingResult = Result<Marked, String>;
+pub type GradingResult = Result<Marked, String>;
 
 /// The variant of an assignment that a submission is graded against.
 struct Task {
@@ -189,17 +202,15 @@ fn version_mismatch(linked: &Assignment, current: &Assignment) -> Option<&'stati
     )
 }
 
-/// Grades a submission from the student who has these `ids`. This runs the submitted program, so it is called in a child process.
-pub(super) fn grade_submission(
-    submission: &Submission,
-    file: Option<&AssignmentFile>,
-    ids: &[String],
-) -> GradingResult {
-    let text = match submission {
+/// Grades a submission. This runs the submitted program, so it is called in a child process.
+pub fn grade_submission(request: &GradingRequest, attach: AttachProgram) -> GradingResult {
+    let (file, ids) = (request.assignment.as_ref(), &request.ids);
+    let text = match &request.submission {
         Submission::Text(text) => text,
         Submission::Module(path) => {
             return grade_external(
                 &ProgramOptions { bin: Some(path.clone()), ..ProgramOptions::default() },
+                attach,
                 file,
                 ids,
                 None,
@@ -225,21 +236,22 @@ pub(super) fn grade_submission(
     let mut marked = task.mark(&run, shown, &scheme::finish);
     marked.score.run.remarks.extend(warning);
     if let Some(goal) = task.assignment.goal.as_ref().filter(|_| file.is_none()) {
-        marked.score.run.remarks.extend(::lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
+        marked.score.run.remarks.extend(lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
     }
     Ok(marked)
 }
 
 /// Grades an executable or a WebAssembly module by making every node run it. `time_limit` is in seconds.
-pub(super) fn grade_external(
+pub fn grade_external(
     program: &ProgramOptions,
+    attach: AttachProgram,
     file: Option<&AssignmentFile>,
     ids: &[String],
     time_limit: Option<u32>,
 ) -> GradingResult {
     let task = task_for_program(file, ids)?;
     let mut run = run_for_program(&task.assignment)?;
-    super::external::attach_external_program(program, &mut run).map_err(|error| error.to_string())?;
+    attach(program, &mut run).map_err(|error| error.to_string())?;
     let started = Instant::now();
     let exceeded = || time_limit.filter(|seconds| started.elapsed() > Duration::from_secs((*seconds).into()));
     let finish =
@@ -264,7 +276,7 @@ fn task_for_program(file: Option<&AssignmentFile>, ids: &[String]) -> Result<Tas
 }
 
 /// The run in which a bare program is graded.
-pub(super) fn run_for_program(assignment: &Assignment) -> Result<Run, String> {
+pub fn run_for_program(assignment: &Assignment) -> Result<Run, String> {
     let given = assignment.given.as_ref().filter(|given| given.change.iter().any(|it| it == "program"));
     Ok(given.ok_or("this is a program, but the assignment asks for a run")?.run.clone())
 }
@@ -274,7 +286,7 @@ fn submit_program(text: &str, assignment: &Assignment) -> Result<ParsedSubmissio
     let mut run = run_for_program(assignment)?;
     let code = sim::ProgramSource::new(text);
     if code.text().len() > sim::code::MAX_PROGRAM_BYTES {
-        return Err(::run::text_format::ParseRunErrorKind::ProgramTooLong.to_string());
+        return Err(run::text_format::ParseRunErrorKind::ProgramTooLong.to_string());
     }
     // Checking it here gives an error the line number that it has in the student's file.
     run.lab().read_code(code.text()).map_err(|error| error.to_string())?;
@@ -283,23 +295,23 @@ fn submit_program(text: &str, assignment: &Assignment) -> Result<ParsedSubmissio
 }
 
 fn parse_submission(text: &str) -> Result<ParsedSubmission, String> {
-    let link = match run_spec::parse_run_or_link(text)? {
+    let link = match parse_run_or_link(text, catalog::labs())? {
         RunOrLink::Run(submitted_run) => {
             return Ok(ParsedSubmission { submitted_run: *submitted_run, embedded_assignment: Ok(None) });
         }
         RunOrLink::Link(link) => link,
     };
-    let linked = ParsedLinkParams::parse(&link);
-    if linked.run.is_none() && link.starts_with("#assignment=") {
+    if run::link::encoded_run_without_options(&link).is_empty() && link.starts_with("#assignment=") {
         return Err(
             "this is the link to the assignment, not to a solution. Use “Submit” to get the link to your run"
                 .to_owned(),
         );
     }
     let submitted_run = Run::from_link(&link, catalog::labs()).map_err(|wrong| wrong.to_string())?;
-    // The report already says that the submission is unreadable.
-    let error = linked
-        .wrong
-        .map(|error| error.replace("Could not read the assignment in this link: this link", "this link"));
-    Ok(ParsedSubmission { submitted_run, embedded_assignment: error.map_or(Ok(linked.assignment), Err) })
+    let embedded_assignment = link::read(&link).map_err(|error| match error {
+        // The report already says that the submission is unreadable.
+        LinkError::Damaged(reason) => reason,
+        other => other.to_string(),
+    });
+    Ok(ParsedSubmission { submitted_run, embedded_assignment })
 }

@@ -5,20 +5,19 @@
 
 use std::path::Path;
 
-use ::lessons::assignment::scheme::Score;
+use console::{CliError, atomic_write, escape_control_chars, punctuate_as_sentence};
+use lessons::assignment::scheme::Score;
 use serde_json::{Value, json};
 
-use super::{GradedSubmission, Job, points_json, unique_display_names};
-use crate::cli::terminal::escape_control_chars;
-use crate::cli::wording::punctuate_as_sentence;
-use crate::cli::{CliError, atomic_write};
-use gradebook::uploads;
+use crate::graded::{GradedSubmission, points_json};
+use crate::job::{Job, unique_display_names};
+use crate::uploads;
 
 const UPLOAD_INSTRUCTIONS_TEXT: &str =
     "Upload one text file that contains the link from “Submit”, or your program";
 
 /// Grades the command's arguments as one student's upload. An unusable upload still gets a result, which says what is wrong.
-pub(super) fn grade_upload(job: &Job<'_>) -> GradedSubmission {
+pub fn grade_upload(job: &Job<'_>) -> GradedSubmission {
     // An uploaded symbolic link could point at the instructor's solution.
     let files =
         uploads::read_all(&job.args.handed_in, &|path| path.is_symlink() || job.is_teachers_file(path));
@@ -35,7 +34,7 @@ pub(super) fn grade_upload(job: &Job<'_>) -> GradedSubmission {
 }
 
 /// Writes a submission's grade to `path` in Gradescope's JSON format.
-pub(super) fn write_results(graded: &GradedSubmission, max_points: f64, path: &Path) -> Result<(), CliError> {
+pub fn write_results(graded: &GradedSubmission, max_points: f64, path: &Path) -> Result<(), CliError> {
     atomic_write::write_atomically(path, format!("{:#}\n", results_json(graded, max_points)))
 }
 

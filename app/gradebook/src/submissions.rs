@@ -11,19 +11,19 @@ use std::sync::mpsc::Sender;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
 
-use ::run::Run;
+use console::CliError;
+use run::Run;
 use serde::Deserialize;
 use server::{SubmissionOutcome, SubmissionRequest};
 
-use super::CliError;
-use gradebook::receipt::SubmissionReceipt;
+use crate::receipt::SubmissionReceipt;
 
 /// The URL path to which the web app posts assignment submissions.
 const SUBMISSION_URL_PATH: &str = "/hand-in";
 /// The maximum number of files in the submissions folder. Once it is full, further submissions are rejected.
-pub(super) const MAX_SUBMISSION_FILES: usize = 2_000;
+pub const MAX_SUBMISSION_FILES: usize = 2_000;
 /// The maximum number of submissions accepted per minute. It is high enough for a whole class to submit at once.
-pub(super) const MAX_SUBMISSIONS_PER_MINUTE: usize = 200;
+pub const MAX_SUBMISSIONS_PER_MINUTE: usize = 200;
 /// The maximum length of a student's name.
 const MAX_STUDENT_NAME_CHARS: usize = 60;
 /// File names that Windows reserves.
@@ -39,7 +39,7 @@ struct SubmissionRequestBody {
 }
 
 /// Validates the assignment submissions that students send to `potholes serve --collect`, and saves each one as a file.
-pub(super) struct SubmissionCollector {
+pub struct SubmissionCollector {
     folder: PathBuf,
     /// The arrival times of recent submissions, for the rate limit.
     recent_arrival_times: Mutex<VecDeque<Instant>>,
@@ -49,7 +49,7 @@ pub(super) struct SubmissionCollector {
 
 impl SubmissionCollector {
     /// Saves submissions in this folder, creating it if necessary.
-    pub(super) fn new(
+    pub fn new(
         folder: &Path,
         outcome_sender: Sender<Result<String, String>>,
     ) -> Result<SubmissionCollector, CliError> {
@@ -67,7 +67,7 @@ impl SubmissionCollector {
     }
 
     /// Validates and saves one submission. The result's message is shown to the student.
-    pub(super) fn accept_submission(&self, request: SubmissionRequest<'_>) -> SubmissionOutcome {
+    pub fn accept_submission(&self, request: SubmissionRequest<'_>) -> SubmissionOutcome {
         if request.path != SUBMISSION_URL_PATH {
             return Err("This address does not accept submissions".to_owned());
         }
