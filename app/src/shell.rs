@@ -3,6 +3,7 @@
 
 mod cluster_pane;
 pub(crate) mod cluster_views;
+mod divider;
 mod editor_column;
 mod exercise;
 mod keyboard;

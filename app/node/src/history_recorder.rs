@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use check::names::Guarantee;
 use serde_json::Value;
 use workload::{RequestOutcome, Workload, WorkloadRequest};
 
 use crate::network::ParticipantIndex;
-use crate::verdict::required_guarantees;
 
 /// A client request and its outcome.
 #[derive(Clone, Debug)]
@@ -296,6 +296,15 @@ fn write_micro_op_as_edn(parts: &[Value], out: &mut String) {
         }
     }
     out.push(']');
+}
+
+/// Returns the guarantees that a workload's full history must satisfy. For a counter this is only convergence, because reads
+/// before the final ones may be stale. (`check_history` leaves those reads out, so it can check more.)
+pub(crate) fn required_guarantees(workload: Workload) -> Vec<Guarantee> {
+    if workload.checks_only_final_reads() {
+        return vec![Guarantee::Convergent];
+    }
+    workload.guarantee_ids_to_check().iter().filter_map(|name| name.parse().ok()).collect()
 }
 
 #[cfg(test)]

@@ -54,10 +54,11 @@ pub use faults::InjectedFault;
 pub use findings::MisbehaviourFinding;
 pub use history_recorder::RequestRecord;
 pub use message_log::{MessageCounts, NetworkStats};
-pub use models::{ModelVerdict, guarantee_for_model};
+pub use models::guarantee_for_model;
 pub use report::{ClusterRunReport, FinishedRun, OutcomeCounts, OverallVerdict};
 pub use results_edn::format_latencies;
 pub use statistics::{LatencyQuantiles, RequestStats, SetElementStats};
+pub use verdict::ModelVerdict;
 #[doc(hidden)]
 pub use {
     faults::{FaultSchedule, FaultTargets, ScheduledFault},

@@ -10,20 +10,7 @@ use serde::Serialize;
 
 use crate::findings::MisbehaviourFinding;
 use crate::report::FinishedRun;
-use crate::verdict::run_checker_until_time_limit;
-
-/// The verdict on one consistency model.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
-pub struct ModelVerdict {
-    /// The model that was checked.
-    pub model: Model,
-    /// Whether the model holds, or `None` if that is undecided.
-    #[serde(rename = "holds")]
-    pub is_satisfied: Option<bool>,
-    /// A sentence that explains the verdict.
-    pub reason: String,
-}
+use crate::verdict::{ModelVerdict, run_checker_until_time_limit};
 
 /// Returns the guarantee to put in [`RunConfig::levels`](crate::RunConfig::levels) in order to check `model`, or `None` if no
 /// guarantee corresponds to it. A transaction counts as a single operation on the whole database, so linearizability maps to

@@ -15,10 +15,9 @@ use crate::faults::InjectedFault;
 use crate::findings::MisbehaviourFinding;
 use crate::history_recorder::RequestRecord;
 use crate::message_log::{MessageLog, NetworkStats};
-use crate::models::ModelVerdict;
 use crate::network::ParticipantIndex;
 use crate::statistics::{self, RequestStats, SetElementStats};
-use crate::verdict::{self, HistoryCheckResult};
+use crate::verdict::{self, HistoryCheckResult, ModelVerdict};
 
 /// How many requests of one kind must be sent before a complete lack of successes is not put down to chance. A correct program
 /// may reject several in a row, such as compare-and-sets with stale values. Below this count, the report of the failure adds that

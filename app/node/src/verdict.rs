@@ -4,12 +4,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use check::check::{GuaranteeResult, HistoryCheck, HistoryCheckOptions};
+use check::isolation::lattice::Model;
 use check::names::Guarantee;
 use check::read::{Format, HistoryReadOptions, ImportedHistory, read_history_from_bytes};
-use workload::Workload;
 
 use crate::config::RunConfig;
-use crate::history_recorder::HistoryRecorder;
+use crate::history_recorder::{HistoryRecorder, required_guarantees};
 
 /// How long the consistency checker may run on a history. Guarantees that it has not settled by then are left undecided.
 const CHECK_TIME_LIMIT: Duration = Duration::from_secs(30);
@@ -23,15 +23,6 @@ pub(crate) struct HistoryCheckResult {
     /// Why the history could not be checked, if it could not.
     pub undecided_reason: Option<String>,
     pub parsed_history: Option<ImportedHistory>,
-}
-
-/// Returns the guarantees that a workload's full history must satisfy. For a counter this is only convergence, because reads
-/// before the final ones may be stale. (`check_history` leaves those reads out, so it can check more.)
-pub(crate) fn required_guarantees(workload: Workload) -> Vec<Guarantee> {
-    if workload.checks_only_final_reads() {
-        return vec![Guarantee::Convergent];
-    }
-    workload.guarantee_ids_to_check().iter().filter_map(|name| name.parse().ok()).collect()
 }
 
 pub(crate) fn check_history(
@@ -100,4 +91,17 @@ pub(crate) fn run_checker_until_time_limit(checker: &mut HistoryCheck, interrupt
             break;
         }
     }
+}
+
+/// The verdict on one consistency model.
+#[derive(Clone, Debug, PartialEq, serde::Serialize)]
+#[non_exhaustive]
+pub struct ModelVerdict {
+    /// The model that was checked.
+    pub model: Model,
+    /// Whether the model holds, or `None` if that is undecided.
+    #[serde(rename = "holds")]
+    pub is_satisfied: Option<bool>,
+    /// A sentence that explains the verdict.
+    pub reason: String,
 }

@@ -110,4 +110,10 @@ pub enum UiAction {
     Say(String),
 }
 
+/// Opens the search panel and starts a search.
+pub(crate) const BREAK_IT: [UiAction; 2] = [
+    UiAction::Window(command::Command::SearchForViolation),
+    UiAction::Search(ViolationSearchAction::StartSearch),
+];
+
 crate::deprecated::aliases!(action);

@@ -5,7 +5,7 @@ use sim::{ActorId, Span, Time};
 
 use super::CanvasInputs;
 use super::network_geometry::DrawnLink;
-use super::nodes::unstarted_node_label;
+use super::text_layout::unstarted_node_label;
 
 /// A cluster with at most this many actors is drawn in full.
 const MAX_ACTORS_DRAWN_IN_FULL: usize = 8;

@@ -176,7 +176,7 @@ impl Canvas {
                         actor,
                         inputs.version_word,
                         self.lab_display_names,
-                        nodes::unstarted_node_label(inputs.view.moment.at),
+                        super::text_layout::unstarted_node_label(inputs.view.moment.at),
                     ),
                 )
             });

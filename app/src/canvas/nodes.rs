@@ -383,12 +383,6 @@ pub fn accessible_name(actor: &ActorView, version_word: &str) -> String {
     accessible_name_in_lab_terms(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
 }
 
-/// Returns the status label for a node that has never been started. It is "not started" at time 0, when the node may be about to
-/// start, and "spare" afterwards.
-pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
-    if now == sim::Time::ZERO { "not started" } else { "spare" }
-}
-
 /// Like [`accessible_name`], but takes the title of the actor's role from the lab's `names`. `unstarted_label` is the status to
 /// report for a node that has never been started.
 pub(super) fn accessible_name_in_lab_terms(

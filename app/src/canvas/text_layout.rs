@@ -23,7 +23,6 @@ use super::link_path::LinkPath;
 use super::name_plate::{NamePlate, NamePlateSide};
 use super::name_plates;
 use super::network_geometry::{DeliveryState, DrawnMessage, NetworkGeometry, NetworkGeometryInputs};
-use super::nodes::unstarted_node_label;
 use super::overlap::{PaintedElement, PaintedElementKind};
 use crate::text_format::truncate_with_ellipsis;
 use crate::theme::{FontWeight, TextSize};
@@ -792,6 +791,12 @@ fn message_pill_centre(
     }
     let last = ends[1].min(open);
     (last >= ends[0]).then(|| route.point_at(ends[0] + (last - ends[0]) * message.part))
+}
+
+/// Returns the status label for a node that has never been started. It is "not started" at time 0, when the node may be about to
+/// start, and "spare" afterwards.
+pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
+    if now == sim::Time::ZERO { "not started" } else { "spare" }
 }
 
 crate::deprecated::aliases!(canvas::text_layout);

@@ -59,10 +59,10 @@ pub(crate) fn run_grade_command(
 
 /// Reads the teacher's assignment file and prints its warnings. Fails if the starting run already passes.
 fn read_assignment(path: &Path, out: &mut Console<'_>) -> Result<(AssignmentFile, Assignment), CliError> {
-    let text = super::lessons::read_lesson_text(path)?;
+    let text = super::handout::read_lesson_text(path)?;
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let parsed = Assignment::parse(&name, &text).map_err(CliError::from_display)?;
-    super::lessons::print_assignment_warnings(path, &parsed, out);
+    super::handout::print_assignment_warnings(path, &parsed, out);
     parsed
         .check_not_already_solved()
         .map_err(|reason| CliError::Other(format!("{}: {reason}", path.display())))?;

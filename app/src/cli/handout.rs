@@ -10,6 +10,7 @@ use rayon::prelude::*;
 use serde::Serialize;
 
 use super::EXIT_OK;
+use crate::files::local_lessons;
 
 /// The number of pairs of students between whom copying is tried.
 const COPY_TRIALS: usize = 200;
@@ -38,7 +39,7 @@ pub(super) fn write_ready_assignments(folder: &Path, out: &mut Console<'_>) -> R
 
 /// Runs `potholes variant`. Its output is itself an assignment file, which `run` and `grade` accept.
 pub(super) fn print_variant(path: &Path, student: &str, out: &mut Console<'_>) -> Result<u8, CliError> {
-    let text = super::lessons::read_lesson_text(path)?;
+    let text = read_lesson_text(path)?;
     // Parsing the original first gives an error the line number that it has in the teacher's file.
     Assignment::parse(&path.to_string_lossy(), &text).map_err(CliError::from_display)?;
     let solved = audit::solved_variant(&text, student)
@@ -99,9 +100,9 @@ pub(super) fn ensure_fit_for_students(
     assignment: &Assignment,
     out: &mut Console<'_>,
 ) -> Result<(), CliError> {
-    super::lessons::print_assignment_warnings(path, assignment, out);
+    print_assignment_warnings(path, assignment, out);
     out.show_progress("Checking the assignment…");
-    let (errors, warnings) = inspect(assignment, &super::lessons::read_lesson_text(path)?);
+    let (errors, warnings) = inspect(assignment, &read_lesson_text(path)?);
     for (line, warning) in warnings {
         out.print_error(&format!("potholes: {}:{line}: warning: {warning}", path.display()));
     }
@@ -152,4 +153,22 @@ impl CopyRate {
             format!("a copied answer fails for fewer than {MIN_COPY_FAILURE_PERCENT}% of students. {advice}")
         })
     }
+}
+
+/// Prints a warning for each name in the assignment's goal, such as a message or a role, that its lab does not seem to have.
+/// Called before the assignment is handed out or graded.
+pub(super) fn print_assignment_warnings(path: &Path, assignment: &Assignment, out: &mut Console<'_>) {
+    for warning in ::lessons::warnings::assignment_warnings(assignment) {
+        out.print_error(&format!("potholes: {}: warning: {warning}", path.display()));
+    }
+}
+
+/// The text of a lesson's or an assignment's file.
+pub(super) fn read_lesson_text(path: &Path) -> Result<String, CliError> {
+    let files = local_lessons::read_lesson_texts_by_name(path).map_err(CliError::Other)?;
+    files
+        .into_iter()
+        .next()
+        .map(|(_, text)| text)
+        .ok_or_else(|| CliError::Other(format!("{}: no file found", path.display())))
 }

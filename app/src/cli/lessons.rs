@@ -286,30 +286,12 @@ fn resolve_lessons_to_check(names: &[String]) -> Result<Vec<LessonToCheck>, CliE
             let told = |file: &str| path.join(file).to_string_lossy().into_owned();
             targets.extend(ours.map(|(name, text)| LessonToCheck::File(told(&name), text)));
         } else if path.exists() || ::run::pasted_link::looks_like_file_name(name) {
-            targets.push(LessonToCheck::File(name.clone(), read_lesson_text(path)?));
+            targets.push(LessonToCheck::File(name.clone(), handout::read_lesson_text(path)?));
         } else {
             return Err(unknown_lesson_error(name));
         }
     }
     Ok(targets)
-}
-
-/// Prints a warning for each name in the assignment's goal, such as a message or a role, that its lab does not seem to have.
-/// Called before the assignment is handed out or graded.
-pub(super) fn print_assignment_warnings(path: &Path, assignment: &Assignment, out: &mut Console<'_>) {
-    for warning in warnings::assignment_warnings(assignment) {
-        out.print_error(&format!("potholes: {}: warning: {warning}", path.display()));
-    }
-}
-
-/// The text of a lesson's or an assignment's file.
-pub(super) fn read_lesson_text(path: &Path) -> Result<String, CliError> {
-    let files = local_lessons::read_lesson_texts_by_name(path).map_err(CliError::Other)?;
-    files
-        .into_iter()
-        .next()
-        .map(|(_, text)| text)
-        .ok_or_else(|| CliError::Other(format!("{}: no file found", path.display())))
 }
 
 fn unknown_lesson_error(name: &str) -> CliError {
@@ -326,7 +308,8 @@ pub(super) fn load_lesson(name: &str) -> Result<LessonHandle, CliError> {
     let path = Path::new(name);
     if ::lessons::find(name).is_none() && path.is_file() {
         let file = path.file_name().unwrap_or_default().to_string_lossy();
-        let lesson = Lesson::parse(&file, &read_lesson_text(path)?).map_err(CliError::from_display)?;
+        let lesson =
+            Lesson::parse(&file, &handout::read_lesson_text(path)?).map_err(CliError::from_display)?;
         return Ok(lesson.into());
     }
     find_lesson(name, None).map_err(|_| unknown_lesson_error(name))
@@ -368,7 +351,7 @@ fn print_lesson_link(
     lecture_layout: Option<WindowLayoutMode>,
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
-    let text = read_lesson_text(path)?;
+    let text = handout::read_lesson_text(path)?;
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let fragment = match (CourseFileKind::detect(&name, &text), lecture_layout) {
         (Some(CourseFileKind::Assignment), Some(_)) => {

@@ -62,7 +62,7 @@ fn is_free_play(state: &State) -> bool {
 
 fn show_search_button(ui: &mut Ui, actions: &mut Vec<UiAction>) {
     if Button::secondary("Break it for me").show(ui).clicked() {
-        actions.extend(super::violation_search::BREAK_IT);
+        actions.extend(crate::action::BREAK_IT);
     }
 }
 

@@ -3,14 +3,14 @@
 //! Each step has one primary action at a time, whose button stays directly below the text however long that is.
 
 use eframe::egui::accesskit::Live;
-use eframe::egui::{
-    Align, FontId, Id, Key, Layout, Response, ScrollArea, Ui, text::LayoutJob, text::TextFormat, vec2,
-};
+use eframe::egui::{Align, Id, Layout, ScrollArea, Ui, vec2};
 use lessons::condition::ConditionEventWindow;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 use lessons::session::LearnerAnswer;
 use lessons::{HintKind, StepPhase};
 
+use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
+use super::prose::{TextProminence, show_paragraph, show_styled_spans};
 use super::{exercise, notes, recap};
 use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command;
@@ -22,7 +22,7 @@ use crate::state::learning::study::Status;
 use crate::state::pages::routes::short_routes;
 use crate::state::pages::{core_course, gallery};
 use crate::text_format::format_count_with_noun;
-use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
 /// The height of the lesson panel, in points, below which it uses a compact layout that shows only the essentials.
@@ -509,32 +509,6 @@ impl LessonStepRenderer<'_> {
     }
 }
 
-fn primary_control_focus_request_id() -> Id {
-    Id::unique("lesson by key")
-}
-
-/// Lets the learner go through a lesson without the mouse. If the button `pressed` was activated with the keyboard, the next
-/// widget passed to [`focus_on_first_tab_press`] gets the focus.
-pub(super) fn request_focus_after_keyboard_press(ui: &Ui, pressed: &Response) {
-    let by_key = pressed.has_focus();
-    ui.data_mut(|data| data.insert_temp(primary_control_focus_request_id(), by_key));
-}
-
-/// Gives the keyboard focus to the widget of `response` when Tab is pressed while nothing has the focus. Also gives it the focus
-/// if [`request_focus_after_keyboard_press`] has asked for that.
-pub(super) fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
-    let had_focus = Id::unique("lesson had focus");
-    let tabbed = ui.input(|input| input.key_pressed(Key::Tab) && !input.modifiers.shift);
-    let before: bool = ui.data(|data| data.get_temp(had_focus)).unwrap_or(false);
-    let goes_on =
-        ui.data_mut(|data| data.remove_temp::<bool>(primary_control_focus_request_id())).unwrap_or(false);
-    if tabbed && !before || goes_on {
-        response.request_focus();
-    }
-    let has_focus = ui.memory(|memory| memory.focused().is_some());
-    ui.data_mut(|data| data.insert_temp(had_focus, has_focus));
-}
-
 /// Returns the text that reminds the learner how they answered the current step's question, such as `Your prediction: ok`.
 /// Returns `None` if the step has no question or it is unanswered.
 fn format_learner_prediction(active_lesson: &ActiveLesson) -> Option<String> {
@@ -660,56 +634,6 @@ fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec
     {
         actions.push(UiAction::Lesson(LessonAction::NextStep));
     }
-}
-
-/// Shows a paragraph of lesson text, with code and values from the run in a monospace font. Returns the label's response, or
-/// `None` if the paragraph is empty.
-pub(super) fn show_paragraph(ui: &mut Ui, spans: &[RenderedProseSpan]) -> Option<Response> {
-    show_styled_spans(ui, spans, TextProminence::Normal)
-}
-
-/// How prominent a paragraph is.
-#[derive(Clone, Copy)]
-enum TextProminence {
-    Normal,
-    Secondary,
-}
-
-fn show_styled_spans(
-    ui: &mut Ui,
-    spans: &[RenderedProseSpan],
-    prominence: TextProminence,
-) -> Option<Response> {
-    let palette = theme::palette(ui);
-    let (size, color) = match prominence {
-        TextProminence::Normal => (TextSize::Body, palette.text),
-        TextProminence::Secondary => (TextSize::Secondary, palette.soft),
-    };
-    let plain = |font: FontId, color| TextFormat { font_id: font, color, ..TextFormat::default() };
-    let mut job = LayoutJob::default();
-    for piece in spans {
-        let (text, format) = match piece {
-            RenderedProseSpan::Plain(text) => {
-                (text, plain(theme::text_font(size, FontWeight::Regular), color))
-            }
-            RenderedProseSpan::Strong(text) => {
-                (text, plain(theme::text_font(size, FontWeight::Semibold), color))
-            }
-            RenderedProseSpan::Code(text) => {
-                (text, plain(theme::mono_font(TextSize::Secondary), palette.text))
-            }
-            RenderedProseSpan::Value(text) => {
-                (text, plain(theme::mono_font(TextSize::Secondary), palette.act))
-            }
-        };
-        job.append(text, 0.0, format);
-    }
-    if job.is_empty() {
-        return None;
-    }
-    let label = ui.label(job);
-    ui.add_space(spacing::TIGHT_GAP);
-    Some(label)
 }
 
 /// Shows the glossary terms that this step uses, each with its definition.

@@ -5,7 +5,8 @@ use eframe::egui::{Id, ScrollArea, Ui};
 use lessons::condition::ConditionEventWindow;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 
-use super::lesson::{focus_on_first_tab_press, request_focus_after_keyboard_press, show_paragraph};
+use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
+use super::prose::show_paragraph;
 use crate::action::UiAction;
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;

@@ -3,7 +3,7 @@
 use eframe::egui::{Id, Key, Ui};
 use qrcodegen::QrCode;
 
-use super::lesson::show_paragraph;
+use super::prose::show_paragraph;
 use crate::action::{AppPage, UiAction};
 use crate::state::State;
 use crate::state::learning::assignment::ActiveAssignment;

@@ -48,7 +48,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
             if state.unsolved_puzzle().is_none()
                 && Button::secondary("Break it for me").full_width().show(ui).clicked()
             {
-                actions.extend(super::violation_search::BREAK_IT);
+                actions.extend(crate::action::BREAK_IT);
             }
         }
     }

@@ -19,10 +19,6 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 
-/// Opens this panel and starts a search.
-pub(super) const BREAK_IT: [UiAction; 2] =
-    [UiAction::Window(Key::SearchForViolation), UiAction::Search(action::ViolationSearchAction::StartSearch)];
-
 /// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
 /// search for a violation. It also shows the search's progress or result.
 pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {

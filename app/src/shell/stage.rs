@@ -2,7 +2,7 @@
 
 use eframe::egui::{Frame, Panel, Rect, Ui, vec2};
 
-use super::editor_column::resize_handle_ui;
+use super::divider::resize_handle_ui;
 use super::{App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, with_clipped_ui};
 use crate::action::UiAction;
 use crate::panels::time_controls;

@@ -2,6 +2,7 @@
 
 mod commands;
 mod completion;
+mod cursor;
 pub(crate) mod find;
 mod indent;
 
@@ -93,7 +94,7 @@ impl<'a> CodeEditor<'a> {
         let palette = theme::palette(ui);
         let found = find::show(ui, self.id, text);
         self.scroll_to_line = found.current_line.filter(|_| found.has_moved).or(self.scroll_to_line);
-        let selected = commands::selection(ui.ctx(), self.id, text);
+        let selected = cursor::selection(ui.ctx(), self.id, text);
         let outer = ui.available_rect_before_wrap();
         ui.advance_cursor_after_rect(outer);
         let char_width = ui.fonts_mut(|fonts| fonts.glyph_width(&theme::mono_font(TextSize::Secondary), '0'));
@@ -131,7 +132,7 @@ impl<'a> CodeEditor<'a> {
                 ink,
             );
         }
-        let current = commands::selection(ui.ctx(), self.id, text);
+        let current = cursor::selection(ui.ctx(), self.id, text);
         for range in found.matches.iter().take(MAX_MARKED_MATCHES) {
             let Some(before) = text.get(..range.start) else { continue };
             let (first, length) =
@@ -154,7 +155,7 @@ impl<'a> CodeEditor<'a> {
             && ui.input(|input| input.pointer.secondary_pressed())
             && text.get(selected.clone()).is_some_and(|it| !it.is_empty())
         {
-            commands::select(ui.ctx(), self.id, text, selected);
+            cursor::select(ui.ctx(), self.id, text, selected);
         }
         let shortcut = response.has_focus().then(|| EditCommand::take_shortcut(ui)).flatten();
         let language = Language::detect(text).unwrap_or(self.default_language);

@@ -296,8 +296,7 @@ impl HomePage {
         };
         let top = section("Core course", &core_course::weeks());
         section("Short routes", &short_routes());
-        let electives =
-            core_course::electives().into_iter().map(|path| Route::of_lessons(path.name, &path.lessons));
+        let electives = home::electives().into_iter().map(|path| Route::of_lessons(path.name, &path.lessons));
         section("Electives", &electives.collect::<Vec<_>>());
         top
     }

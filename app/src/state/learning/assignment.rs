@@ -14,7 +14,7 @@ use super::attempt::Attempt;
 use super::practice::ProblemKind;
 use crate::action::{AppPage, CHARTS_TAB_ID, ProblemAction, SidePanelTab};
 use crate::state::State;
-use crate::state::links::percent_encoding::percent_encode;
+pub use crate::state::links::assignment_params::assignment_link_params;
 
 /// The number of simulation events that the assignment grader may process per frame.
 const GRADING_EVENTS_PER_FRAME: u64 = 20_000;
@@ -213,16 +213,6 @@ impl ActiveAssignment {
             }
         }
     }
-}
-
-/// The link parameters that describe an assignment, starting with `&`.
-pub fn assignment_link_params(assignment: &Assignment) -> String {
-    if !assignment.text.is_empty() {
-        return format!("&assignment={}", lessons::link_encoding::encode_text_for_url(&assignment.text));
-    }
-    let faults = assignment.faults.map(|faults| format!("&faults={faults}")).unwrap_or_default();
-    let goal = assignment.goal.as_ref().map_or("", |goal| goal.text());
-    format!("&task={}&goal={}{faults}", percent_encode(&assignment.title), percent_encode(goal))
 }
 
 impl State {

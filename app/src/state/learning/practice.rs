@@ -11,9 +11,9 @@ use lessons::assignment::scheme::Scheme;
 use run::Run;
 use sim::Command;
 
-use super::assignment::assignment_link_params;
 use crate::action::UiAction;
 use crate::downloads::{self, DownloadableText, text_file};
+use crate::state::links::assignment_params::assignment_link_params;
 use crate::state::storage::saved_state::SavedState;
 
 const FILES: &[DownloadableText] = &[

@@ -1,5 +1,6 @@
 //! What a link or the page's JSON says about the state.
 
+pub(super) mod assignment_params;
 pub(super) mod crash_link;
 pub(super) mod json;
 pub mod link_params;

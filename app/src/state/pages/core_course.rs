@@ -2,7 +2,6 @@
 
 use lessons::Lesson;
 
-use super::home::LearningPath;
 use super::routes::{Route, Stop};
 
 /// Each week's topic and lessons. `lessons/assignments` has an assignment for each week.
@@ -49,16 +48,6 @@ pub(crate) fn weeks() -> Vec<Route> {
 /// The lessons of all weeks, in order.
 pub(crate) fn lessons() -> Vec<&'static Lesson> {
     ids().filter_map(lessons::find).collect()
-}
-
-/// The learning paths, without the lessons of the core course.
-pub(crate) fn electives() -> Vec<LearningPath> {
-    let mut paths = super::home::learning_paths();
-    for path in &mut paths {
-        path.lessons.retain(|lesson| !includes(lesson));
-    }
-    paths.retain(|path| !path.lessons.is_empty());
-    paths
 }
 
 /// The lesson's week and its place in that week, as in `Week 2 · Lesson 1 of 3`. An elective has none.

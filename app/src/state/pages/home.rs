@@ -73,6 +73,16 @@ pub struct LearningPath {
     pub lessons: Vec<&'static Lesson>,
 }
 
+/// The learning paths, without the lessons of the core course.
+pub(crate) fn electives() -> Vec<LearningPath> {
+    let mut paths = learning_paths();
+    for path in &mut paths {
+        path.lessons.retain(|lesson| !core_course::includes(lesson));
+    }
+    paths.retain(|path| !path.lessons.is_empty());
+    paths
+}
+
 /// All learning paths, each with its lessons in order.
 pub fn learning_paths() -> Vec<LearningPath> {
     let mut paths: Vec<LearningPath> = Vec::new();
@@ -109,7 +119,7 @@ pub fn next_lesson_after(lesson: &Lesson, saved: &SavedState) -> Option<&'static
 /// one. The core course comes before the electives.
 fn next_unfinished_lesson(saved: &SavedState, except: Option<&str>) -> Option<&'static Lesson> {
     let mut left = core_course::lessons();
-    left.extend(core_course::electives().into_iter().flat_map(|path| path.lessons));
+    left.extend(electives().into_iter().flat_map(|path| path.lessons));
     left.retain(|lesson| !saved.has_finished_lesson(&lesson.id) && except != Some(lesson.id.as_str()));
     let is_ready = |lesson: &&&Lesson| lesson.needs.iter().all(|id| saved.has_finished_lesson(id));
     left.iter().find(is_ready).or(left.first()).copied()

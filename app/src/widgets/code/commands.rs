@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use eframe::egui::text::{CCursor, CCursorRange};
-use eframe::egui::text_edit::TextEditState;
 use eframe::egui::{Button, Context, Id, Key, KeyboardShortcut, Modifiers, Response, Ui};
 use sim::code::Language;
+
+use super::cursor::{select, selection};
 
 const TOGGLE_COMMENT: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::Slash);
 const FIND: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::F);
@@ -74,23 +74,6 @@ impl EditCommand {
         context.memory_mut(|memory| memory.request_focus(id));
         self == Self::ToggleComment || self == Self::Cut && !selected.is_empty()
     }
-}
-
-/// The bytes of `text` that are selected in the editor `id`.
-pub(super) fn selection(context: &Context, id: Id, text: &str) -> Range<usize> {
-    let cursors = TextEditState::load(context, id).and_then(|state| state.cursor.char_range());
-    let offset =
-        |cursor: CCursor| text.char_indices().nth(cursor.index.0).map_or(text.len(), |(offset, _)| offset);
-    let [start, end] = cursors.map_or([0; 2], |cursors| cursors.sorted_cursors().map(offset));
-    start..end
-}
-
-/// Selects these bytes of `text` in the editor `id`.
-pub(super) fn select(context: &Context, id: Id, text: &str, range: Range<usize>) {
-    let [start, end] = [range.start, range.end].map(|offset| CCursor::new(text[..offset].chars().count()));
-    let mut state = TextEditState::load(context, id).unwrap_or_default();
-    state.cursor.set_char_range(Some(CCursorRange::two(start, end)));
-    state.store(context, id);
 }
 
 /// Comments out the lines that `selected` touches, or uncomments them if all are comments. Returns the new selection.

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use eframe::egui::{Context, Id, Key, Ui, accesskit, vec2};
 
-use super::commands::{select, selection};
+use super::cursor::{select, selection};
 use crate::icons::Icon;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
