@@ -33,26 +33,24 @@ use crate::files::hosted::{self, ServerResponse};
 #[cfg(not(target_arch = "wasm32"))]
 use crate::files::local_lessons::{self, FileWatcher};
 use crate::files::persistence::{self, StatePersister};
-use crate::panels::{
-    assignment,
-    branches::BranchMenu,
-    client::ClientRequestForm,
-    code::ProgramPanel,
-    code::reference::LanguageReferencePage,
-    command_palette::CommandPalette,
-    commands::CommandListPanel,
-    comparison,
-    export::ExportDialog,
-    history,
-    home::HomePage,
-    inspector::Inspector,
-    lesson, pages,
-    problem::{ProblemInputs, ProblemPage},
-    run_summary,
-    run_until::RunUntilDialog,
-    settings::SettingsPanel,
-    shopping_lists, source, toasts, top_bar, welcome,
-};
+use crate::panels::code::ProgramPanel;
+use crate::panels::code::reference::LanguageReferencePage;
+use crate::panels::command_palette::CommandPalette;
+use crate::panels::export::ExportDialog;
+use crate::panels::failures::{comparison, run_summary};
+use crate::panels::learning::{lesson, shopping_lists};
+use crate::panels::pages::home::HomePage;
+use crate::panels::pages::{self, history, welcome};
+use crate::panels::problems::assignment;
+use crate::panels::problems::problem::{ProblemInputs, ProblemPage};
+use crate::panels::workbench::branches::BranchMenu;
+use crate::panels::workbench::client::ClientRequestForm;
+use crate::panels::workbench::commands::CommandListPanel;
+use crate::panels::workbench::inspector::Inspector;
+use crate::panels::workbench::run_until::RunUntilDialog;
+use crate::panels::workbench::settings::SettingsPanel;
+use crate::panels::workbench::source;
+use crate::panels::{toasts, top_bar};
 use crate::shell::cluster_views::WidgetsBelowCanvas;
 #[cfg(not(target_arch = "wasm32"))]
 use crate::state::learning::user_lessons::UserLessonContent;

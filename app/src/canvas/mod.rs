@@ -30,7 +30,6 @@
 
 pub mod actor_layout;
 pub mod camera;
-pub(crate) mod chart_painter;
 mod crowd;
 pub mod decorations;
 pub mod gesture;

@@ -15,7 +15,7 @@ use super::{EXIT_INCONCLUSIVE, EXIT_OK, run_spec};
 use crate::background::BackgroundFigureComputation;
 use crate::canvas::labels::LabelCache;
 use crate::number_format::format_number;
-use crate::panels::figures::{figure_chart, reference_curve_data_sources};
+use crate::panels::pages::figures::{figure_chart, reference_curve_data_sources};
 use crate::plot::svg::chart_to_svg_with_sources;
 use crate::plot::titles::CurveTitles;
 use crate::raster::{self, ScreenshotOptions};

@@ -9,8 +9,8 @@ use eframe::icon_data::from_png_bytes;
 use super::{EXIT_OK, run_spec};
 use crate::files::local_lessons;
 use crate::shell::App;
-use crate::state::history::ImportedHistorySession;
 use crate::state::learning::user_lessons::UserLessonContent;
+use crate::state::pages::history::ImportedHistorySession;
 use args::ProgramOptions;
 
 /// Help text that lists the commands that work without a display. It is printed when the window cannot be opened.

@@ -76,7 +76,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
                 ui.add_space(spacing::WIDE_GAP);
                 ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                     ui.add_space(spacing::WIDE_GAP);
-                    super::assignment::show_assignment_bar(ui, state, open, actions);
+                    super::problems::assignment::show_assignment_bar(ui, state, open, actions);
                 });
             }
         });
@@ -95,7 +95,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             }
             show_compact_verdict_badge(ui, state, actions);
             match &state.lesson {
-                Some(open) => super::lesson::show_title_and_step(ui, open),
+                Some(open) => super::learning::lesson::show_title_and_step(ui, open),
                 None => drop(ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                     let (title, font) = (
                         state.lab().about().title.to_owned(),
@@ -177,7 +177,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
             attach_main_menu_popup(&menu, actions);
             show_compact_verdict_badge(ui, state, actions);
             if let Some(open) = &state.lesson {
-                super::lesson::show_title_and_step(ui, open);
+                super::learning::lesson::show_title_and_step(ui, open);
             }
         });
     });

@@ -15,9 +15,9 @@ use sim::figure::{self, CurveDataSource};
 
 use super::line_style::{self, DashPattern, LineStyle};
 use super::scale::AxisScale;
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::{LabelCache, LabelStyle};
 use crate::number_format::{format_number, format_with_unit};
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, FontWeight, Palette, TextSize, blend_colours, spacing};
 use crate::within::Within;
 

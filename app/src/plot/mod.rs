@@ -12,6 +12,7 @@
 //! | `svg` | SVG export of a chart (desktop only) |
 
 pub mod chart;
+pub(crate) mod chart_painter;
 pub mod line_style;
 pub mod scale;
 #[cfg(not(target_arch = "wasm32"))]

@@ -6,7 +6,8 @@ use sim::ActorId;
 use super::{App, fault_status_row_height, with_clipped_ui};
 use crate::action::UiAction;
 use crate::canvas::{self, Canvas, menu::LabMenuEntries};
-use crate::panels::{chips, shopping_lists, things_to_try};
+use crate::panels::learning::shopping_lists;
+use crate::panels::workbench::{chips, things_to_try};
 use crate::state::State;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 

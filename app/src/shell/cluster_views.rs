@@ -6,7 +6,7 @@ use run::{LiveVerdict, Playback};
 use sim::{OperationId, Time};
 
 use crate::action::{RULES_TAB_ID, UiAction};
-use crate::panels::rules::RulesTab;
+use crate::panels::workbench::rules::RulesTab;
 use crate::plot::time_series::{self, TimeSeriesPanel};
 use crate::state::State;
 use crate::timeline::{self, Timeline};

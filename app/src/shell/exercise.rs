@@ -4,7 +4,7 @@ use eframe::egui::{CentralPanel, Margin, Panel, ScrollArea, Ui};
 
 use super::{App, WIDE_COLUMN_WIDTH};
 use crate::action::UiAction;
-use crate::panels::{exercise, lesson};
+use crate::panels::learning::{exercise, lesson};
 use crate::theme;
 
 /// In a window at least this wide, the exercise goes beside the step's text. Otherwise it goes below.

@@ -8,7 +8,9 @@ use super::{
 use crate::action::{RULES_TAB_ID, SidePanelTab, UiAction};
 use crate::command;
 use crate::icons::Icon;
-use crate::panels::{lesson, time_controls, top_bar};
+use crate::panels::learning::lesson;
+use crate::panels::top_bar;
+use crate::panels::workbench::time_controls;
 use crate::shell::cluster_views::{preferred_timeline_height, timeline_ui, view_ui};
 use crate::state::State;
 use crate::theme::{self, spacing};

@@ -4,7 +4,7 @@ use eframe::egui::{Area, Frame, Id, Pos2, Rect, ScrollArea, Ui, Vec2, vec2};
 
 use super::App;
 use crate::action::{Selection, UiAction};
-use crate::panels::selection_card;
+use crate::panels::workbench::selection_card;
 use crate::theme::spacing;
 
 const CARD_WIDTH: f32 = 330.0;

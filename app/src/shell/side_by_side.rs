@@ -6,7 +6,7 @@ use run::Playback;
 use super::{App, fault_status_row_height, with_clipped_ui};
 use crate::action::{Selection, UiAction, WindowLayoutMode};
 use crate::canvas::{self, Canvas, menu::LabMenuEntries};
-use crate::panels::comparison;
+use crate::panels::failures::comparison;
 use crate::shell::cluster_views;
 use crate::state::State;
 

@@ -5,7 +5,8 @@ use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
 use super::App;
 use crate::action::{SidePanelTab, UiAction};
 use crate::command;
-use crate::panels::{lesson, run_summary, verdict, violation_search};
+use crate::panels::failures::{run_summary, verdict, violation_search};
+use crate::panels::learning::lesson;
 use crate::shell::cluster_views::{
     preferred_lab_view_height, preferred_timeline_height, timeline_ui, view_ui,
 };

@@ -5,7 +5,7 @@ use eframe::egui::{Frame, Panel, Rect, Ui, vec2};
 use super::divider::resize_handle_ui;
 use super::{App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, with_clipped_ui};
 use crate::action::UiAction;
-use crate::panels::time_controls;
+use crate::panels::workbench::time_controls;
 use crate::shell::cluster_views::{preferred_timeline_height, time_axis_ui, timeline_ui, view_ui};
 use crate::theme::{self, spacing};
 use crate::within::Within;

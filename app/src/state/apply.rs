@@ -3,7 +3,8 @@
 use run::Playback;
 use sim::{ActorId, Command, RunPosition, Time};
 
-use super::{AppShellRequest, State, condition};
+use super::workbench::condition;
+use super::{AppShellRequest, State};
 use crate::action::{RunEdit, Selection, SidePanelTab, UiAction};
 
 /// The number of events that "Run until" simulates between checks of its work limit.

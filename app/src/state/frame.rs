@@ -5,7 +5,7 @@ use sim::{RunPosition, Time};
 
 use super::State;
 use super::learning::lesson::ActiveLesson;
-use super::playback_speed::{self, PlaybackDirection};
+use super::workbench::playback_speed::{self, PlaybackDirection};
 use crate::action::AppPage;
 use crate::within::Within;
 

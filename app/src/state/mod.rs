@@ -16,32 +16,29 @@
 //!
 //! | module | topic |
 //! |-|-|
+//! | `workbench` | the selection, commands, playback and views |
 //! | `failures` | verdicts, stories, searches and comparisons |
-//! | `learning` | lessons, assignments and lectures |
+//! | `learning` | lessons and lectures |
+//! | `problems` | assignments and practice problems |
 //! | `programs` | the learner's program and its drafts |
 //! | `links` | what a link or the page's JSON says about the state |
 //! | `storage` | what is saved, restored or downloaded |
 //! | `pages` | the home page, the gallery and other pages that cover the run |
 
 mod apply;
-pub mod condition;
 pub(crate) mod failures;
-pub mod faults;
-mod focus;
 mod frame;
-pub mod history;
-mod isolated_leader;
 pub(crate) mod learning;
 pub(crate) mod links;
 mod opening;
 pub(crate) mod pages;
 pub mod palette_search;
-pub mod playback_speed;
+pub(crate) mod problems;
 pub(crate) mod programs;
 pub(crate) mod storage;
 pub mod toast;
 mod ui_commands;
-pub mod view_tabs;
+pub(crate) mod workbench;
 
 use run::Playback;
 use sim::{Command, EventId, Lab};
@@ -52,20 +49,20 @@ use failures::alternative_runs::AlternativeRunsState;
 use failures::comparison::SideBySideComparison;
 use failures::highlight::HighlightMode;
 use failures::search::SearchPanelState;
-use learning::assignment::ActiveAssignment;
 use learning::lesson::ActiveLesson;
-use learning::narration::NarrationState;
 use learning::user_lessons::LinkedFileDownload;
 use links::crash_link::CrashRecoveryLinkTimer;
 pub use links::crash_link::crash_recovery_link;
 use links::view_params::LinkableViewState;
 use pages::consistency_models::ConsistencyModelsPage;
 use pages::figures::FiguresPageState;
-use playback_speed::PlaybackSpeed;
+use problems::assignment::ActiveAssignment;
 use storage::deferred::ActionAwaitingDownload;
 use storage::run_navigation::RunNavigationHistory;
 use storage::saved_state::SavedState;
 use toast::ToastQueue;
+use workbench::narration::NarrationState;
+use workbench::playback_speed::PlaybackSpeed;
 
 /// A request to the app shell, the UI layer around [`State`], for something that the state cannot do itself, such as using the
 /// clipboard, files or the screen.

@@ -8,12 +8,12 @@ use sim::{Lab, RunPosition, Time};
 use super::State;
 use super::failures::alternative_runs::AlternativeRunsState;
 use super::failures::highlight::HighlightMode;
-use super::history::ImportedHistorySession;
-use super::learning::narration::NarrationState;
 use super::learning::user_lessons::UserLessonContent;
 use super::links::{link_params, view_params};
-use super::playback_speed::PlaybackDirection;
+use super::pages::history::ImportedHistorySession;
 use super::storage::deferred;
+use super::workbench::narration::NarrationState;
+use super::workbench::playback_speed::PlaybackDirection;
 use crate::action::{Selection, SidePanelTab};
 
 impl State {

@@ -2,9 +2,10 @@
 
 use sim::RunPosition;
 
-use super::playback_speed::PlaybackDirection;
 use super::storage::saved_state::ThemeChoice;
-use super::{AppShellRequest, State, faults};
+use super::workbench::faults;
+use super::workbench::playback_speed::PlaybackDirection;
+use super::{AppShellRequest, State};
 use crate::action::{AppPage, SidePanelTab, WindowLayoutMode};
 use crate::command::{Command as Key, CommandCategory};
 

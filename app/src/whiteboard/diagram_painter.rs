@@ -3,8 +3,8 @@
 use eframe::egui::{Align2, Color32, Pos2, Rect, Shape, Stroke, Vec2, pos2, vec2};
 use sim::whiteboard::{DiagramItem, ItemStyle};
 
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelStyle as Font;
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{FontWeight, Palette, TextSize, blend_colours};
 
 /// The height of one line of a label.

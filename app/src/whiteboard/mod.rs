@@ -19,8 +19,8 @@ use run::Playback;
 use sim::RunPosition;
 
 use crate::action::{OVERVIEW_TAB_ID, PictureId, Selection, UiAction};
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelCache;
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme;
 use panel_layout::{CachedShapeLayer, LaidOutPanel, LayoutOptions, OmittedCaptions};
 use pointer::WhiteboardInteraction;

@@ -15,8 +15,8 @@ use sim::whiteboard::{Diagram, DiagramItem, GraphLayout, ItemStyle, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
 use super::{DiagramSizeHint, chart, graph, grid, lanes, meters, pointer};
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelCache;
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, FontWeight, TextSize};
 use crate::whiteboard::views;
 

@@ -2,7 +2,7 @@
 
 use sim::EventId;
 
-use crate::panels::rules::selected_event;
+use crate::panels::workbench::rules::selected_event;
 use crate::state::State;
 
 /// The program lines that ran in the selected event. Finding them replays part of the run, so they are cached until the event

@@ -94,7 +94,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::action::{SidePanelTab, UiAction};
-    use crate::state::learning::assignment::ActiveAssignment;
+    use crate::state::problems::assignment::ActiveAssignment;
     use crate::state::storage::saved_state::SavedState;
 
     const REPEATS_IDS: &str = "class Node:\n    count = 0\n    def request(self, r):\n        self.count += 0\n        \

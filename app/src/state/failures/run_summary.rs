@@ -12,7 +12,7 @@ use super::story::{STORY_EVENTS_PER_FRAME, start_story};
 use crate::action::TimelineAutoFitTarget;
 use crate::action::{self, SidePanelTab};
 use crate::state::State;
-use crate::state::playback_speed::PlaybackDirection;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 use crate::theme::Verdict;
 
 /// The maximum length, in characters, of the caption that a user can attach to a shared link.
@@ -272,7 +272,7 @@ impl RunSummaryState {
         self.generated_summary = match &self.harm {
             Some(harm) => {
                 let event = harm.guarantee().map(|_| harm.event);
-                let timeline_auto_fit_target = crate::state::focus::auto_fit_target_for_violation(
+                let timeline_auto_fit_target = crate::state::workbench::focus::auto_fit_target_for_violation(
                     replay,
                     harm.at,
                     event,

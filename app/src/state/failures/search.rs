@@ -15,7 +15,7 @@ use crate::action::{self, Selection, SidePanelTab};
 use crate::background::{self, FailureSearchStatus};
 use crate::command::Command as Key;
 use crate::state::State;
-use crate::state::learning::challenge::{ExerciseFailingRuns, FailingRunRetests};
+use crate::state::programs::challenge::{ExerciseFailingRuns, FailingRunRetests};
 use crate::text_format::format_count_with_noun;
 
 /// When a failing run that the search found is played, playback starts this long before the run's first fault or other command.

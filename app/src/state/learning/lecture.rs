@@ -12,8 +12,8 @@ use crate::action::{self, CHARTS_TAB_ID, OVERVIEW_TAB_ID, WindowLayoutMode};
 use crate::command::Command as Key;
 use crate::state::State;
 use crate::state::links::percent_encoding::percent_encode;
-use crate::state::playback_speed::PlaybackDirection;
-use crate::state::view_tabs::to_kebab_case;
+use crate::state::workbench::playback_speed::PlaybackDirection;
+use crate::state::workbench::view_tabs::to_kebab_case;
 
 /// The maximum number of `stop=` parameters (pauses with a caption) in one link.
 const MAX_LECTURE_STOPS: usize = 60;

@@ -13,8 +13,8 @@ use super::lesson_pauses::LessonPauseScheduler;
 use super::study::{Attempt, Reading};
 use crate::action;
 use crate::state::pages::home;
-use crate::state::playback_speed;
 use crate::state::storage::saved_state::SavedState;
+use crate::state::workbench::playback_speed;
 
 /// The lesson whose first step is the welcome screen.
 pub const WELCOME_LESSON_ID: &str = "lost-write";

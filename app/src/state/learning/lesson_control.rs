@@ -7,8 +7,8 @@ use super::lesson::{self, ActiveLesson};
 use super::study::StudyAction;
 use crate::action::{ComparisonAction, ComparisonVariation, LessonAction, Selection, SidePanelTab, UiAction};
 use crate::state::State;
-use crate::state::playback_speed::PlaybackDirection;
 use crate::state::storage::saved_state::PanelLayout;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 
 impl State {
     /// Whether the lesson has asked the learner to predict what happens next, and is still waiting for the answer. The run is

@@ -9,7 +9,7 @@ use sim::names::NameKind;
 use crate::action::Selection;
 use crate::state::State;
 use crate::state::failures::headline::VerdictHeadline;
-use crate::state::playback_speed::PlaybackDirection;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 
 impl State {
     /// Returns the app's state as one JSON document: the open run, its playback position, what the user has selected, and the

@@ -21,8 +21,8 @@
 use lessons::Assignment;
 use lessons::link_encoding::decode_text_from_url;
 
-use crate::state::learning::assignment::ActiveAssignment;
 use crate::state::learning::lecture::LectureLinkParams;
+use crate::state::problems::assignment::ActiveAssignment;
 
 use super::percent_encoding::percent_decode;
 pub use super::percent_encoding::percent_encode;
@@ -305,8 +305,8 @@ crate::deprecated::aliases!(state::link_params);
 mod tests {
     use super::*;
     use crate::action::UiAction;
-    use crate::state::learning::assignment::assignment_link_params;
     use crate::state::learning::lesson::ActiveLesson;
+    use crate::state::problems::assignment::assignment_link_params;
     use crate::state::storage::saved_state::SavedState;
     use run::{Playback, Run};
     use sim::RunPosition;

@@ -18,7 +18,7 @@ use super::percent_encoding::{percent_decode, percent_encode};
 use crate::action::{PictureId, Selection, SidePanelTab, UiAction, WindowLayoutMode};
 use crate::state::State;
 use crate::state::storage::saved_state::MAX_CHARTS_SHOWN;
-use crate::state::view_tabs::to_kebab_case;
+use crate::state::workbench::view_tabs::to_kebab_case;
 
 /// The side panel tabs that a link can open, each with its name in the `panel=` parameter.
 const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [

@@ -17,7 +17,7 @@ use sim::{RunPosition, Span, Time};
 
 use crate::downloads::{DownloadableText, text_file};
 use crate::state::State;
-use crate::state::playback_speed::PlaybackDirection;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 
 /// The gallery's files, in display order.
 const GALLERY_FILES: &[DownloadableText] = &[

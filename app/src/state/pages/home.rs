@@ -8,8 +8,8 @@ use sim::Lab;
 use crate::action::{AppPage, Selection, UiAction};
 use crate::command::{Command as Key, CommandCategory};
 use crate::state::State;
-use crate::state::playback_speed::PlaybackDirection;
 use crate::state::storage::saved_state::SavedState;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 use crate::text_format::{capitalize_first, format_count_with_noun};
 
 /// The home page's problem topics, with the labs that show each. Every lab is listed exactly once.

@@ -4,6 +4,7 @@ pub mod consistency_models;
 pub(crate) mod core_course;
 pub mod figures;
 pub mod gallery;
+pub mod history;
 pub mod history_check;
 pub mod home;
 pub mod pothole_demos;

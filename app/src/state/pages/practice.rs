@@ -2,7 +2,7 @@
 
 use crate::action::{AppPage, UiAction};
 use crate::state::State;
-use crate::state::learning::practice::ProblemKind;
+use crate::state::problems::practice::ProblemKind;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum PracticeSection {
@@ -61,7 +61,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::state::learning::practice::find;
+    use crate::state::problems::practice::find;
     use crate::state::storage::saved_state::SavedState;
 
     #[test]

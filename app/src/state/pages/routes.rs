@@ -3,7 +3,7 @@
 use lessons::Lesson;
 
 use crate::action::{LessonAction, UiAction};
-use crate::state::learning::practice::{self, Problem};
+use crate::state::problems::practice::{self, Problem};
 
 /// The short routes, each with the IDs of its lessons and problems.
 const SHORT_ROUTES: [(&str, &[&str]); 2] = [

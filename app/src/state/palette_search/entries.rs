@@ -11,8 +11,9 @@ use super::{SearchEntry, SearchEntryKind, lesson_topics};
 use crate::action::{AppPage, LessonAction, RunEdit, Selection, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::downloads;
+use crate::state::State;
 use crate::state::pages::gallery;
-use crate::state::{State, faults};
+use crate::state::workbench::faults;
 
 /// Comma-separated search terms that also find this UI command, such as "kill" for crashing a node. Empty if there are none.
 const fn command_synonyms(key: Key) -> &'static str {
@@ -73,7 +74,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     }));
     entries.extend(lessons::all().iter().map(lesson_entry));
     entries.extend(lessons::all().iter().flat_map(note_entries));
-    entries.extend(crate::state::learning::practice::problems().iter().map(|problem| {
+    entries.extend(crate::state::problems::practice::problems().iter().map(|problem| {
         SearchEntry::new(
             SearchEntryKind::Lesson,
             problem.assignment.title.as_str(),

@@ -7,8 +7,8 @@ use sim::{Lab, RunPosition, Time};
 
 use super::language::language_setting;
 use crate::state::State;
-use crate::state::playback_speed::PlaybackDirection;
 use crate::state::storage::saved_state::SavedState;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 
 /// Loading a new program starts playback if the current simulated time is earlier than this. Otherwise playback is left as it is.
 const PROGRAM_LOAD_AUTOPLAY_CUTOFF: Time = Time::millis(1_000);

@@ -13,8 +13,8 @@ use sim::code::{Language, ProgramSource};
 
 use crate::action::SidePanelTab;
 use crate::state::State;
-use crate::state::learning::challenge::step_exercise_id;
 use crate::state::learning::lesson::ActiveLesson;
+use crate::state::programs::challenge::step_exercise_id;
 use crate::state::storage::saved_state::{SavedState, SavedUserProgram};
 use sim::ordered::SortedMap;
 

@@ -1,5 +1,6 @@
-//! The learner's program and its drafts.
+//! The learner's program, its drafts and its tests.
 
+pub(super) mod challenge;
 pub(super) mod code;
 pub(super) mod drafts;
 pub(super) mod external_program;

@@ -95,7 +95,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::state::learning::practice::problems;
+    use crate::state::problems::practice::problems;
 
     fn device(draft: &str, finished_lesson: &str) -> State {
         let mut state = State::at_welcome_screen(SavedState::default());

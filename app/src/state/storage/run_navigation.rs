@@ -5,15 +5,15 @@
 
 use run::Playback;
 
-use crate::state::learning::assignment::ActiveAssignment;
+use crate::state::problems::assignment::ActiveAssignment;
 
 use super::saved_state::PanelLayout;
 use crate::action::WindowLayoutMode;
 use crate::state::learning::lesson::ActiveLesson;
-use crate::state::learning::narration::NarrationState;
 use crate::state::links::link_params::ParsedLinkParams;
 use crate::state::pages::practice::PracticeSection;
-use crate::state::playback_speed::PlaybackDirection;
+use crate::state::workbench::narration::NarrationState;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 use crate::state::{AppShellRequest, State};
 
 /// A run that the user has navigated away from, kept so that Back or Forward can restore it with its branches, playback position,

@@ -5,9 +5,9 @@ use run::Playback;
 use super::saved_state::{self, SavedState};
 use crate::action::AppPage;
 use crate::state::State;
-use crate::state::learning::assignment;
 use crate::state::learning::lesson::{self, ActiveLesson};
-use crate::state::playback_speed::PlaybackDirection;
+use crate::state::problems::assignment;
+use crate::state::workbench::playback_speed::PlaybackDirection;
 
 impl State {
     /// Creates the app state at startup from `saved`. A new user starts on the introductory welcome screen. A returning user

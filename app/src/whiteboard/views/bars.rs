@@ -7,9 +7,9 @@ use sim::view::{Bar, BarChart, Emphasis};
 
 use super::hit_targets::{HoverableElement, LabViewElement, bar_total};
 use crate::action::Selection;
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelStyle;
 use crate::number_format::format_number;
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{FontWeight, TextSize, spacing};
 use crate::within::Within;
 use run::figure::distribution::round_up_to_nice_step;

@@ -17,9 +17,9 @@ use sim::view::{LogCell, LogCellState, LogRow};
 
 use super::LabViewPanelInputs;
 use crate::action::{Selection, UiAction};
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::{LabelCache, LabelStyle};
 use crate::canvas::primitives;
+use crate::plot::chart_painter::ChartPainter;
 use crate::text_format::truncate_with_ellipsis;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::within::Within;

@@ -10,9 +10,9 @@ use sim::view::{ClockOffsetChart, ClockOffsetRow, Emphasis};
 use super::formatting::{TimeUnitWithNanos, best_time_unit};
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
-use crate::canvas::chart_painter::{ChartPainter, series_marker_vertices};
 use crate::canvas::labels::LabelStyle;
 use crate::number_format::format_number;
+use crate::plot::chart_painter::{ChartPainter, series_marker_vertices};
 use crate::theme::{FontWeight, TextSize, blend_colours, spacing};
 use crate::within::Within;
 

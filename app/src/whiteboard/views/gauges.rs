@@ -9,9 +9,9 @@ use sim::view::Gauge;
 use super::formatting::describe_difference_from_expected;
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelStyle;
 use crate::number_format::{format_number, format_with_unit};
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{FontWeight, TextSize, spacing};
 use crate::within::Within;
 

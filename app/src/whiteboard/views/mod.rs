@@ -36,8 +36,8 @@ use sim::names::DisplayNames;
 use sim::view::{StatePanel, StatePanelBody};
 
 use crate::action::{Selection, UiAction};
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelCache;
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, spacing};
 pub(crate) use crate::widgets::view_tabs::ViewTabs;
 use crate::widgets::view_tabs::tab_title;

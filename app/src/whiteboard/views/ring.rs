@@ -14,9 +14,9 @@ use sim::view::{HashRingKey, HashRingView};
 
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelStyle;
 use crate::canvas::primitives;
+use crate::plot::chart_painter::ChartPainter;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{FontWeight, Palette, TextSize, blend_colours, spacing};
 use crate::within::Within;

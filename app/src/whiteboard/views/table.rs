@@ -12,8 +12,8 @@ use sim::view::{Emphasis, Table, TableEntry, TableRow};
 
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
-use crate::canvas::chart_painter::ChartPainter;
 use crate::canvas::labels::LabelStyle;
+use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{TextSize, blend_colours, spacing};
 use crate::within::Within;
 

@@ -1,0 +1,95 @@
+//! Shows a failure's [`Story`](run::story::Story): its steps, its conclusions, and the buttons that act on it.
+
+use eframe::egui::{Label, Ui};
+use run::story::StoryBuilder;
+
+use crate::action::{ComparisonAction, UiAction};
+use crate::state::State;
+use crate::theme::{self, spacing};
+use crate::widgets::{self, Button};
+
+/// The window has no style for inline code.
+pub(in crate::panels) fn plain(text: &str) -> String {
+    text.replace('`', "")
+}
+
+/// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step seeks to it.
+pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+    let story = builder.story();
+    if !builder.is_done() {
+        ui.label(theme::muted_text(ui, "Rerunning it to find the causes…"));
+    }
+    if let Some(settings) = &story.settings {
+        ui.label(theme::secondary_text(ui, plain(settings)));
+    }
+    if let Some(smaller) = &story.smaller_run {
+        ui.label(theme::secondary_text(ui, format!("{} Select a step to open that run.", smaller.sentence)));
+    }
+    let shown = state.playback.shown_moment();
+    let current = story.steps.iter().rposition(|step| step.moment <= shown && story.smaller_run.is_none());
+    for (index, step) in story.steps.iter().enumerate() {
+        let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
+        let names = state.lab().names();
+        let commands = step
+            .faults
+            .iter()
+            .map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
+        if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked()
+        {
+            actions.extend(story.smaller_run.as_ref().map(|smaller| UiAction::OpenText(smaller.run.clone())));
+            actions.push(UiAction::Seek(step.moment));
+        }
+        for (line, text) in step.code.iter().filter(|_| current == Some(index)) {
+            ui.add(Label::new(theme::mono_text(format!("{line:>4} {text}"))).truncate());
+        }
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+}
+
+/// Shows the cause, the necessary conditions, the fix and what is still unknown.
+pub(super) fn show_conclusions(ui: &mut Ui, builder: &StoryBuilder) {
+    for paragraph in builder.story().conclusions() {
+        ui.label(theme::body_text(plain(paragraph)));
+        ui.add_space(spacing::TIGHT_GAP);
+    }
+    ui.add_space(spacing::TIGHT_GAP);
+}
+
+/// Offers to run the fix beside the failing run, and guides that comparison.
+pub(super) fn show_fix_button(
+    ui: &mut Ui,
+    state: &State,
+    builder: &StoryBuilder,
+    actions: &mut Vec<UiAction>,
+) {
+    let Some((fix, variation)) = builder.story().fix.as_ref().zip(state.fix_variation()) else { return };
+    if state.beside.is_none() && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
+    {
+        actions.push(UiAction::Beside(ComparisonAction::Compare(variation)));
+        actions.push(UiAction::Beside(ComparisonAction::ToDifference(builder.harm().at)));
+    }
+    let Some(comparison) = state.beside.as_ref().filter(|_| state.is_comparing_with_fix()) else { return };
+    let [before, after] = comparison.run_titles();
+    let at = fix.diverges_at;
+    ui.label(theme::body_text(format!(
+        "The fix changes “{before}” to “{after}”. The two runs first differ at {at}."
+    )));
+    ui.add_space(spacing::TIGHT_GAP);
+    let (label, target) = match state.playback.shown_moment().at < builder.harm().at {
+        true => ("Compare the outcomes", builder.harm().at),
+        false => ("Go to the first difference", at),
+    };
+    if Button::primary(label).full_width().show(ui).clicked() {
+        actions.push(UiAction::Beside(ComparisonAction::ToDifference(target)));
+    }
+    if Button::secondary("Stop comparing").full_width().show(ui).clicked() {
+        actions.push(UiAction::Beside(ComparisonAction::EndComparison));
+    }
+}
+
+/// Offers to copy the finished story.
+pub(super) fn show_copy_button(ui: &mut Ui, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+    if builder.is_done() && Button::secondary("Copy as Markdown").full_width().show(ui).clicked() {
+        actions.push(UiAction::Copy(builder.story().to_markdown(builder.run())));
+    }
+}

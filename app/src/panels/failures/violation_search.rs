@@ -1,0 +1,385 @@
+//! The "Break something" panel. It offers ready-made bugs and a search for a run that violates a guarantee, with the search's
+//! target, progress and result.
+
+use eframe::egui::{CollapsingHeader, ProgressBar, Ui};
+use run::failure_search::{self, FoundViolation, SearchGoal, ShrinkStats};
+use run::{Run, guarantees};
+use sim::kit::capitalized;
+use sim::lab::Pothole;
+use sim::{Lab, RunPosition};
+
+use super::guarantees::{clause_to_sentence, describe_broken_guarantees};
+use crate::action::{self, RunEdit, SidePanelTab, UiAction};
+use crate::command::Command as Key;
+use crate::panels::workbench::settings;
+use crate::state::State;
+use crate::state::failures::search::{ViolationSearch, available_search_goals};
+use crate::state::pages::pothole_demos::{self, InjectedBugDemo};
+use crate::text_format::format_count_with_noun;
+use crate::theme::{self, Verdict, spacing};
+use crate::widgets::{self, Button};
+
+/// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
+/// search for a violation. It also shows the search's progress or result.
+pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    let search = state.search.latest_search().filter(|search| is_search_of_open_lab(state, search));
+    let is_challenge = state.is_program_challenge();
+    let title = if is_challenge { "Test your program" } else { "Break something" };
+    widgets::heading(ui, 2, theme::title_text(title));
+    match search {
+        Some(search) if search.is_running() => show_search_progress(ui, search, actions),
+        Some(search) => show_search_result(ui, state, search, actions),
+        None if is_challenge => _ = ui.label(theme::body_text("Press “Test” above your program.")),
+        None => {
+            let press = if theme::is_touch_mode(ui) { "Tap" } else { "Click" };
+            let by_hand = format!(
+                "Drag a line across links to partition the network. {press} a node to crash or pause it."
+            );
+            ui.label(theme::secondary_text(ui, by_hand));
+        }
+    }
+    // A challenge fixes what is searched for.
+    if is_challenge {
+        return;
+    }
+    let is_searching = search.is_some_and(ViolationSearch::is_running);
+    ui.add_space(spacing::STANDARD_GAP);
+    show_search_form(ui, state, is_searching, actions);
+    // The ready-made bugs are in the lab's built-in program, so they do not apply to the learner's.
+    if !is_searching && state.playback.run().parameters.code().is_none() {
+        widgets::full_width_separator(ui);
+        show_pothole_demo_cards(ui, state, actions);
+    }
+}
+
+fn is_search_of_open_lab(state: &State, search: &ViolationSearch) -> bool {
+    search.lab().about().id == state.lab().about().id
+}
+
+/// Returns a copy of the open run whose initial settings and potholes (planted bugs) are those in effect at the playback
+/// position.
+fn run_with_current_settings(state: &State) -> Run {
+    let mut run = state.playback.run().clone();
+    run.parameters = state.playback.parameters().clone();
+    run
+}
+
+/// Shows a card for each planted bug that the lab has a ready-made demonstration of, with a hint on how to trigger the bug.
+fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    let ready = pothole_demos::demos_for_lab(state.lab());
+    if !crate::panels::loading::check_downloaded_or_show_status(ui, "the ready-made bugs") || ready.is_empty()
+    {
+        return;
+    }
+    let text = "A pothole is a classic bug, planted on purpose. Plant one to see what goes wrong.";
+    ui.label(theme::secondary_text(ui, text));
+    for (index, bug) in ready.iter().enumerate() {
+        ui.add_space(spacing::TIGHT_GAP);
+        let card = theme::card_frame(ui).fill(theme::palette(ui).canvas).stroke(theme::divider_stroke(ui));
+        card.show(ui, |ui| {
+            ui.set_min_width(ui.available_width());
+            ui.label(theme::heading_text(bug.pothole.title))
+                .on_hover_text(describe_broken_guarantees(state.lab(), bug.pothole));
+            ui.label(theme::secondary_text(ui, bug.hint));
+            ui.add_space(spacing::TIGHT_GAP);
+            show_plant_bug_button(ui, state, (index, bug), actions);
+        });
+    }
+}
+
+/// Shows the button on the card that demonstrates the planted bug `bug`, which has index `demo_index` among the lab's demos. At
+/// first the button loads a run with the bug enabled. Once that run is loaded, it applies the commands that trigger the bug, or
+/// starts over if the user has added a command.
+fn show_plant_bug_button(
+    ui: &mut Ui,
+    state: &State,
+    (demo_index, bug): (usize, &InjectedBugDemo),
+    actions: &mut Vec<UiAction>,
+) {
+    let run = state.playback.run();
+    let name = |what: &str| format!("{what}: {}", bug.pothole.title);
+    if !bug.is_demo_run(run) || bug.has_user_added_command(run) {
+        let again = bug.is_demo_run(run);
+        let button = Button::secondary(if again { "Start over" } else { "Plant this bug" }).show(ui);
+        ui.ctx().accesskit_node_builder(button.id, |node| node.set_label(name("Plant this bug")));
+        if button.clicked() {
+            actions.push(UiAction::Search(action::ViolationSearchAction::Ready(demo_index)));
+        }
+        return;
+    }
+    ui.label(theme::secondary_text(
+        ui,
+        "The bug is planted and the run is paused. Follow the hint above to trigger it.",
+    ));
+    let button = Button::primary("Do it for me").show(ui);
+    ui.ctx().accesskit_node_builder(button.id, |node| node.set_label(name("Do it for me")));
+    if button.clicked() {
+        actions.extend(bug.does.iter().cloned().map(UiAction::Do));
+        actions.push(UiAction::Window(Key::Play));
+    }
+}
+
+/// The title and the definition of the guarantee that a search tries to violate.
+fn goal_title_and_definition(lab: &'static dyn Lab, goal: SearchGoal) -> (String, &'static str) {
+    if goal == SearchGoal::AnyViolation {
+        return ("Any guarantee".to_owned(), "Stop at the first violation of any guarantee.");
+    }
+    let name = guarantees::describe_guarantee(lab, goal.guarantee_id(lab));
+    (name.title.into_owned(), name.definition)
+}
+
+/// Shows the button that starts a search, and the search's options behind a disclosure. After a search that found nothing, it also
+/// suggests potholes.
+fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mut Vec<UiAction>) {
+    let run = run_with_current_settings(state);
+    let chosen = state.search.selected_goal(state.lab());
+    let has_passed = state.passed_search().is_some_and(|search| search.goal() == chosen);
+    let has_searched = state.search.latest_search().is_some_and(|it| is_search_of_open_lab(state, it));
+    if has_searched && state.search.latest_search().is_some_and(|it| it.smallest_failing_run().is_none()) {
+        show_pothole_suggestions(ui, state, (&run, chosen), actions);
+    }
+    let button = match (has_passed, has_searched) {
+        (true, _) => Button::secondary("Search longer"),
+        (false, true) => Button::secondary("Break it for me"),
+        (false, false) => Button::primary("Break it for me"),
+    };
+    if !is_searching && button.full_width().show(ui).clicked() {
+        actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
+    }
+    CollapsingHeader::new(theme::secondary_text(ui, "Search options"))
+        .show(ui, |ui| show_search_options(ui, state, &run, actions));
+}
+
+/// Shows the choice of the guarantee that the search tries to violate. Changes also apply to a search that is already running.
+fn show_search_options(ui: &mut Ui, state: &State, run: &Run, actions: &mut Vec<UiAction>) {
+    let (chosen_title, _) = goal_title_and_definition(state.lab(), state.search.selected_goal(state.lab()));
+    let text = "The search tries different sizes, requests and faults until a guarantee is violated. Choose the guarantee to \
+         target.";
+    ui.label(theme::secondary_text(ui, text));
+    let mut listed = Vec::new();
+    for (goal, ..) in available_search_goals(run) {
+        let (title, doc) = goal_title_and_definition(state.lab(), goal);
+        // A claim and an invariant can check the same guarantee.
+        if listed.contains(&title) {
+            continue;
+        }
+        let row = widgets::radio_row(ui, title == chosen_title, &title);
+        listed.push(title);
+        let row = if doc.is_empty() { row } else { row.on_hover_text(doc) };
+        if row.clicked() {
+            actions.push(UiAction::Search(action::ViolationSearchAction::Choose(goal)));
+        }
+    }
+    if !run.commands.is_empty() {
+        ui.add_space(spacing::TIGHT_GAP);
+        let words = "Keep the commands already in this run";
+        if widgets::checkbox_row(ui, state.search.includes_open_run_commands(), words).clicked() {
+            actions.push(UiAction::Search(action::ViolationSearchAction::Keep(
+                !state.search.includes_open_run_commands(),
+            )));
+        }
+    }
+}
+
+/// Suggests potholes (planted bugs) that would let the search find a violation of `goal`. Shows nothing if there are none, if one
+/// is already enabled, or if the nodes run the learner's own program.
+fn show_pothole_suggestions(
+    ui: &mut Ui,
+    state: &State,
+    (run, goal): (&Run, SearchGoal),
+    actions: &mut Vec<UiAction>,
+) {
+    let known: Vec<&Pothole> =
+        failure_search::relevant_potholes::potholes_able_to_violate(run, goal).collect();
+    // The lab's potholes do not apply to the learner's own program.
+    if known.is_empty()
+        || run.parameters.code().is_some()
+        || known.iter().any(|pothole| failure_search::relevant_potholes::is_pothole_enabled(run, pothole))
+    {
+        return;
+    }
+    widgets::heading(ui, 3, theme::heading_text("A violation is unlikely with these settings"));
+    ui.label(theme::secondary_text(ui, "Turn on one of these planted bugs to find a violation quickly:"));
+    for pothole in known {
+        if widgets::checkbox_row(ui, false, pothole.title)
+            .on_hover_text(describe_broken_guarantees(state.lab(), pothole))
+            .clicked()
+        {
+            actions.extend(settings::edit_to_toggle_pothole(state, pothole.set).map(UiAction::Edit));
+            actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
+        }
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+}
+
+/// The name of the guarantee that a search tries to violate, for use inside a sentence.
+fn search_goal_text(search: &ViolationSearch) -> String {
+    match search.goal() {
+        SearchGoal::AnyViolation => "any guarantee".to_owned(),
+        goal => goal_title_and_definition(search.lab(), goal).0,
+    }
+}
+
+/// Shows the progress of a running search.
+fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+    if !search.is_test() {
+        ui.label(theme::heading_text(format!("Trying to violate {}", search_goal_text(search))));
+    }
+    let text = ui.label(theme::body_text(search.describe_progress()));
+    ui.ctx().accesskit_node_builder(text.id, |node| node.set_live(eframe::egui::accesskit::Live::Polite));
+    if search.smallest_failing_run().is_some() {
+        // The picture shows the first failure, so a description of a smaller one would contradict it.
+        ui.spinner();
+    } else if let Some(share) = search.share_done() {
+        ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+    ui.label(theme::secondary_text(
+        ui,
+        "The search runs in the background. It starts again if you change a setting or run a new program.",
+    ));
+    ui.add_space(spacing::STANDARD_GAP);
+    if Button::secondary("Stop").full_width().show(ui).clicked() {
+        actions.push(UiAction::Search(action::ViolationSearchAction::StopSearch));
+    }
+}
+
+fn show_violation(ui: &mut Ui, lab: &'static dyn Lab, violation: &FoundViolation) {
+    let headline = guarantees::violation_headline(lab, violation.goal.guarantee_id(lab), &violation.sentence);
+    widgets::verdict_heading(ui, Verdict::Violated, &headline);
+    ui.label(theme::body_text(clause_to_sentence(&violation.sentence)));
+}
+
+fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+    match search.smallest_failing_run() {
+        Some((run, violation, shrink_stats)) => {
+            show_failing_run(ui, state, search, (run, violation, shrink_stats), actions)
+        }
+        // A pass says nothing about the program that has replaced the tested one.
+        None if search.is_test() && search.has_passed() && state.passed_search().is_none() => {
+            ui.label(theme::body_text("This version has not been tested. Press “Test”."));
+        }
+        None => show_no_violation_found(ui, search),
+    }
+}
+
+fn show_failing_run(
+    ui: &mut Ui,
+    state: &State,
+    search: &ViolationSearch,
+    (run, violation, shrink_stats): (&Run, &FoundViolation, ShrinkStats),
+    actions: &mut Vec<UiAction>,
+) {
+    show_violation(ui, run.lab(), violation);
+    ui.label(theme::muted_text(ui, violation.blame.describe_for_lab(run.lab())));
+    ui.add_space(spacing::STANDARD_GAP);
+    let here = state.playback.run() == run;
+    if here {
+        super::verdict::show_story(ui, state, &clause_to_sentence(&violation.sentence), actions);
+    }
+    if state.program_text().is_some()
+        && Button::secondary("Edit your program").full_width().show(ui).clicked()
+    {
+        actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
+    }
+    if here && Button::primary("Replay the failure").full_width().show(ui).clicked() {
+        actions.push(UiAction::Search(action::ViolationSearchAction::PlayFoundRun));
+    }
+    if !here && Button::primary("Show the failure").full_width().show(ui).clicked() {
+        actions.push(UiAction::Search(action::ViolationSearchAction::OpenFoundRun));
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+    if run.commands.is_empty() {
+        ui.label(theme::secondary_text(
+            ui,
+            "No commands are needed. This seed triggers the failure by itself.",
+        ));
+    } else {
+        widgets::heading(ui, 3, theme::heading_text("Steps to reproduce"));
+        if shrink_stats.before > run.commands.len() {
+            let text = format!(
+                "The failing run was shrunk from {} to {}.",
+                format_count_with_noun(shrink_stats.before as u64, "command"),
+                run.commands.len()
+            );
+            ui.label(theme::secondary_text(ui, text));
+        }
+    }
+    let names = run.lab().names();
+    for timed in &run.commands {
+        if widgets::timed_event_row(
+            ui,
+            &timed.at.at.to_string(),
+            &capitalized(&names.describe_command(&timed.command)),
+        )
+        .clicked()
+        {
+            actions.push(UiAction::Search(action::ViolationSearchAction::OpenFoundRun));
+            actions.push(UiAction::Seek(timed.at));
+        }
+        widgets::indented_label(
+            ui,
+            widgets::TIME_COLUMN_WIDTH,
+            theme::mono_text(names.format_with_aliases(&timed.command)).color(theme::palette(ui).soft),
+        );
+    }
+    let violated = format!("{} is violated", goal_title_and_definition(run.lab(), violation.goal).0);
+    if widgets::timed_event_row(ui, &violation.at.to_string(), &violated).clicked() {
+        actions.push(UiAction::Search(action::ViolationSearchAction::OpenFoundRun));
+        actions.push(UiAction::Seek(RunPosition::end_of(violation.at)));
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+    if here && Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
+        actions.push(UiAction::Window(Key::CopyLink));
+    }
+    if let Some(back) = branch_index_before_search(state).filter(|_| here)
+        && Button::secondary("Back to my previous run").full_width().show(ui).clicked()
+    {
+        actions.push(UiAction::Edit(RunEdit::Branch(back)));
+    }
+    let stopped = if search.was_stopped() {
+        " before you stopped the search, so a shorter failure may exist"
+    } else {
+        ""
+    };
+    ui.label(theme::secondary_text(ui, format!("{}{stopped}.", search.describe_progress())));
+}
+
+/// Returns the index of the timeline branch that the learner was viewing before the violation search opened the failing run that
+/// it found. This is a guess: the last branch whose run differs from the open one.
+fn branch_index_before_search(state: &State) -> Option<usize> {
+    let (here, run) = (state.playback.current_branch_index(), state.playback.run());
+    let mut others = state.playback.branches().iter().enumerate();
+    others.rfind(|(index, branch)| *index != here && branch.run != *run).map(|(index, _)| index)
+}
+
+fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
+    let progress = search.describe_progress();
+    let (verdict, heading, text) = match (search.is_test(), search.has_passed()) {
+        (true, true) => (
+            Verdict::Holds,
+            "Your program passed",
+            format!("{progress}. That is strong evidence, but not a proof."),
+        ),
+        (true, false) => (
+            Verdict::Undecided,
+            "The tests were stopped",
+            format!("{progress}. Press “Test” to start again."),
+        ),
+        (false, _) => (
+            Verdict::Undecided,
+            "No violation found",
+            format!(
+                "{progress}. No run violated {}, but that does not prove that no run can.",
+                search_goal_text(search)
+            ),
+        ),
+    };
+    widgets::verdict_heading(ui, verdict, heading);
+    ui.label(theme::body_text(text));
+    if let Some(coverage) = search.exhaustive_coverage() {
+        ui.label(theme::secondary_text(ui, coverage));
+    }
+}
+
+crate::deprecated::aliases!(panels::violation_search);

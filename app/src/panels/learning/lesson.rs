@@ -1,0 +1,667 @@
+//! The lesson panel: the learner's progress, the step's text, its question, what it is waiting for and the terms it uses.
+//!
+//! Each step has one primary action at a time, whose button stays directly below the text however long that is.
+
+use eframe::egui::accesskit::Live;
+use eframe::egui::{Align, Id, Layout, ScrollArea, Ui, vec2};
+use lessons::condition::ConditionEventWindow;
+use lessons::prose::{Paragraph, RenderedProseSpan};
+use lessons::session::LearnerAnswer;
+use lessons::{HintKind, StepPhase};
+
+use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
+use super::prose::{TextProminence, show_paragraph, show_styled_spans};
+use super::{exercise, notes, recap};
+use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
+use crate::command::Command;
+use crate::downloads;
+use crate::icons::Icon;
+use crate::state::State;
+use crate::state::learning::lesson::ActiveLesson;
+use crate::state::learning::study::Status;
+use crate::state::pages::routes::short_routes;
+use crate::state::pages::{core_course, gallery};
+use crate::text_format::format_count_with_noun;
+use crate::theme::{self, spacing};
+use crate::widgets::{self, Button};
+
+/// The height of the lesson panel, in points, below which it uses a compact layout that shows only the essentials.
+const COMPACT_PANEL_HEIGHT_THRESHOLD: f32 = 440.0;
+
+/// Shows the desktop's left column: the step's text, the primary button, and a footer with Back, Leave and Skip.
+pub fn show_lesson_panel(
+    ui: &mut Ui,
+    state: &State,
+    active_lesson: &ActiveLesson,
+    actions: &mut Vec<UiAction>,
+) {
+    if let Some(reading) = &active_lesson.reading {
+        return notes::show_page(ui, state, reading, actions);
+    }
+    let whole = ui.available_height();
+    if whole < COMPACT_PANEL_HEIGHT_THRESHOLD {
+        return LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, whole, true, actions);
+    }
+    let height = whole - theme::control_height(ui) - spacing::STANDARD_GAP;
+    ui.allocate_ui(vec2(ui.available_width(), height), |ui| {
+        ui.set_min_height(height);
+        LessonStepRenderer { state, active_lesson, is_compact: false }.show(ui, height, true, actions);
+    });
+    show_footer(ui, active_lesson, actions);
+}
+
+/// Shows the lesson in the phone layout's bottom sheet. The title is omitted because the top bar shows it.
+pub fn show_lesson_in_bottom_sheet(
+    ui: &mut Ui,
+    state: &State,
+    active_lesson: &ActiveLesson,
+    actions: &mut Vec<UiAction>,
+) {
+    if let Some(reading) = &active_lesson.reading {
+        return notes::show_page(ui, state, reading, actions);
+    }
+    let height = ui.available_height();
+    LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, height, false, actions);
+}
+
+/// Returns the height that a phone's bottom sheet needs to show the whole lesson step, in points. A step's content changes as it
+/// moves through its [`StepPhase`]s, so this is the largest height measured so far. Returns `None` before the step is first
+/// painted.
+pub fn needed_bottom_sheet_height(ui: &Ui, active_lesson: &ActiveLesson) -> Option<f32> {
+    if let Some(reading) = &active_lesson.reading {
+        // A note takes all the height that it can get, unless there is a run to look at.
+        return reading.shown_block.is_none().then_some(f32::MAX);
+    }
+    let phases = 0..=phase_ordinal(active_lesson.phase());
+    ui.data(|data| {
+        phases
+            .filter_map(|phase| data.get_temp(bottom_sheet_height_id(active_lesson, phase)))
+            .reduce(f32::max)
+    })
+}
+
+fn bottom_sheet_height_id(active_lesson: &ActiveLesson, phase: u8) -> Id {
+    Id::unique(("lesson height", active_lesson.lesson_id(), active_lesson.step_index(), phase))
+}
+
+fn phase_ordinal(phase: StepPhase) -> u8 {
+    match phase {
+        StepPhase::AutoPlaying => 0,
+        StepPhase::AwaitingPrediction => 1,
+        StepPhase::AwaitingLearnerAction => 2,
+        StepPhase::Done => 3,
+    }
+}
+
+/// Shows the lesson's title and the current step, such as `3 of 8`, for the top bar.
+pub fn show_title_and_step(ui: &mut Ui, active_lesson: &ActiveLesson) {
+    let lesson = active_lesson.lesson();
+    let count = format!("{} of {}", active_lesson.step_index() + 1, lesson.steps.len());
+    ui.label(theme::secondary_text(ui, count));
+    ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
+        ui.add(eframe::egui::Label::new(theme::subtitle_text(lesson.title.as_str())).truncate());
+    });
+}
+
+/// Returns the lesson's position in the core course or else on its learning path, such as `Getting started · Lesson 2 of 3`.
+/// The text is empty if the lesson is on no path.
+fn learning_path_position_text(active_lesson: &ActiveLesson) -> String {
+    let lesson = active_lesson.lesson();
+    if let Some(position) = core_course::position(lesson) {
+        return position;
+    }
+    let path = lessons::lessons_on_learning_path(&lesson.path);
+    let title = crate::state::pages::home::learning_path_title(&lesson.path);
+    match path.iter().position(|other| other.id == lesson.id) {
+        // No-break spaces keep the position on one line when a long title wraps.
+        Some(index) => format!("{title} · Lesson\u{a0}{}\u{a0}of\u{a0}{}", index + 1, path.len()),
+        // An imported lesson.
+        None if lesson.path.is_empty() => String::new(),
+        None => format!("{title} · {}", lesson.number),
+    }
+}
+
+/// Draws the current step of the open lesson.
+struct LessonStepRenderer<'a> {
+    state: &'a State,
+    active_lesson: &'a ActiveLesson,
+    /// Whether to use the layout for phones and short panels, which omits secondary text and puts Back and Skip in the same row
+    /// as the primary button.
+    is_compact: bool,
+}
+
+impl LessonStepRenderer<'_> {
+    fn show(&self, ui: &mut Ui, available_height: f32, shows_header: bool, actions: &mut Vec<UiAction>) {
+        let active_lesson = self.active_lesson;
+        let row = theme::control_height(ui) + spacing::STANDARD_GAP;
+        let id = bottom_sheet_height_id(active_lesson, phase_ordinal(active_lesson.phase()));
+        let mut area = ScrollArea::vertical().id_salt(id);
+        // Scroll to the top whenever the step or phase changes, even when returning to an earlier one.
+        let page = Id::unique("lesson page");
+        if ui.data_mut(|data| std::mem::replace(data.get_temp_mut_or(page, id), id)) != id {
+            area = area.vertical_scroll_offset(0.0);
+        }
+        let scrolled =
+            area.max_height((available_height - row).max(40.0)).auto_shrink([false, true]).show(ui, |ui| {
+                if shows_header {
+                    self.show_header(ui);
+                }
+                // Only a column, which has the header, has the exercise beside it.
+                self.show_step_text(ui, !shows_header, actions);
+            });
+        ui.data_mut(|data| data.insert_temp(id, scrolled.content_size.y + row + spacing::STANDARD_GAP));
+        ui.add_space(spacing::TIGHT_GAP);
+        if !self.is_compact {
+            self.show_primary_button_or_status(ui, actions);
+        } else {
+            // Back and Skip share a row with the primary button.
+            ui.horizontal(|ui| {
+                if active_lesson.step_index() > 0
+                    && widgets::icon_button(ui, Icon::ChevronLeft, "Back", "").clicked()
+                {
+                    actions.push(UiAction::Lesson(LessonAction::PreviousStep));
+                }
+                ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                    show_skip_button(ui, active_lesson, actions);
+                    ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
+                        self.show_primary_button_or_status(ui, actions)
+                    });
+                });
+            });
+        }
+    }
+
+    fn show_header(&self, ui: &mut Ui) {
+        let (lesson, active_lesson) = (self.active_lesson.lesson(), self.active_lesson);
+        if !self.is_compact {
+            let place = learning_path_position_text(active_lesson);
+            if !place.is_empty() {
+                ui.label(theme::uppercase_label_text(ui, &place));
+            }
+            widgets::heading(ui, 2, theme::title_text(lesson.title.as_str()));
+            let progress = self.state.saved.progress.get(&lesson.id);
+            let is_done = |step: &lessons::LessonStep| {
+                progress.is_some_and(|progress| progress.done.contains(&step.id))
+            };
+            let skipped: Vec<usize> =
+                (0..active_lesson.step_index()).filter(|index| !is_done(&lesson.steps[*index])).collect();
+            widgets::progress_dots_with_skips(ui, active_lesson.step_index(), lesson.steps.len(), &skipped);
+            ui.add_space(spacing::STANDARD_GAP);
+            return;
+        }
+        let line = vec2(ui.available_width(), spacing::ROW_HEIGHT);
+        ui.allocate_ui_with_layout(line, Layout::right_to_left(Align::Center), |ui| {
+            show_title_and_step(ui, active_lesson)
+        });
+    }
+
+    fn show_step_text(&self, ui: &mut Ui, includes_exercise: bool, actions: &mut Vec<UiAction>) {
+        let Self { state, active_lesson, is_compact } = *self;
+        if recap::is_learning_path_summary_shown(ui, active_lesson) {
+            return recap::show_learning_path_summary(ui, active_lesson.lesson(), actions);
+        }
+        let phase = active_lesson.phase();
+        // In the compact and plain layouts, hide the instructions once they have been carried out.
+        let told = matches!(phase, StepPhase::AwaitingPrediction | StepPhase::AwaitingLearnerAction)
+            || phase == StepPhase::Done && !is_compact && !state.is_beginner_mode();
+        // While the run plays towards an outcome, hide the text that describes that outcome.
+        let told = told
+            || phase == StepPhase::AutoPlaying
+                && active_lesson.session().current_step_status_message().is_none();
+        // When space is short, the question matters more than the title.
+        if !(is_compact && phase == StepPhase::AwaitingPrediction) {
+            let title = &active_lesson.current_step().title;
+            let heading = widgets::heading(ui, 3, theme::heading_text(title));
+            let (number, count) = (active_lesson.step_index() + 1, active_lesson.lesson().steps.len());
+            ui.ctx().accesskit_node_builder(heading.id, |node| {
+                node.set_description(format!("Step {number} of {count}"));
+                node.set_live(Live::Polite);
+            });
+        }
+        if told {
+            for paragraph in active_lesson.session().render_intro(&state.playback) {
+                if let Some(label) = show_paragraph(ui, &paragraph) {
+                    ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
+                }
+            }
+        }
+        if let Some(attempt) = active_lesson.attempt.as_ref().filter(|_| includes_exercise) {
+            exercise::show_attempt(ui, attempt, actions);
+        }
+        match phase {
+            StepPhase::AutoPlaying => {}
+            StepPhase::AwaitingPrediction => self.show_prediction_question(ui, actions),
+            StepPhase::AwaitingLearnerAction => self.show_task_and_hints(ui, actions),
+            StepPhase::Done => self.show_step_outcome(ui, actions),
+        }
+        if active_lesson.lesson().is_review_lesson() {
+            recap::show_learning_path_summary_toggle(ui, active_lesson);
+        } else if !state.is_beginner_mode() {
+            show_glossary_terms(ui, state, active_lesson);
+        }
+    }
+
+    fn show_prediction_question(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let active_lesson = self.active_lesson;
+        let Some(prediction) = &active_lesson.current_step().predict else { return };
+        let rows = |ui: &mut Ui, actions: &mut Vec<UiAction>| {
+            let question = ui.label(theme::heading_text(prediction.question.as_str()));
+            ui.ctx().accesskit_node_builder(question.id, |node| node.set_live(Live::Polite));
+            let mut order = lessons::guessability::choice_display_order(
+                active_lesson.lesson(),
+                active_lesson.current_step(),
+            );
+            order.push(prediction.choices.len());
+            for (position, at) in order.into_iter().enumerate() {
+                let text = prediction.choices.get(at).map_or("I am not sure", |choice| &choice.text);
+                let row = widgets::radio_row(ui, active_lesson.selected_answer_index() == Some(at), text);
+                if position == 0 && active_lesson.selected_answer_index().is_none() {
+                    focus_on_first_tab_press(ui, &row);
+                }
+                if row.clicked() {
+                    actions.push(UiAction::Lesson(LessonAction::Choose(at)));
+                    // After a choice made with the keyboard, move the focus to the primary button.
+                    request_focus_after_keyboard_press(ui, &row);
+                }
+            }
+        };
+        if self.is_compact {
+            return rows(ui, actions);
+        }
+        ui.add_space(spacing::STANDARD_GAP);
+        theme::card_frame(ui).show(ui, |ui| {
+            ui.set_min_width(ui.available_width());
+            ui.label(theme::accent_text(ui, "Predict"));
+            rows(ui, actions);
+        });
+    }
+
+    fn show_task_and_hints(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let active_lesson = self.active_lesson;
+        if let Some(told) = format_learner_prediction(active_lesson) {
+            ui.label(theme::muted_text(ui, told));
+        }
+        if active_lesson
+            .attempt
+            .as_ref()
+            .is_some_and(|it| matches!(it.status, Status::Wrong(_) | Status::Revealed))
+        {
+            recap::show_revisit_step_link(ui, active_lesson, actions);
+        }
+        let has_button = !active_lesson.current_step().button.is_empty();
+        self.show_saved_program_links(ui, actions);
+        let mut lists = Vec::new();
+        // Hints without a delay are the step's specification. The others wait until the learner asks.
+        let session = active_lesson.session();
+        let is_useful = |hint: &&HintKind| !has_button || **hint != HintKind::OfferSolution;
+        let hints = Vec::from_iter(session.due_hints(sim::Span(u64::MAX)).filter(is_useful));
+        let id = Id::unique(("hints shown", active_lesson.lesson_id(), active_lesson.step_index()));
+        let asked_for: usize = ui.data(|data| data.get_temp(id)).unwrap_or(0);
+        let is_asked_for =
+            |index: usize| index < session.due_hints(sim::Span::ZERO).filter(is_useful).count() + asked_for;
+        for (index, hint) in hints.into_iter().enumerate() {
+            if !is_asked_for(index) {
+                if widgets::text_link(ui, if asked_for == 0 { "Show a hint" } else { "Show another hint" })
+                    .clicked()
+                {
+                    ui.data_mut(|data| data.insert_temp(id, asked_for + 1));
+                }
+                break;
+            }
+            match hint {
+                HintKind::Words(words) => match words.split_once('\n') {
+                    Some(list) => lists.push(list),
+                    None => self.show_hint_paragraph(ui, words, TextProminence::Secondary),
+                },
+                HintKind::Point(name) => {
+                    ui.label(theme::secondary_text(ui, format!("Look for “{name}”.")));
+                }
+
+                HintKind::OfferSolution => {
+                    if Button::secondary("Do it for me").show(ui).clicked() {
+                        actions.push(UiAction::Lesson(LessonAction::PerformStepAutomatically));
+                    }
+                }
+            }
+        }
+        let has_begun = !active_lesson.session().is_run_unchanged_this_step(&self.state.playback);
+        let is_challenge =
+            active_lesson.session().base_run_for_testing_program(self.state.playback.run()).is_some();
+        if !has_button
+            && !is_challenge
+            && has_begun
+            && !self.state.pace.is_playing()
+            && !self.state.is_playback_at_end()
+        {
+            ui.label(theme::secondary_text(
+                ui,
+                "The run is paused. Make your next move, or press Play to see what happens.",
+            ));
+        }
+        let tip = "Rewind to the start of this step. Your attempt is kept as a branch.";
+        if !self.state.is_beginner_mode()
+            && !active_lesson.session().is_solution_playback_in_progress()
+            && has_begun
+            && widgets::text_link(ui, "Restart this step").on_hover_text(tip).clicked()
+        {
+            actions.push(UiAction::Lesson(LessonAction::RestartStep));
+        }
+        // Specifications are long, so they come last and leave the hints in view.
+        for (title, items) in lists {
+            widgets::full_width_separator(ui);
+            ui.label(theme::heading_text(title));
+            items.lines().for_each(|item| self.show_hint_paragraph(ui, item, TextProminence::Normal));
+        }
+    }
+
+    /// Shows one paragraph of a hint, with its code and bold spans formatted.
+    fn show_hint_paragraph(&self, ui: &mut Ui, text: &str, prominence: TextProminence) {
+        let spans = Paragraph::parse(text).map_or_else(
+            |_| vec![RenderedProseSpan::Plain(text.to_owned())],
+            |paragraph| paragraph.render(&self.state.playback, ConditionEventWindow::default()),
+        );
+        show_styled_spans(ui, &spans, prominence);
+    }
+
+    /// Shows links that load another program in a programming lesson: the learner's program from the previous stage, the lesson's
+    /// starter program, or an earlier draft. On a step that supplies a starter program, may also say which program is in use.
+    fn show_saved_program_links(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let Self { state, active_lesson, .. } = *self;
+        let mut offer = |ui: &mut Ui, label: &str, program: &str| {
+            if state.program_text() != Some(program) && widgets::wrapped_link(ui, label).clicked() {
+                actions.push(UiAction::Edit(RunEdit::Code(program.to_owned())));
+            }
+        };
+        if active_lesson.current_step().step_supplying_starting_program(active_lesson.lesson()).is_some() {
+            let starter = active_lesson.session().run_at_step_start().and_then(|run| run.parameters.code());
+            match (state.program_from_previous_step(), state.saved_program_draft()) {
+                (Some(own), None) if state.program_text() == Some(own) => {
+                    ui.label(theme::secondary_text(ui, "You are continuing with your own program."));
+                    if let Some(starter) = starter {
+                        offer(ui, "Use our program instead", starter.text());
+                    }
+                }
+                (Some(own), _) => offer(ui, "Load my previous stage's program", own),
+                (None, None) => {
+                    ui.label(theme::secondary_text(
+                        ui,
+                        "You have no saved program to continue, so you start with ours.",
+                    ));
+                }
+                (None, Some(_)) => {}
+            }
+        }
+        for draft in state.earlier_drafts() {
+            offer(ui, &crate::panels::code::earlier_draft_label(draft), draft);
+        }
+    }
+
+    fn show_step_outcome(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let Self { state, active_lesson, .. } = *self;
+        ui.add_space(spacing::TIGHT_GAP);
+        if active_lesson.is_step_skipped {
+            ui.label(theme::secondary_text(ui, "You skipped this step, so it does not count as done."));
+        }
+        if let Some(reply) = active_lesson.answer_feedback(&state.playback) {
+            // A question about another system has a fixed answer, which does not come from the run.
+            let predict = active_lesson.current_step().predict.as_ref();
+            let of_this_run = predict.is_some_and(|asked| asked.choices.iter().all(|choice| !choice.right));
+            let truth = match of_this_run {
+                true => format!("In this run, the result was “{}”.", reply.truth),
+                false => format!("The answer is “{}”.", reply.truth),
+            };
+            let announce = |ui: &mut Ui, text: String| {
+                let label = ui.label(theme::heading_text(text));
+                ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
+            };
+            match reply.right {
+                Some(true) => announce(ui, format!("You predicted “{}”. That is correct.", reply.chosen)),
+                Some(false) => {
+                    announce(ui, format!("You predicted “{}”. That is not correct.", reply.chosen))
+                }
+                None => announce(ui, truth.clone()),
+            }
+            show_paragraph(ui, &reply.words);
+            // The reply is about the learner's own choice, so the right answer must not come between them.
+            if reply.right == Some(false) {
+                announce(ui, truth);
+            }
+            if let Some(moment) = reply.see
+                && widgets::text_link(ui, &format!("Show me (jump to {})", moment.at)).clicked()
+            {
+                actions.push(UiAction::Seek(moment));
+            }
+            if reply.right != Some(true) {
+                recap::show_revisit_step_link(ui, active_lesson, actions);
+            }
+        }
+        let survived = state.playback.violation_free_search_run_count();
+        if survived > 0 && state.is_program_challenge() {
+            let passed = format!("Your program passed {}", format_count_with_noun(survived, "test"));
+            widgets::verdict_heading(ui, theme::Verdict::Holds, &passed);
+        }
+        for paragraph in active_lesson.session().render_closing_text(&state.playback) {
+            // Announce the outcome to screen reader users, who cannot watch the canvas.
+            if let Some(label) = show_paragraph(ui, &paragraph) {
+                ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
+            }
+        }
+        notes::show_links(ui, active_lesson, actions);
+        if active_lesson.session().is_finished() {
+            show_lesson_end(ui, state, active_lesson, actions);
+        }
+    }
+
+    /// Shows the button that moves the lesson on. If the current step has no such button, shows a status line instead, such as
+    /// "The simulation is running" or what the learner must do. If the learner has paused a step that plays by itself, shows
+    /// "Resume".
+    fn show_primary_button_or_status(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let Self { state, active_lesson, .. } = *self;
+        if recap::is_learning_path_summary_shown(ui, active_lesson) {
+            return recap::show_learning_path_summary_toggle(ui, active_lesson);
+        }
+        let Some(main) = active_lesson.main(&state.saved) else {
+            let session = active_lesson.session();
+            let is_under_way =
+                active_lesson.phase() == StepPhase::AutoPlaying || session.is_solution_playback_in_progress();
+            if is_under_way && !state.pace.is_playing() && !state.is_playback_at_end() {
+                // The learner paused the run.
+                if Button::primary("Resume").show(ui).clicked() {
+                    actions.push(UiAction::Window(Command::PlayOrPause));
+                }
+                return;
+            }
+            let test = state.search.latest_search().filter(|search| search.is_running() && search.is_test());
+            let words = match (active_lesson.phase(), session.current_step_status_message()) {
+                _ if let Some(test) = test.filter(|test| test.smallest_failing_run().is_none()) => {
+                    test.describe_progress()
+                }
+                (StepPhase::AutoPlaying, Some(meanwhile)) => meanwhile.to_owned(),
+                (StepPhase::AutoPlaying, None) => "The simulation is running".to_owned(),
+                (_, Some(waiting)) => format!("Waiting for: {waiting}"),
+                (_, None) => return,
+            };
+            let row = widgets::lesson_waiting_hint_row(ui, &words);
+            ui.ctx().accesskit_node_builder(row.id, |node| node.set_live(Live::Polite));
+            return;
+        };
+        // A fixed ID lets the button keep the focus from step to step.
+        let button = ui.push_id("main", |ui| {
+            ui.add_enabled_ui(main.ready, |ui| Button::primary(&main.words).show(ui)).inner
+        });
+        let button = button.inner;
+        if main.ready {
+            focus_on_first_tab_press(ui, &button);
+        }
+        if button.clicked() {
+            request_focus_after_keyboard_press(ui, &button);
+            actions.push(UiAction::Lesson(main.ask));
+        }
+        // The learner can also act manually, so show what the step is waiting for. The compact layout has no room for this.
+        if let (false, true, StepPhase::AwaitingLearnerAction, Some(waiting)) = (
+            self.is_compact,
+            state.pace.is_playing(),
+            active_lesson.phase(),
+            active_lesson.session().current_step_status_message(),
+        ) {
+            widgets::lesson_waiting_hint_row(ui, &format!("Waiting for: {waiting}"));
+        }
+    }
+}
+
+/// Returns the text that reminds the learner how they answered the current step's question, such as `Your prediction: ok`.
+/// Returns `None` if the step has no question or it is unanswered.
+fn format_learner_prediction(active_lesson: &ActiveLesson) -> Option<String> {
+    let prediction = active_lesson.current_step().predict.as_ref()?;
+    match active_lesson.session().current_answer()? {
+        LearnerAnswer::Choice(at) => Some(format!("Your prediction: {}", prediction.choices.get(at)?.text)),
+        LearnerAnswer::NotSure => Some("You made no prediction. Watch what happens.".to_owned()),
+    }
+}
+
+/// Shows the end of a lesson: the takeaway, the recap of its terms, the source that it cites and links to related material.
+fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+    let lesson = active_lesson.lesson();
+    widgets::full_width_separator(ui);
+    if !lesson.say.is_empty() {
+        ui.label(theme::accent_text(ui, "Takeaway"));
+        ui.label(theme::heading_text(lesson.say.as_str()));
+    }
+    recap::show_lesson_recap(ui, lesson, actions);
+    recap::show_sources(ui, &lesson.source);
+    ui.add_space(spacing::STANDARD_GAP);
+    crate::panels::loading::check_downloaded_or_show_status(ui, "the other lessons");
+    // The primary button leads to a week's next lesson, so a week is listed only if its problem comes next.
+    let mut routes = core_course::weeks();
+    routes.retain(|week| week.stops.iter().rev().nth(1).is_some_and(|stop| stop.title() == lesson.title));
+    routes.extend(short_routes());
+    crate::panels::problems::practice::show_next_stops(ui, routes, &lesson.title, actions);
+    // Leave out the next lesson, which already has the primary button.
+    let next = active_lesson.main(&state.saved).map(|main| UiAction::Lesson(main.ask));
+    let links = lesson.next.iter().filter_map(|place| link_for_suggested_next_activity(place));
+    let links: Vec<_> = links.filter(|(_, action)| Some(action) != next.as_ref()).collect();
+    if !links.is_empty() {
+        ui.label(theme::secondary_text(ui, "Where to go next:"));
+        for (name, action) in links {
+            if widgets::wrapped_link(ui, &name).clicked() {
+                actions.push(action);
+            }
+        }
+        ui.add_space(spacing::STANDARD_GAP);
+    }
+    if Button::secondary("Break it yourself").full_width().show(ui).clicked() {
+        actions.push(UiAction::Lesson(LessonAction::CloseLesson));
+        actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+        // Resume playback so that the effects of the learner's faults are visible.
+        actions.push(UiAction::Window(Command::Play));
+    }
+    if Button::secondary("Copy link").full_width().show(ui).clicked() {
+        actions.push(UiAction::Window(Command::CopyLink));
+    }
+}
+
+/// Resolves an entry of a lesson's `next` list to a link label and the action that the link performs. The entry is a lesson ID,
+/// `failure <alias>` for an item in the failure gallery, or a lab ID followed by `name=value` settings. Returns `None` if it
+/// matches nothing.
+fn link_for_suggested_next_activity(entry: &str) -> Option<(String, UiAction)> {
+    if let Some(asked) = entry.strip_prefix("failure ") {
+        let failure =
+            gallery::all_gallery_failures().find(|one| one.also.split(", ").any(|name| name == asked))?;
+        // A failure's title ends with the name of the affected system.
+        let whom = failure.title.rsplit(": ").next()?;
+        return Some((whom.to_owned(), UiAction::PlayFailure(failure.title)));
+    }
+    if let Some(lesson) = lessons::find(entry) {
+        return Some((lesson.title.clone(), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))));
+    }
+    let mut words = entry.split_whitespace();
+    let lab = catalog::lab(words.next()?)?;
+    let mut run = run::Run::new(lab);
+    let mut set = Vec::new();
+    for assignment in words {
+        run.parameters.assign(assignment).ok()?;
+        if assignment == lessons::editions::PYTHON_SETTING {
+            continue;
+        }
+        let (id, value) = assignment.split_once('=')?;
+        let id = lab.names().id_for_alias(sim::names::NameKind::Setting, id);
+        let pothole = lab.potholes().iter().find(|pothole| pothole.id == id);
+        let said = pothole.map_or_else(
+            || lab.names().setting_heading(id, lab.names().choice_id_for_alias(id, value)),
+            |pothole| pothole.title.to_owned(),
+        );
+        set.push(said);
+    }
+    // Settings distinguish links to the same lab, so they take precedence over the subtitle.
+    let about = if set.is_empty() { lab.about().subtitle.to_owned() } else { set.join(", ") };
+    Some((
+        format!("{} · {about}", lab.about().title),
+        UiAction::OpenText(run.to_text(Some(sim::RunPosition::START), None)),
+    ))
+}
+
+/// Shows the lesson panel's footer, with the Back, Leave and Skip buttons.
+fn show_footer(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+    ui.horizontal(|ui| {
+        show_back_button(ui, active_lesson, actions);
+        if widgets::icon_button(ui, Icon::Close, "Leave the lesson", "").clicked() {
+            actions.push(UiAction::Lesson(LessonAction::CloseLesson));
+        }
+        ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+            show_skip_button(ui, active_lesson, actions)
+        });
+    });
+}
+
+fn show_back_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+    if active_lesson.step_index() == 0 {
+        return;
+    }
+    if Button::secondary("Back").tooltip("Go to the previous step").show(ui).clicked() {
+        actions.push(UiAction::Lesson(LessonAction::PreviousStep));
+    }
+}
+
+fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+    let is_last = active_lesson.step_index() + 1 >= active_lesson.lesson().steps.len();
+    if is_last || active_lesson.phase() == StepPhase::Done {
+        return;
+    }
+    if Button::secondary("Skip")
+        .tooltip("Complete this step automatically and show the result")
+        .show(ui)
+        .clicked()
+    {
+        actions.push(UiAction::Lesson(LessonAction::NextStep));
+    }
+}
+
+/// Shows the glossary terms that this step uses, each with its definition.
+fn show_glossary_terms(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson) {
+    let step = active_lesson.current_step();
+    // Terms from the outcome text stay hidden until the step is done, like the text itself.
+    let then = if active_lesson.phase() == StepPhase::Done { step.then.as_slice() } else { &[] };
+    let mut page: String =
+        step.prose.iter().chain(then).map(|paragraph| paragraph.plain_text() + " ").collect();
+    page.make_ascii_lowercase();
+    let on_page = |word: &str| {
+        let at = page.find(&word.to_lowercase());
+        at.is_some_and(|at| at == 0 || !page.as_bytes()[at - 1].is_ascii_alphanumeric())
+    };
+    let informal = glossary::all_terms().filter(|term| term.informal_names().any(on_page));
+    let informal: Vec<&str> = informal.map(glossary::Term::name).collect();
+    let is_used = |word: &str| on_page(word) || informal.contains(&word);
+    let words: Vec<_> = state.lab().glossary().iter().filter(|(word, _)| is_used(word)).collect();
+    if words.is_empty() || !downloads::are_downloaded_texts_ready() {
+        return;
+    }
+    ui.add_space(spacing::WIDE_GAP);
+    ui.label(theme::secondary_text(ui, "Terms on this page"));
+    ui.horizontal_wrapped(|ui| {
+        for (word, meaning) in words {
+            widgets::glossary_term_pill(ui, word, downloads::glossary_definition(word, meaning));
+        }
+    });
+}
+
+crate::deprecated::aliases!(panels::lesson);

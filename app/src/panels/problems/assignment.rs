@@ -1,0 +1,160 @@
+//! The assignment bar below the top bar, and the page for creating an assignment.
+
+use eframe::egui::{Align, Layout, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText};
+use lessons::Assignment;
+use lessons::assignment::fault_count;
+
+use crate::action::AppPage as Over;
+use crate::action::UiAction;
+use crate::state::State;
+use crate::state::problems::assignment::{ActiveAssignment, assignment_link_params};
+use crate::state::workbench::condition;
+use crate::theme::{self, spacing};
+use crate::widgets::{self, Button};
+
+/// Shows the assignment bar: the title, the completion status and the buttons.
+pub fn show_assignment_bar(
+    ui: &mut Ui,
+    state: &State,
+    active_assignment: &ActiveAssignment,
+    actions: &mut Vec<UiAction>,
+) {
+    ui.horizontal_centered(|ui| {
+        let assignment = active_assignment.definition();
+        let done = (active_assignment.is_passed() || !assignment.has_run_task())
+            && active_assignment.unanswered_count() == 0;
+        let task_label = match active_assignment.winning_score() {
+            Some(_) => "Show debrief",
+            None if active_assignment.attempt.is_some() => "Back to the problem",
+            None => "Show task",
+        };
+        super::practice::show_status(ui, &state.saved, active_assignment, done);
+        ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+            if widgets::icon_button(ui, crate::icons::Icon::Close, "Leave the assignment", "").clicked() {
+                super::practice::leave(active_assignment, actions);
+            }
+            let submit = if done { Button::primary("Submit") } else { Button::secondary("Submit") };
+            if active_assignment.can_submit() && submit.show(ui).clicked() {
+                actions.push(UiAction::Open(Some(Over::SubmitAssignment)));
+            }
+            if (!assignment.task.is_empty()
+                || active_assignment.scheme.is_personal()
+                || active_assignment.attempt.is_some())
+                && Button::secondary(task_label).show(ui).clicked()
+            {
+                actions.push(UiAction::Open(Some(Over::AssignmentInstructions)));
+            }
+            if let Some(par) = active_assignment.scheme.practice.par.filter(|_| !done) {
+                let used = active_assignment.command_count(state.playback.run()) as u64;
+                let text = format!("{} (par {par})", sim::kit::pluralize(used, "command"));
+                label_if_it_fits(ui, theme::secondary_text(ui, text));
+            }
+            if let Some(max_faults) = assignment.faults.filter(|count| *count > 0) {
+                let faults = crate::text_format::format_count_with_noun(u64::from(max_faults), "fault");
+                let given = assignment.given.as_ref().map_or(0, |given| fault_count(&given.run));
+                let text =
+                    format!("{} of {faults} used", fault_count(state.playback.run()).saturating_sub(given));
+                label_if_it_fits(ui, theme::secondary_text(ui, text));
+            }
+            ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
+                if let Some(title) = label_if_it_fits(ui, theme::body_text(assignment.title.as_str())) {
+                    title.on_hover_text(assignment.describe_requirements().join("\n"));
+                }
+            });
+        });
+    });
+}
+
+fn label_if_it_fits(ui: &mut Ui, text: RichText) -> Option<Response> {
+    let text =
+        WidgetText::from(text).into_galley(ui, Some(TextWrapMode::Extend), f32::INFINITY, TextStyle::Body);
+    (text.size().x <= ui.available_width()).then(|| ui.label(text))
+}
+
+/// The form for creating an assignment.
+#[derive(Default)]
+pub struct AssignmentForm {
+    task_description: String,
+    success_condition: String,
+    max_faults: u32,
+    error: Option<String>,
+}
+
+impl AssignmentForm {
+    /// Shows the form in which a teacher creates an assignment from the open run.
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+        ui.label(theme::muted_text(
+            ui,
+            "Create a link that opens this run at the current time and sets a task. Students submit a link that \
+             replays their solution.",
+        ));
+        ui.add_space(spacing::STANDARD_GAP);
+        widgets::heading(ui, 3, theme::heading_text("Task"));
+        widgets::text_field(
+            ui,
+            &mut self.task_description,
+            "Cause a stale read with one fault",
+            "Task description",
+        );
+        widgets::heading(ui, 3, theme::heading_text("Success condition"));
+        widgets::text_field(
+            ui,
+            &mut self.success_condition,
+            condition::EXAMPLE_CONDITIONS[2],
+            "Condition that completes the task",
+        );
+        ui.horizontal_wrapped(|ui| {
+            ui.label(theme::secondary_text(ui, "Examples:"));
+            for example in condition::EXAMPLE_CONDITIONS {
+                if widgets::text_link(ui, example).clicked() {
+                    self.success_condition = (*example).to_owned();
+                }
+            }
+        });
+        widgets::heading(ui, 3, theme::heading_text("Maximum number of faults"));
+        let names = ["no limit", "1", "2", "3", "4", "5"];
+        if let Some(at) = widgets::responsive_option_picker(ui, &names, self.max_faults as usize) {
+            self.max_faults = at as u32;
+        }
+        if let Some(error) = &self.error {
+            ui.label(theme::body_text(error.as_str()));
+        }
+        ui.add_space(spacing::STANDARD_GAP);
+        ui.horizontal_wrapped(|ui| {
+            let copies = Button::primary("Copy assignment link").show(ui).clicked();
+            let tip = "Use this file to grade submissions: potholes grade --assignment FILE SUBMISSION...";
+            let saves = Button::secondary("Save as a file").tooltip(tip).show(ui).clicked();
+            if !copies && !saves {
+                return;
+            }
+            match self.build_assignment(state) {
+                Ok(assignment) if copies => {
+                    let words = assignment_link_params(&assignment);
+                    actions.push(UiAction::Copy(format!("{}{words}", state.playback.shareable_link())));
+                    actions.push(UiAction::Assign(Some(words)));
+                    actions.push(UiAction::Copied("Link copied to the clipboard"));
+                }
+                Ok(assignment) => {
+                    actions.push(UiAction::Save("assignment.md".to_owned(), assignment.text.into_bytes()))
+                }
+                Err(error) => self.error = Some(error),
+            }
+        });
+    }
+
+    /// Builds and validates an assignment that starts from the open run.
+    fn build_assignment(&mut self, state: &State) -> Result<Assignment, String> {
+        self.error = None;
+        let faults = (self.max_faults > 0).then_some(self.max_faults);
+        let text = Assignment::generate_assignment_file_text(
+            state.playback.run(),
+            &self.task_description,
+            &self.success_condition,
+            faults,
+        );
+        let assignment = Assignment::parse("assignment.md", &text).map_err(|error| error.reason)?;
+        assignment.check_not_already_solved().map(|()| assignment)
+    }
+}
+
+crate::deprecated::aliases!(panels::assignment);

@@ -1,0 +1,196 @@
+//! The parts that all practice problems share: the clues, and the score and debrief after a win.
+
+use eframe::egui::{Id, Ui, accesskit};
+use lessons::assignment::practice::Practice;
+use sim::kit::pluralize;
+
+use crate::action::{LessonAction, UiAction};
+use crate::state::State;
+use crate::state::pages::practice::PracticeSection;
+use crate::state::pages::routes::{self, Route, Stop};
+use crate::state::problems::assignment::ActiveAssignment;
+use crate::state::problems::practice::{ProblemKind, start_action};
+use crate::state::storage::saved_state::SavedState;
+use crate::theme::{self, Verdict, spacing};
+use crate::widgets::{self, Button};
+
+/// Shows whether the open assignment or problem is finished.
+pub(super) fn show_status(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignment, is_done: bool) {
+    let (verdict, status) = match is_done {
+        true => (Verdict::Holds, "Done"),
+        false if open.is_being_graded() => (Verdict::Undecided, "Checking"),
+        false if saved.best_score(open.definition()).is_some() => (Verdict::Undecided, "Solved before"),
+        false => (Verdict::Undecided, "To do"),
+    };
+    widgets::status_badge(ui, verdict, status);
+}
+
+/// Closes the open assignment. A practice problem gives way to the list that it is on.
+pub(in crate::panels) fn leave(open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+    actions.push(UiAction::Assign(None));
+    if open.scheme.practice.is_problem() {
+        actions.push(PracticeSection::Problems(open.kind()).open_action());
+    }
+}
+
+/// Tells a newcomer which controls a problem in the workbench needs.
+pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssignment) {
+    let partition = sim::Command::Cut { groups: Vec::new(), span: None };
+    let help = match open.kind() {
+        _ if !open.scheme.practice.is_problem() => return,
+        ProblemKind::FindTheBug => {
+            "Press “Test” to find a failing run. Its story comes with hints, if you want them."
+        }
+        _ if open.definition().faults == Some(0) => "Select a client or a node to see what it can do.",
+        _ if state.is_forbidden_by_puzzle(&partition) => {
+            "Select a node, a client, a link or a message to inject a fault or send a request."
+        }
+        _ => {
+            "Select a node, a client, a link or a message to inject a fault or send a request, or drag across links to partition them."
+        }
+    };
+    let time = if state.unsolved_puzzle().is_some() {
+        " Press Play or “Wait 1 s” to let time pass."
+    } else {
+        ""
+    };
+    ui.add_space(spacing::TIGHT_GAP);
+    ui.label(theme::muted_text(ui, format!("{help}{time}")));
+}
+
+/// Says why an attempt at a puzzle has not won, and offers to continue it or to start again.
+pub(super) fn show_puzzle_attempt(
+    ui: &mut Ui,
+    state: &State,
+    open: &ActiveAssignment,
+    actions: &mut Vec<UiAction>,
+) {
+    if open.is_being_graded() || state.working.is_some() {
+        return drop(ui.label(theme::body_text("Checking …")));
+    }
+    let (verdict, heading, resume, restart) = match state.is_puzzle_out_of_time() {
+        true => (
+            Verdict::Violated,
+            "Time is up",
+            Button::secondary("Look at the run"),
+            Button::primary("Start again"),
+        ),
+        false => (
+            Verdict::Undecided,
+            "Not solved yet",
+            Button::primary("Continue"),
+            Button::secondary("Start again"),
+        ),
+    };
+    ui.add_space(spacing::STANDARD_GAP);
+    let heading = widgets::verdict_heading(ui, verdict, heading);
+    ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(accesskit::Live::Polite));
+    // A run that appears to win may still have failed its grading.
+    let shortfalls = open.definition().describe_shortfalls(&state.playback);
+    for reason in if shortfalls.is_empty() { open.unmet_requirements() } else { &shortfalls } {
+        ui.label(theme::body_text(format!("{}.", sim::kit::capitalized(reason))));
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+    ui.horizontal_wrapped(|ui| {
+        if resume.show(ui).clicked() {
+            actions.push(UiAction::Open(None));
+        }
+        if restart.show(ui).clicked() {
+            actions.extend([start_action(open.definition()), UiAction::Open(None)]);
+        }
+    });
+    show_clues(ui, &open.scheme.practice);
+}
+
+/// Shows the clues that the learner has asked for, and a link to the next one.
+pub(super) fn show_clues(ui: &mut Ui, practice: &Practice) {
+    let id = Id::unique(("clues", &practice.clues));
+    let shown: usize = ui.data(|data| data.get_temp(id)).unwrap_or_default();
+    for clue in practice.clues.iter().take(shown) {
+        ui.add_space(spacing::STANDARD_GAP);
+        let label = ui.label(theme::body_text(format!("Clue: {clue}")));
+        ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(accesskit::Live::Polite));
+    }
+    if shown < practice.clues.len() {
+        ui.add_space(spacing::STANDARD_GAP);
+        if widgets::text_link(ui, if shown == 0 { "Show a clue" } else { "Show another clue" }).clicked() {
+            ui.data_mut(|data| data.insert_temp(id, shown + 1));
+        }
+    }
+}
+
+/// Links to what follows the lesson or problem with this title on each of `routes`.
+pub(in crate::panels) fn show_next_stops(
+    ui: &mut Ui,
+    routes: Vec<Route>,
+    title: &str,
+    actions: &mut Vec<UiAction>,
+) {
+    for (route, stop) in routes::next_stops(routes, title) {
+        if widgets::wrapped_link(ui, &format!("Next in “{route}”: {}", stop.title())).clicked() {
+            actions.push(stop.open_action());
+        }
+    }
+}
+
+fn describe_score(open: &ActiveAssignment, score: usize) -> String {
+    let commands = pluralize(score as u64, "command");
+    match open.scheme.practice.par {
+        _ if open.attempt.is_some() && score == 1 => "Solved at the first attempt".to_owned(),
+        _ if open.attempt.is_some() => format!("Solved in {score} attempts"),
+        None => "Solved".to_owned(),
+        Some(par) if score == par => format!("Solved at par, with {commands}"),
+        Some(par) if score < par => format!("Solved under par, with {commands}"),
+        Some(par) => format!("Solved with {commands}. Par is {par}"),
+    }
+}
+
+pub(super) fn show_debrief(
+    ui: &mut Ui,
+    saved: &SavedState,
+    open: &ActiveAssignment,
+    score: usize,
+    actions: &mut Vec<UiAction>,
+) {
+    let practice = &open.scheme.practice;
+    let heading = widgets::verdict_heading(ui, Verdict::Holds, &describe_score(open, score));
+    ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(accesskit::Live::Polite));
+    for paragraph in practice.debrief.lines() {
+        ui.label(theme::body_text(paragraph));
+        ui.add_space(spacing::TIGHT_GAP);
+    }
+    if !practice.source.is_empty() {
+        crate::panels::learning::recap::show_sources(ui, &format!("Source: {}", practice.source));
+    }
+    if let Some(lesson) = practice.lesson.as_deref().and_then(lessons::find) {
+        ui.add_space(spacing::TIGHT_GAP);
+        if widgets::text_link(ui, &format!("Lesson: {}", lesson.title)).clicked() {
+            actions.extend([UiAction::Open(None), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))]);
+        }
+    }
+    let is_begun = |stop: &Stop| matches!(stop, Stop::Lesson(lesson) if saved.progress.get(&lesson.id).is_some_and(|it| !it.done.is_empty()));
+    let mut begun = routes::short_routes();
+    begun.retain(|route| route.stops.iter().any(is_begun));
+    show_next_stops(ui, begun, &open.definition().title, actions);
+    ui.add_space(spacing::STANDARD_GAP);
+    ui.horizontal_wrapped(|ui| {
+        if let Some(next) = saved.next_problem(Some(open.kind()))
+            && Button::primary("Next problem").tooltip(&next.assignment.title).show(ui).clicked()
+        {
+            actions.push(next.open_action());
+        }
+        if practice.par.is_some_and(|par| score > par) && Button::secondary("Try for par").show(ui).clicked()
+        {
+            actions.push(start_action(open.definition()));
+        }
+        if open.attempt.is_some() && Button::secondary("Start again").show(ui).clicked() {
+            actions.push(start_action(open.definition()));
+        }
+        if Button::secondary("All problems").show(ui).clicked() {
+            actions.push(PracticeSection::Problems(open.kind()).open_action());
+        }
+        if open.attempt.is_none() && Button::secondary("Look at the run").show(ui).clicked() {
+            actions.push(UiAction::Open(None));
+        }
+    });
+}

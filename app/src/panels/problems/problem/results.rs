@@ -1,0 +1,85 @@
+//! A problem's scenarios and requirements, with the results of the latest test.
+
+use eframe::egui::{Ui, accesskit};
+use lessons::assignment::design_test::RequirementResult;
+use lessons::assignment::scenarios::Scenarios;
+use run::sorting::SharedSort;
+
+use super::show_step_heading;
+use crate::action::ProblemAction;
+use crate::state::problems::attempt::Attempt;
+use crate::theme::{self, Verdict, spacing};
+use crate::widgets;
+
+/// Aligns a requirement's details with its text, after the verdict's icon.
+const DETAIL_INDENT: f32 = 24.0;
+
+pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, actions: &mut Vec<ProblemAction>) {
+    let status = match &attempt.test {
+        None => format!(
+            "A test runs each scenario {} times, with different timing. Every run must meet the requirements.",
+            scenarios.seeds()
+        ),
+        Some(_) if !attempt.is_design_tested() => {
+            "These results are for your previous choice. Test again to update them.".to_owned()
+        }
+        Some(_) if attempt.is_testing() => "Testing …".to_owned(),
+        Some(test) if test.is_passed() => format!("All {} runs meet the requirements.", test.progress().1),
+        Some(_) => "Some runs miss a requirement. Open one to see why.".to_owned(),
+    };
+    ui.add_space(spacing::STANDARD_GAP);
+    let status = ui.label(theme::muted_text(ui, status));
+    ui.ctx().accesskit_node_builder(status.id, |node| node.set_live(accesskit::Live::Polite));
+    let mut listed = Vec::from_iter(scenarios.all().iter().enumerate());
+    if let Some(test) = attempt.test.as_ref().filter(|test| test.is_finished()) {
+        // Scenarios with a miss come first.
+        listed
+            .order_by(|(index, _)| test.results()[*index].requirements.iter().all(|it| it.missed_runs == 0));
+    }
+    for (index, scenario) in listed {
+        show_step_heading(ui, &scenario.title);
+        match attempt
+            .test
+            .as_ref()
+            .map(|test| &test.results()[index])
+            .filter(|it| it.runs == scenarios.seeds())
+        {
+            Some(result) => {
+                result.requirements.iter().for_each(|it| show_result(ui, it, result.runs, actions))
+            }
+            None => scenario
+                .requirements
+                .iter()
+                .for_each(|it| drop(widgets::guarantee_status_row(ui, Verdict::Undecided, &it.text))),
+        }
+    }
+}
+
+fn show_result(ui: &mut Ui, result: &RequirementResult, runs: u64, actions: &mut Vec<ProblemAction>) {
+    let RequirementResult { text, missed_runs, detail, miss, .. } = result;
+    widgets::guarantee_status_row(
+        ui,
+        if *missed_runs == 0 { Verdict::Holds } else { Verdict::Violated },
+        text,
+    );
+    let detail = match missed_runs {
+        0 => detail.clone(),
+        _ => format!("Missed in {missed_runs} of {runs} runs. {detail}"),
+    };
+    if !detail.is_empty() {
+        ui.add_space(-ui.spacing().item_spacing.y);
+        widgets::indented_label(ui, DETAIL_INDENT, theme::secondary_text(ui, detail));
+    }
+    if let Some((run, shown)) = miss {
+        ui.horizontal(|ui| {
+            ui.add_space(DETAIL_INDENT);
+            if widgets::text_link(ui, "Open this run")
+                .accessible_name(format!("Open this run: {text}"))
+                .clicked()
+            {
+                let caption = format!("This run misses “{text}”. {}", result.detail);
+                actions.push(ProblemAction::OpenRun { run: Box::new(run.clone()), shown: *shown, caption });
+            }
+        });
+    }
+}

@@ -1,0 +1,209 @@
+//! A student's two assignment pages: the task and the submission form.
+
+use eframe::egui::{Id, Key, Ui};
+use qrcodegen::QrCode;
+
+use crate::action::{AppPage, UiAction};
+use crate::panels::learning::prose::show_paragraph;
+use crate::state::State;
+use crate::state::problems::assignment::ActiveAssignment;
+use crate::theme::{self, spacing};
+use crate::widgets::{self, Button};
+use crate::within::Within;
+use lessons::assignment::scheme::describe_points;
+use lessons::condition::ConditionEventWindow;
+
+/// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
+pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    let Some(open) = &state.assignment else { return };
+    ui.label(theme::heading_text(open.definition().title.as_str()));
+    if open.needs_student() {
+        return ask_for_student(ui, open, actions);
+    }
+    if let Some(score) = open.winning_score() {
+        return super::practice::show_debrief(ui, &state.saved, open, score, actions);
+    }
+    if let Some(student) = &open.scheme.student {
+        ui.label(theme::muted_text(
+            ui,
+            format!("This is the variant for {student}. If that is not you, open your teacher's link again."),
+        ));
+    }
+    show_task_text(ui, open, &state.playback);
+    ui.add_space(spacing::TIGHT_GAP);
+    let requirements = [open.definition().describe_requirements(), open.scheme.describe()].concat();
+    if !requirements.is_empty() {
+        widgets::heading(ui, 3, theme::heading_text("Requirements"));
+    }
+    for asked in requirements {
+        ui.label(theme::body_text(asked));
+    }
+    if let Some(par) = open.scheme.practice.par {
+        let end = sim::Span(state.playback.run().end.0).seconds();
+        ui.label(theme::body_text(format!("Finish before the run ends, at {end} s")));
+        ui.label(theme::body_text(format!(
+            "Par is {par}. Every fault, repair and request counts as one command."
+        )));
+    }
+    super::practice::show_controls_help(ui, state, open);
+    if state.is_puzzle_out_of_time()
+        || state.unsolved_puzzle().is_some() && open.command_count(state.playback.run()) > 0
+    {
+        return super::practice::show_puzzle_attempt(ui, state, open, actions);
+    }
+    if !open.unmet_requirements().is_empty() {
+        ui.add_space(spacing::TIGHT_GAP);
+        widgets::heading(ui, 3, theme::heading_text("Not met yet"));
+        for missing in open.unmet_requirements() {
+            ui.label(theme::body_text(missing.as_str()));
+        }
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+    let is_run_done = open.is_passed() || !open.definition().has_run_task();
+    if !is_run_done && Button::primary("Start").show(ui).clicked() {
+        actions.push(UiAction::Open(None));
+    }
+    super::practice::show_clues(ui, &open.scheme.practice);
+    show_exercises(ui, open, actions);
+    if is_run_done && Button::primary("Submit").show(ui).clicked() {
+        actions.push(UiAction::Open(Some(AppPage::SubmitAssignment)));
+    }
+}
+
+/// Shows the assignment's own text, which may quote values from `playback`.
+pub(super) fn show_task_text(ui: &mut Ui, open: &ActiveAssignment, playback: &run::Playback) {
+    for paragraph in &open.definition().task {
+        show_paragraph(ui, &paragraph.render(playback, ConditionEventWindow::default()));
+    }
+}
+
+/// Asks for the ID that selects the student's variant.
+fn ask_for_student(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+    ui.label(theme::body_text(
+        "Your ID selects your variant of this assignment. Enter the username or email address that your course knows you \
+         by. Only work on your own variant counts, so check the spelling.",
+    ));
+    let id = Id::unique("student ID");
+    let mut student: String = ui.data(|data| data.get_temp(id)).unwrap_or_default();
+    let field = widgets::text_field(ui, &mut student, "ada@example.edu", "Username or email address");
+    let is_entered = field.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
+    ui.add_space(spacing::STANDARD_GAP);
+    let is_valid = student.split_whitespace().count() == 1;
+    let button = ui.add_enabled_ui(is_valid, |ui| Button::primary("Open my variant").show(ui)).inner;
+    if is_valid && (button.clicked() || is_entered) {
+        actions.push(UiAction::OpenText(format!("#{}", open.link_param_for(&student, &[]))));
+    }
+    ui.data_mut(|data| data.insert_temp(id, student));
+}
+
+/// Shows the exercises without marking them, because a student could otherwise try every answer.
+fn show_exercises(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+    let Some(student) = &open.scheme.student else { return };
+    let mut answers = open.scheme.answers.clone();
+    for (number, ((points, exercise), answer)) in (1..).zip(open.exercises.iter().zip(&mut answers)) {
+        widgets::full_width_separator(ui);
+        widgets::heading(
+            ui,
+            3,
+            theme::heading_text(format!("Exercise {number} ({})", describe_points(*points))),
+        );
+        ui.push_id(number, |ui| crate::panels::learning::exercise::show_form(ui, exercise, answer, None));
+        // This reveals nothing about whether the answer is right.
+        if let Some(mistake) =
+            exercise.mark(answer).err().filter(|it| it.is_unreadable && !answer.trim().is_empty())
+        {
+            let warning = format!("This answer cannot be marked as it is. {}", mistake.reason);
+            ui.label(theme::body_text(warning));
+        }
+    }
+    if !answers.is_empty() {
+        ui.label(theme::muted_text(
+            ui,
+            "Your answers are part of your submission, and are marked after you submit.",
+        ));
+    }
+    if answers != open.scheme.answers {
+        actions.push(UiAction::Assign(Some(open.link_param_for(student, &answers))));
+    }
+}
+
+/// Warns about the parts of the assignment that a submission would leave out.
+fn show_unfinished_parts(ui: &mut Ui, open: &ActiveAssignment) {
+    if open.definition().has_run_task() && !open.is_passed() {
+        ui.label(theme::body_text(
+            "Your run does not meet every requirement yet, so it can earn only partial credit.",
+        ));
+    }
+    if open.unanswered_count() > 0 {
+        let exercises = sim::kit::pluralize(open.unanswered_count() as u64, "exercise");
+        ui.label(theme::body_text(format!("You have {exercises} left to answer under “Show task”.")));
+    }
+}
+
+/// The state of the submission page.
+#[derive(Default)]
+pub struct SubmissionPage {
+    student_name: String,
+    /// The submission link and its QR code, cached because encoding is too slow to repeat every frame. The code is `None` if the
+    /// link is too long to encode.
+    cached_link_and_qr_code: Option<(String, Option<QrCode>)>,
+}
+
+impl SubmissionPage {
+    /// Shows the page on which a student submits an assignment. It gives a link that replays the student's solution, as text and
+    /// as a QR code. It also has a send button if the teacher's server accepts submissions.
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+        let link = state.full_url_for_link(&state.submission_link());
+        if let Some(open) = &state.assignment {
+            show_unfinished_parts(ui, open);
+        }
+        let student = state.assignment.as_ref().and_then(|open| open.scheme.student.as_ref());
+        if let Some(student) = student.filter(|_| state.collects) {
+            if Button::primary("Send to your teacher").show(ui).clicked() {
+                actions.push(UiAction::HandIn(student.clone()));
+            }
+            widgets::full_width_separator(ui);
+        } else if state.collects {
+            widgets::heading(ui, 3, theme::heading_text("Your name"));
+            widgets::text_field(
+                ui,
+                &mut self.student_name,
+                "Your full name, and your email address or student number",
+                "Your name",
+            );
+            ui.add_space(spacing::TIGHT_GAP);
+            let named = !self.student_name.trim().is_empty();
+            let send = ui.add_enabled_ui(named, |ui| Button::primary("Send to your teacher").show(ui)).inner;
+            if send.clicked() {
+                actions.push(UiAction::HandIn(self.student_name.trim().to_owned()));
+            }
+            widgets::full_width_separator(ui);
+        }
+        ui.label(theme::muted_text(
+            ui,
+            "This link replays your solution, so anyone who opens it can verify your work.",
+        ));
+        let mut shown = link.clone();
+        widgets::text_field(ui, &mut shown, "", "Submission link");
+        if Button::secondary("Copy submission link").show(ui).clicked() {
+            actions.push(UiAction::Copy(link.clone()));
+            actions.push(UiAction::Copied("Link copied. Paste it wherever you submit your work."));
+        }
+        ui.add_space(spacing::STANDARD_GAP);
+        if self.cached_link_and_qr_code.as_ref().is_none_or(|(known, _)| *known != link) {
+            let code = widgets::qr::encode_qr(&link);
+            self.cached_link_and_qr_code = Some((link, code));
+        }
+        match self.cached_link_and_qr_code.as_ref().and_then(|(_, code)| code.as_ref()) {
+            Some(code) => {
+                let side = ui.available_width().within(120.0, 360.0);
+                widgets::qr::show_qr_code(ui, code, side, "QR code of the submission link");
+            }
+            None => {
+                ui.label(theme::muted_text(ui, "The link is too long for a QR code."));
+            }
+        }
+    }
+}
+
+crate::deprecated::aliases!(panels::submission);

@@ -1,0 +1,121 @@
+//! A learner's attempt at a problem that scenarios judge: a design brief, or an incident with its choice of remedies.
+
+use lessons::Assignment;
+use lessons::assignment::design_test::DesignTest;
+use lessons::assignment::incident::DiagnosisVerdict;
+use lessons::assignment::scheme::Scheme;
+use run::Run;
+
+use super::investigation::Investigation;
+use crate::action::ProblemAction;
+
+/// The number of events that a test simulates per frame.
+const EVENTS_PER_FRAME: u64 = 20_000;
+
+pub(crate) struct Attempt {
+    /// The starting run with the learner's settings.
+    pub design: Run,
+    /// The latest test. The design may have changed since it began.
+    pub test: Option<DesignTest>,
+    /// For an incident, the investigation, or the reason why the incident cannot be simulated.
+    pub investigation: Option<Result<Investigation, String>>,
+    /// The number of wrong diagnoses and failed tests.
+    pub failures: usize,
+    /// Whether the workbench shows one of the problem's runs in place of the problem page.
+    pub is_run_shown: bool,
+    /// Why the learner's last input was refused.
+    pub input_error: Option<String>,
+    /// Whether that input was made in this frame.
+    is_error_new: bool,
+}
+
+impl Attempt {
+    /// Returns `None` unless the assignment has scenarios.
+    pub(in crate::state) fn new(assignment: &Assignment, scheme: &Scheme) -> Option<Self> {
+        let design = assignment.design_of(&assignment.given.as_ref()?.run)?;
+        let investigation = scheme.incident.is_defined().then(|| Investigation::new(assignment));
+        Some(Self {
+            design,
+            test: None,
+            investigation,
+            failures: 0,
+            is_run_shown: false,
+            input_error: None,
+            is_error_new: false,
+        })
+    }
+
+    /// Whether the latest test is of the current design.
+    pub fn is_design_tested(&self) -> bool {
+        self.test.as_ref().is_some_and(|test| *test.design() == self.design)
+    }
+
+    /// Takes a brief's design from `run`, which was saved or shared with it. Locked settings keep their values.
+    pub(super) fn adopt_design(&mut self, assignment: &Assignment, run: &Run) {
+        if self.investigation.is_some() || run.lab_id() != self.design.lab_id() {
+            return;
+        }
+        for setting in assignment.changeable_settings() {
+            if let (Ok((index, _)), Some(value)) =
+                (run.parameters.find(setting.id), run.parameters.get(setting.id))
+            {
+                self.design.parameters.set_value(index, value);
+            }
+        }
+    }
+
+    pub(in crate::state) fn apply(
+        &mut self,
+        action: ProblemAction,
+        assignment: &Assignment,
+        scheme: &Scheme,
+    ) {
+        let is_tested = self.is_design_tested();
+        let investigation = self.investigation.as_mut().and_then(|it| it.as_mut().ok());
+        let mut result = Ok(());
+        match (action, investigation) {
+            (ProblemAction::Set(id, value), None) => {
+                result = self.design.parameters.set(id, &value).map_err(|error| error.to_string());
+                // Otherwise the old design could win while the new one is shown.
+                self.test.take_if(|test| !test.is_finished() && *test.design() != self.design);
+            }
+            // The same click may have committed the refused value, so the learner has not seen the error yet.
+            (ProblemAction::Test, None) if self.is_error_new => return,
+            (ProblemAction::Test, None | Some(Investigation { remedy: Some(_), .. })) if !is_tested => {
+                self.test = Some(DesignTest::new(&scheme.scenarios, self.design.clone()));
+            }
+            (ProblemAction::ChooseRemedy(index), Some(investigation)) if investigation.is_diagnosed() => {
+                if let Some(remedy) = scheme.incident.remedies.get(index) {
+                    investigation.remedy = Some(index);
+                    self.design.parameters = remedy.parameters.clone();
+                }
+            }
+            (ProblemAction::SubmitDiagnosis, Some(investigation)) => {
+                let verdict = investigation.submit(&scheme.incident);
+                self.failures += usize::from(verdict.is_some_and(|it| *it != DiagnosisVerdict::Correct));
+            }
+            (ProblemAction::ChooseCause(index), Some(investigation)) => investigation.choose_cause(index),
+            (ProblemAction::ChooseEvidence(line), Some(investigation)) => investigation.choose_evidence(line),
+            (ProblemAction::LookAt(time), Some(investigation)) => investigation.look_at(time),
+            (ProblemAction::Experiment(text), Some(investigation)) => {
+                result = investigation.experiment(assignment, &text)
+            }
+            (ProblemAction::EndExperiment, Some(investigation)) => investigation.end_experiment(),
+            _ => {}
+        }
+        (self.is_error_new, self.input_error) = (result.is_err(), result.err());
+    }
+
+    pub fn is_testing(&self) -> bool {
+        self.test.as_ref().is_some_and(|test| !test.is_finished())
+    }
+
+    /// Does one frame's work on the test. Returns the design if its test has just passed.
+    pub(in crate::state) fn poll(&mut self) -> Option<Run> {
+        self.is_error_new = false;
+        let test = self.test.as_mut().filter(|test| !test.is_finished())?;
+        test.advance(EVENTS_PER_FRAME);
+        self.failures += usize::from(test.is_finished() && !test.is_passed());
+        test.is_passed().then(|| test.design().clone())
+    }
+}

@@ -1,0 +1,7 @@
+//! Assignments and practice problems.
+
+pub mod assignment;
+pub(crate) mod attempt;
+pub(crate) mod investigation;
+pub(crate) mod practice;
+mod puzzle;

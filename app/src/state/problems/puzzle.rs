@@ -1,0 +1,119 @@
+//! Playing a "break it" puzzle: the commands that it offers, and the ways in which an attempt fails.
+
+use sim::{Command, RunPosition, Span};
+
+use super::assignment::ActiveAssignment;
+use crate::action::{AppPage, UiAction};
+use crate::state::State;
+
+impl State {
+    /// The open puzzle, until it is won.
+    pub(crate) fn unsolved_puzzle(&self) -> Option<&ActiveAssignment> {
+        self.assignment.as_ref().filter(|open| open.scheme.practice.par.is_some() && !open.is_passed())
+    }
+
+    /// Whether the open puzzle's rules forbid this kind of fault.
+    pub(crate) fn is_forbidden_by_puzzle(&self, command: &Command) -> bool {
+        self.unsolved_puzzle().is_some_and(|open| open.definition().forbids(self.playback.run(), command))
+    }
+
+    /// Whether the run has ended without solving the open puzzle.
+    pub(crate) fn is_puzzle_out_of_time(&self) -> bool {
+        self.is_playback_at_end()
+            && self.working.is_none()
+            && self.unsolved_puzzle().is_some_and(|open| !open.is_being_graded())
+    }
+
+    /// The actions that advance the run by one second. At the end of the run, they also show the result.
+    pub(crate) fn wait_a_second_actions(&self) -> impl Iterator<Item = UiAction> + use<> {
+        let then = self.playback.shown_moment().at + Span::secs(1);
+        let result = (then >= self.playback.run().end)
+            .then_some(UiAction::Open(Some(AppPage::AssignmentInstructions)));
+        std::iter::once(UiAction::Seek(RunPosition::end_of(then))).chain(result)
+    }
+
+    /// Tells the learner if their run has broken one of the puzzle's rules, such as its limit on faults.
+    pub(in crate::state) fn warn_of_broken_puzzle_rule(&mut self) {
+        let rule =
+            self.unsolved_puzzle().and_then(|open| open.definition().broken_rules(self.playback.run()).pop());
+        if let Some(rule) = rule {
+            self.toasts.show_message(format!("This attempt cannot win: {rule}. Press “Undo” to go back"));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::Command as Key;
+    use crate::state::problems::practice::find;
+    use crate::state::storage::saved_state::SavedState;
+
+    fn started(id: &str) -> State {
+        let mut state = State::at_welcome_screen(SavedState::default());
+        for action in [UiAction::Pace(16.0), find(id).unwrap().open_action(), UiAction::Open(None)] {
+            state.apply_action(action);
+            state.run_frames_until_idle();
+        }
+        state
+    }
+
+    fn issue(state: &mut State, command: &str) {
+        state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+        state.run_frames_until_idle();
+    }
+
+    fn wait(state: &mut State, seconds: u32) {
+        for _ in 0..seconds {
+            state.wait_a_second_actions().for_each(|action| state.apply_action(action));
+            state.run_frames_until_idle();
+        }
+    }
+
+    #[test]
+    fn a_puzzle_opens_at_normal_speed_and_ready_for_the_first_move() {
+        let mut state = started("tea-for-two");
+        assert_eq!(state.pace.factor, 1.0);
+        issue(&mut state, "pause n1");
+        issue(&mut state, "push c1 list=tea");
+        wait(&mut state, 5);
+        issue(&mut state, "resume n1");
+        wait(&mut state, 1);
+        assert_eq!(state.assignment.unwrap().winning_score(), Some(3));
+    }
+
+    #[test]
+    fn the_end_of_the_run_shows_the_result_and_takes_no_more_commands() {
+        let mut state = started("tea-for-two");
+        wait(&mut state, 57);
+        assert_eq!((state.is_puzzle_out_of_time(), state.page), (false, None));
+        state.apply_action(UiAction::Window(Key::PlayOrPause));
+        while state.tick(0.1) {}
+        assert_eq!(
+            (state.is_puzzle_out_of_time(), state.page),
+            (true, Some(AppPage::AssignmentInstructions))
+        );
+        issue(&mut state, "pause n1");
+        assert!(state.playback.run().commands.is_empty());
+    }
+
+    #[test]
+    fn one_fault_too_many_is_reported_at_once() {
+        let mut state = started("two-bullies");
+        let warnings = ["crash n1", "crash n2"].map(|command| {
+            issue(&mut state, command);
+            state.toasts.visible_toasts().iter().filter(|toast| toast.text.contains("cannot win")).count()
+        });
+        assert_eq!(warnings, [0, 1]);
+    }
+
+    #[test]
+    fn a_card_offers_the_labs_own_commands_but_no_forbidden_fault_or_needless_repair() {
+        let state = started("lost-in-the-move");
+        let menu =
+            crate::state::workbench::faults::advanced_actor_fault_menu(sim::ActorId::node(2), state.lab());
+        let offered = Vec::from_iter(menu.iter().map(|it| &it.command).filter(|it| state.offers_command(it)));
+        assert!(offered.contains(&&sim::command::parse_command("leave n2").unwrap()));
+        assert!(offered.iter().all(|it| matches!(it, Command::Verb { .. })), "{offered:?}");
+    }
+}
