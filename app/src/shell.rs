@@ -381,7 +381,7 @@ impl App {
         if had_preview && !pointed {
             self.state.apply_action(UiAction::Preview(None));
         }
-        let any = !actions.is_empty();
+        let any = self.state.apply_queued_actions() || !actions.is_empty();
         for action in actions {
             self.apply_action(action);
         }
@@ -472,7 +472,7 @@ impl App {
         }
         if self.panel_states.hides_spoilers {
             if self.state.shown_exercise().is_some() {
-                return self.exercise_stage_ui(ui, actions);
+                return self.exercise_stage_ui(ui);
             }
             let bar = self.reserve_time_bar(ui);
             self.central_stage_ui(ui, false, actions);

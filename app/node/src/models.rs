@@ -6,7 +6,6 @@ use check::check::model_map::ModelStatus;
 use check::check::{HistoryCheck, HistoryCheckOptions, TRANSACTION_GUARANTEES};
 use check::isolation::lattice::Model;
 use check::names::{DataModelName, Guarantee};
-use serde::Serialize;
 
 use crate::findings::MisbehaviourFinding;
 use crate::report::FinishedRun;

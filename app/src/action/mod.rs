@@ -5,6 +5,7 @@
 
 pub(crate) mod fault_controls;
 mod focus;
+mod internal;
 mod layout;
 mod panel_actions;
 mod problem;
@@ -15,6 +16,7 @@ use sim::{ActorId, Command, EventId, RunPosition};
 use crate::command;
 
 pub(crate) use focus::TimelineAutoFitTarget;
+pub(crate) use internal::{ActionQueue, InternalAction, StudyAction};
 pub(crate) use layout::PictureId;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub use panel_actions::{

@@ -28,10 +28,10 @@ impl App {
         column
             .frame(theme::panel_frame(ui).inner_margin(MARGIN))
             .show(ui, |ui| self.lesson_column_ui(ui, actions));
-        self.exercise_stage_ui(ui, actions);
+        self.exercise_stage_ui(ui);
     }
 
-    pub(super) fn exercise_stage_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn exercise_stage_ui(&self, ui: &mut Ui) {
         let (Some(open), Some(attempt)) = (&self.state.lesson, self.state.shown_exercise()) else { return };
         CentralPanel::default().frame(theme::canvas_background_frame(ui).inner_margin(MARGIN)).show(
             ui,
@@ -44,7 +44,7 @@ impl App {
                             ui.add_space((ui.available_width() - width) / 2.0);
                             ui.vertical(|ui| {
                                 ui.set_max_width(width);
-                                exercise::show_attempt(ui, attempt, actions);
+                                exercise::show_attempt(ui, attempt, &self.state.queued_actions);
                             });
                         });
                     },

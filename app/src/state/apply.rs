@@ -5,7 +5,7 @@ use sim::{ActorId, Command, RunPosition, Time};
 
 use super::workbench::condition;
 use super::{AppShellRequest, State};
-use crate::action::{RunEdit, Selection, SidePanelTab, UiAction};
+use crate::action::{InternalAction, RunEdit, Selection, SidePanelTab, UiAction};
 
 /// The number of events that "Run until" simulates between checks of its work limit.
 const EVENTS_PER_WORK_LIMIT_CHECK: u64 = 500;
@@ -27,6 +27,23 @@ impl State {
         self.leave_home_for_run_action(&action);
         self.dispatch_action(action);
         self.update_highlight();
+    }
+
+    /// Carries out the actions that panels have queued. Returns whether there were any.
+    pub(crate) fn apply_queued_actions(&mut self) -> bool {
+        let actions = self.queued_actions.take();
+        if actions.is_empty() {
+            return false;
+        }
+        for action in actions {
+            match action {
+                InternalAction::Study(action) => self.apply_study_action(action),
+                InternalAction::NextHint => self.give_next_hint(),
+            }
+        }
+        self.recovery_link_refresh_timer.force_refresh_next_frame();
+        self.update_highlight();
+        true
     }
 
     fn dispatch_action(&mut self, action: UiAction) {

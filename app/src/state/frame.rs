@@ -17,6 +17,8 @@ const MAX_FRAME_SECONDS: f64 = 0.1;
 impl State {
     /// Advances the state by a frame that took `frame_seconds`. Returns whether another frame is needed immediately.
     pub fn tick(&mut self, frame_seconds: f64) -> bool {
+        // A program that shows our panels in its own window does not know about the queue.
+        self.apply_queued_actions();
         self.poll_deferred_action();
         self.working = match self.playback.advance_seek_and_checks(SIM_EVENTS_PER_FRAME) {
             PlaybackProgress::Done => None,

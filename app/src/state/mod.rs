@@ -43,7 +43,7 @@ pub(crate) mod workbench;
 use run::Playback;
 use sim::{Command, EventId, Lab};
 
-use crate::action::{AppPage, ExportRequest, Selection, SidePanelTab, WindowLayoutMode};
+use crate::action::{ActionQueue, AppPage, ExportRequest, Selection, SidePanelTab, WindowLayoutMode};
 use failures::alerts::AlertsAlreadyShown;
 use failures::alternative_runs::AlternativeRunsState;
 use failures::comparison::SideBySideComparison;
@@ -165,6 +165,7 @@ pub struct State {
     pub working: Option<f32>,
     /// Requests that the UI layer has yet to carry out, such as copying to the clipboard, oldest first.
     pub requests: Vec<AppShellRequest>,
+    pub(crate) queued_actions: ActionQueue,
     /// Whether the window is wide enough for the program editor to be open by default.
     pub wide: bool,
     /// Whether the user has expanded the time bar into a lane for each actor.
@@ -218,6 +219,7 @@ impl State {
             toasts: ToastQueue::default(),
             working: None,
             requests: vec![AppShellRequest::ApplyPreferences],
+            queued_actions: ActionQueue::default(),
             wide: false,
             are_lanes_open: saved.layout.sheet == SidePanelTab::Timeline,
             is_selected_by_user: false,

@@ -4,6 +4,7 @@ use eframe::egui::{Label, ProgressBar, Ui, accesskit};
 use run::story::hints::{HintStage, Hints};
 
 use super::story::plain;
+use crate::action::InternalAction;
 use crate::action::{SidePanelTab, UiAction};
 use crate::state::State;
 use crate::theme::{self, spacing};
@@ -28,8 +29,7 @@ pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
         Some(HintStage::Lines) => "Which lines?",
     };
     if Button::secondary(label).tooltip("A hint never shows the repair").full_width().show(ui).clicked() {
-        state.want_next_hint();
-        ui.ctx().request_repaint();
+        state.queued_actions.push(InternalAction::NextHint);
     }
 }
 

@@ -36,7 +36,7 @@ pub fn show_lesson_panel(
     actions: &mut Vec<UiAction>,
 ) {
     if let Some(reading) = &active_lesson.reading {
-        return notes::show_page(ui, state, reading, actions);
+        return notes::show_page(ui, state, reading, &state.queued_actions);
     }
     let whole = ui.available_height();
     if whole < COMPACT_PANEL_HEIGHT_THRESHOLD {
@@ -58,7 +58,7 @@ pub fn show_lesson_in_bottom_sheet(
     actions: &mut Vec<UiAction>,
 ) {
     if let Some(reading) = &active_lesson.reading {
-        return notes::show_page(ui, state, reading, actions);
+        return notes::show_page(ui, state, reading, &state.queued_actions);
     }
     let height = ui.available_height();
     LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, height, false, actions);
@@ -226,7 +226,7 @@ impl LessonStepRenderer<'_> {
             }
         }
         if let Some(attempt) = active_lesson.attempt.as_ref().filter(|_| includes_exercise) {
-            exercise::show_attempt(ui, attempt, actions);
+            exercise::show_attempt(ui, attempt, &self.state.queued_actions);
         }
         match phase {
             StepPhase::AutoPlaying => {}
@@ -446,7 +446,7 @@ impl LessonStepRenderer<'_> {
                 ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
             }
         }
-        notes::show_links(ui, active_lesson, actions);
+        notes::show_links(ui, active_lesson, &self.state.queued_actions);
         if active_lesson.session().is_finished() {
             show_lesson_end(ui, state, active_lesson, actions);
         }

@@ -7,27 +7,27 @@ use lessons::prose::{Paragraph, RenderedProseSpan};
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
 use super::prose::show_paragraph;
-use crate::action::UiAction;
+use crate::action::{ActionQueue, InternalAction, StudyAction};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
-use crate::state::learning::study::{Reading, StudyAction};
+use crate::state::learning::study::Reading;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
 /// Shows links to the notes that follow the current step or, at the end of the lesson, to all its notes.
-pub(in crate::panels) fn show_links(ui: &mut Ui, open: &ActiveLesson, actions: &mut Vec<UiAction>) {
+pub(in crate::panels) fn show_links(ui: &mut Ui, open: &ActiveLesson, actions: &ActionQueue) {
     let first = if open.session().is_finished() { 0 } else { open.step_index() };
     for note in open.lesson().steps[first..=open.step_index()].iter().flat_map(|step| step.notes()) {
         let link = widgets::wrapped_link(ui, &note.title);
         if link.clicked() {
             request_focus_after_keyboard_press(ui, &link);
-            actions.push(StudyAction::OpenNote(note.id().to_owned()).into());
+            actions.push(InternalAction::Study(StudyAction::OpenNote(note.id().to_owned())));
         }
     }
 }
 
 /// Shows a note, and below it the button that returns to the step.
-pub(super) fn show_page(ui: &mut Ui, state: &State, reading: &Reading, actions: &mut Vec<UiAction>) {
+pub(super) fn show_page(ui: &mut Ui, state: &State, reading: &Reading, actions: &ActionQueue) {
     let height = ui.available_height() - theme::control_height(ui) - spacing::WIDE_GAP;
     let area = ScrollArea::vertical().id_salt(&reading.note.title).max_height(height.max(40.0));
     area.auto_shrink([false, true]).show(ui, |ui| show_text(ui, state, reading, actions));
@@ -36,11 +36,11 @@ pub(super) fn show_page(ui: &mut Ui, state: &State, reading: &Reading, actions: 
     focus_on_first_tab_press(ui, &back);
     if back.clicked() {
         request_focus_after_keyboard_press(ui, &back);
-        actions.push(StudyAction::CloseNote.into());
+        actions.push(InternalAction::Study(StudyAction::CloseNote));
     }
 }
 
-fn show_text(ui: &mut Ui, state: &State, reading: &Reading, actions: &mut Vec<UiAction>) {
+fn show_text(ui: &mut Ui, state: &State, reading: &Reading, actions: &ActionQueue) {
     let Reading { note, shown_block } = reading;
     let render = |text: &Paragraph| text.render(&state.playback, ConditionEventWindow::default());
     let previous = ui.data_mut(|data| {
@@ -55,7 +55,7 @@ fn show_text(ui: &mut Ui, state: &State, reading: &Reading, actions: &mut Vec<Ui
         let card = theme::card_frame(ui).show(ui, |ui| {
             ui.set_min_width(ui.available_width());
             if widgets::wrapped_link(ui, &format!("Break step {}", block.number.unwrap_or(0))).clicked() {
-                actions.push(StudyAction::OpenCounterexample(index).into());
+                actions.push(InternalAction::Study(StudyAction::OpenCounterexample(index)));
             }
             let cause = state.lesson.as_ref().map(|open| counterexample.cause(open.lesson()));
             ui.label(theme::secondary_text(ui, cause.unwrap_or_default()));

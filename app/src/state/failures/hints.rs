@@ -2,19 +2,11 @@
 
 use run::story::hints::{HintBuilder, HintStage, Hints};
 use run::{Run, story::StoryBuilder};
-use std::cell::Cell;
 
 use crate::state::State;
 
 /// The number of events that the hints' reruns simulate per frame.
 const HINT_EVENTS_PER_FRAME: u64 = 6_000;
-
-#[derive(Default)]
-pub(in crate::state) struct HintState {
-    /// Set by the panel, because the released `UiAction` cannot gain a variant.
-    is_next_wanted: Cell<bool>,
-    given: Option<GivenHints>,
-}
 
 /// The hints about one failing run.
 pub(crate) struct GivenHints {
@@ -27,7 +19,7 @@ pub(crate) struct GivenHints {
 impl State {
     /// The hints about the open run's failure, if the learner has asked for any.
     pub(crate) fn hints(&self) -> Option<&GivenHints> {
-        self.narration.hints.given.as_ref().filter(|given| given.run == *self.playback.run())
+        self.narration.hints.as_ref().filter(|given| given.run == *self.playback.run())
     }
 
     /// The stage that the learner can ask for now, if any.
@@ -45,14 +37,19 @@ impl State {
         next.filter(|stage| *stage <= last && has_failed && Hints::apply_to(self.playback.run()))
     }
 
-    /// Asks for [`Self::next_hint_stage`] in the next frame.
-    pub(crate) fn want_next_hint(&self) {
-        self.narration.hints.is_next_wanted.set(true);
+    /// Moves on to [`Self::next_hint_stage`].
+    pub(in crate::state) fn give_next_hint(&mut self) {
+        let harm = self.story().map(StoryBuilder::harm).cloned();
+        let Some((stage, harm)) = self.next_hint_stage().zip(harm) else { return };
+        let run = self.playback.run();
+        let earlier = self.narration.hints.take().filter(|given| given.run == *run);
+        let builder = earlier.map_or_else(|| HintBuilder::new(run, &harm), |given| given.builder);
+        self.narration.hints = Some(GivenHints { run: run.clone(), builder, stage });
     }
 
     /// The lines of the running program that the last stage has named.
     pub(crate) fn suspect_lines(&self) -> Vec<u32> {
-        let given = self.narration.hints.given.as_ref().filter(|given| given.stage == HintStage::Lines);
+        let given = self.narration.hints.as_ref().filter(|given| given.stage == HintStage::Lines);
         let given =
             given.filter(|given| given.run.parameters.code() == self.playback.run().parameters.code());
         given
@@ -65,24 +62,9 @@ impl State {
 
     /// Does one frame's work on the hints. Returns whether more work remains.
     pub(super) fn continue_hints(&mut self) -> bool {
-        if self.narration.hints.is_next_wanted.take()
-            && let Some((stage, harm)) =
-                self.next_hint_stage().zip(self.story().map(StoryBuilder::harm).cloned())
-        {
-            let (run, given) = (self.playback.run(), &mut self.narration.hints.given);
-            given.take_if(|given| given.run != *run);
-            given
-                .get_or_insert_with(|| GivenHints {
-                    run: run.clone(),
-                    builder: HintBuilder::new(run, &harm),
-                    stage,
-                })
-                .stage = stage;
-        }
         let given = self
             .narration
             .hints
-            .given
             .as_mut()
             .filter(|it| it.builder.hints().is_none() && it.run == *self.playback.run());
         // One more frame is needed to draw the finished hints.
@@ -115,7 +97,7 @@ mod tests {
     }
 
     fn ask(state: &mut State) {
-        state.want_next_hint();
+        state.give_next_hint();
         while state.continue_hints() {}
     }
 

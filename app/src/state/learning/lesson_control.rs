@@ -4,7 +4,6 @@ use lessons::StepPhaseChange;
 use sim::ActorId;
 
 use super::lesson::{self, ActiveLesson};
-use super::study::StudyAction;
 use crate::action::{ComparisonAction, ComparisonVariation, LessonAction, Selection, SidePanelTab, UiAction};
 use crate::state::State;
 use crate::state::storage::saved_state::PanelLayout;
@@ -42,10 +41,7 @@ impl State {
 
     pub(in crate::state) fn apply_lesson_action(&mut self, action: LessonAction) {
         if let LessonAction::Begin(name) = &action {
-            return match StudyAction::decode(name) {
-                Some(action) => self.apply_study_action(action),
-                None => self.begin_lesson(name),
-            };
+            return self.begin_lesson(name);
         }
         if action == LessonAction::CloseLesson {
             self.lesson = None;

@@ -2,42 +2,9 @@
 
 use lessons::exercise::{Exercise, Mistake, Spec};
 use lessons::notes::Note;
-use serde::{Deserialize, Serialize};
 
-use crate::action::{LessonAction, SidePanelTab, UiAction};
+use crate::action::{SidePanelTab, StudyAction};
 use crate::state::State;
-
-/// An action on the open lesson's exercise or notes.
-///
-/// [`LessonAction`] is a released, exhaustive enum, so these travel in its `Begin` variant. They start with a slash, which no
-/// lesson's name does.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum StudyAction {
-    EditAnswer(String),
-    CheckAnswer,
-    ShowSolution,
-    AnotherExercise,
-    OpenNote(String),
-    CloseNote,
-    /// Opens the run of the proof's block with this index.
-    OpenCounterexample(usize),
-}
-
-#[doc(hidden)]
-impl From<StudyAction> for UiAction {
-    fn from(action: StudyAction) -> Self {
-        UiAction::Lesson(LessonAction::Begin(format!(
-            "/{}",
-            serde_json::to_string(&action).unwrap_or_default()
-        )))
-    }
-}
-
-impl StudyAction {
-    pub(super) fn decode(name: &str) -> Option<Self> {
-        serde_json::from_str(name.strip_prefix('/')?).ok()
-    }
-}
 
 /// The learner's work on one exercise.
 #[derive(Clone, Debug)]
@@ -129,7 +96,7 @@ impl State {
         self.toasts = toasts;
     }
 
-    pub(super) fn apply_study_action(&mut self, action: StudyAction) {
+    pub(in crate::state) fn apply_study_action(&mut self, action: StudyAction) {
         self.close_counterexample();
         self.pause_playback();
         let Some(open) = &mut self.lesson else { return };

@@ -16,7 +16,7 @@ pub(in crate::state) struct NarrationState {
     pub summary_of_linked_run: Option<RunSummaryState>,
     /// The story of the failure that the verdict panel shows, unless the link's summary already tells it.
     pub story_of_open_run: Option<run::story::StoryBuilder>,
-    pub hints: crate::state::failures::hints::HintState,
+    pub hints: Option<crate::state::failures::hints::GivenHints>,
     /// The presentation script from the run's link: which views to show, and when to pause for a caption. It applies only in
     /// presentation or embedded mode.
     pub lecture: Option<ActiveLecture>,

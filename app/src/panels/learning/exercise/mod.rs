@@ -14,8 +14,8 @@ use lessons::exercise::history::{Claim, History};
 use lessons::exercise::quorums::Quorums;
 use lessons::exercise::{Exercise, Mistake, answer, node_name};
 
-use crate::action::UiAction;
-use crate::state::learning::study::{Attempt, Status, StudyAction};
+use crate::action::{ActionQueue, InternalAction, StudyAction};
+use crate::state::learning::study::{Attempt, Status};
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 use board::{Item, Marks};
@@ -24,7 +24,7 @@ use board::{Item, Marks};
 const MAX_DRAWN_CHARS: usize = 300;
 
 /// Shows a lesson's exercise with its buttons and its feedback.
-pub(crate) fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &ActionQueue) {
     let mut text = attempt.answer.clone();
     let mistake = if let Status::Wrong(mistake) = &attempt.status { Some(mistake) } else { None };
     let mut is_entered = false;
@@ -38,18 +38,18 @@ pub(crate) fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &mut Vec<UiA
         }
     }
     if text != attempt.answer {
-        actions.push(StudyAction::EditAnswer(text).into());
+        actions.push(InternalAction::Study(StudyAction::EditAnswer(text)));
     }
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
         if !attempt.is_solved() && (Button::primary("Check").show(ui).clicked() || is_entered) {
-            actions.push(StudyAction::CheckAnswer.into());
+            actions.push(InternalAction::Study(StudyAction::CheckAnswer));
         }
         if Button::secondary("Another one").show(ui).clicked() {
-            actions.push(StudyAction::AnotherExercise.into());
+            actions.push(InternalAction::Study(StudyAction::AnotherExercise));
         }
         if !attempt.is_solved() && Button::secondary("Solution").show(ui).clicked() {
-            actions.push(StudyAction::ShowSolution.into());
+            actions.push(InternalAction::Study(StudyAction::ShowSolution));
         }
     });
     ui.add_space(spacing::TIGHT_GAP);

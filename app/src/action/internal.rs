@@ -1,0 +1,36 @@
+//! Actions that the released [`UiAction`](super::UiAction) has no variant for. It is exhaustive, so new actions belong here.
+
+use std::cell::RefCell;
+
+pub(crate) enum InternalAction {
+    Study(StudyAction),
+    /// Shows the next stage of the hints about a failing program.
+    NextHint,
+}
+
+/// An action on the open lesson's exercise or notes.
+#[derive(Clone, Debug)]
+pub(crate) enum StudyAction {
+    EditAnswer(String),
+    CheckAnswer,
+    ShowSolution,
+    AnotherExercise,
+    OpenNote(String),
+    CloseNote,
+    /// Opens the run of the proof's block with this index.
+    OpenCounterexample(usize),
+}
+
+/// The actions that panels have requested in this frame. A panel has only a shared reference to the state that holds the queue.
+#[derive(Default)]
+pub(crate) struct ActionQueue(RefCell<Vec<InternalAction>>);
+
+impl ActionQueue {
+    pub fn push(&self, action: InternalAction) {
+        self.0.borrow_mut().push(action);
+    }
+
+    pub fn take(&mut self) -> Vec<InternalAction> {
+        self.0.take()
+    }
+}
