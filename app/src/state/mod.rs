@@ -251,36 +251,6 @@ impl State {
     pub fn is_welcome_screen(&self) -> bool {
         self.saved.layout.first
     }
-
-    /// Whether the program editor or a panel such as the inspector is open. `PanelLayout::tab` says which.
-    pub fn is_inspector_shown(&self) -> bool {
-        self.saved.layout.inspector && (self.saved.layout.drawer || self.wide && self.has_editor())
-    }
-
-    /// Whether the nodes run a program that the user may edit. A lesson may introduce the editor in a later step.
-    pub(crate) fn has_editor(&self) -> bool {
-        self.program_text().is_some()
-            // A lesson's recording has nothing to edit.
-            && !(self.lesson.is_some() && self.playback.run().has_external_program())
-            && (self.lesson_allows_ui_element("program") || self.saved.layout.tab == SidePanelTab::CodeEditor)
-    }
-
-    /// Whether the nodes' program has text to edit. An external program has none.
-    pub(crate) fn is_program_editable(&self) -> bool {
-        self.program_text().is_some() && !self.playback.run().has_external_program()
-    }
-
-    /// Whether the time bar is expanded into lanes. A newcomer's lesson has no button for that, and always shows them.
-    pub(crate) fn are_lanes_shown(&self) -> bool {
-        self.saved.layout.time && (self.are_lanes_open || self.is_beginner_mode())
-    }
-
-    /// Whether the selection has a card beside it. The inspector replaces the card.
-    pub(crate) fn is_selection_card_shown(&self) -> bool {
-        let layout = &self.saved.layout;
-        let is_inspected = layout.inspector && layout.drawer && layout.tab == SidePanelTab::Inspector;
-        self.is_selected_by_user && !is_inspected && self.lesson_allows_ui_element("inspector")
-    }
 }
 
 crate::deprecated::aliases!(state);

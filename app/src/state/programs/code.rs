@@ -6,6 +6,7 @@ use sim::code::{Language, ProgramError, ProgramSource};
 use sim::{Lab, RunPosition, Time};
 
 use super::language::language_setting;
+use crate::action::SidePanelTab;
 use crate::state::State;
 use crate::state::storage::saved_state::SavedState;
 use crate::state::workbench::playback_speed::PlaybackDirection;
@@ -42,6 +43,19 @@ impl State {
         let parameters = &self.playback.run().parameters;
         let built_in = self.lab().code(parameters)?;
         Some(parameters.code().map_or(built_in, ProgramSource::text))
+    }
+
+    /// Whether the nodes run a program that the user may edit. A lesson may introduce the editor in a later step.
+    pub(crate) fn has_editor(&self) -> bool {
+        self.program_text().is_some()
+            // A lesson's recording has nothing to edit.
+            && !(self.lesson.is_some() && self.playback.run().has_external_program())
+            && (self.lesson_allows_ui_element("program") || self.saved.layout.tab == SidePanelTab::CodeEditor)
+    }
+
+    /// Whether the nodes' program has text to edit. An external program has none.
+    pub(crate) fn is_program_editable(&self) -> bool {
+        self.program_text().is_some() && !self.playback.run().has_external_program()
     }
 
     /// The lab's built-in program, which the nodes run unless the user has written another.

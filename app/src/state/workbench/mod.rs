@@ -1,10 +1,12 @@
 //! The open run as the user works on it: the selection, commands, playback and the views beside the cluster.
 
+mod commands;
 pub mod condition;
 pub mod faults;
 pub(super) mod focus;
 pub(super) mod isolated_leader;
 pub(super) mod narration;
 pub mod playback_speed;
+mod selection;
 pub(crate) mod things_to_try;
 pub mod view_tabs;

@@ -1,0 +1,81 @@
+//! The selection, and the card or side panel that shows it.
+
+use sim::ActorId;
+
+use crate::action::{Selection, SidePanelTab, UiAction};
+use crate::state::State;
+
+impl State {
+    pub(in crate::state) fn select(&mut self, selection: Selection) {
+        let has_card = match &selection {
+            Selection::Actor(_) | Selection::Actors(_) | Selection::Link(..) => self.beside.is_none(),
+            Selection::Message(id) => {
+                self.beside.is_none() && self.playback.view().flights.iter().any(|flight| flight.id == *id)
+            }
+            _ => false,
+        };
+        let (has_editor, is_allowed) = (self.has_editor(), self.lesson_allows_ui_element("inspector"));
+        let layout = &mut self.saved.layout;
+        match selection {
+            Selection::None if layout.tab != SidePanelTab::Inspector => {}
+            Selection::None if has_editor => layout.tab = SidePanelTab::CodeEditor,
+            Selection::None => layout.drawer = false,
+            // Selecting something does not open the inspector before the lesson has introduced it.
+            _ if !is_allowed => {}
+            _ if has_card || layout.first => layout.sheet = SidePanelTab::Inspector,
+            _ => layout.show_tab(SidePanelTab::Inspector),
+        }
+        self.is_selected_by_user = has_card;
+        if selection != self.selection || selection == Selection::None {
+            self.why = None;
+        }
+        self.selection = selection;
+    }
+
+    /// Selects the node with this number. With `extend_selection`, toggles it in the current selection instead.
+    pub fn select_node(&mut self, number: u16, extend_selection: bool) {
+        let actor = ActorId::node(number);
+        if self.playback.view().actor(actor).is_some() {
+            self.apply_action(if extend_selection {
+                UiAction::Toggle(actor)
+            } else {
+                UiAction::Select(Selection::Actor(actor))
+            });
+        }
+    }
+
+    pub(in crate::state) fn show_event_causes(&mut self, event: sim::EventId) {
+        self.why = Some(event);
+        // The lanes highlight the event's causes.
+        (self.saved.layout.time, self.are_lanes_open) = (true, true);
+        self.saved.layout.show_tab(SidePanelTab::Inspector);
+    }
+
+    pub(in crate::state) fn show_tab(&mut self, tab: SidePanelTab) {
+        self.saved.layout.show_tab(tab);
+        match tab {
+            SidePanelTab::Verdict => (self.selection, self.why) = (Selection::None, None),
+            SidePanelTab::Timeline => self.are_lanes_open = true,
+            SidePanelTab::Cluster => self.are_lanes_open = false,
+            // The card would cover the panel.
+            _ => self.is_selected_by_user = false,
+        }
+    }
+
+    /// Whether the program editor or a panel such as the inspector is open. `PanelLayout::tab` says which.
+    pub fn is_inspector_shown(&self) -> bool {
+        self.saved.layout.inspector && (self.saved.layout.drawer || self.wide && self.has_editor())
+    }
+
+    /// Whether the time bar is expanded into lanes. A newcomer's lesson has no button for that, and always shows them.
+    pub(crate) fn are_lanes_shown(&self) -> bool {
+        self.saved.layout.time && (self.are_lanes_open || self.is_beginner_mode())
+    }
+
+    /// Whether the selection has a card beside it. The inspector replaces the card.
+    pub(crate) fn is_selection_card_shown(&self) -> bool {
+        let layout = &self.saved.layout;
+        let is_inspected = layout.inspector && layout.drawer && layout.tab == SidePanelTab::Inspector;
+        self.is_selected_by_user && !is_inspected && self.lesson_allows_ui_element("inspector")
+    }
+}
