@@ -1,6 +1,7 @@
 //! The export dialog: file format, time range and file name.
 
 use eframe::egui::{Id, Key, Modal, Ui};
+use run::Playback;
 use run::export::{ExportFormat, TimeRange};
 use sim::{Span, Time};
 
@@ -41,7 +42,7 @@ impl ExportDialog {
             .filter(|(from, to)| from < to)
             .map(|(from, to)| format_time_range(from, to.min(end)));
         self.only_causally_related_events = state.highlighted_causal_cone().is_some();
-        self.reset_file_name(state);
+        self.reset_file_name(&state.playback);
     }
 
     fn format(&self) -> ExportFormat {
@@ -49,8 +50,8 @@ impl ExportDialog {
     }
 
     /// Resets the file name to the lab's ID and the seed, in the downloads directory.
-    fn reset_file_name(&mut self, state: &State) {
-        let run = state.playback.run();
+    fn reset_file_name(&mut self, playback: &Playback) {
+        let run = playback.run();
         let name = format!("{}-{}{}", run.lab_id(), run.seed, self.format().file_extension());
         self.file_name = files::download_folder().join(name).to_string_lossy().into_owned();
     }
@@ -64,7 +65,7 @@ impl ExportDialog {
         let modal = Modal::new(Id::unique("export")).show(ui.ctx(), |ui| {
             ui.set_max_width(480.0_f32.min(ui.content_rect().width() - 2.0 * spacing::WIDE_GAP));
             widgets::heading(ui, 2, theme::title_text("Export"));
-            self.show_format_choices(ui, state);
+            self.show_format_choices(ui, &state.playback);
             self.show_time_range_field(ui, state);
             ui.add_space(spacing::TIGHT_GAP);
             widgets::heading(ui, 3, theme::heading_text("File"));
@@ -92,12 +93,12 @@ impl ExportDialog {
         }
     }
 
-    fn show_format_choices(&mut self, ui: &mut Ui, state: &State) {
+    fn show_format_choices(&mut self, ui: &mut Ui, playback: &Playback) {
         ui.add_space(spacing::TIGHT_GAP);
         for (index, format) in ExportFormat::ALL.iter().enumerate() {
             if widgets::radio_row(ui, index == self.format_index, format.display_name()).clicked() {
                 self.format_index = index;
-                self.reset_file_name(state);
+                self.reset_file_name(playback);
             }
         }
     }

@@ -4,6 +4,7 @@ use eframe::egui::text::LayoutJob;
 use eframe::egui::{
     Align, Layout, OpenUrl, Popup, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText, vec2,
 };
+use run::Playback;
 
 use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
 use crate::command::Command as Key;
@@ -64,7 +65,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             });
             return;
         }
-        show_lab_picker(ui, state, bar_width, actions);
+        show_lab_picker(ui, &state.playback, bar_width, actions);
         let assignment = state.assignment.as_ref().filter(|_| has_room_for_assignment(ui, state));
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
@@ -278,8 +279,8 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>)
 }
 
 /// Shows the button that opens the lab menu, labelled with the lab's title.
-fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
-    let about = state.lab().about();
+fn show_lab_picker(ui: &mut Ui, playback: &Playback, bar_width: f32, actions: &mut Vec<UiAction>) {
+    let about = playback.lab().about();
     let max_width = (ui.available_width() - WIDTH_RIGHT_OF_TITLE).max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {

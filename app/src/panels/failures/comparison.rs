@@ -34,20 +34,23 @@ impl ComparisonPanel {
         ));
         ui.add_space(spacing::STANDARD_GAP);
         if let Some(comparison) = &state.beside {
-            show_active_comparison(ui, state, comparison, actions);
+            show_active_comparison(ui, &state.playback, comparison, actions);
             widgets::full_width_separator(ui);
         }
-        self.show_comparison_form(ui, state, actions);
+        self.show_comparison_form(ui, &state.playback, actions);
     }
 
-    fn show_comparison_form(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    fn show_comparison_form(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
         let mut compare = |change| actions.push(UiAction::Beside(action::ComparisonAction::Compare(change)));
         widgets::heading(ui, 3, theme::heading_text("Change one setting in the second run"));
         let picker = widgets::dropdown_button(ui, "Toggle a planted bug", "");
         Popup::menu(&picker).show(|ui| {
-            for pothole in state.lab().potholes() {
+            for pothole in playback.lab().potholes() {
                 if ui.button(pothole.title).clicked() {
-                    compare(ComparisonVariation::Setting(setting_that_toggles_pothole(state, pothole.set)));
+                    compare(ComparisonVariation::Setting(setting_that_toggles_pothole(
+                        playback,
+                        pothole.set,
+                    )));
                     ui.close();
                 }
             }
@@ -70,7 +73,7 @@ impl ComparisonPanel {
         if field.changed() {
             self.labs_matching_query = None;
         }
-        let here = state.lab().about().id;
+        let here = playback.lab().about().id;
         let labs = self
             .labs_matching_query
             .get_or_insert_with(|| palette_search::matching_labs(&self.lab_search_query));
@@ -94,10 +97,10 @@ impl ComparisonPanel {
 
 /// Returns the `name=value` setting that toggles a pothole (a planted bug). `pothole_setting` is the setting that enables it; if
 /// the open run already has that value, the result restores the default instead.
-fn setting_that_toggles_pothole(state: &State, pothole_setting: &str) -> String {
+fn setting_that_toggles_pothole(playback: &Playback, pothole_setting: &str) -> String {
     let Some((id, value)) = pothole_setting.split_once('=') else { return pothole_setting.to_owned() };
-    let parameters = &state.playback.run().parameters;
-    let Some(parameter) = state.lab().parameters().iter().find(|parameter| parameter.id == id) else {
+    let parameters = &playback.run().parameters;
+    let Some(parameter) = playback.lab().parameters().iter().find(|parameter| parameter.id == id) else {
         return pothole_setting.to_owned();
     };
     let on = parameters.get(id).is_some_and(|now| parameter.format_value(now) == value);
@@ -110,7 +113,7 @@ fn setting_that_toggles_pothole(state: &State, pothole_setting: &str) -> String 
 
 fn show_active_comparison(
     ui: &mut Ui,
-    state: &State,
+    playback: &Playback,
     comparison: &SideBySideComparison,
     actions: &mut Vec<UiAction>,
 ) {
@@ -153,7 +156,7 @@ fn show_active_comparison(
         actions.push(UiAction::Beside(action::ComparisonAction::EndComparison));
     }
     let [left, right] = comparison.run_titles();
-    show_run_guarantees(ui, &format!("{left} (left)"), &state.playback);
+    show_run_guarantees(ui, &format!("{left} (left)"), playback);
     show_run_guarantees(ui, &format!("{right} (right)"), comparison.compared_run_playback());
 }
 

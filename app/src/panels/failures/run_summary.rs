@@ -2,6 +2,7 @@
 //! prevent it.
 
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
+use run::Playback;
 
 use super::story;
 use crate::action::{RunSummaryAction, UiAction};
@@ -44,7 +45,7 @@ pub fn show_run_summary_panel(
     }
     ui.add_space(spacing::STANDARD_GAP);
     if summary.tries.is_some() || !summary.is_summary_of(state.playback.run()) {
-        return show_prevent_failure_challenge(ui, state, summary, actions);
+        return show_prevent_failure_challenge(ui, &state.playback, summary, actions);
     }
     for line in summary.caption_lines() {
         ui.label(theme::secondary_text(ui, line));
@@ -65,7 +66,7 @@ pub fn show_run_summary_panel(
         summary.story().inspect(|builder| story::show_fix_button(ui, state, builder, actions));
         ui.add_space(spacing::STANDARD_GAP);
     }
-    show_steps_to_failure(ui, state, summary, actions);
+    show_steps_to_failure(ui, &state.playback, summary, actions);
     let Some(builder) = summary.story() else { return };
     story::show_conclusions(ui, builder);
     super::hints::show_hints(ui, state, actions);
@@ -76,12 +77,17 @@ pub fn show_run_summary_panel(
 
 /// Shows the run summary's list of what led to the failure, numbered as on the timeline. Highlights the latest entry that
 /// playback has reached. Clicking an entry seeks to it.
-fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
+fn show_steps_to_failure(
+    ui: &mut Ui,
+    playback: &Playback,
+    summary: &RunSummaryState,
+    actions: &mut Vec<UiAction>,
+) {
     if let Some(builder) = summary.story() {
-        return story::show_steps(ui, state, builder, actions);
+        return story::show_steps(ui, playback, builder, actions);
     }
     let chapters = &summary.generated_summary().chapters;
-    let shown = state.playback.shown_moment();
+    let shown = playback.shown_moment();
     let current = chapters.iter().rposition(|chapter| chapter.moment <= shown);
     for (index, chapter) in chapters.iter().enumerate() {
         let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &chapter.told);
@@ -100,12 +106,12 @@ fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, 
 /// the run, shows whether the failure still happens.
 fn show_prevent_failure_challenge(
     ui: &mut Ui,
-    state: &State,
+    playback: &Playback,
     summary: &RunSummaryState,
     actions: &mut Vec<UiAction>,
 ) {
-    if summary.is_summary_of(state.playback.run()) {
-        show_steps_to_failure(ui, state, summary, actions);
+    if summary.is_summary_of(playback.run()) {
+        show_steps_to_failure(ui, playback, summary, actions);
         widgets::heading(ui, 3, theme::heading_text("Your turn: what would have prevented this?"));
         for (index, other) in summary.what_if_alternatives().into_iter().enumerate() {
             if Button::secondary(&other.words).full_width().show(ui).clicked() {
@@ -118,12 +124,12 @@ fn show_prevent_failure_challenge(
         return;
     }
     widgets::heading(ui, 3, theme::heading_text("With your change"));
-    match summary.outcome_of_edited_run(&state.playback) {
+    match summary.outcome_of_edited_run(playback) {
         EditedRunOutcome::Pending => {
             drop(ui.label(theme::muted_text(ui, "Resume the run to see whether the failure happens again.")))
         }
         EditedRunOutcome::SameFailure => {
-            let headline = VerdictHeadline::for_playback(&state.playback);
+            let headline = VerdictHeadline::for_playback(playback);
             widgets::verdict_heading(ui, headline.verdict, &headline.words);
         }
         EditedRunOutcome::FailureAvoided => {

@@ -1,6 +1,7 @@
 //! Shows a failure's [`Story`](run::story::Story): its steps, its conclusions, and the buttons that act on it.
 
 use eframe::egui::{Label, Ui};
+use run::Playback;
 use run::story::StoryBuilder;
 
 use crate::action::{ComparisonAction, UiAction};
@@ -14,7 +15,12 @@ pub(in crate::panels) fn plain(text: &str) -> String {
 }
 
 /// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step seeks to it.
-pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+pub(super) fn show_steps(
+    ui: &mut Ui,
+    playback: &Playback,
+    builder: &StoryBuilder,
+    actions: &mut Vec<UiAction>,
+) {
     let story = builder.story();
     if !builder.is_done() {
         ui.label(theme::muted_text(ui, "Rerunning it to find the causes…"));
@@ -25,11 +31,11 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     if let Some(smaller) = &story.smaller_run {
         ui.label(theme::secondary_text(ui, format!("{} Select a step to open that run.", smaller.sentence)));
     }
-    let shown = state.playback.shown_moment();
+    let shown = playback.shown_moment();
     let current = story.steps.iter().rposition(|step| step.moment <= shown && story.smaller_run.is_none());
     for (index, step) in story.steps.iter().enumerate() {
         let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
-        let names = state.lab().names();
+        let names = playback.lab().names();
         let commands = step
             .faults
             .iter()

@@ -3,6 +3,7 @@
 
 use check::names::Guarantee;
 use eframe::egui::{CornerRadius, Frame, Margin, Response, Sense, Stroke, StrokeKind, Ui, pos2, vec2};
+use run::Playback;
 use run::guarantee_status::GuaranteeStatus;
 use run::live_checker::CounterexampleOperation;
 use run::{Counterexample, LiveVerdict};
@@ -31,11 +32,11 @@ pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
 /// guarantees.
 pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let headline = VerdictHeadline::for_playback(&state.playback);
-    let breach = violation_details_for(state, headline.about);
+    let breach = violation_details_for(&state.playback, headline.about);
     match (state.playback.first_checked_guarantee_verdict(), breach) {
         // The proof from the clients' history is more informative than the name of a violated guarantee.
         (LiveVerdict::Broken { at, event, .. }, breach)
-            if breach.is_none() || lab_guarantees_checked_consistency(state) =>
+            if breach.is_none() || lab_guarantees_checked_consistency(&state.playback) =>
         {
             let moment = state.playback.position_after_event(*event).unwrap_or(RunPosition::end_of(*at));
             show_consistency_violation(ui, state, &headline, moment, actions);
@@ -65,8 +66,8 @@ fn prefix_actor_ids_with_roles(state: &State, text: &str) -> String {
 }
 
 /// Whether the lab guarantees the consistency model that the history is checked against.
-fn lab_guarantees_checked_consistency(state: &State) -> bool {
-    state.playback.first_checked_guarantee_claim_status().1
+fn lab_guarantees_checked_consistency(playback: &Playback) -> bool {
+    playback.first_checked_guarantee_claim_status().1
 }
 
 /// A violated guarantee or invariant: its name, the violating event and a description.
@@ -77,16 +78,16 @@ struct ViolationDetails {
 
 /// Looks up the violation of the guarantee or invariant that `subject` names. Returns `None` if it has not been violated, or if
 /// `subject` is something else, such as an outage.
-fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<ViolationDetails> {
+fn violation_details_for(playback: &Playback, subject: HeadlineSubject) -> Option<ViolationDetails> {
     match subject {
         HeadlineSubject::Guarantee(guarantee_id) => {
             let status =
-                state.playback.guarantee_statuses().iter().find(|status| status.guarantee == guarantee_id)?;
+                playback.guarantee_statuses().iter().find(|status| status.guarantee == guarantee_id)?;
             let breach = status.broken.as_ref()?;
             Some(ViolationDetails { violating_event: breach.event, description: breach.sentence.clone() })
         }
         HeadlineSubject::Invariant(guarantee_id) => {
-            let standings = state.playback.invariant_statuses();
+            let standings = playback.invariant_statuses();
             let (_, standing) =
                 standings.into_iter().find(|(invariant, _)| invariant.name == guarantee_id)?;
             let (violating_event, _, sentence) = standing.broken?;
@@ -139,7 +140,7 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
             "None of the guarantees that apply to this run has been violated so far.".to_owned()
         }
         (about @ (HeadlineSubject::Guarantee(_) | HeadlineSubject::Invariant(_)), _) => {
-            violation_details_for(state, about).map(|violation| clause_to_sentence(&violation.description)).unwrap_or_default()
+            violation_details_for(&state.playback, about).map(|violation| clause_to_sentence(&violation.description)).unwrap_or_default()
         }
         (HeadlineSubject::HistoryCheck, LiveVerdict::Holds { answered: completed_count, open: pending_count }) => {
             let kept = match state.playback.first_checked_guarantee_claim_status().0 {
@@ -220,7 +221,7 @@ fn show_consistency_violation(
         Some(evidence) => {
             ui.label(theme::body_text(prefix_actor_ids_with_roles(state, &evidence.headline)));
             ui.add_space(spacing::STANDARD_GAP);
-            show_counterexample(ui, state, evidence, actions);
+            show_counterexample(ui, &state.playback, evidence, actions);
         }
         None => {
             ui.label(theme::body_text(
@@ -253,7 +254,7 @@ pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut 
     if !above.starts_with(headline) && !prefix_actor_ids_with_roles(state, above).starts_with(headline) {
         ui.label(theme::body_text(headline));
     }
-    story::show_steps(ui, state, builder, actions);
+    story::show_steps(ui, &state.playback, builder, actions);
     story::show_conclusions(ui, builder);
     super::hints::show_hints(ui, state, actions);
     story::show_fix_button(ui, state, builder, actions);
@@ -262,7 +263,12 @@ pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut 
 
 /// Shows the counterexample's operations as boxes, in invocation order. If each operation completed before the next began, lines
 /// join the boxes to show that they form a sequence.
-fn show_counterexample(ui: &mut Ui, state: &State, evidence: &Counterexample, actions: &mut Vec<UiAction>) {
+fn show_counterexample(
+    ui: &mut Ui,
+    playback: &Playback,
+    evidence: &Counterexample,
+    actions: &mut Vec<UiAction>,
+) {
     let proof = &evidence.proof;
     theme::verdict_frame(ui, Verdict::Violated).inner_margin(Margin::symmetric(8, 12)).show(ui, |ui| {
         ui.set_min_width(ui.available_width());
@@ -282,7 +288,7 @@ fn show_counterexample(ui: &mut Ui, state: &State, evidence: &Counterexample, ac
                 if show_counterexample_operation_box(
                     ui,
                     operation,
-                    counterexample_operation_label(state, operation),
+                    counterexample_operation_label(playback, operation),
                 )
                 .clicked()
                 {
@@ -304,8 +310,8 @@ fn show_counterexample(ui: &mut Ui, state: &State, evidence: &Counterexample, ac
 
 /// Returns the label of an operation in the counterexample diagram. For a transaction, the client and the request are appended to
 /// the checker's name for it, such as `T1`, so that the user can find it on the timeline.
-fn counterexample_operation_label(state: &State, proof: &CounterexampleOperation) -> String {
-    match run::history::find_operation(state.playback.trace(), proof.operation) {
+fn counterexample_operation_label(playback: &Playback, proof: &CounterexampleOperation) -> String {
+    match run::history::find_operation(playback.trace(), proof.operation) {
         Some(operation) if operation.function == "txn" && proof.label.starts_with('T') => {
             let refused = if operation.outcome == OperationOutcome::Failed { ", failed" } else { "" };
             format!("{} ({}: {}{refused})", proof.label, proof.client, operation.label)

@@ -2,6 +2,7 @@
 //! target, progress and result.
 
 use eframe::egui::{CollapsingHeader, ProgressBar, Ui};
+use run::Playback;
 use run::failure_search::{self, FoundViolation, SearchGoal, ShrinkStats};
 use run::{Run, guarantees};
 use sim::kit::capitalized;
@@ -22,7 +23,7 @@ use crate::widgets::{self, Button};
 /// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
 /// search for a violation. It also shows the search's progress or result.
 pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let search = state.search.latest_search().filter(|search| is_search_of_open_lab(state, search));
+    let search = state.search.latest_search().filter(|search| is_search_of_open_lab(&state.playback, search));
     let is_challenge = state.is_program_challenge();
     let title = if is_challenge { "Test your program" } else { "Break something" };
     widgets::heading(ui, 2, theme::title_text(title));
@@ -48,25 +49,25 @@ pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec
     // The ready-made bugs are in the lab's built-in program, so they do not apply to the learner's.
     if !is_searching && state.playback.run().parameters.code().is_none() {
         widgets::full_width_separator(ui);
-        show_pothole_demo_cards(ui, state, actions);
+        show_pothole_demo_cards(ui, &state.playback, actions);
     }
 }
 
-fn is_search_of_open_lab(state: &State, search: &ViolationSearch) -> bool {
-    search.lab().about().id == state.lab().about().id
+fn is_search_of_open_lab(playback: &Playback, search: &ViolationSearch) -> bool {
+    search.lab().about().id == playback.lab().about().id
 }
 
 /// Returns a copy of the open run whose initial settings and potholes (planted bugs) are those in effect at the playback
 /// position.
-fn run_with_current_settings(state: &State) -> Run {
-    let mut run = state.playback.run().clone();
-    run.parameters = state.playback.parameters().clone();
+fn run_with_current_settings(playback: &Playback) -> Run {
+    let mut run = playback.run().clone();
+    run.parameters = playback.parameters().clone();
     run
 }
 
 /// Shows a card for each planted bug that the lab has a ready-made demonstration of, with a hint on how to trigger the bug.
-fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let ready = pothole_demos::demos_for_lab(state.lab());
+fn show_pothole_demo_cards(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+    let ready = pothole_demos::demos_for_lab(playback.lab());
     if !crate::panels::loading::check_downloaded_or_show_status(ui, "the ready-made bugs") || ready.is_empty()
     {
         return;
@@ -79,10 +80,10 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
         card.show(ui, |ui| {
             ui.set_min_width(ui.available_width());
             ui.label(theme::heading_text(bug.pothole.title))
-                .on_hover_text(describe_broken_guarantees(state.lab(), bug.pothole));
+                .on_hover_text(describe_broken_guarantees(playback.lab(), bug.pothole));
             ui.label(theme::secondary_text(ui, bug.hint));
             ui.add_space(spacing::TIGHT_GAP);
-            show_plant_bug_button(ui, state, (index, bug), actions);
+            show_plant_bug_button(ui, playback, (index, bug), actions);
         });
     }
 }
@@ -92,11 +93,11 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
 /// starts over if the user has added a command.
 fn show_plant_bug_button(
     ui: &mut Ui,
-    state: &State,
+    playback: &Playback,
     (demo_index, bug): (usize, &InjectedBugDemo),
     actions: &mut Vec<UiAction>,
 ) {
-    let run = state.playback.run();
+    let run = playback.run();
     let name = |what: &str| format!("{what}: {}", bug.pothole.title);
     if !bug.is_demo_run(run) || bug.has_user_added_command(run) {
         let again = bug.is_demo_run(run);
@@ -131,10 +132,11 @@ fn goal_title_and_definition(lab: &'static dyn Lab, goal: SearchGoal) -> (String
 /// Shows the button that starts a search, and the search's options behind a disclosure. After a search that found nothing, it also
 /// suggests potholes.
 fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mut Vec<UiAction>) {
-    let run = run_with_current_settings(state);
+    let run = run_with_current_settings(&state.playback);
     let chosen = state.search.selected_goal(state.lab());
     let has_passed = state.passed_search().is_some_and(|search| search.goal() == chosen);
-    let has_searched = state.search.latest_search().is_some_and(|it| is_search_of_open_lab(state, it));
+    let has_searched =
+        state.search.latest_search().is_some_and(|it| is_search_of_open_lab(&state.playback, it));
     if has_searched && state.search.latest_search().is_some_and(|it| it.smallest_failing_run().is_none()) {
         show_pothole_suggestions(ui, state, (&run, chosen), actions);
     }
@@ -332,7 +334,7 @@ fn show_failing_run(
     if here && Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Key::CopyLink));
     }
-    if let Some(back) = branch_index_before_search(state).filter(|_| here)
+    if let Some(back) = branch_index_before_search(&state.playback).filter(|_| here)
         && Button::secondary("Back to my previous run").full_width().show(ui).clicked()
     {
         actions.push(UiAction::Edit(RunEdit::Branch(back)));
@@ -347,9 +349,9 @@ fn show_failing_run(
 
 /// Returns the index of the timeline branch that the learner was viewing before the violation search opened the failing run that
 /// it found. This is a guess: the last branch whose run differs from the open one.
-fn branch_index_before_search(state: &State) -> Option<usize> {
-    let (here, run) = (state.playback.current_branch_index(), state.playback.run());
-    let mut others = state.playback.branches().iter().enumerate();
+fn branch_index_before_search(playback: &Playback) -> Option<usize> {
+    let (here, run) = (playback.current_branch_index(), playback.run());
+    let mut others = playback.branches().iter().enumerate();
     others.rfind(|(index, branch)| *index != here && branch.run != *run).map(|(index, _)| index)
 }
 

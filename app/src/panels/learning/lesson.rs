@@ -8,6 +8,7 @@ use lessons::condition::ConditionEventWindow;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 use lessons::session::LearnerAnswer;
 use lessons::{HintKind, StepPhase};
+use run::Playback;
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
 use super::prose::{TextProminence, show_paragraph, show_styled_spans};
@@ -21,6 +22,7 @@ use crate::state::learning::lesson::ActiveLesson;
 use crate::state::learning::study::Status;
 use crate::state::pages::routes::short_routes;
 use crate::state::pages::{core_course, gallery};
+use crate::state::storage::saved_state::SavedState;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
@@ -237,7 +239,7 @@ impl LessonStepRenderer<'_> {
         if active_lesson.lesson().is_review_lesson() {
             recap::show_learning_path_summary_toggle(ui, active_lesson);
         } else if !state.is_beginner_mode() {
-            show_glossary_terms(ui, state, active_lesson);
+            show_glossary_terms(ui, &state.playback, active_lesson);
         }
     }
 
@@ -448,7 +450,7 @@ impl LessonStepRenderer<'_> {
         }
         notes::show_links(ui, active_lesson, &self.state.queued_actions);
         if active_lesson.session().is_finished() {
-            show_lesson_end(ui, state, active_lesson, actions);
+            show_lesson_end(ui, &state.saved, active_lesson, actions);
         }
     }
 
@@ -520,7 +522,12 @@ fn format_learner_prediction(active_lesson: &ActiveLesson) -> Option<String> {
 }
 
 /// Shows the end of a lesson: the takeaway, the recap of its terms, the source that it cites and links to related material.
-fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+fn show_lesson_end(
+    ui: &mut Ui,
+    saved: &SavedState,
+    active_lesson: &ActiveLesson,
+    actions: &mut Vec<UiAction>,
+) {
     let lesson = active_lesson.lesson();
     widgets::full_width_separator(ui);
     if !lesson.say.is_empty() {
@@ -537,7 +544,7 @@ fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
     routes.extend(short_routes());
     crate::panels::problems::practice::show_next_stops(ui, routes, &lesson.title, actions);
     // Leave out the next lesson, which already has the primary button.
-    let next = active_lesson.main(&state.saved).map(|main| UiAction::Lesson(main.ask));
+    let next = active_lesson.main(saved).map(|main| UiAction::Lesson(main.ask));
     let links = lesson.next.iter().filter_map(|place| link_for_suggested_next_activity(place));
     let links: Vec<_> = links.filter(|(_, action)| Some(action) != next.as_ref()).collect();
     if !links.is_empty() {
@@ -637,7 +644,7 @@ fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec
 }
 
 /// Shows the glossary terms that this step uses, each with its definition.
-fn show_glossary_terms(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson) {
+fn show_glossary_terms(ui: &mut Ui, playback: &Playback, active_lesson: &ActiveLesson) {
     let step = active_lesson.current_step();
     // Terms from the outcome text stay hidden until the step is done, like the text itself.
     let then = if active_lesson.phase() == StepPhase::Done { step.then.as_slice() } else { &[] };
@@ -651,7 +658,7 @@ fn show_glossary_terms(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson)
     let informal = glossary::all_terms().filter(|term| term.informal_names().any(on_page));
     let informal: Vec<&str> = informal.map(glossary::Term::name).collect();
     let is_used = |word: &str| on_page(word) || informal.contains(&word);
-    let words: Vec<_> = state.lab().glossary().iter().filter(|(word, _)| is_used(word)).collect();
+    let words: Vec<_> = playback.lab().glossary().iter().filter(|(word, _)| is_used(word)).collect();
     if words.is_empty() || !downloads::are_downloaded_texts_ready() {
         return;
     }

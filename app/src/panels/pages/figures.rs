@@ -2,6 +2,7 @@
 //! measure over many runs of the open scenario.
 
 use eframe::egui::{Align, Grid, Label, Layout, Popup, ProgressBar, ScrollArea, Ui, vec2};
+use run::Playback;
 use run::figure::compare::{self, ReferenceComparison};
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::provenance;
@@ -38,10 +39,10 @@ impl FiguresPage {
         self.label_cache.begin_frame(ui.ctx());
         let lab = state.lab();
         let choice = state.figures.displayed_figure(lab);
-        show_figure_selector(ui, state, choice, actions);
+        show_figure_selector(ui, &state.playback, choice, actions);
         ui.add_space(spacing::STANDARD_GAP);
         let computed = state.figures.selected_result(lab);
-        match (choice, chosen_figure(state, choice)) {
+        match (choice, chosen_figure(&state.playback, choice)) {
             (FigureChoice::Published(_), Some(figure)) => {
                 self.show_published_figure(ui, lab, figure, computed, actions)
             }
@@ -98,7 +99,7 @@ impl FiguresPage {
         let told = "Repeat the current run, with the same settings and commands, using many different seeds.";
         ui.label(theme::body_text(told));
         ui.add_space(spacing::TIGHT_GAP);
-        show_custom_figure_form(ui, state, &form, actions);
+        show_custom_figure_form(ui, &state.playback, &form, actions);
         ui.add_space(spacing::TIGHT_GAP);
         show_compute_buttons(ui, &[], computed, "Start sweep", actions);
         ui.add_space(spacing::STANDARD_GAP);
@@ -221,9 +222,9 @@ fn series_from_curve(
 }
 
 /// The selected published figure, or `None` for a custom sweep.
-fn chosen_figure(state: &State, choice: FigureChoice) -> Option<&'static Figure> {
+fn chosen_figure(playback: &Playback, choice: FigureChoice) -> Option<&'static Figure> {
     match choice {
-        FigureChoice::Published(index) => state.lab().figures().get(index),
+        FigureChoice::Published(index) => playback.lab().figures().get(index),
         FigureChoice::LabDefault | FigureChoice::CustomFigure => None,
     }
 }
@@ -267,8 +268,8 @@ pub fn figure_chart<'a>(
 }
 
 /// Shows the selector for one of the lab's figures or a custom sweep.
-fn show_figure_selector(ui: &mut Ui, state: &State, choice: FigureChoice, actions: &mut Vec<UiAction>) {
-    let lab = state.lab();
+fn show_figure_selector(ui: &mut Ui, playback: &Playback, choice: FigureChoice, actions: &mut Vec<UiAction>) {
+    let lab = playback.lab();
     let mut names: Vec<&str> = lab.figures().iter().map(|figure| figure.title).collect();
     names.push("Custom sweep");
     let index = match choice {
@@ -368,10 +369,15 @@ fn curves_as_csv(curves: &[run::figure::SimulatedCurve]) -> String {
 }
 
 /// Shows the form that defines a custom figure, which plots a measure over many runs of the open scenario.
-fn show_custom_figure_form(ui: &mut Ui, state: &State, form: &CustomFigureForm, actions: &mut Vec<UiAction>) {
+fn show_custom_figure_form(
+    ui: &mut Ui,
+    playback: &Playback,
+    form: &CustomFigureForm,
+    actions: &mut Vec<UiAction>,
+) {
     let mut filled = form.clone();
     ui.horizontal_wrapped(|ui| {
-        let lab = state.lab();
+        let lab = playback.lab();
         let doc = lab
             .measures()
             .iter()

@@ -19,6 +19,7 @@ use crate::command::{Command as Key, CommandCategory};
 use crate::files::web_app;
 use crate::icons::Icon;
 use crate::state::State;
+use crate::state::storage::saved_state::SavedState;
 use crate::state::storage::saved_state::{Preferences, ThemeChoice};
 use crate::theme::{self, spacing};
 use crate::widgets;
@@ -69,7 +70,7 @@ pub fn show_current_modal_page(
             match page {
                 // These are sections of the home page, which is not a modal.
                 AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => {}
-                AppPage::UserViolationList => show_violations_caused_by_user(ui, state, actions),
+                AppPage::UserViolationList => show_violations_caused_by_user(ui, &state.saved, actions),
                 AppPage::Glossary => pages.glossary.show(ui, state.lab()),
                 AppPage::Settings => {
                     show_session_recovery_options(ui, state, actions);
@@ -128,14 +129,14 @@ fn page_title(page: AppPage, state: &State) -> &'static str {
     }
 }
 
-fn show_violations_caused_by_user(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    if state.saved.field_guide.is_empty() {
+fn show_violations_caused_by_user(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
+    if saved.field_guide.is_empty() {
         ui.label(theme::muted_text(
             ui,
             "Whenever you cause a guarantee to be violated, the failure is recorded here with a link that replays it.",
         ));
     }
-    for note in state.saved.field_guide.iter().rev() {
+    for note in saved.field_guide.iter().rev() {
         ui.label(theme::body_text(note.sentence.as_str()));
         ui.horizontal(|ui| {
             ui.label(theme::secondary_text(ui, note.lab.as_str()));

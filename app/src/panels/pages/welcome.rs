@@ -3,6 +3,7 @@
 
 use eframe::egui::{Align, Layout, Rect, Ui, pos2, vec2};
 use lessons::StepPhase;
+use run::Playback;
 use sim::Command;
 use sim::command::ActorSelector;
 use sim::timeline_data::RoleCategory;
@@ -46,7 +47,7 @@ pub fn show_welcome_screen(ui: &mut Ui, state: &State, area: Rect, actions: &mut
             ui.add_space((area.height() - 300.0).max(8.0) / 2.0);
             show_intro_text(ui, true);
             show_isolate_leader_button(ui, state, actions);
-            show_footer_links(ui, state, actions);
+            show_footer_links(ui, &state.playback, actions);
         });
     }
     let above = Rect::from_min_max(area.min, pos2(area.right(), canvas.top()));
@@ -59,7 +60,7 @@ pub fn show_welcome_screen(ui: &mut Ui, state: &State, area: Rect, actions: &mut
         show_isolate_leader_button(ui, state, actions);
         let rest = ui.available_height() - spacing::TOUCH_CONTROL_HEIGHT - spacing::SECTION_GAP;
         ui.add_space(rest.max(0.0));
-        show_footer_links(ui, state, actions);
+        show_footer_links(ui, &state.playback, actions);
     });
 }
 
@@ -115,7 +116,7 @@ fn isolate_leader_action(state: &State) -> UiAction {
     UiAction::Do(Command::Cut { groups: vec![vec![who]], span: None })
 }
 
-fn show_footer_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_footer_links(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
     let width = 372.0_f32.min(ui.available_width());
     ui.allocate_ui_with_layout(
         vec2(width, spacing::ROW_HEIGHT),
@@ -141,7 +142,7 @@ fn show_footer_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
                 .on_hover_text("Skip the lesson and open the lab with all its controls")
                 .clicked()
             {
-                actions.push(UiAction::OpenLab(state.lab().about().id));
+                actions.push(UiAction::OpenLab(playback.lab().about().id));
                 actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
             }
         },

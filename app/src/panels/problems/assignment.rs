@@ -3,6 +3,7 @@
 use eframe::egui::{Align, Layout, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText};
 use lessons::Assignment;
 use lessons::assignment::fault_count;
+use run::Playback;
 
 use crate::action::AppPage as Over;
 use crate::action::UiAction;
@@ -127,7 +128,7 @@ impl AssignmentForm {
             if !copies && !saves {
                 return;
             }
-            match self.build_assignment(state) {
+            match self.build_assignment(&state.playback) {
                 Ok(assignment) if copies => {
                     let words = assignment_link_params(&assignment);
                     actions.push(UiAction::Copy(format!("{}{words}", state.playback.shareable_link())));
@@ -143,11 +144,11 @@ impl AssignmentForm {
     }
 
     /// Builds and validates an assignment that starts from the open run.
-    fn build_assignment(&mut self, state: &State) -> Result<Assignment, String> {
+    fn build_assignment(&mut self, playback: &Playback) -> Result<Assignment, String> {
         self.error = None;
         let faults = (self.max_faults > 0).then_some(self.max_faults);
         let text = Assignment::generate_assignment_file_text(
-            state.playback.run(),
+            playback.run(),
             &self.task_description,
             &self.success_condition,
             faults,

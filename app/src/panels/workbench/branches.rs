@@ -1,6 +1,7 @@
 //! The menu of a run's branches, where the user can switch to, rename, compare or delete a branch.
 
 use eframe::egui::{Key, Popup, PopupCloseBehavior, ScrollArea, Ui};
+use run::Playback;
 
 use crate::action::{RunEdit, UiAction, WhatIfAnalysisAction};
 use crate::icons::Icon;
@@ -41,15 +42,21 @@ impl BranchMenu {
             widgets::heading(ui, 3, theme::heading_text("Branches of this run"));
             ScrollArea::vertical().id_salt("branches").max_height(320.0).show(ui, |ui| {
                 for index in 0..branches.len() {
-                    self.show_branch_row(ui, state, index, actions);
+                    self.show_branch_row(ui, &state.playback, index, actions);
                 }
             });
             show_branch_divergence(ui, state, actions);
         });
     }
 
-    fn show_branch_row(&mut self, ui: &mut Ui, state: &State, index: usize, actions: &mut Vec<UiAction>) {
-        let branch = &state.playback.branches()[index];
+    fn show_branch_row(
+        &mut self,
+        ui: &mut Ui,
+        playback: &Playback,
+        index: usize,
+        actions: &mut Vec<UiAction>,
+    ) {
+        let branch = &playback.branches()[index];
         if let Some(PendingRename { mut new_name, wants_focus, .. }) =
             self.pending_rename.take_if(|rename| rename.branch_index == index)
         {
@@ -66,7 +73,7 @@ impl BranchMenu {
             }
             return;
         }
-        let current = index == state.playback.current_branch_index();
+        let current = index == playback.current_branch_index();
         ui.horizontal_wrapped(|ui| {
             let row = Button::secondary(&branch.name).selected(current);
             let tip = match branch.left {

@@ -1,6 +1,7 @@
 //! The row above the canvas: a chip for each active fault with a button that heals it, the branch menu and Undo.
 
 use eframe::egui::{Align, Layout, Popup, Ui};
+use run::Playback;
 
 use sim::view::ActiveFault;
 
@@ -39,7 +40,7 @@ pub fn show_status_chip_row(
             {
                 actions.extend(state.wait_a_second_actions());
             }
-            show_undo_button(ui, state, actions);
+            show_undo_button(ui, &state.playback, actions);
             branch_menu.show(ui, state, actions);
             ui.with_layout(Layout::left_to_right(Align::Min), |ui| {
                 show_point_of_view_chip(ui, state, actions);
@@ -123,8 +124,8 @@ fn show_fault_chip(ui: &mut Ui, fault: &ActiveFault, max_width: f32, actions: &m
     }
 }
 
-fn show_undo_button(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let Some(what) = state.playback.next_undo_label() else { return };
+fn show_undo_button(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+    let Some(what) = playback.next_undo_label() else { return };
     let tip = format!("Undo “{what}”. The current run is kept as a branch.");
     if Button::secondary("Undo").tooltip(&tip).show(ui).clicked() {
         actions.push(UiAction::Window(Key::Undo));

@@ -1,6 +1,7 @@
 //! The "Send a request" panel, where the learner picks a client and an operation and sends a request manually.
 
 use eframe::egui::{Key, Popup, Ui};
+use run::Playback;
 use sim::ActorId;
 use sim::kit::capitalized;
 use sim::names::NameKind;
@@ -87,7 +88,8 @@ impl ClientRequestForm {
         // During a lesson, only the lesson's own button is primary.
         let send = if state.lesson.is_some() { Button::secondary("Send") } else { Button::primary("Send") };
         if send.tooltip("Send the request at the current time").full_width().show(ui).clicked() || entered {
-            *error = send_request(state, (chosen.name, clients[*client_index], arguments), actions).err();
+            *error = send_request(&state.playback, (chosen.name, clients[*client_index], arguments), actions)
+                .err();
         }
         if let Some(error) = error {
             ui.label(theme::body_text(error.as_str()));
@@ -98,17 +100,17 @@ impl ClientRequestForm {
     pub(super) fn show_for_actor(
         &mut self,
         ui: &mut Ui,
-        state: &State,
+        playback: &Playback,
         actor: ActorId,
         actions: &mut Vec<UiAction>,
     ) {
         let example = |usage| example_arguments(usage, Some(actor).filter(|it| it.is_node()));
         let verbs: Vec<_> =
-            state.lab().verbs().iter().filter(|it| it.client && example(it.usage).is_some()).collect();
+            playback.lab().verbs().iter().filter(|it| it.client && example(it.usage).is_some()).collect();
         let known = self.example_of.and_then(|(_, name)| verbs.iter().find(|it| it.name == name));
         let Some(mut verb) = known.or(verbs.first()).copied() else { return };
         widgets::full_width_separator(ui);
-        let title = |name| capitalized(&state.lab().names().title(NameKind::LabCommand, name));
+        let title = |name| capitalized(&playback.lab().names().title(NameKind::LabCommand, name));
         ui.horizontal(|ui| {
             ui.label(theme::secondary_text(ui, "Send a request"));
             Popup::menu(&widgets::dropdown_button(ui, &title(verb.name), "")).show(|ui| {
@@ -135,10 +137,10 @@ impl ClientRequestForm {
             let entered = field.inner.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
             if Button::secondary("Send").show(ui).clicked() || entered {
                 // A busy client would hold the request back.
-                let clients = state.playback.view().actors.iter().filter(|it| it.id.is_client());
+                let clients = playback.view().actors.iter().filter(|it| it.id.is_client());
                 let sender = clients.min_by_key(|it| (it.id != actor, it.waiting.is_some()));
                 let sender = sender.map_or(ActorId::client(1), |it| it.id);
-                self.error = send_request(state, (verb.name, sender, &self.arguments), actions).err();
+                self.error = send_request(playback, (verb.name, sender, &self.arguments), actions).err();
             }
         });
         if let Some(error) = &self.error {
@@ -151,16 +153,16 @@ impl ClientRequestForm {
 const SEND_BUTTON_WIDTH: f32 = 84.0;
 
 fn send_request(
-    state: &State,
+    playback: &Playback,
     (verb, client, arguments): (&str, ActorId, &str),
     actions: &mut Vec<UiAction>,
 ) -> Result<(), String> {
     let text = format!("{verb} {client} {}", arguments.trim());
     let mut command = sim::command::parse_command(text.trim()).map_err(|error| error.to_string())?;
-    state.lab().names().resolve_aliases(&mut command);
-    state.playback.validate_command(&command).map_err(|error| error.to_string())?;
+    playback.lab().names().resolve_aliases(&mut command);
+    playback.validate_command(&command).map_err(|error| error.to_string())?;
     actions.push(UiAction::Do(command));
-    if state.playback.view().actor(client).is_some_and(|it| it.waiting.is_some()) {
+    if playback.view().actor(client).is_some_and(|it| it.waiting.is_some()) {
         actions.push(UiAction::Say(format!(
             "{client} is waiting for a response, and will send this request afterwards"
         )));

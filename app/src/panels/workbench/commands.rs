@@ -1,6 +1,7 @@
 //! The list of a run's commands, where each command can be edited, disabled, reordered or deleted.
 
 use eframe::egui::{Key, ScrollArea, Ui};
+use run::Playback;
 use run::ineffective_commands::IneffectiveCommand;
 use sim::kit::capitalized;
 use sim::names::DisplayNames;
@@ -38,10 +39,10 @@ impl CommandListPanel {
         }
         ScrollArea::vertical().id_salt("commands").auto_shrink([false, true]).show(ui, |ui| {
             for (index, timed) in commands.iter().enumerate() {
-                self.show_command_row(ui, state, index, timed, actions);
+                self.show_command_row(ui, &state.playback, index, timed, actions);
             }
             if matches!(&self.line_being_edited, Some((index, ..)) if *index == commands.len()) {
-                self.show_command_editor(ui, state, actions);
+                self.show_command_editor(ui, &state.playback, actions);
             } else if Button::secondary("Add a command").icon(Icon::Plus).show(ui).clicked() {
                 let text = format!("{} ", state.playback.shown_moment());
                 self.line_being_edited = Some((commands.len(), text, None));
@@ -52,16 +53,16 @@ impl CommandListPanel {
     fn show_command_row(
         &mut self,
         ui: &mut Ui,
-        state: &State,
+        playback: &Playback,
         index: usize,
         timed: &TimedCommand,
         actions: &mut Vec<UiAction>,
     ) {
         if matches!(&self.line_being_edited, Some((place, ..)) if *place == index) {
-            return self.show_command_editor(ui, state, actions);
+            return self.show_command_editor(ui, playback, actions);
         }
-        let commands = &state.playback.run().commands;
-        let names = state.lab().names();
+        let commands = &playback.run().commands;
+        let names = playback.lab().names();
         let text = format_timed_command(names, timed);
         ui.horizontal(|ui| {
             let mut on = !timed.disabled;
@@ -89,16 +90,14 @@ impl CommandListPanel {
         );
         let (when, command) = (RunPosition::at(timed.at.at).to_string(), timed.command.to_string());
         let did_nothing = |idle: &&IneffectiveCommand| idle.command == command && idle.at == when;
-        let idle = state
-            .playback
+        let idle = playback
             .ineffective_commands()
             .iter()
             .find(did_nothing)
             .map(|idle| format!("This command had no effect: {}", idle.why));
         // Before the command has run, its kind of message may not have been sent yet.
-        let trace = (state.playback.shown_moment() > timed.at).then(|| state.playback.trace());
-        let note =
-            idle.or_else(|| run::warnings::command_warning(state.playback.run(), &timed.command, trace));
+        let trace = (playback.shown_moment() > timed.at).then(|| playback.trace());
+        let note = idle.or_else(|| run::warnings::command_warning(playback.run(), &timed.command, trace));
         if let Some(note) = note.filter(|_| !timed.disabled) {
             widgets::indented_label(ui, spacing::SECTION_GAP, theme::secondary_text(ui, note));
         }
@@ -134,7 +133,7 @@ impl CommandListPanel {
         });
     }
 
-    fn show_command_editor(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    fn show_command_editor(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
         let Some((index, mut text, mut parse_error)) = self.line_being_edited.take() else {
             return;
         };
@@ -152,9 +151,9 @@ impl CommandListPanel {
         }
         ui.horizontal(|ui| {
             if Button::primary("Apply").show(ui).clicked() || entered {
-                match parse_and_validate_command(state, &text) {
+                match parse_and_validate_command(playback, &text) {
                     Ok(timed) => {
-                        let commands = &state.playback.run().commands;
+                        let commands = &playback.run().commands;
                         let edited = sorted_commands_after_edit(commands, |list| match list.get_mut(index) {
                             Some(old) => *old = TimedCommand { disabled: old.disabled, ..timed },
                             None => list.push(timed),
@@ -181,10 +180,10 @@ fn format_timed_command(names: DisplayNames, timed: &TimedCommand) -> String {
 }
 
 /// Parses a timed command, such as `1.5s partition n1 | n2 n3`, and checks that it is valid for the open run.
-fn parse_and_validate_command(state: &State, text: &str) -> Result<TimedCommand, String> {
+fn parse_and_validate_command(playback: &Playback, text: &str) -> Result<TimedCommand, String> {
     let mut timed = run::text_format::parse_timed_command(text.trim()).map_err(|error| error.to_string())?;
-    state.lab().names().resolve_aliases(&mut timed.command);
-    state.playback.validate_command(&timed.command).map_err(|error| error.to_string())?;
+    playback.lab().names().resolve_aliases(&mut timed.command);
+    playback.validate_command(&timed.command).map_err(|error| error.to_string())?;
     Ok(timed)
 }
 

@@ -1,6 +1,7 @@
 //! The inspector: details of the selection, the faults that apply to it and its causes.
 
 use eframe::egui::{Align, Label, Layout, Popup, Rect, Response, Sense, Stroke, Ui, UiBuilder, vec2};
+use run::Playback;
 use sim::kit::capitalized;
 use sim::names::NameKind;
 use sim::rules::RuleFiring;
@@ -264,12 +265,12 @@ fn role_for_styling(actor: &ActorView) -> NodeRole {
 
 /// Returns the lab's one-line summary of an actor's state, such as `Leader of term 1`. Without one, returns the title of the
 /// actor's role if the actor is up.
-pub(super) fn actor_state_summary(state: &State, actor: &ActorView) -> Option<String> {
+pub(super) fn actor_state_summary(playback: &Playback, actor: &ActorView) -> Option<String> {
     if !actor.headline.is_empty() {
         return Some(actor.headline.clone());
     }
     let role = actor.role.filter(|_| actor.status == ActorStatus::Up)?;
-    Some(capitalized(&state.lab().names().title(NameKind::Role, role.label)))
+    Some(capitalized(&playback.lab().names().title(NameKind::Role, role.label)))
 }
 
 fn show_actor_details(
@@ -280,7 +281,7 @@ fn show_actor_details(
     actions: &mut Vec<UiAction>,
 ) {
     let name = state.actor_display_name(actor.id);
-    let headline = actor_state_summary(state, actor).unwrap_or_else(|| name.clone());
+    let headline = actor_state_summary(&state.playback, actor).unwrap_or_else(|| name.clone());
     // A phone needs the height for the buttons, and its cluster names the actor's kind.
     if !theme::is_touch_mode(ui) {
         ui.label(theme::uppercase_label_text(ui, state.playback.actor_roles().kind_of(actor.id).name));
@@ -299,12 +300,12 @@ fn show_actor_details(
     );
     // A phone has no card, so its requests are sent from here.
     if theme::is_touch_mode(ui) {
-        form.show_for_actor(ui, state, actor.id, actions);
+        form.show_for_actor(ui, &state.playback, actor.id, actions);
     }
     show_fault_preview(ui, state);
     show_node_knowledge_toggle(ui, state, actor.id, actions);
     ui.add_space(spacing::STANDARD_GAP);
-    show_actor_fields(ui, state, actor, actions);
+    show_actor_fields(ui, &state.playback, actor, actions);
 }
 
 /// Shows the button that switches between the view of the whole cluster and `actor`'s point of view, which shows only what that
@@ -351,7 +352,7 @@ pub(super) fn show_fault_buttons(
         .iter()
         .copied()
         .filter(|key| {
-            fault_command_for_shortcut(*key, state, actor)
+            fault_command_for_shortcut(*key, &state.playback, actor)
                 .is_some_and(|it| !state.is_forbidden_by_puzzle(&it))
         })
         .collect();
@@ -380,7 +381,7 @@ pub(super) fn show_fault_buttons(
         ui.add_space(gap - ui.spacing().item_spacing.y);
     }
     if actor.id.is_client() {
-        show_client_fault_buttons(ui, state, actor.id, actions);
+        show_client_fault_buttons(ui, &state.playback, actor.id, actions);
     }
     let others = faults::advanced_actor_fault_menu(actor.id, lab);
     if others.iter().any(|it| state.offers_command(&it.command)) {
@@ -390,14 +391,14 @@ pub(super) fn show_fault_buttons(
 }
 
 /// Shows a button for each of the lab's own faults that acts on a client, such as a surge of requests.
-fn show_client_fault_buttons(ui: &mut Ui, state: &State, client: ActorId, actions: &mut Vec<UiAction>) {
-    for class in state.lab().faults(state.playback.parameters()) {
+fn show_client_fault_buttons(ui: &mut Ui, playback: &Playback, client: ActorId, actions: &mut Vec<UiAction>) {
+    for class in playback.lab().faults(playback.parameters()) {
         if let sim::lab::FaultClass::Verb(example) = class
             && let Ok(Command::Verb { verb, who: sim::command::ActorSelector::Actor(target), words }) =
                 sim::command::parse_command(example)
             && target.is_client()
         {
-            let names = state.lab().names();
+            let names = playback.lab().names();
             let title = sim::kit::capitalized(&names.title(sim::names::NameKind::LabCommand, &verb));
             let command = Command::Verb { verb, who: sim::command::ActorSelector::Actor(client), words };
             if Button::secondary(&title)
@@ -412,10 +413,10 @@ fn show_client_fault_buttons(ui: &mut Ui, state: &State, client: ActorId, action
     }
 }
 
-fn fault_command_for_shortcut(key: Key, state: &State, actor: &ActorView) -> Option<Command> {
+fn fault_command_for_shortcut(key: Key, playback: &Playback, actor: &ActorView) -> Option<Command> {
     match key {
-        Key::PartitionNodes => Some(faults::toggle_partition_command(&[actor.id], state.playback.view())),
-        _ => toggle_fault_command(key, actor, state.lab()),
+        Key::PartitionNodes => Some(faults::toggle_partition_command(&[actor.id], playback.view())),
+        _ => toggle_fault_command(key, actor, playback.lab()),
     }
 }
 
@@ -426,7 +427,7 @@ fn show_fault_button(
     (key, is_compact): (Key, bool),
     actions: &mut Vec<UiAction>,
 ) -> Response {
-    let command = fault_command_for_shortcut(key, state, actor);
+    let command = fault_command_for_shortcut(key, &state.playback, actor);
     let mends = matches!(&command, Some(Command::Mend(_)));
     let label = if mends { "Reconnect" } else { faults::fault_button_label(key, actor) };
     let shown_key =
@@ -480,10 +481,10 @@ fn show_fault_preview(ui: &mut Ui, state: &State) {
     ui.label(theme::secondary_text(ui, if told.is_empty() { " " } else { told }));
 }
 
-fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<UiAction>) {
+fn show_actor_fields(ui: &mut Ui, playback: &Playback, actor: &ActorView, actions: &mut Vec<UiAction>) {
     // The "leads" field is shown in the chain of causes instead.
     for field in actor.fields.iter().filter(|field| field.id != "leads") {
-        let id = state.lab().names().alias_or_id(NameKind::Field, field.id);
+        let id = playback.lab().names().alias_or_id(NameKind::Field, field.id);
         let row = widgets::key_value_row(ui, field.name, &field.value).on_hover_ui(|ui| {
             ui.label(theme::mono_text(format!("field({}, {id})", actor.id)));
         });
@@ -491,7 +492,7 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
             continue;
         }
         let since = (row.hovered() || row.clicked())
-            .then(|| state.playback.when_actor_last_recorded_fact(actor.id, field.since))
+            .then(|| playback.when_actor_last_recorded_fact(actor.id, field.since))
             .flatten();
         let Some((at, event)) = since else { continue };
         if row.on_hover_text(format!("Last changed at {at}")).clicked() {
@@ -523,7 +524,7 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
         widgets::key_value_row(
             ui,
             "Byzantine behaviour",
-            &state.lab().names().title(NameKind::ByzantineBehaviour, &actor.lies),
+            &playback.lab().names().title(NameKind::ByzantineBehaviour, &actor.lies),
         );
     }
 }
@@ -642,7 +643,7 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
             format!("Sent from {} to {} at {}{held}", flight.from, flight.to, flight.sent),
         ));
         ui.label(theme::mono_text(flight.detail.as_str()));
-        show_message_type(ui, state, flight.kind);
+        show_message_type(ui, &state.playback, flight.kind);
         ui.add_space(spacing::STANDARD_GAP);
         show_command_buttons(ui, state, faults::message_fault_menu(flight, state.lab()), actions);
         show_fault_preview(ui, state);
@@ -657,21 +658,21 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
     );
     ui.label(theme::secondary_text(ui, format!("From {} to {}", arrow.from, arrow.to)));
     ui.add_space(spacing::STANDARD_GAP);
-    show_message_timing(ui, state, &arrow, actions);
+    show_message_timing(ui, &state.playback, &arrow, actions);
 }
 
 /// Shows two rows for the message type `kind`: its display name, and the name to type for it in commands.
-fn show_message_type(ui: &mut Ui, state: &State, kind: &str) {
-    let names = state.lab().names();
+fn show_message_type(ui: &mut Ui, playback: &Playback, kind: &str) {
+    let names = playback.lab().names();
     widgets::key_value_row(ui, "message type", &names.title(NameKind::Message, kind));
     widgets::key_value_row(ui, "name in commands", names.alias_or_id(NameKind::Message, kind));
 }
 
-fn show_message_timing(ui: &mut Ui, state: &State, arrow: &MessageArrow, actions: &mut Vec<UiAction>) {
+fn show_message_timing(ui: &mut Ui, playback: &Playback, arrow: &MessageArrow, actions: &mut Vec<UiAction>) {
     if widgets::key_value_row(ui, "sent", &arrow.sent.to_string()).clicked() {
         actions.push(UiAction::ShowEvent(arrow.sent_by));
     }
-    let over = arrow.ended <= state.playback.shown_moment().at;
+    let over = arrow.ended <= playback.shown_moment().at;
     let ended = if over { arrow.ended.to_string() } else { "in flight".to_owned() };
     let words = if over { arrow.end.description() } else { "status" };
     if widgets::key_value_row(ui, words, &ended).clicked() && over {
@@ -740,7 +741,7 @@ pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
         let name = state.actor_display_name(actor.id);
         let told = match &actor.waiting {
             Some((what, beside)) => format!("{what}, {beside}"),
-            None => actor_state_summary(state, actor)
+            None => actor_state_summary(&state.playback, actor)
                 .unwrap_or_else(|| crate::text_format::capitalize_first(actor.status.id())),
         };
         ui.horizontal(|ui| {

@@ -94,7 +94,7 @@ impl RulesTab {
             return;
         }
         let ui = &mut ui.new_child(UiBuilder::new().max_rect(body).id_salt(state.lab().about().id));
-        let Some(card) = load_rule_card_showing_status(ui, state) else { return };
+        let Some(card) = load_rule_card_showing_status(ui, &state.playback) else { return };
         let latest = state
             .playback
             .shown_event_count()
@@ -154,7 +154,7 @@ fn is_pothole_enabled(playback: &Playback, pothole_id: &str) -> bool {
 
 /// Shows the rules that an enabled pothole changes, for the settings panel.
 pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
-    let Some(card) = load_rule_card_showing_status(ui, state) else { return };
+    let Some(card) = load_rule_card_showing_status(ui, &state.playback) else { return };
     for rule in card.rules.iter().filter(|rule| rule.is_changed_by_pothole(pothole_id)) {
         show_boxed_section(ui, &rule_heading(rule), false, &mut |ui| {
             show_pseudocode(ui, &state.playback, rule)
@@ -164,8 +164,8 @@ pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
 
 /// Returns the lab's rule card, a summary of its protocol like figure 2 of the Raft paper. If the card is still loading or failed
 /// to download, shows a notice and returns `None`.
-fn load_rule_card_showing_status(ui: &mut Ui, state: &State) -> Option<&'static RuleCard> {
-    match downloads::rule_card(state.lab()) {
+fn load_rule_card_showing_status(ui: &mut Ui, playback: &Playback) -> Option<&'static RuleCard> {
+    match downloads::rule_card(playback.lab()) {
         LoadState::Ready(card) => return Some(card),
         LoadState::Loading => drop(ui.label(theme::secondary_text(ui, "Loading the lab's rules …"))),
         LoadState::Failed => {
@@ -243,7 +243,7 @@ pub fn show_protocol_rules_links(ui: &mut Ui, state: &State, actions: &mut Vec<U
     let mut is_open = ui.data(|data| data.get_temp(id)).unwrap_or(false);
     is_open ^= widgets::wrapped_link(ui, REAL_SYSTEM_DIFFERENCES_HEADING).clicked();
     ui.data_mut(|data| data.insert_temp(id, is_open));
-    if is_open && let Some(card) = load_rule_card_showing_status(ui, state) {
+    if is_open && let Some(card) = load_rule_card_showing_status(ui, &state.playback) {
         show_real_system_differences(ui, card);
     }
 }
@@ -261,7 +261,7 @@ pub fn show_fired_rules(
     }
     widgets::full_width_separator(ui);
     widgets::heading(ui, 3, theme::heading_text("Rules that fired"));
-    let Some(card) = load_rule_card_showing_status(ui, state) else { return };
+    let Some(card) = load_rule_card_showing_status(ui, &state.playback) else { return };
     for rule in card.rules.iter().filter(|rule| fired.firings.iter().any(|firing| firing.rule_id == rule.id))
     {
         show_rule(ui, &state.playback, rule, &fired.firings);

@@ -1,5 +1,6 @@
 //! The settings panel: the lab's potholes and settings, and the run's seed, chaos level and length.
 
+use run::Playback;
 use sim::Lab;
 use sim::names::NameKind;
 use sim::ordered::SortedMap;
@@ -45,21 +46,23 @@ impl SettingsPanel {
         widgets::full_width_separator(ui);
         widgets::heading(ui, 3, theme::heading_text("Settings"));
         for parameter in state.lab().parameters().iter().filter(|parameter| !parameter.pothole) {
-            self.show_setting(ui, state, parameter, actions);
+            self.show_setting(ui, &state.playback, parameter, actions);
         }
         widgets::full_width_separator(ui);
-        self.show_run_options(ui, state, actions);
+        self.show_run_options(ui, &state.playback, actions);
     }
 
     fn show_setting(
         &mut self,
         ui: &mut Ui,
-        state: &State,
+        playback: &Playback,
         parameter: &'static Parameter,
         actions: &mut Vec<UiAction>,
     ) {
-        let names = state.lab().names();
-        if let Some(text) = self.show_control(ui, state.lab(), parameter, current_value(state, parameter)) {
+        let names = playback.lab().names();
+        if let Some(text) =
+            self.show_control(ui, playback.lab(), parameter, current_value(playback, parameter))
+        {
             actions.push(UiAction::Edit(RunEdit::Parameter(format!("{}={text}", parameter.id))));
         }
         let indent =
@@ -67,13 +70,13 @@ impl SettingsPanel {
         let usage = format!(
             "{}: {}",
             names.alias_or_id(NameKind::Setting, parameter.id),
-            valid_range_text(state, parameter)
+            valid_range_text(playback, parameter)
         );
         let description = widgets::indented_label(ui, indent, theme::secondary_text(ui, parameter.doc));
         if !parameter.live {
             description.on_hover_text("Changing this setting restarts the run in a new branch.");
         }
-        show_setting_syntax_help(ui, state, indent, parameter.id, usage);
+        show_setting_syntax_help(ui, playback, indent, parameter.id, usage);
         ui.add_space(spacing::STANDARD_GAP);
     }
 
@@ -123,8 +126,8 @@ impl SettingsPanel {
         None
     }
 
-    fn show_run_options(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let shown = state.playback.run();
+    fn show_run_options(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+        let shown = playback.run();
         widgets::heading(ui, 3, theme::heading_text("This run"));
         ui.label(theme::body_text("Seed")).on_hover_text(
             "The seed determines every random choice, so the same seed always produces the same run.",
@@ -154,12 +157,12 @@ impl SettingsPanel {
         if let Some(text) = self.show_value_field(ui, "for", "Run length", &length) {
             actions.push(UiAction::Edit(RunEdit::Length(text)));
         }
-        show_run_branch_list(ui, state, actions);
+        show_run_branch_list(ui, playback, actions);
     }
 }
 
-fn show_run_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let branches = state.playback.branches();
+fn show_run_branch_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+    let branches = playback.branches();
     if branches.len() < 2 {
         return;
     }
@@ -180,7 +183,9 @@ fn show_run_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
 
 fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     for pothole in state.lab().potholes() {
-        let Some((assignment, on)) = setting_to_toggle_pothole(state, pothole.set) else { continue };
+        let Some((assignment, on)) = setting_to_toggle_pothole(&state.playback, pothole.set) else {
+            continue;
+        };
         let breaks = describe_broken_guarantees(state.lab(), pothole);
         if widgets::checkbox_row(ui, on, pothole.title).on_hover_text(breaks.as_str()).clicked() {
             actions.push(UiAction::Edit(RunEdit::Parameter(assignment)));
@@ -193,7 +198,7 @@ fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         }
         show_setting_syntax_help(
             ui,
-            state,
+            &state.playback,
             CHECKBOX_LABEL_INDENT,
             pothole.id,
             state.lab().names().format_setting_with_aliases(pothole.set),
@@ -213,7 +218,7 @@ fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
 
 /// Shows `usage`, the syntax for the setting `id` in commands and run files, followed by the equivalent setting in a real system
 /// if there is one.
-fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, usage: String) {
+fn show_setting_syntax_help(ui: &mut Ui, playback: &Playback, indent: f32, id: &str, usage: String) {
     let soft = theme::palette(ui).soft;
     widgets::indented_label(
         ui,
@@ -222,7 +227,7 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
     )
     .on_hover_text("Use this name in commands, run files and on the command line.");
     if let Some(counterpart) =
-        state.lab().names().get(NameKind::Setting, id).and_then(|name| name.real_world_equivalent())
+        playback.lab().names().get(NameKind::Setting, id).and_then(|name| name.real_world_equivalent())
     {
         let text = match counterpart.split_once(": ") {
             Some((system, setting)) => format!("Corresponds to {setting} ({system})"),
@@ -239,28 +244,29 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
 /// Returns the change to the run that toggles a pothole (a planted bug). `pothole_setting` is the assignment that enables it,
 /// such as `ack_before_fsync=on`. Returns `None` if that names no setting of the open lab.
 pub fn edit_to_toggle_pothole(state: &State, pothole_setting: &str) -> Option<RunEdit> {
-    setting_to_toggle_pothole(state, pothole_setting).map(|(assignment, _)| RunEdit::Parameter(assignment))
+    setting_to_toggle_pothole(&state.playback, pothole_setting)
+        .map(|(assignment, _)| RunEdit::Parameter(assignment))
 }
 
 /// Returns the `name=value` assignment that toggles a pothole, and whether the pothole is currently on. `pothole_setting` is the
 /// assignment that enables it, such as `ack_before_fsync=on`. Returns `None` if it names no setting of the open lab.
-fn setting_to_toggle_pothole(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
+fn setting_to_toggle_pothole(playback: &Playback, pothole_setting: &str) -> Option<(String, bool)> {
     let (id, value) = pothole_setting.split_once('=')?;
-    let parameter = state.lab().parameters().iter().find(|parameter| parameter.id == id)?;
-    let on = parameter.format_value(current_value(state, parameter)) == value;
+    let parameter = playback.lab().parameters().iter().find(|parameter| parameter.id == id)?;
+    let on = parameter.format_value(current_value(playback, parameter)) == value;
     let other = if on { parameter.format_value(parameter.default) } else { value.to_owned() };
     Some((format!("{id}={other}"), on))
 }
 
 /// Returns the value that a setting has at the playback position, or its default if it is not set.
-fn current_value(state: &State, parameter: &Parameter) -> ParameterValue {
-    state.playback.parameters().get(parameter.id).unwrap_or(parameter.default)
+fn current_value(playback: &Playback, parameter: &Parameter) -> ParameterValue {
+    playback.parameters().get(parameter.id).unwrap_or(parameter.default)
 }
 
 /// Describes the values that the user may type for a setting, such as `1 to 9` or `on or off`, followed by the unit if it has
 /// one.
-fn valid_range_text(state: &State, parameter: &Parameter) -> String {
-    let range = state.playback.run().parameters.describe_range(parameter);
+fn valid_range_text(playback: &Playback, parameter: &Parameter) -> String {
+    let range = playback.run().parameters.describe_range(parameter);
     if parameter.unit.is_empty() { range } else { format!("{range} {}", parameter.unit) }
 }
 

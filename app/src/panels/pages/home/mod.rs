@@ -29,6 +29,7 @@ use crate::state::pages::gallery::{self, FailureSymptom, GalleryEntry};
 use crate::state::pages::home;
 use crate::state::pages::practice::PracticeSection;
 use crate::state::pages::routes::{Route, short_routes};
+use crate::state::storage::saved_state::SavedState;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, layout_limited_lines, paint_focus_ring};
 use crate::within::Within;
@@ -204,12 +205,12 @@ impl HomePage {
         let mut parts = vec![(AppPage::Home, top.y)];
         if self.search_field.is_query_blank() {
             ui.add_space(spacing::SECTION_GAP);
-            show_imported_lessons(ui, state, actions);
+            show_imported_lessons(ui, &state.saved, actions);
             parts.push((AppPage::Lessons, self.show_lessons_section(ui, state, actions)));
             practice::show_sections(ui, state, false, actions);
             parts.push((AppPage::Labs, self.show_labs_section(ui, actions)));
             parts.push((AppPage::FailureGallery, show_famous_failures_section(ui, actions)));
-            show_more_section(ui, state, actions);
+            show_more_section(ui, &state.saved, actions);
         } else {
             ui.add_space(spacing::WIDE_GAP);
             if self.search_field.pick_from_results(ui, actions) {
@@ -336,9 +337,9 @@ impl HomePage {
 
 /// Lists the user-written lessons in the lesson folder that was opened last, in the folder's order. Finished ones are marked
 /// "Done".
-fn show_imported_lessons(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let Some(folder) = &state.saved.folder else { return };
-    let finished = |name: &str| state.saved.progress.get(name).is_some_and(|progress| progress.finished);
+fn show_imported_lessons(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
+    let Some(folder) = &saved.folder else { return };
+    let finished = |name: &str| saved.progress.get(name).is_some_and(|progress| progress.finished);
     let done = folder.files.iter().filter(|file| finished(&file.name)).count();
     let title = if folder.title.is_empty() { "Imported lessons" } else { &folder.title };
     show_section_heading(ui, title, &format!("{done} of {} done", folder.files.len()));
@@ -519,8 +520,8 @@ fn show_copy_link_button(ui: &mut Ui, rect: Rect, failure: &GalleryEntry, action
 
 /// Shows the home page's "More" section, which links to the failures that the user has caused, the consistency models, the
 /// figures and the welcome screen.
-fn show_more_section(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let notes = state.saved.field_guide.len();
+fn show_more_section(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
+    let notes = saved.field_guide.len();
     show_section_heading(ui, "More", "");
     ui.horizontal_wrapped(|ui| {
         ui.spacing_mut().item_spacing.x = spacing::SECTION_GAP;

@@ -11,6 +11,7 @@ use crate::state::State;
 use crate::state::pages::home::LessonCompletion;
 use crate::state::pages::routes::{Route, Stop};
 use crate::state::problems::practice::{Problem, ProblemKind};
+use crate::state::storage::saved_state::SavedState;
 
 /// Shows `routes` under a heading that counts the finished stops. Returns the top y coordinate.
 pub(super) fn show_section(
@@ -65,7 +66,7 @@ pub(super) fn show_tiles(
                     let Some(given) = &problem.assignment.given else { return };
                     (
                         ThumbnailSubject::Problem(stop.title(), &given.run),
-                        problem_note(state, problem, is_ordered),
+                        problem_note(&state.saved, problem, is_ordered),
                         problem.kind.title(),
                     )
                 }
@@ -102,9 +103,9 @@ fn lesson_note(state: &State, lesson: &Lesson, is_next: bool) -> String {
 }
 
 /// The learner's best score, or else how hard the problem is. Among lessons, its kind takes the place of its difficulty.
-fn problem_note(state: &State, problem: &Problem, is_among_lessons: bool) -> String {
+fn problem_note(saved: &SavedState, problem: &Problem, is_among_lessons: bool) -> String {
     let minutes = problem.practice.minutes.unwrap_or_default();
-    match (state.saved.best_score(&problem.assignment), problem.practice.par) {
+    match (saved.best_score(&problem.assignment), problem.practice.par) {
         (Some(best), Some(par)) => format!("Best {best}, par {par}"),
         (Some(_), None) if problem.kind == ProblemKind::FindTheBug => "Solved".to_owned(),
         (Some(best), None) => format!("Best: {}", sim::kit::pluralize(best as u64, "attempt")),
