@@ -254,6 +254,7 @@ crate::deprecated::aliases!(sites);
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::command::parse_command;
 
     const ALL: [ActorId; 7] = [
         ActorId::node(1),

@@ -501,7 +501,7 @@ mod tests {
                 .is_some_and(|n1| n1.status == sim::view::ActorStatus::Up)
         };
         assert!(up(&state));
-        state.apply_action(UiAction::Do(command::parse_command("crash n3").unwrap()));
+        state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
         assert_eq!(state.summary_step_markers().count(), 0, "another way has other steps");
         state.apply_action(UiAction::Tale(action::RunSummaryAction::Close));
         assert!(state.visible_summary().is_none());
