@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::{AllowedDependencies, dependency_violations, workspace_root};
+use super::{AllowedDependencies, dependency_violations, rust_files, workspace_root};
 
 /// Removes comments and test-only items from source code.
 fn strip_comments_and_tests(source: &str) -> String {
@@ -27,8 +27,7 @@ fn strip_comments_and_tests(source: &str) -> String {
 fn referenced_modules(source: &str) -> BTreeSet<String> {
     let code = strip_comments_and_tests(source);
     assert!(!code.contains("crate::{"), "write one `use crate::…` for each module");
-    let word = |rest: &str| rest.split(|c: char| !c.is_alphanumeric() && c != '_').next().map(str::to_owned);
-    code.split("crate::").skip(1).filter_map(word).collect()
+    code.split("crate::").skip(1).filter_map(first_word).collect()
 }
 
 /// Collects the modules that each module uses. `source` is the crate's `src`, or a folder of the module `parent_module`.
@@ -105,6 +104,41 @@ fn modules_of_the_app_use_only_the_layers_below() {
     let wrong = dependency_violations(&found, &parse_layer_table(&text));
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert_eq!(modules_in_cycles(&found), BTreeSet::new(), "these use each other in a circle");
+}
+
+/// The modules in `folder`, each with those beside it that it imports as `super::name`.
+fn sibling_imports(folder: &Path) -> BTreeMap<String, BTreeSet<String>> {
+    let files = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let sources = files.filter_map(|path| {
+        let name = path.file_name()?.to_str()?.strip_suffix(".rs")?.to_owned();
+        Some((name, imports_from_parent(&std::fs::read_to_string(&path).unwrap())))
+    });
+    sources.collect()
+}
+
+fn imports_from_parent(source: &str) -> BTreeSet<String> {
+    let code = strip_comments_and_tests(source);
+    let paths = code.split("super::").skip(1).flat_map(|rest| match rest.strip_prefix('{') {
+        Some(group) => group.split(';').next().unwrap_or_default().split(',').collect(),
+        None => vec![rest],
+    });
+    paths.filter_map(|path| first_word(path.trim_start())).collect()
+}
+
+fn first_word(code: &str) -> Option<String> {
+    code.split(|c: char| !c.is_alphanumeric() && c != '_').next().map(str::to_owned)
+}
+
+#[test]
+fn the_files_in_a_folder_of_the_app_have_no_import_cycle() {
+    let imports = imports_from_parent("use super::{a, b::C};\nfn f() { super::d::e() }");
+    assert_eq!(imports, ["a", "b", "d"].map(str::to_owned).into());
+    let source = workspace_root().join("app/src");
+    assert!(sibling_imports(&source.join("panels/learning"))["lesson"].contains("notes"));
+    let files = rust_files(&source);
+    for folder in BTreeSet::from_iter(files.iter().filter_map(|file| file.parent())) {
+        assert_eq!(modules_in_cycles(&sibling_imports(folder)), BTreeSet::new(), "{}", folder.display());
+    }
 }
 
 #[test]
