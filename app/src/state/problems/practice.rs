@@ -307,8 +307,9 @@ mod tests {
 
     #[test]
     fn a_buggy_program_fails_and_so_does_one_that_does_nothing_but_the_repaired_one_passes() {
+        // The sample leaves the last two, Paxos and Raft, to the deep tests, because they take minutes.
         for Problem { assignment, .. } in
-            every_nth_unless_deep(problems().iter().filter(|it| it.assignment.survives > 0), 5)
+            every_nth_unless_deep(problems().iter().filter(|it| it.assignment.survives > 0), 6)
         {
             assert_eq!(check_solvable(assignment), Ok(()), "{}", assignment.title);
             let mut run = assignment.given.as_ref().unwrap().run.clone();
