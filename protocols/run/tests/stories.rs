@@ -334,7 +334,7 @@ fn a_program_is_explained_by_its_own_lines() {
     let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
     assert!(
         answer.code.iter().any(|(number, text)| (*number, text.trim_start()) == (line, buggy))
-            && answer.text.contains("is now only in n2"),
+            && answer.text.contains("is now stored only on n2"),
         "{answer:#?}"
     );
     assert!(story.steps.iter().any(|step| step.text.contains("carries “write 0 7”")), "{story:#?}");

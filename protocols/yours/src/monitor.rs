@@ -428,6 +428,10 @@ impl Convergence {
     /// Reports a read that missed a write, which violates `invariant` unless the loss of a node is to blame.
     fn report_miss(self, invariant: Invariant, sentence: String, report: &mut MonitorReport) {
         let sentence = format!("{sentence}. Nodes must converge within {} (convergence_time)", self.settle);
+        self.report_wrong_read(invariant, sentence, report);
+    }
+
+    fn report_wrong_read(self, invariant: Invariant, sentence: String, report: &mut MonitorReport) {
         match self.lost_node {
             Some(node) => {
                 report.violation(Requirement::SurvivesNodeLoss, format!("without {node}, {sentence}"))
@@ -748,7 +752,13 @@ impl Monitor {
                 format!("between {min_sum} and {max_sum}")
             };
             let sentence = format!("{client} read {sum} from {node}, but the counter should be {expected}");
-            convergence.report_miss(Invariant::CounterMatchesAdditions, sentence, report);
+            // Slow convergence explains only a sum that leaves additions out.
+            let (lowest, highest) = self.counter_adds.bounds(|_| false);
+            if (lowest..=highest).contains(&i128::from(sum)) {
+                convergence.report_miss(Invariant::CounterMatchesAdditions, sentence, report);
+            } else {
+                convergence.report_wrong_read(Invariant::CounterMatchesAdditions, sentence, report);
+            }
             report.concerns(&[client, node]);
         }
     }

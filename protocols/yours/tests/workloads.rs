@@ -159,11 +159,7 @@ fn a_read_must_include_old_additions_and_may_include_recent_ones() {
             "4",
             "c3 read 4 from n3, but the counter should be between 5 and 7. Nodes must converge within 2 s (convergence_time)",
         ),
-        (
-            "g-counter",
-            "8",
-            "c3 read 8 from n3, but the counter should be between 5 and 7. Nodes must converge within 2 s (convergence_time)",
-        ),
+        ("g-counter", "8", "c3 read 8 from n3, but the counter should be between 5 and 7"),
     ] {
         assert_eq!(violation_with_fixed_result(workload, &format!("value: {value}"), &requests), expected);
     }

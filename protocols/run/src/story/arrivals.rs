@@ -78,7 +78,7 @@ impl Narrator<'_> {
         let noun = TraceExplainer::new(&self.failure.trace).message_type_noun(&arrow);
         let clause = match oddity {
             Oddity::Byzantine => format!("{to} receives the {noun} of {from}, which is Byzantine"),
-            Oddity::Duplicate => format!("{to} receives {from}'s {noun} a second time"),
+            Oddity::Duplicate => format!("{to} receives {from}'s {noun} from {sent} a second time"),
             Oddity::Late => format!("{from}'s {noun} from {sent} reaches {to} only now"),
             Oddity::LateAndOvertaken => {
                 format!("{from}'s {noun} from {sent} reaches {to} only now, out of order")

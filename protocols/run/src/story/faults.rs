@@ -400,6 +400,7 @@ impl<'a> Fault<'a> {
             (_, None) => String::new(),
             (Command::Crash { .. }, Some(at)) if at == self.mark.at => ", and restarts at once".to_owned(),
             (Command::Crash { .. }, Some(at)) => format!(", and is down until {at}"),
+            (Command::CutOneWay { .. }, Some(at)) => format!(" (until {at})"),
             (_, Some(at)) => format!(" until {at}"),
         };
         let is_drop = self.dropped().is_some();

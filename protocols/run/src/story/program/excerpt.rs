@@ -61,8 +61,11 @@ impl Inquiry<'_> {
                 (unusual.contains(&line), 3),
                 (source.calls(line, &functions) && !source.is_condition(line), -3),
                 (source.line(line).starts_with("return ") && words(source.line(line)).count() == 2, -3),
-                // A request that has an effect has passed the check for duplicates.
-                (source.line(line).contains("msg_id") && !changes.is_empty(), -3),
+                // A request that has an effect has passed the check for duplicates, which matters only if it is one.
+                (
+                    source.line(line).contains("msg_id") && !changes.is_empty(),
+                    if self.handles_duplicate(call) { FULL_WEIGHT } else { -3 },
+                ),
             ]);
         }
         let mut lines = Vec::from_iter(

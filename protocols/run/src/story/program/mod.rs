@@ -10,6 +10,7 @@ mod raft;
 mod signs;
 pub(super) mod source;
 
+use super::arrivals::Oddity;
 use super::conditions::without_faults;
 use super::failure::Failure;
 use super::mechanism::Misfire;
@@ -167,6 +168,10 @@ impl<'a> Inquiry<'a> {
         self.print(|it| it.show(&message.body))
     }
 
+    fn handles_duplicate(&self, call: &Call) -> bool {
+        self.narrator.failure.oddity_of(call.event) == Some(Oddity::Duplicate)
+    }
+
     /// The few changes of the call at `index` that bear most on the harm.
     fn changes_to_tell(&self, index: usize) -> Vec<&'a Change> {
         let (call, note) = (self.call(index), &self.notes[index]);
@@ -182,7 +187,10 @@ impl<'a> Inquiry<'a> {
                 (self.is_transient(it) && note.points < 5, -11),
                 (self.is_routine(call, it), -3),
                 // Most programs keep each client's last request, to detect duplicates.
-                (it.path.last().is_some_and(|key| key.parse().is_ok_and(sim::ActorId::is_client)), -2),
+                (
+                    it.path.last().is_some_and(|key| key.parse().is_ok_and(sim::ActorId::is_client)),
+                    if self.handles_duplicate(call) { 3 } else { -2 },
+                ),
             ])
         };
         let mut changes = Vec::from_iter(call.changes.iter().map(|it| (weight(it), it)));

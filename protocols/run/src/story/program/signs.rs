@@ -245,7 +245,7 @@ impl<'a> Inquiry<'a> {
             self.notes[index].remark.get_or_insert(format!("its `{field}` has “{}”", write.label));
         } else if is_news && !holders.is_empty() {
             self.notes[index].remark.get_or_insert(format!(
-                "“{}” is now only in {}",
+                "“{}” is now stored only on {}",
                 write.label,
                 join_as_prose_list(holders)
             ));
