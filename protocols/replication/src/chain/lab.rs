@@ -88,7 +88,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     let is_chain = settings.copies == Topology::Chain;
     if is_chain {
-        let wait = "a chain always waits for every replica, so set topology=primary";
+        let wait = "a chain always waits for every replica";
         let promote = "the next server in the chain always replaces a failed head";
         notes.note_if_overridden("wait", "copies", wait);
         notes.note_if_overridden("promote", "copies", promote);

@@ -63,7 +63,7 @@ pub struct Settings {
     #[switch(off)]
     #[live]
     pub strict_min_insync: bool,
-    /// When a broker syncs its log to disk: after every “record”, or only at each “checkpoint”. By default Kafka does
+    /// When a broker syncs its log to disk. With “record”, no record waits in the page cache for a checkpoint. By default Kafka does
     /// not fsync each record and relies on replication instead. A crash in this lab is a power failure, so it loses the
     /// page cache.
     #[choice]

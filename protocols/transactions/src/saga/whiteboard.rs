@@ -178,10 +178,11 @@ fn sequence_panel(
 }
 
 /// The sequence diagram's label for a message of this `kind`, or `None` for a kind that is not drawn. Messages for steps are
-/// labelled only "request" or "result", because the participant's lane names the step.
+/// labelled only "request", "undo" or "result", because the participant's lane names the step.
 fn sequence_diagram_message_label(kind: &'static str) -> Option<&'static str> {
     match kind {
-        "charge" | "refund" | "book" | "unbook" | "pay" => Some("request"),
+        "charge" | "book" | "pay" => Some("request"),
+        "refund" | "unbook" => Some("undo"),
         "done" | "refused" => Some("result"),
         "buy" | "reply" => Some(kind),
         _ => None,
