@@ -10,6 +10,7 @@ use sim::view::{ActorStatus, ClusterView};
 use sim::{ActorId, Command, EventId, Time};
 
 use crate::state::State;
+use crate::state::problems::practice::ProblemKind;
 use crate::theme::Verdict;
 
 /// A short statement of the run's most serious problem, or that there is none.
@@ -93,6 +94,27 @@ impl VerdictHeadline {
         }
     }
 
+    fn no_violation_yet() -> Self {
+        Self::new(Verdict::Undecided, "No violation yet", "", HeadlineSubject::NoViolation)
+    }
+
+    /// Adapts the headline to a puzzle that asks for a violation of `targets`. A puzzle may call for long waits, or for faults that
+    /// the lab does not tolerate, and a warning about those would read like a broken rule.
+    fn in_puzzle(self, playback: &Playback, targets: &[&str]) -> Self {
+        if let Some(id) = targets.iter().find(|id| playback.violation_time_and_event(id).is_some()) {
+            let name = guarantees::describe_guarantee(playback.lab(), id).violation_name;
+            return Self::new(Verdict::Violated, &name, "", self.about);
+        }
+        match playback.harm().filter(|harm| harm.guarantee().is_some()) {
+            Some(_) if self.verdict == Verdict::Violated => self,
+            Some(harm) => Self::new(Verdict::NotGuaranteed, &harm.name, "", self.about),
+            None if quorum_loss_headline(playback).is_some() => self,
+            // A goal that is not a violation may be an outage.
+            None if targets.is_empty() && self.about == HeadlineSubject::Unavailability => self,
+            None => Self::no_violation_yet(),
+        }
+    }
+
     /// The headline for a violated guarantee or invariant. Returns `None` for any other harm.
     fn for_violation(playback: &Playback, harm: &Harm) -> Option<Self> {
         const MAX_VALUE_CHARS: usize = 16;
@@ -157,14 +179,16 @@ impl State {
             headline.words = "No data lost".to_owned();
             headline.short.clone_from(&headline.words);
         }
-        // A puzzle may call for faults that the lab does not tolerate, so a warning about them would read like a broken rule.
-        if self.unsolved_puzzle().is_some()
-            && headline.verdict == Verdict::NotGuaranteed
-            && self.playback.harm().is_none()
-        {
-            return VerdictHeadline::new(Verdict::Holds, "No violation yet", "", headline.about);
+        match self.assignment.as_ref().filter(|open| open.scheme.practice.is_problem()) {
+            Some(open) if open.kind() == ProblemKind::Puzzle => {
+                headline.in_puzzle(&self.playback, &open.definition().breaks)
+            }
+            // A green tick would look like a win, but only the tests can show that a repair works.
+            Some(open) if open.is_repair() && !open.is_passed() && headline.verdict == Verdict::Holds => {
+                VerdictHeadline::no_violation_yet()
+            }
+            _ => headline,
         }
-        headline
     }
 
     /// Makes a sentence about the run easier to read by saying what kind of actor each ID is: "n5 skips offset 3" becomes

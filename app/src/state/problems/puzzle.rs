@@ -45,6 +45,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::action::Selection;
     use crate::command::Command as Key;
     use crate::state::problems::practice::find;
     use crate::state::storage::saved_state::SavedState;
@@ -95,6 +96,35 @@ mod tests {
         );
         issue(&mut state, "pause n1");
         assert!(state.playback.run().commands.is_empty());
+    }
+
+    #[test]
+    fn a_message_that_is_delivered_now_arrives_before_the_next_command() {
+        let mut state = started("paid-for-nothing");
+        issue(&mut state, "hold n1-n2");
+        issue(&mut state, "buy c1 jazz from rent");
+        wait(&mut state, 1);
+        state.apply_action(UiAction::Select(Selection::Message(state.playback.view().flights[1].id)));
+        issue(&mut state, "deliver n1->n2 refund");
+        assert_eq!(state.selection, Selection::None);
+        issue(&mut state, "release n1-n2");
+        wait(&mut state, 1);
+        assert_eq!(state.assignment.unwrap().winning_score(), Some(4));
+    }
+
+    #[test]
+    fn the_badge_reports_the_guarantee_that_the_puzzle_is_about() {
+        let mut state = started("redlock");
+        for command in ["partition n1 n2 n3 n4 c1", "put c1 tue=tea", "clock n2 step +5s", "put c2 wed=jam"] {
+            assert_eq!(state.verdict_headline().words, "No violation yet");
+            issue(&mut state, command);
+            wait(&mut state, 3);
+        }
+        let headline = state.verdict_headline();
+        assert_eq!(
+            (headline.verdict, &*headline.words),
+            (crate::theme::Verdict::Violated, "Two lock holders")
+        );
     }
 
     #[test]

@@ -4,7 +4,7 @@ use run::Playback;
 use sim::{Command, RunPosition, Time};
 
 use super::condition;
-use crate::action::RunEdit;
+use crate::action::{RunEdit, Selection};
 use crate::state::State;
 
 /// The number of events that "Run until" simulates between checks of its work limit.
@@ -35,6 +35,13 @@ impl State {
         let past = self.playback.is_showing_past();
         // A puzzle may depend on how much of a lease or a timeout is left.
         let max_rounding = self.assignment.as_ref().map(|_| sim::Span::millis(10));
+        let delivers = matches!(command, Command::Deliver(_));
+        if (delivers || matches!(command, Command::Drop(_)))
+            && matches!(self.selection, Selection::Message(_))
+        {
+            // Otherwise the message's causal cone would keep the rest of the run dimmed.
+            self.select(Selection::None);
+        }
         match self.playback.issue_command_rounded(command, max_rounding) {
             Ok(acted) => {
                 self.saved.layout.first = false;
@@ -51,6 +58,12 @@ impl State {
                 }) {
                     let command = self.lab().names().reformat_with_aliases(&idle.command);
                     self.toasts.show_message(format!("“{command}” had no effect: {}", idle.why));
+                }
+                if delivers && self.lesson.is_none() {
+                    // Commands run before the other events of their instant, so the next one could overtake the delivery.
+                    let before = self.playback.view().events;
+                    self.playback.advance_to(acted.at.at);
+                    self.pause_at_violation(before);
                 }
                 self.warn_of_broken_puzzle_rule();
                 self.check_lesson_goal();

@@ -183,6 +183,11 @@ impl crate::state::State {
             | Command::Disk { change: DiskFaultOrRepair::Healthy, .. } => {
                 faults.any(|fault| std::mem::discriminant(&fault.mend) == std::mem::discriminant(command))
             }
+            Command::Hold(links)
+                if faults.clone().any(|fault| fault.mend == Command::Release(links.clone())) =>
+            {
+                false
+            }
             Command::Heal(_) => faults.next().is_some(),
             Command::Verb { .. } => self.playback.validate_command(command).is_ok(),
             _ => !self.is_forbidden_by_puzzle(command),
