@@ -22,6 +22,8 @@ const MESSAGE_TAIL_LENGTH: f32 = 26.0;
 const DIMMED_MESSAGE_FADE_AMOUNT: u16 = 170;
 /// With more messages in flight than this, each message's dot is drawn smaller and without the short line that trails behind it.
 const MAX_MESSAGES_BEFORE_COMPACT_DOTS: usize = 400;
+/// With more cut links than this, their crosses would hide the line of the partition.
+const MAX_CUT_LINKS_MARKED: usize = 8;
 
 impl CanvasPainter<'_> {
     fn scene_to_screen(&self, pos_in_scene: Pos2) -> Pos2 {
@@ -77,7 +79,7 @@ impl CanvasPainter<'_> {
             );
         }
         if !boundary.one_way {
-            return;
+            return self.mark_cut_links(boundary, geometry, colour);
         }
         for link in &geometry.links {
             let (a, b) = link.pair;
@@ -105,6 +107,23 @@ impl CanvasPainter<'_> {
                 colour,
                 Stroke::NONE,
             ));
+        }
+    }
+
+    /// Puts a cross on each link that a partition cuts, if its line also passes over links that still work.
+    fn mark_cut_links(&mut self, boundary: &PartitionBoundary, geometry: &NetworkGeometry, colour: Color32) {
+        let crossing = |link: &DrawnLink| {
+            boundary.lines.iter().find_map(|line| link.route.first_crossing_fraction(line))
+        };
+        let cut = geometry.links.iter().filter(|link| boundary.blocks_messages(link.pair.0, link.pair.1));
+        let mut intact = geometry.links.iter().filter(|link| link.cut == [false, false]);
+        if cut.clone().count() > MAX_CUT_LINKS_MARKED || !intact.any(|link| crossing(link).is_some()) {
+            return;
+        }
+        for link in cut {
+            let at = self.scene_to_screen(link.route.point_at(crossing(link).unwrap_or(0.5)));
+            self.shapes.push(Shape::circle_filled(at, 7.0, self.palette.canvas));
+            primitives::push_cross(&mut self.shapes, at, 4.0, Stroke::new(spacing::LINE_WIDTH, colour));
         }
     }
 

@@ -99,7 +99,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
                 Some(open) => super::learning::lesson::show_title_and_step(ui, open),
                 None => drop(ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                     let (title, font) = (
-                        state.lab().about().title.to_owned(),
+                        compact_title(state).to_owned(),
                         theme::text_font(TextSize::Subtitle, FontWeight::Semibold),
                     );
                     let mut job =
@@ -110,6 +110,12 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             }
         });
     });
+}
+
+/// On a phone, the assignment bar has no room for a title, so the top bar shows it in place of the lab's.
+fn compact_title(state: &State) -> &str {
+    let problem = state.assignment.as_ref().filter(|open| open.scheme.practice.is_problem());
+    problem.map_or(state.lab().about().title, |open| &open.definition().title)
 }
 
 /// Shows the verdict badge beside the title on a narrow top bar. If both do not fit, the badge shrinks to an icon, unless it
@@ -127,7 +133,7 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     let headline = state.verdict_headline();
     let (title, beside) = match &state.lesson {
         Some(course) => (course.lesson().title.as_str(), STEP_COUNTER_WIDTH),
-        None => (state.lab().about().title, 0.0),
+        None => (compact_title(state), 0.0),
     };
     let title = WidgetText::from(theme::subtitle_text(title));
     let title = title.into_galley(ui, Some(TextWrapMode::Extend), f32::INFINITY, TextStyle::Body).size().x;
@@ -146,6 +152,7 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     let room = match (fitting, headline.verdict) {
         (Some(_), _) => line,
         (None, Verdict::Holds | Verdict::NotGuaranteed) => 0.0,
+        (None, _) if headline.about == HeadlineSubject::NoViolation => 0.0,
         (None, _) => (line - beside) * MAX_BADGE_WIDTH_FRACTION,
     };
     let words = fitting.copied().unwrap_or(headline.status_badge_text());

@@ -153,10 +153,14 @@ impl App {
         }
         let tab = self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas));
         let is_view = tab == Some(SidePanelTab::LabSpecificViews);
-        // The rules are long, and a lesson shows all of the lab's pictures.
-        if is_view
-            && (self.state.active_view_id() == RULES_TAB_ID
-                || self.state.lesson.is_some() && self.state.is_overview_shown())
+        let is_failed_test = tab == Some(SidePanelTab::ViolationSearch)
+            && self.state.is_program_challenge()
+            && self.state.story().is_some();
+        // The rules and a program's story are long, and a lesson shows all of the lab's pictures.
+        if is_failed_test
+            || is_view
+                && (self.state.active_view_id() == RULES_TAB_ID
+                    || self.state.lesson.is_some() && self.state.is_overview_shown())
         {
             return (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(available_height * 0.42);
         }

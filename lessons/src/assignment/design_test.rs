@@ -187,10 +187,11 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
             let detail = if !value.is_finite() {
                 "This could not be measured, because what it measures never completed".to_owned()
             } else {
-                format!(
-                    "In the worst run: {}",
-                    super::scenarios::with_unit(&round_for_display(value), measure.unit)
-                )
+                let (value, unit) = match measure.unit {
+                    "ms" if value >= 1_000.0 => (value.round() / 1_000.0, "s"),
+                    unit => (round_for_display(value), unit),
+                };
+                format!("In the worst run: {}", super::scenarios::with_unit(&value, unit))
             };
             Outcome { excess: limit.excess(value), detail, shown: end }
         }

@@ -140,10 +140,11 @@ impl Assignment {
     /// Describes the requirements and rules, one sentence each.
     pub fn describe_requirements(&self) -> Vec<String> {
         let mut asks = Vec::new();
-        asks.extend(self.goal_text().map(|goal| format!("Goal: {goal}")));
         asks.extend(
             self.breaks.iter().map(|name| format!("The run violates “{}”", self.guarantee_title(name))),
         );
+        let label = if self.breaks.is_empty() { "Goal" } else { "Also required" };
+        asks.extend(self.goal_text().map(|goal| format!("{label}: {goal}")));
         asks.extend(
             self.keeps
                 .iter()

@@ -46,7 +46,10 @@ pub(super) fn show_steps(
             actions.push(UiAction::Seek(step.moment));
         }
         for (line, text) in step.code.iter().filter(|_| current == Some(index)) {
-            ui.add(Label::new(theme::mono_text(format!("{line:>4} {text}"))).truncate());
+            ui.horizontal_top(|ui| {
+                ui.label(theme::mono_text(format!("{line:>4}")).color(theme::palette(ui).soft));
+                ui.add(Label::new(theme::mono_text(text)).wrap());
+            });
         }
     }
     ui.add_space(spacing::STANDARD_GAP);

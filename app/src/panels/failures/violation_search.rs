@@ -26,7 +26,12 @@ pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec
     let search = state.search.latest_search().filter(|search| is_search_of_open_lab(&state.playback, search));
     let is_challenge = state.is_program_challenge();
     let title = if is_challenge { "Test your program" } else { "Break something" };
-    widgets::heading(ui, 2, theme::title_text(title));
+    // A failed test has a heading of its own, and its story needs the room.
+    if !is_challenge
+        || search.is_none_or(|search| search.is_running() || search.smallest_failing_run().is_none())
+    {
+        widgets::heading(ui, 2, theme::title_text(title));
+    }
     match search {
         Some(search) if search.is_running() => show_search_progress(ui, search, actions),
         Some(search) => show_search_result(ui, state, search, actions),
@@ -236,10 +241,12 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
         ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
     }
     ui.add_space(spacing::STANDARD_GAP);
-    ui.label(theme::secondary_text(
-        ui,
-        "The search runs in the background. It starts again if you change a setting or run a new program.",
-    ));
+    let note = if search.is_test() {
+        "The tests run in the background. They start again if you run a new program."
+    } else {
+        "The search runs in the background. It starts again if you change a setting or run a new program."
+    };
+    ui.label(theme::secondary_text(ui, note));
     ui.add_space(spacing::STANDARD_GAP);
     if Button::secondary("Stop").full_width().show(ui).clicked() {
         actions.push(UiAction::Search(action::ViolationSearchAction::StopSearch));
@@ -273,7 +280,9 @@ fn show_failing_run(
     actions: &mut Vec<UiAction>,
 ) {
     show_violation(ui, run.lab(), violation);
-    ui.label(theme::muted_text(ui, violation.blame.describe_for_lab(run.lab())));
+    if !search.is_test() {
+        ui.label(theme::muted_text(ui, violation.blame.describe_for_lab(run.lab())));
+    }
     ui.add_space(spacing::STANDARD_GAP);
     let here = state.playback.run() == run;
     if here {

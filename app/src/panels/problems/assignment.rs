@@ -4,6 +4,7 @@ use eframe::egui::{Align, Layout, Response, RichText, TextStyle, TextWrapMode, U
 use lessons::Assignment;
 use lessons::assignment::fault_count;
 use run::Playback;
+use sim::kit::pluralize;
 
 use crate::action::AppPage as Over;
 use crate::action::UiAction;
@@ -45,18 +46,7 @@ pub fn show_assignment_bar(
             {
                 actions.push(UiAction::Open(Some(Over::AssignmentInstructions)));
             }
-            if let Some(par) = active_assignment.scheme.practice.par.filter(|_| !done) {
-                let used = active_assignment.command_count(state.playback.run()) as u64;
-                let text = format!("{} (par {par})", sim::kit::pluralize(used, "command"));
-                label_if_it_fits(ui, theme::secondary_text(ui, text));
-            }
-            if let Some(max_faults) = assignment.faults.filter(|count| *count > 0) {
-                let faults = crate::text_format::format_count_with_noun(u64::from(max_faults), "fault");
-                let given = assignment.given.as_ref().map_or(0, |given| fault_count(&given.run));
-                let text =
-                    format!("{} of {faults} used", fault_count(state.playback.run()).saturating_sub(given));
-                label_if_it_fits(ui, theme::secondary_text(ui, text));
-            }
+            show_counters(ui, active_assignment, state.playback.run());
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                 if let Some(title) = label_if_it_fits(ui, theme::body_text(assignment.title.as_str())) {
                     title.on_hover_text(assignment.describe_requirements().join("\n"));
@@ -64,6 +54,26 @@ pub fn show_assignment_bar(
             });
         });
     });
+}
+
+/// Shows the commands and faults used. A narrow bar keeps the commands, so that its one counter always means the same.
+fn show_counters(ui: &mut Ui, open: &ActiveAssignment, run: &run::Run) {
+    let mut show = |text: String| label_if_it_fits(ui, theme::secondary_text(ui, text)).is_some();
+    if let Some(par) = open.scheme.practice.par {
+        let used = open.winning_score().unwrap_or_else(|| open.command_count(run)) as u64;
+        if !show(format!("{} (par {par})", pluralize(used, "command"))) {
+            show(format!("{used} used (par {par})"));
+            return;
+        }
+    }
+    if let Some(limit) = open.definition().faults.filter(|count| *count > 0) {
+        let given = open.definition().given.as_ref().map_or(0, |given| fault_count(&given.run));
+        show(format!(
+            "{} of {} used",
+            fault_count(run).saturating_sub(given),
+            pluralize(limit.into(), "fault")
+        ));
+    }
 }
 
 fn label_if_it_fits(ui: &mut Ui, text: RichText) -> Option<Response> {

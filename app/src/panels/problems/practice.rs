@@ -39,7 +39,7 @@ pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssign
     let help = match open.kind() {
         _ if !open.scheme.practice.is_problem() => return,
         ProblemKind::FindTheBug => {
-            "Press “Test” to find a failing run. Its story comes with hints, if you want them."
+            "Press “Test” to find a failing run. You then get an explanation of the failure, and hints if you want them."
         }
         _ if open.definition().faults == Some(0) => "Select a client or a node to see what it can do.",
         _ if state.is_forbidden_by_puzzle(&partition) => {
@@ -164,7 +164,7 @@ pub(super) fn show_debrief(
     }
     if let Some(lesson) = practice.lesson.as_deref().and_then(lessons::find) {
         ui.add_space(spacing::TIGHT_GAP);
-        if widgets::text_link(ui, &format!("Lesson: {}", lesson.title)).clicked() {
+        if widgets::wrapped_link(ui, &format!("Lesson: {}", lesson.title)).clicked() {
             actions.extend([UiAction::Open(None), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))]);
         }
     }

@@ -254,6 +254,8 @@ impl HomePage {
         let (name, far) = state.current_activity_title_and_progress();
         let (head, button) = if state.is_welcome_screen() {
             ("Start here", "Start")
+        } else if state.assignment.as_ref().is_some_and(|open| open.winning_score().is_some()) {
+            ("Your last problem", "Open")
         } else {
             ("Continue where you left off", "Continue")
         };

@@ -6,8 +6,9 @@ use lessons::LessonStep;
 use super::thumbnail::ThumbnailCache;
 use super::{routes, show_section_heading};
 use crate::action::UiAction;
-use crate::panels::loading;
+use crate::command::Command;
 use crate::panels::pages::progress_file;
+use crate::panels::{loading, top_bar};
 use crate::state::State;
 use crate::state::pages::home::learning_paths;
 use crate::state::pages::practice::PracticeSection;
@@ -35,6 +36,9 @@ pub(super) fn show_sections(ui: &mut Ui, state: &State, takes_focus: bool, actio
             if button.clicked() {
                 actions.push(section.open_action());
             }
+        }
+        if top_bar::command_icon_button(ui, Command::OpenCommandPalette).clicked() {
+            actions.push(UiAction::Window(Command::OpenCommandPalette));
         }
     });
     ui.add_space(spacing::WIDE_GAP);

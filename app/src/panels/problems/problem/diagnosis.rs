@@ -28,7 +28,10 @@ pub(super) fn show_submission(ui: &mut Ui, investigation: &Investigation, action
     show_step_heading(ui, "Which line shows it?");
     ui.label(match &investigation.evidence {
         Some(line) => theme::body_text(format!("{}  {}", line.at, line.text)),
-        None => theme::muted_text(ui, "Choose a line under “Clients” or “Logs”."),
+        None => theme::muted_text(
+            ui,
+            "Choose a line under “Clients” or “Logs”. If several show it, choose any one.",
+        ),
     });
     ui.add_space(spacing::STANDARD_GAP);
     let is_complete = investigation.cause.is_some() && investigation.evidence.is_some();

@@ -159,6 +159,9 @@ impl ProblemPage {
             }
             None => {
                 submission::show_task_text(ui, open, inputs.quoted_run);
+                if ui.ctx().content_rect().width() < MIN_WIDTH_FOR_TWO_COLUMNS {
+                    show_requirements(ui, open.scheme.scenarios.all());
+                }
                 self.show_design_form(ui, inputs, &mut requests.problem);
             }
         }
@@ -177,9 +180,7 @@ impl ProblemPage {
             ui.label(theme::secondary_text(ui, help_text(design.lab(), setting)));
             ui.add_space(spacing::STANDARD_GAP);
         }
-        for note in run::warnings::setting_warnings(design) {
-            ui.label(theme::body_text(format!("Note: {note}")));
-        }
+        show_setting_notes(ui, design);
     }
 
     fn show_test_controls(&mut self, ui: &mut Ui, attempt: &Attempt, actions: &mut Vec<ProblemAction>) {
@@ -217,11 +218,17 @@ impl ProblemPage {
     }
 }
 
-/// Returns a setting's description, in which options and other settings have the labels that the form gives them.
-fn help_text(lab: &dyn Lab, setting: &Parameter) -> String {
+fn show_setting_notes(ui: &mut Ui, design: &run::Run) {
+    for note in run::warnings::setting_warnings(design) {
+        ui.label(theme::body_text(format!("Note: {}", with_setting_titles(design.lab(), &note))));
+    }
+}
+
+/// Replaces the settings that `text` names as on the command line with the labels that the form gives them.
+fn with_setting_titles(lab: &dyn Lab, text: &str) -> String {
     let names = lab.names();
     let titled = |word: &str| {
-        let name = word.trim_end_matches([',', '.', ';']);
+        let name = word.trim_end_matches([',', '.', ';', ':']);
         let (alias, value) = name.split_once('=').unwrap_or((name, ""));
         let id = names.id_for_alias(NameKind::Setting, alias);
         // A plain word, such as "nodes", is not meant as a setting's name.
@@ -230,11 +237,16 @@ fn help_text(lab: &dyn Lab, setting: &Parameter) -> String {
         }
         let title = match value {
             "" => names.title(NameKind::Setting, id).into_owned(),
-            _ => names.setting_heading(id, value),
+            _ => names.setting_heading(id, names.choice_id_for_alias(id, value)),
         };
         format!("“{title}”{}", &word[name.len()..])
     };
-    let text = Vec::from_iter(setting.doc.split(' ').map(titled)).join(" ");
+    Vec::from_iter(text.split(' ').map(titled)).join(" ")
+}
+
+/// Returns a setting's description, in which options and other settings have the labels that the form gives them.
+fn help_text(lab: &dyn Lab, setting: &Parameter) -> String {
+    let text = with_setting_titles(lab, setting.doc);
     let ParameterKind::Choice(choices) = setting.kind else { return text };
     choices.iter().fold(text, |text, choice| {
         let title = format!("“{}”", lab.names().choice_title(setting.id, choice));
@@ -297,6 +309,7 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
             let value = setting.format_value(chosen.get(setting.id).unwrap_or(setting.default));
             ui.label(theme::body_text(names.setting_heading(setting.id, &value)));
         }
+        show_setting_notes(ui, &attempt.design);
     }
     let incident = open.definition().given.as_ref().filter(|_| attempt.investigation.is_some());
     let first_run = |(given, scenario): (&lessons::assignment::AssignmentStartingRun, &Scenario)| {
