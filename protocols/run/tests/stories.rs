@@ -340,6 +340,48 @@ fn a_program_is_explained_by_its_own_lines() {
     assert!(story.steps.iter().any(|step| step.text.contains("carries “write 0 7”")), "{story:#?}");
 }
 
+/// The story of the run with which a find-the-bug problem opens.
+fn story_of_problem(id: &str) -> Story {
+    let file = read(&format!("app/practice/{id}.md"));
+    let values = |key| file.lines().filter_map(move |line| line.strip_prefix(key));
+    let script = String::from_iter(values("at: ").map(|command| format!("at {command}\n")));
+    let mut run = parse(&format!("potholes 1\nlab yours 5\nfor 3s\n{script}"));
+    for (setting, value) in
+        values("lab: ").flat_map(|line| line.split(' ')).filter_map(|it| it.split_once('='))
+    {
+        match setting {
+            "seed" => run.seed = value.parse().unwrap(),
+            _ => run.parameters.set(setting, value).unwrap(),
+        }
+    }
+    let program = file.split("```").find_map(|block| block.strip_prefix("program\n")).unwrap();
+    run.parameters.set_code(Some(ProgramSource::new(program)));
+    tell(&run)
+}
+
+fn quotes(story: &Story, code: &str) -> bool {
+    story.steps.iter().flat_map(|step| &step.code).any(|(_, line)| line.contains(code))
+}
+
+#[test]
+fn a_response_is_told_before_the_crash_of_its_sender() {
+    let story = story_of_problem("bug-reused-offset");
+    let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
+    assert!(position("poll_ok") < position("crashes") && quotes(&story, "flush()"), "{story:#?}");
+}
+
+#[test]
+fn a_duplicate_is_told_with_the_check_that_it_passed() {
+    let story = story_of_problem("bug-two-holders");
+    assert!(quotes(&story, "== self.latest.get(client, -1)"), "{story:#?}");
+}
+
+#[test]
+fn a_timer_that_fires_early_is_named() {
+    let story = story_of_problem("bug-two-leaders");
+    assert!(story.steps.iter().any(|step| step.text.contains("timer(“election”) early")), "{story:#?}");
+}
+
 #[test]
 fn markdown_has_only_the_messages_that_matter_and_a_run_that_replays() {
     let run = gallery("redis-sentinel");

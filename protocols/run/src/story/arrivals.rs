@@ -23,6 +23,16 @@ pub(super) enum Oddity {
 }
 
 impl Failure {
+    /// Whether the sender of the message that `event` delivers crashed while it was in flight.
+    pub fn outlives_its_sender(&self, event: EventId) -> bool {
+        let Some((_, arrow)) = self.delivered(event) else { return false };
+        let facts = &self.trace.facts;
+        let mut in_flight = facts.range(
+            facts.first_fact_index_from_event(arrow.sent_by)..facts.first_fact_index_from_event(event),
+        );
+        in_flight.any(|fact| fact.is_crash() && fact.actor == arrow.from)
+    }
+
     /// What is unusual about the message that `event` delivers, if anything.
     pub fn oddity_of(&self, event: EventId) -> Option<Oddity> {
         let ((id, arrow), arrows) = (self.delivered(event)?, &self.trace.story.arrows);

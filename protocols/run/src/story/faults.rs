@@ -382,6 +382,19 @@ impl<'a> Fault<'a> {
                 format!("{} crashes{writes}", self.name_with_role(trace, node))
             }
             (Command::Restart(_), &[node]) => format!("{node} restarts"),
+            // All of a program's timers have one kind, so only the rule can say which of them fired.
+            (Command::Fire { .. }, &[node])
+                if failure.runs_program()
+                    && !failure.run.has_external_program()
+                    && let Some(rule) =
+                        narrator.evidence.rules_in(EventId(self.mark.event.0 + 1)).first()
+                    && rule.actor == node
+                    && trace
+                        .event(rule.event)
+                        .is_some_and(|it| matches!(it.kind, sim::trace::EventKind::Timer(_))) =>
+            {
+                format!("{node} {} early", rule.explanation)
+            }
             (Command::Pause { span: Some(span), .. }, &[node]) => {
                 format!("{} pauses for {span}", self.name_with_role(trace, node))
             }

@@ -91,13 +91,16 @@ pub(super) async fn add_handlers(
         };
         let is_end = Some(beat.event) == request.completed_by;
         let call = if is_end { inquiry.responder(request) } else { inquiry.receiver(request) };
-        // The client's own sentence has only the start of a text.
-        if let Some(index) =
-            call.filter(|_| is_end && request.output.iter().any(|it| matches!(it, Value::Text(_))))
+        // The client's own sentence has only the start of a text. After a crash, it would suggest that a dead node responded.
+        let has_text = request.output.iter().any(|it| matches!(it, Value::Text(_)));
+        let has_crashed = failure.outlives_its_sender(beat.event);
+        if let Some(index) = call.filter(|_| is_end && (has_text || has_crashed))
+            && let Some(response) = inquiry.describe_response(index, request, false)
         {
-            beat.clause = inquiry
-                .describe_response(index, request, false)
-                .map_or(beat.clause.clone(), |it| format!("{} {it}", inquiry.call(index).node));
+            beat.clause = format!("{} {response}", inquiry.call(index).node);
+            if has_crashed {
+                beat.event = inquiry.call(index).event;
+            }
         }
         call.is_none_or(|index| !told.contains(&index))
     });

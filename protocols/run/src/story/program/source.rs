@@ -116,7 +116,8 @@ impl<'a> Source<'a> {
         ["if ", "elif ", "while ", "} else if "].iter().any(|it| self.line(number).starts_with(it))
     }
 
-    /// Sorts `numbers`, and adds the lines without which an excerpt would mislead: the `else` or `except` that a line is under, and the `return` of a guard.
+    /// Sorts `numbers`, and adds the lines without which an excerpt would mislead: the `else` or `except` that a line is under,
+    /// the `return` of a guard, and a `flush()` between two of them.
     pub fn with_structure(&self, numbers: &[u32]) -> Vec<u32> {
         let mut all = SortedSet::from_iter(numbers.iter().copied());
         for &number in numbers {
@@ -136,6 +137,11 @@ impl<'a> Source<'a> {
                     .iter()
                     .any(|it| self.line(number + 1).split([' ', ';']).next() == Some(it));
             all.extend(is_guard.then_some(number + 1));
+            let next = numbers
+                .iter()
+                .filter(|it| **it > number && self.function_of(**it) == self.function_of(number))
+                .min();
+            all.extend((number..*next.unwrap_or(&number)).filter(|it| self.calls(*it, &["flush"])));
         }
         all.into_iter().collect()
     }
