@@ -179,6 +179,17 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
         return Outcome { excess: f64::INFINITY, ..verdict(false, sim::kit::capitalized(reason)) };
     }
     match test {
+        // A setting is the same in every run, and the form already shows it.
+        RequirementTest::Condition(condition)
+            if !condition.calls_function("param")
+                && let Some((count, limit)) = condition.count_and_limit(playback) =>
+        {
+            Outcome {
+                excess: count.saturating_sub(limit) as f64,
+                detail: format!("In the worst run: {count}"),
+                shown: end,
+            }
+        }
         RequirementTest::Condition(condition) => {
             verdict(condition.holds(playback, ConditionEventWindow::default()), String::new())
         }
@@ -247,6 +258,20 @@ mod tests {
         let mut design = assignment.given.as_ref().unwrap().run.clone();
         design.parameters = with_settings(&design.parameters, settings).unwrap();
         DesignTest::completed(&assignment.scheme().scenarios, design)
+    }
+
+    #[test]
+    fn a_limit_on_a_count_shows_the_count() {
+        let brief = BRIEF.replace(
+            "require: lost <= 0",
+            "require: count(crashed) <= 0 | A\nrequire: count(crashed) <= 1 | B",
+        );
+        let test = test(&brief, "placement=zones");
+        let result = |text| {
+            let found = test.results()[1].requirements.iter().find(|it| it.text == text).unwrap();
+            (found.missed_runs, &*found.detail)
+        };
+        assert_eq!(["A", "B"].map(result), [(2, "In the worst run: 1"), (0, "In the worst run: 1")]);
     }
 
     fn missed(test: &DesignTest) -> Vec<&str> {

@@ -106,6 +106,15 @@ impl Condition {
         eval::evaluate_expression(&self.root, playback, scope).is_truthy()
     }
 
+    /// If the condition has the form `COUNT <= LIMIT`, returns both numbers.
+    pub(crate) fn count_and_limit(&self, playback: &Playback) -> Option<(i64, i64)> {
+        let Expression::Compare(Comparison::AtMost, count, limit) = &self.root else { return None };
+        match (eval::evaluate_expression(count, playback, ConditionEventWindow::default()), &**limit) {
+            (ConditionValue::Number(count), Expression::Number(limit)) => Some((count, *limit)),
+            _ => None,
+        }
+    }
+
     /// Evaluates the expression at the current time, considering only the events in `scope`.
     pub fn evaluate(&self, playback: &Playback, scope: ConditionEventWindow) -> ConditionValue {
         eval::evaluate_expression(&self.root, playback, scope)

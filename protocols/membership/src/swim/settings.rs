@@ -25,9 +25,9 @@ pub struct Settings {
     /// The number of clients that send jobs to the members.
     #[count(1, 0..=12, "clients")]
     pub clients: u16,
-    /// The failure detector: “swim” probes one member per period, directly and then indirectly; “timeout” uses heartbeats
-    /// with a fixed timeout; and “phi” uses heartbeats with a φ accrual detector, which adapts to how regularly they
-    /// arrive.
+    /// The failure detector. With “swim”, each member probes one other per period, directly and then indirectly. With
+    /// “timeout”, each sends a heartbeat to every other. “phi” sends the same heartbeats, but adapts its timeout to
+    /// how regularly they arrive.
     #[choice]
     pub detector: FailureDetector,
     /// How often a member probes another member or sends heartbeats.
@@ -45,7 +45,7 @@ pub struct Settings {
     /// How many periods a suspected member has to refute the suspicion if four or more members suspect it.
     #[count(4, 1..=1_000, "periods")]
     pub suspicion_min: u64,
-    /// With detector=timeout, how long a member can go without sending a heartbeat before it is declared dead.
+    /// With detector=timeout, how long a member waits for another's heartbeat before declaring it dead.
     #[span(1s, 20ms..=600s)]
     #[live]
     pub silence: Span,

@@ -58,9 +58,10 @@ pub struct Settings {
     #[switch(off)]
     #[once(&[(2, ParameterValue::Switch(true))])]
     pub count_timeouts: bool,
-    /// How the queue retries. “backoff” retries only the orders that failed. “sqs” is AWS's default for Lambda with
-    /// SQS: one failure returns the whole batch after the visibility timeout, and every delivery counts. “sqs-partial”
-    /// adds partial batch responses (ReportBatchItemFailures).
+    /// How the queue retries. “backoff” retries only the orders that failed, and by default does not count a timeout as
+    /// an attempt. “sqs” is AWS's default for Lambda: one failure returns the whole batch after the visibility timeout,
+    /// and every delivery counts towards dead-lettering. “sqs-partial” counts in the same way, but returns only the
+    /// orders that failed (ReportBatchItemFailures).
     #[choice]
     pub queue: QueueRetryPolicy,
     /// How long SQS hides an order after delivering it. AWS's default is 30 s.
