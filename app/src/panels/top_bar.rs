@@ -98,18 +98,18 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             match &state.lesson {
                 Some(open) => super::learning::lesson::show_title_and_step(ui, open),
                 None => drop(ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-                    let (title, font) = (
-                        compact_title(state).to_owned(),
-                        theme::text_font(TextSize::Subtitle, FontWeight::Semibold),
-                    );
-                    let mut job =
-                        LayoutJob::simple(title, font, theme::palette(ui).text, ui.available_width());
-                    job.wrap.max_rows = 2;
-                    ui.label(ui.painter().layout_job(job));
+                    show_two_line_title(ui, compact_title(state));
                 })),
             }
         });
     });
+}
+
+pub(super) fn show_two_line_title(ui: &mut Ui, title: &str) {
+    let font = theme::text_font(TextSize::Subtitle, FontWeight::Semibold);
+    let mut job = LayoutJob::simple(title.to_owned(), font, theme::palette(ui).text, ui.available_width());
+    job.wrap.max_rows = 2;
+    ui.label(ui.painter().layout_job(job));
 }
 
 /// On a phone, the assignment bar has no room for a title, so the top bar shows it in place of the lab's.

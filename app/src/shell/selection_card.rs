@@ -1,6 +1,6 @@
 //! Positions the card of the selected actor, link or message so that it covers as few actors as possible.
 
-use eframe::egui::{Area, Frame, Id, Pos2, Rect, ScrollArea, Ui, Vec2, vec2};
+use eframe::egui::{Area, CursorIcon, Frame, Id, Pos2, Rect, ScrollArea, Sense, Ui, Vec2, vec2};
 
 use super::App;
 use crate::action::{Selection, UiAction};
@@ -77,7 +77,13 @@ impl App {
             (stage, cluster.right() + spacing::STANDARD_GAP),
         );
         let window = ui.ctx().content_rect();
-        Area::new(Id::unique("selection card")).fixed_pos(corner).show(ui.ctx(), |ui| {
+        // The user can drag the card off whatever it covers. That position applies only to the same selection.
+        let id = Id::unique("selection card");
+        let dragged = ui
+            .data(|data| data.get_temp::<(Selection, Pos2)>(id))
+            .filter(|(selection, _)| *selection == state.selection);
+        let corner = dragged.map_or(corner, |(_, corner)| corner);
+        let card = Area::new(id).fixed_pos(corner).sense(Sense::CLICK | Sense::DRAG).show(ui.ctx(), |ui| {
             Frame::popup(ui.style()).inner_margin(12).show(ui, |ui| {
                 ui.set_width(CARD_WIDTH);
                 let room = window.height() - 2.0 * spacing::SECTION_GAP;
@@ -86,6 +92,13 @@ impl App {
                 });
             });
         });
+        let card = card.response.on_hover_cursor(CursorIcon::Grab);
+        if card.dragged() {
+            ui.data_mut(|data| {
+                data.insert_temp(id, (state.selection.clone(), card.rect.min + card.drag_delta()))
+            });
+            ui.ctx().request_repaint();
+        }
     }
 }
 

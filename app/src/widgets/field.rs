@@ -57,7 +57,7 @@ pub fn slider(
     let inset = rect.height() / 2.5;
     let at = emath::remap_clamp(*value, range, rect.left() + inset..=rect.right() - inset);
     let centre = pos2(at, rect.center().y);
-    let rail = Rect::from_x_y_ranges(rect.x_range(), centre.y - 2.0..=centre.y + 2.0);
+    let rail = Rect::from_x_y_ranges(rect.x_range().shrink(inset), centre.y - 2.0..=centre.y + 2.0);
     ui.painter().rect_filled(rail, 2, palette.hovered_colour(palette.hairline));
     ui.painter().rect_filled(rail.with_max_x(at), 2, palette.act);
     let knob = if response.hovered() || response.dragged() { 8.0 } else { 7.0 };

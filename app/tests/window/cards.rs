@@ -33,6 +33,24 @@ fn a_node_is_isolated_and_written_to_from_its_card() {
 }
 
 #[test]
+fn a_card_can_be_dragged_aside() {
+    let mut window = harness(DESK, lab());
+    window.run();
+    window.get_by_label_contains("Node n3").click();
+    window.run();
+    let before = window.get_by_label("Details").rect().left_center();
+    let grip = before - eframe::egui::vec2(40.0, 0.0);
+    window.hover_at(grip);
+    window.drag_at(grip);
+    let path = [10.0, 20.0, 40.0].map(|up| grip - eframe::egui::vec2(0.0, up));
+    path.into_iter().for_each(|at| window.hover_at(at));
+    window.drop_at(path[2]);
+    window.run();
+    let moved = before - window.get_by_label("Details").rect().left_center();
+    assert!(moved.x == 0.0 && moved.y >= 30.0, "{moved}");
+}
+
+#[test]
 fn less_common_faults_are_under_more() {
     let mut window = harness(DESK, lab());
     window.run();

@@ -11,7 +11,11 @@ use crate::widgets::{self, Button};
 
 /// The window has no style for inline code.
 pub(in crate::panels) fn plain(text: &str) -> String {
-    text.replace('`', "")
+    // Quoted data must not wrap between a key and its value.
+    let parts = text.split('`').zip([false, true].into_iter().cycle());
+    parts
+        .map(|(part, is_code)| if is_code { part.replace(": ", ":\u{a0}") } else { part.to_owned() })
+        .collect()
 }
 
 /// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step seeks to it.

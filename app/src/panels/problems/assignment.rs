@@ -14,6 +14,9 @@ use crate::state::workbench::condition;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
+/// The room for "10 commands (par 4)", in points.
+const MIN_WIDTH_FOR_FULL_COUNTER: f32 = 140.0;
+
 /// Shows the assignment bar: the title, the completion status and the buttons.
 pub fn show_assignment_bar(
     ui: &mut Ui,
@@ -58,10 +61,11 @@ pub fn show_assignment_bar(
 
 /// Shows the commands and faults used. A narrow bar keeps the commands, so that its one counter always means the same.
 fn show_counters(ui: &mut Ui, open: &ActiveAssignment, run: &run::Run) {
+    let is_narrow = ui.available_width() < MIN_WIDTH_FOR_FULL_COUNTER;
     let mut show = |text: String| label_if_it_fits(ui, theme::secondary_text(ui, text)).is_some();
     if let Some(par) = open.scheme.practice.par {
         let used = open.winning_score().unwrap_or_else(|| open.command_count(run)) as u64;
-        if !show(format!("{} (par {par})", pluralize(used, "command"))) {
+        if is_narrow || !show(format!("{} (par {par})", pluralize(used, "command"))) {
             show(format!("{used} used (par {par})"));
             return;
         }

@@ -55,6 +55,7 @@ pub struct HomePage {
     thumbnails: ThumbnailCache,
     last_scrolled_to_section: Option<AppPage>,
     last_practice_section: Option<PracticeSection>,
+    problem_filter: String,
 }
 
 impl HomePage {
@@ -84,6 +85,9 @@ impl HomePage {
         self.thumbnails.begin_frame();
         let practice = state.shown_practice_section();
         let has_moved = std::mem::replace(&mut self.last_practice_section, practice) != practice;
+        if has_moved {
+            self.problem_filter.clear();
+        }
         self.show_header(ui, state, is_phone, actions);
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             ScrollArea::vertical().id_salt(("home", practice)).auto_shrink([false, false]).show(ui, |ui| {
@@ -99,7 +103,14 @@ impl HomePage {
                         return self.show_page_body(ui, state, section, actions);
                     };
                     practice::show_sections(ui, state, has_moved, actions);
-                    practice::show_problems(ui, state, &mut self.thumbnails, practice, actions);
+                    practice::show_problems(
+                        ui,
+                        state,
+                        &mut self.thumbnails,
+                        practice,
+                        &mut self.problem_filter,
+                        actions,
+                    );
                 });
             });
         });

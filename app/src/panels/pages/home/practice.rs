@@ -6,16 +6,17 @@ use lessons::LessonStep;
 use super::thumbnail::ThumbnailCache;
 use super::{routes, show_section_heading};
 use crate::action::UiAction;
-use crate::command::Command;
+use crate::panels::loading;
 use crate::panels::pages::progress_file;
-use crate::panels::{loading, top_bar};
 use crate::state::State;
 use crate::state::pages::home::learning_paths;
 use crate::state::pages::practice::PracticeSection;
 use crate::state::pages::routes::{Route, Stop};
-use crate::state::problems::practice::{ProblemKind, problems};
+use crate::state::problems::practice::{Problem, ProblemKind, problems};
 use crate::theme::{self, spacing};
-use crate::widgets::Button;
+use crate::widgets::{self, Button};
+
+const MAX_FILTER_WIDTH: f32 = 360.0;
 
 /// Shows the heading, and a button for each section. The open section's button takes the focus if `takes_focus` is set.
 pub(super) fn show_sections(ui: &mut Ui, state: &State, takes_focus: bool, actions: &mut Vec<UiAction>) {
@@ -37,9 +38,6 @@ pub(super) fn show_sections(ui: &mut Ui, state: &State, takes_focus: bool, actio
                 actions.push(section.open_action());
             }
         }
-        if top_bar::command_icon_button(ui, Command::OpenCommandPalette).clicked() {
-            actions.push(UiAction::Window(Command::OpenCommandPalette));
-        }
     });
     ui.add_space(spacing::WIDE_GAP);
 }
@@ -49,12 +47,22 @@ pub(super) fn show_problems(
     state: &State,
     thumbnails: &mut ThumbnailCache,
     section: PracticeSection,
+    filter: &mut String,
     actions: &mut Vec<UiAction>,
 ) {
     if !loading::check_downloaded_or_show_status(ui, "the problems") {
         return;
     }
+    ui.scope(|ui| {
+        ui.set_max_width(ui.available_width().min(MAX_FILTER_WIDTH));
+        widgets::text_field(ui, filter, "Find a problem", "Find a problem");
+    });
+    ui.add_space(spacing::STANDARD_GAP);
     let (description, topics) = match section {
+        _ if !filter.trim().is_empty() => {
+            let found = matching(filter);
+            (if found.is_empty() { "No problem matches." } else { "Matching problems of every kind:" }, found)
+        }
         PracticeSection::Problems(kind) => (kind.description(), by_topic(kind)),
         PracticeSection::ProgrammingLessons => {
             ("Build a node from scratch, in a lesson that tests it.", programming_lessons())
@@ -80,6 +88,21 @@ fn by_topic(kind: ProblemKind) -> Vec<Route> {
     topics
 }
 
+/// The problems that have every word of `filter` in their title, topic or lab, grouped by kind.
+fn matching(filter: &str) -> Vec<Route> {
+    let filter = filter.to_lowercase();
+    let is_match = |problem: &&Problem| {
+        let lab = problem.assignment.given.as_ref().map_or("", |given| given.run.lab().about().title);
+        let text = format!("{} {} {lab}", problem.assignment.title, problem.practice.topic).to_lowercase();
+        filter.split_whitespace().all(|word| text.contains(word))
+    };
+    let of_kind = |kind: ProblemKind| Route {
+        name: kind.title().to_owned(),
+        stops: problems().iter().filter(|it| it.kind == kind).filter(is_match).map(Stop::Problem).collect(),
+    };
+    ProblemKind::ALL.into_iter().map(of_kind).filter(|group| !group.stops.is_empty()).collect()
+}
+
 /// The lessons in which the learner writes a program, grouped by learning path.
 fn programming_lessons() -> Vec<Route> {
     let paths = learning_paths().into_iter().map(|mut path| {
@@ -87,4 +110,16 @@ fn programming_lessons() -> Vec<Route> {
         Route::of_lessons(path.name, &path.lessons)
     });
     paths.filter(|path| !path.stops.is_empty()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_filter_finds_problems_of_every_kind_but_not_by_their_answers() {
+        let kinds = |filter| Vec::from_iter(matching(filter).into_iter().map(|group| group.name));
+        assert_eq!(kinds("Holders  two"), ["Break it", "Find the bug"]);
+        assert_eq!(kinds("tombstone"), [""; 0]);
+    }
 }

@@ -16,7 +16,7 @@ use crate::widgets::{self, Button};
 
 const LINES_PER_PAGE: usize = 40;
 const MIN_LINES_SHOWN: usize = 10;
-const CHART_HEIGHT: f32 = 150.0;
+const CHART_HEIGHT: f32 = 200.0;
 /// The number of values of each curve that a screen reader is given.
 const SPOKEN_POINTS: usize = 15;
 

@@ -30,7 +30,7 @@ pub(super) fn show_submission(ui: &mut Ui, investigation: &Investigation, action
         Some(line) => theme::body_text(format!("{}  {}", line.at, line.text)),
         None => theme::muted_text(
             ui,
-            "Choose a line under “Clients” or “Logs”. If several show it, choose any one.",
+            "Under “Clients” or “Logs”, choose any line in which it takes effect. “Nodes” may show why.",
         ),
     });
     ui.add_space(spacing::STANDARD_GAP);

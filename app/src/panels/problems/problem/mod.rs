@@ -7,7 +7,7 @@ mod diagnosis;
 mod results;
 
 use eframe::egui::style::ScrollStyle;
-use eframe::egui::{Align, CentralPanel, Frame, Label, Layout, Margin, Panel, ScrollArea, Ui, accesskit};
+use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, ScrollArea, Ui, accesskit};
 use lessons::assignment::scenarios::Scenario;
 use run::Playback;
 use run::sorting::SharedSort;
@@ -284,7 +284,7 @@ fn show_header(
                 }
                 practice::show_status(ui, saved, open, open.is_passed());
                 ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-                    ui.add(Label::new(theme::subtitle_text(open.definition().title.as_str())).truncate());
+                    top_bar::show_two_line_title(ui, &open.definition().title);
                 });
             });
         });
