@@ -94,9 +94,8 @@ impl App {
         });
         let card = card.response.on_hover_cursor(CursorIcon::Grab);
         if card.dragged() {
-            ui.data_mut(|data| {
-                data.insert_temp(id, (state.selection.clone(), card.rect.min + card.drag_delta()))
-            });
+            let corner = card.rect.min + card.drag_delta();
+            ui.data_mut(|data| data.insert_temp(id, (state.selection.clone(), corner)));
             ui.ctx().request_repaint();
         }
     }
