@@ -138,9 +138,11 @@ impl Audit {
         let words = labels.iter().flat_map(|label| label.text.split_whitespace()).filter(is_word).count();
         self.check(words <= MAX_WORDS, format!("{words} words"));
 
-        let headline = VerdictHeadline::for_playback(&self.window.state().state().playback);
+        // A problem rewords the run's headline. Either form counts as a verdict.
+        let state = self.window.state().state();
+        let headlines = [VerdictHeadline::for_playback(&state.playback), state.verdict_headline()];
         let is_verdict = |text: &str| {
-            [&headline.words, &headline.short].iter().any(|it| *it == text) || text.ends_with(" hold")
+            headlines.iter().any(|it| it.words == text || it.short == text) || text.ends_with(" hold")
         };
         let verdicts = labels.iter().filter(|label| is_verdict(&label.text)).count();
         self.check(verdicts == 1, format!("{verdicts} verdicts"));
