@@ -1,7 +1,7 @@
 //! Stores the submissions that `potholes serve --collect` receives, one file each, for `potholes grade` to read.
 //!
 //! A submission must be a link to a run. It is parsed and saved, but never executed. Names are sanitised so that they cannot
-//! escape the folder, and no file is ever overwritten. Each file ends with a [`SubmissionReceipt`] that says when it arrived.
+//! escape the folder, and no file is ever overwritten. Each file ends with a receipt that says when it arrived.
 
 use std::collections::VecDeque;
 use std::fs::{self, File};

@@ -9,7 +9,7 @@ pub enum LinkError {
     #[error("Could not read the assignment in this link: {0}")]
     Damaged(String),
     #[error("Could not read the assignment in this link: {0}")]
-    Invalid(#[from] LessonFileError),
+    Invalid(LessonFileError),
     #[error("Could not read the goal in this link: {0}")]
     InvalidGoal(String),
 }
@@ -38,5 +38,5 @@ pub fn read(link: &str) -> Result<Option<Assignment>, LinkError> {
         return Ok(None);
     };
     let text = decode_text_from_url(&packed).map_err(LinkError::Damaged)?;
-    Ok(Some(Assignment::parse("assignment.md", &text)?))
+    Assignment::parse("assignment.md", &text).map(Some).map_err(LinkError::Invalid)
 }
