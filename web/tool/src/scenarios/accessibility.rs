@@ -75,8 +75,12 @@ fn press(page: &Page, names: &[&str]) -> Result<()> {
 }
 
 fn wait_for_announcement(page: &Page, words: &str) -> Result<()> {
+    wait_for_announcement_within(page, words, LESSON_STEP_TIMEOUT)
+}
+
+fn wait_for_announcement_within(page: &Page, words: &str, timeout: Duration) -> Result<()> {
     let said = format!("document.getElementById('live').textContent.includes({})", json!(words));
-    page.wait_until(&said, LESSON_STEP_TIMEOUT, &format!("the announcement “{words}”")).map(drop)
+    page.wait_until(&said, timeout, &format!("the announcement “{words}”")).map(drop)
 }
 
 fn wait_for_takeaway(page: &Page) -> Result<()> {
@@ -169,7 +173,7 @@ fn wins_problems_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     page.eval_js("(({ value } = document.activeElement) => { const at = value.indexOf('count\\n\\n    def timer'); document.activeElement.setSelectionRange(at, at + 5); })()")?;
     page.type_text("max(count, self.counts.get(node, 0))")?;
     press(&page, &["Test"])?;
-    wait_for_announcement(&page, "Solved")?;
+    wait_for_announcement_within(&page, "Solved", super::attempts::TESTS_TIMEOUT)?;
 
     let page = open_problem(env, "On call", "The west still sees the old plan")?;
     press(&page, &["A replica that had not received", "Logs"])?;

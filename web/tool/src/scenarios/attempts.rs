@@ -26,7 +26,7 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
 ];
 
 /// The timeout for all of a step's tests, on a slowed CPU.
-const TESTS_TIMEOUT: Duration = Duration::from_mins(20);
+pub(super) const TESTS_TIMEOUT: Duration = Duration::from_mins(20);
 const EDITOR: &str = "Your program";
 
 #[derive(Clone, Copy, Debug)]
