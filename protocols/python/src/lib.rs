@@ -7,6 +7,7 @@
 mod builtins;
 mod bytecode;
 mod compiler;
+mod coverage;
 mod error;
 mod fault;
 mod heap;
@@ -24,6 +25,7 @@ mod vm;
 
 #[doc(hidden)]
 pub use {
+    coverage::{Coverage, Test},
     error::{Error, ErrorKind, TraceEntry},
     heap::Value,
     limits::{Limits, Usage},

@@ -1,8 +1,7 @@
 //! The embedder's interface: a machine that runs one event at a time, and the host that it calls back.
 
-use std::collections::BTreeSet;
-
 use crate::builtins;
+use crate::coverage::Coverage;
 use crate::error::Error;
 use crate::fault::{Fault, Outcome, value_error};
 use crate::heap::{Dict, Handle, Heap, Object, Value};
@@ -85,7 +84,7 @@ pub struct Machine {
     /// `sys.modules`
     pub(crate) modules: Value,
     pub(crate) recursion_limit: usize,
-    pub(crate) lines: Option<BTreeSet<u32>>,
+    pub(crate) coverage: Option<Box<Coverage>>,
     live_bytes: u64,
     /// What earlier events have allocated since the last collection.
     uncollected_bytes: u64,
@@ -107,7 +106,7 @@ impl Machine {
             builtins,
             modules,
             recursion_limit: DEFAULT_RECURSION_LIMIT,
-            lines: None,
+            coverage: None,
             live_bytes: 0,
             uncollected_bytes: 0,
             counted_bytes: 0,
@@ -149,7 +148,7 @@ impl Machine {
 
     pub fn begin_event(&mut self, limits: Limits) {
         self.count_allocations();
-        (self.heap.meter, self.counted_bytes, self.lines) = (Meter::new(limits), 0, None);
+        (self.heap.meter, self.counted_bytes, self.coverage) = (Meter::new(limits), 0, None);
     }
 
     fn count_allocations(&mut self) {
@@ -199,13 +198,13 @@ impl Machine {
         self.live_bytes
     }
 
-    /// Records which lines of the learner's file run, until the next event begins.
-    pub fn record_lines(&mut self) {
-        self.lines = Some(BTreeSet::new());
+    /// Records how the learner's file runs, until the next event begins.
+    pub fn record_coverage(&mut self) {
+        self.coverage = Some(Box::default());
     }
 
-    pub fn recorded_lines(&self) -> Vec<u32> {
-        self.lines.iter().flatten().copied().collect()
+    pub fn take_coverage(&mut self) -> Coverage {
+        self.coverage.take().map(|it| *it).unwrap_or_default()
     }
 
     pub fn call(&mut self, host: &mut dyn Host, callable: Value, args: &[Value]) -> Result<Value, Error> {

@@ -305,6 +305,14 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
+    /// Like [`Self::record_executed_program_lines`], for the tests that the program made.
+    #[doc(hidden)]
+    pub fn record_program_tests(&mut self, tests: Vec<crate::rules::ProgramTest>) {
+        if let Some(firing) = self.latest_firing() {
+            firing.tests = tests;
+        }
+    }
+
     /// Says what the latest [rule](Self::rule) was applied to, such as a partition or an order. A failure's story uses this to tell
     /// the application that did the damage from the others. It does nothing unless the event is being explained.
     #[inline]
@@ -451,6 +459,7 @@ fn push_rule_firing(
             source_location,
             executed_program_line_numbers: Vec::new(),
             subjects: Vec::new(),
+            tests: Vec::new(),
         });
     }
     if let Some(notes) = recorder.notes.as_deref_mut() {

@@ -340,7 +340,8 @@ impl FactLog {
         let own: usize = self.kernel_facts.iter().map(|(_, sentence)| sentence.len() + 48).sum();
         self.metadata.size_bytes()
             + self.protocol_facts.as_ref().map_or(0, |column| column.size_bytes())
-            + own as u64
+            + (own + self.annotations.iter().map(|(_, value)| size_of_val(&**value) + 40).sum::<usize>())
+                as u64
     }
 }
 

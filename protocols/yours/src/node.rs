@@ -267,6 +267,7 @@ impl Node {
         };
         let clocks = Clocks::read(context);
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
+        let mut tests = Vec::new();
         let (handled, input_steps) = match self.python.as_mut().zip(program.python()) {
             Some((node, python)) => {
                 let algorithm = context.event_settings().algorithm();
@@ -278,7 +279,7 @@ impl Node {
                     program,
                     disk: context.disk_contents(),
                 };
-                (node.handle(python, &input, environment, lines.as_mut()), 0)
+                (node.handle(python, &input, environment, lines.as_mut().zip(Some(&mut tests))), 0)
             }
             None => {
                 let (argument, host) =
@@ -292,6 +293,7 @@ impl Node {
         };
         if let Some(lines) = lines {
             context.record_executed_program_lines(lines.iter().copied().collect());
+            context.record_program_tests(tests);
         }
         let steps = OVERHEAD_INTERPRETER_STEPS_PER_EVENT + input_steps + handled.steps_used;
         context.report_real_cpu_cost(steps / INTERPRETER_STEPS_PER_COST_UNIT);
@@ -332,6 +334,9 @@ impl Node {
                     let when = if sync.is_some() { " once its flush has finished" } else { "" };
                     format!("sends “{}” to {to}{when} (line {line} of the program)", message.label())
                 });
+                if line > 0 && context.is_replaying_for_explanation() {
+                    context.record_executed_program_lines(vec![line]);
+                }
                 context.send_when_synced(sync, to, message);
                 self.interruptible_sends += u32::from(sync.is_none());
             }

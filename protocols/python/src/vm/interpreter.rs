@@ -61,27 +61,21 @@ impl Vm<'_> {
         raise(types::UNBOUND_LOCAL_ERROR, format!("cannot access local {problem}"))
     }
 
-    #[cold]
-    fn record_next_line(&mut self) {
-        if self.frame.code.is_user
-            && let Some(lines) = &mut self.machine.lines
-        {
-            lines.insert(self.frame.code.lines[self.frame.next_op]);
-        }
-    }
-
     /// An arm's value is pushed. An arm that has nothing to push ends with `continue`.
     fn interpret(&mut self, entry: usize) -> Outcome<Exit> {
-        let records_lines = self.machine.lines.is_some();
+        let (is_recording, mut test) = (self.machine.coverage.is_some(), None);
         loop {
             let mut max_steps = self.heap.meter.steps_left();
-            if records_lines {
-                self.record_next_line();
+            if is_recording {
+                test = self.record_step(test);
                 max_steps = max_steps.min(1);
             }
             let steps = self.run_simple(entry, max_steps);
             self.heap.meter.record_steps(steps);
-            if self.stack.reserve(STACK_ROOM) || records_lines && steps > 0 {
+            if is_recording && steps > 0 {
+                test.iter_mut().for_each(|it| it.was_fused = true);
+            }
+            if self.stack.reserve(STACK_ROOM) || is_recording && steps > 0 {
                 continue;
             }
             let code = self.frame.code;

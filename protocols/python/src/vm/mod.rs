@@ -17,6 +17,7 @@ mod iteration;
 mod modules;
 pub mod numbers;
 mod operators;
+mod recording;
 pub mod repr;
 mod sets;
 mod simple;

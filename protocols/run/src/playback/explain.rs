@@ -84,10 +84,8 @@ impl Playback {
     /// The lines of the learner's program that ran during an event, in ascending order and counted from 1. This replays the run
     /// from the previous keyframe.
     pub fn executed_program_lines(&self, event: EventId) -> Vec<u32> {
-        self.rules_fired_in(event)
-            .into_iter()
-            .flat_map(|firing| firing.executed_program_line_numbers)
-            .collect()
+        let lines = self.rules_fired_in(event).into_iter().flat_map(|it| it.executed_program_line_numbers);
+        sim::ordered::SortedSet::from_iter(lines).into_iter().collect()
     }
 
     /// Returns a record of each protocol rule that an actor applied during `event`. This replays the run from the previous

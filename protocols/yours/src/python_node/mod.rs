@@ -28,6 +28,7 @@ use outbox::Outbox;
 pub(crate) use program::PythonProgram;
 use python::{Error, Key, Limits, Machine, Value, View};
 use sim::prelude::{Role, SortedSet};
+use sim::rules::ProgramTest;
 pub use traceback::Traceback;
 use traceback::program_error;
 pub(crate) use workload_script::WorkloadScript;
@@ -83,25 +84,35 @@ impl PythonNode {
         }
     }
 
-    /// Handles one event. If `executed_lines` is given, the source lines that ran are added to it.
+    /// Handles one event. If `coverage` is given, it receives the source lines that ran and the tests that they made.
     pub fn handle(
         &mut self,
         program: &PythonProgram,
         input: &Input,
         environment: Environment<'_>,
-        executed_lines: Option<&mut SortedSet<u32>>,
+        coverage: Option<(&mut SortedSet<u32>, &mut Vec<ProgramTest>)>,
     ) -> HandlerResult {
         let method = self.plain_method(program, input.handler());
         let machine = &mut self.machine;
         machine.begin_event(python_limits(environment.limits));
-        if executed_lines.is_some() {
-            machine.record_lines();
+        if coverage.is_some() {
+            machine.record_coverage();
         }
         let mut host = PythonHost::new(environment, &mut self.syncs, &mut self.outbox, &mut self.disk_keys);
         let outcome = dispatch(machine, &mut host, program, self.instance, method, input);
         let effects = host.effects;
-        if let Some(lines) = executed_lines {
-            lines.extend(machine.recorded_lines());
+        if let Some((lines, tests)) = coverage {
+            let recorded = machine.take_coverage();
+            lines.extend(recorded.lines);
+            tests.extend(recorded.tests.into_iter().map(
+                |python::Test { line, left, right, is_of_text, holds }| ProgramTest {
+                    line,
+                    left,
+                    right,
+                    is_of_text,
+                    holds,
+                },
+            ));
         }
         if matches!(input, Input::Start { .. }) {
             self.instance = machine.global("potholes", "_node").unwrap_or(Value::None);
