@@ -545,12 +545,37 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("first-ack-ends-retries", "del self.pending[value]"),
         ("timer-not-set-again", "if not missing"),
         ("tuple-comes-back-as-list", r#"= disk["state"]"#),
+        ("sets-compared-by-size", "self.summary():  # 1 != 1 → False"),
+        ("epoch-not-compared", "rec[1]:  # 1 > 1 → False"),
+        ("gap-acknowledged", r#""upto": m["first"] + len(m["items"])"#),
+        ("leader-not-cleared", "`role` goes from `leader` to `follower`"),
+        ("retry-after-timeout", "c4 has applied that request"),
     ] {
         let story = tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))));
         let mut texts =
             story.steps.iter().flat_map(|step| step.code.iter().map(|(_, line)| line).chain([&step.text]));
         assert!(texts.any(|text| text.contains(expected)), "{name}: {story:#?}");
     }
+}
+
+#[test]
+fn a_service_changes_when_a_message_arrives_and_not_when_it_is_sent() {
+    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/late-write-to-service.txt")));
+    let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
+    assert!(position("`set-n1` gains `10`") < position("`set-n1` loses `10`"), "{story:#?}");
+}
+
+#[test]
+fn a_busy_run_is_not_replaced_by_another_busy_one() {
+    let story = chaotic("log", 55966, "unclean_election=on");
+    assert!(story.smaller_run.is_none() && says(&story, "flour2"), "{story:#?}");
+    assert_eq!(check_blame(&story), Ok(()));
+}
+
+#[test]
+fn what_becomes_of_the_transaction_that_a_bug_strikes_is_told() {
+    let story = chaotic("2pc", 77354, "presume_while_deciding=on");
+    assert!(says(&story, "decides to commit transaction n2.3.4"), "{story:#?}");
 }
 
 #[test]

@@ -17,7 +17,7 @@ use sim::timeline_data::{ExecutedCommand, MessageArrow, OperationOutcome, RoleCa
 use sim::trace::{EventKind, Trace};
 
 /// A run with more faults than this, and with requests that no command asks for, can fail in many unrelated ways.
-const MAX_FAULTS_OF_QUIET_RUN: usize = 12;
+pub(super) const MAX_FAULTS_OF_QUIET_RUN: usize = 12;
 /// How many events after a request are searched for what it led to.
 const MAX_EVENTS_AFTER_REQUEST: u64 = 5_000;
 

@@ -20,7 +20,7 @@ use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::NameKind;
 use sim::ordered::SortedSet;
 use sim::time::{Span, Time};
-use sim::timeline_data::{ExecutedCommand, MessageArrow, RoleCategory, TimelineActorState};
+use sim::timeline_data::{ExecutedCommand, MessageArrow, Role, RoleCategory, TimelineActorState};
 use sim::trace::{FactRecord, Trace};
 
 /// How many of a busy run's faults are told.
@@ -86,7 +86,11 @@ async fn keep_direct_faults(
         let mut without = minimal.run.clone();
         without.commands.retain(|it| it != fault.timed);
         let is_another = |it: Rerun| it.harm.is_none_or(|harm| !original.is_same_incident(&harm));
-        if !minimal.untested.contains(fault.timed) || reruns.test(&without).await.is_some_and(is_another) {
+        let is_kept = minimal.run.commands.contains(fault.timed);
+        if is_kept
+            && (!minimal.untested.contains(fault.timed)
+                || reruns.test(&without).await.is_some_and(is_another))
+        {
             minimal.untested.retain(|it| it != fault.timed);
             faults.push(fault);
         } else if rank == 0 && contact > 1 {
@@ -106,13 +110,10 @@ pub(super) async fn add_faults(
     beats: &mut Vec<Beat>,
 ) -> (Vec<Counterfactual>, usize) {
     let failure @ Failure { run, harm, .. } = narrator.failure;
-    let all = Vec::from_iter(
-        failure
-            .commands()
-            .filter(|(_, timed, _)| !is_request(&timed.command) && minimal.run.commands.contains(timed)),
-    );
-    let is_busy =
-        minimal.was_busy && all.len() > MAX_FAULTS_TOLD || minimal.fails_without_faults_at.is_some();
+    let all = failure.commands().filter(|(_, timed, _)| !is_request(&timed.command));
+    let all =
+        Vec::from_iter(all.filter(|(_, timed, _)| failure.is_busy() || minimal.run.commands.contains(timed)));
+    let is_busy = failure.is_busy() || minimal.was_busy && all.len() > MAX_FAULTS_TOLD;
     let first = beats
         .iter()
         .min_by_key(|it| (it.purpose != Purpose::Misfire, it.event))
@@ -156,7 +157,7 @@ pub(super) async fn add_faults(
         };
         let news = request(&beat).filter(|it| beats.iter().all(|other| request(other) != Some(it)));
         beat.clause.extend(news.map(|it| format!("; that message carries “{it}”")));
-        beat.faults.retain(|it| !minimal.untested.contains(it));
+        beat.faults.retain(|it| minimal.run.commands.contains(it) && !minimal.untested.contains(it));
         beats.push(beat);
         let mut without = run.clone();
         without.commands.remove(fault.index);
@@ -211,15 +212,19 @@ pub(super) async fn summary_beat(reruns: &Reruns, failure: &Failure, beats: &[Be
     let mut replay = Replay::new(&reruns.quickened(&failure.run), &reruns.meter);
     replay.skip_to(event).await;
     let (view, names) = (replay.simulation.view(), failure.trace.names());
-    let leaders = view
-        .actors
-        .iter()
-        .filter_map(|it| Some((it.id, it.role.filter(|role| role.rank == RoleCategory::Leader)?)));
+    let is_told = |actor: ActorId| {
+        let own = |beat: &Beat| failure.trace.event(beat.event).and_then(|it| it.actor);
+        beats.iter().any(|beat| own(beat) == Some(actor) || beat.actors.contains(&actor))
+    };
+    // A role that never changes hands, such as that of a coordinator service, goes without saying.
+    let is_elected = |role: &Role| role.rank == RoleCategory::Leader && role.version > 0;
+    let leaders = view.actors.iter().filter(|it| is_told(it.id) && !it.stale);
+    let leaders = leaders.filter_map(|it| Some((it.id, it.role.filter(is_elected)?)));
     let mut state = Vec::from_iter(
         leaders.take(2).map(|(id, role)| format!("{id} is the {}", names.title(NameKind::Role, role.label))),
     );
     state.extend(view.broken.iter().filter_map(|it| match &it.mend {
-        Command::Restart(node) => Some(format!("{node} is down")),
+        Command::Restart(ActorSelector::Actor(node)) if is_told(*node) => Some(format!("{node} is down")),
         _ => None,
     }));
     let omitted = format!("the steps omit {}", pluralize(count as u64, "other fault"));

@@ -166,8 +166,12 @@ impl Harm {
 
     /// Whether `other`, in a similar run, is this very failure, and not just another violation of the same guarantee.
     pub(super) fn is_same_incident(&self, other: &Self) -> bool {
-        self.has_same_victim(other)
-            && (self.lost_value.is_some() || self.about == other.about && self.is_simultaneous_with(other))
+        self.is_about_same_thing(other) && (self.lost_value.is_some() || self.is_simultaneous_with(other))
+    }
+
+    /// Whether `other`, in a similar run, concerns the same value or the same actors as this harm.
+    pub(super) fn is_about_same_thing(&self, other: &Self) -> bool {
+        self.has_same_victim(other) && (self.lost_value.is_some() || self.about == other.about)
     }
 
     /// Whether the harm is that nothing happens.

@@ -3,7 +3,7 @@
 use super::conclusion::Conclusion;
 use super::conditions::{self, is_request};
 use super::evidence::Evidence;
-use super::failure::Failure;
+use super::failure::{Failure, MAX_FAULTS_OF_QUIET_RUN};
 use super::harm::Harm;
 use super::links::{self, Findings};
 use super::mechanism::{self, Misfire};
@@ -123,7 +123,10 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     let mut failure = original;
     // The steps leave out the faults that are not necessary, so they must describe a run in which those make no difference.
     let has_moved = if failure.is_busy() {
-        minimal.harm.at != harm.at
+        // The user's own run is told unless a quiet one shows the same incident, or the same kind of stall.
+        let is_quiet = faults_left <= MAX_FAULTS_OF_QUIET_RUN
+            && (failure.is_deadline() || minimal.harm.is_about_same_thing(&harm));
+        minimal.harm.at != harm.at && (is_quiet || failure.is_gradual())
     } else {
         // The same request is stuck, whenever its deadline passes.
         let is_same_wait =

@@ -122,6 +122,29 @@ fn collect_clues<'a>(narrator: &Narrator<'a>, misfire: &Misfire) -> Vec<Clue<'a>
     clues
 }
 
+/// The first few kinds of significant fact that follow `misfire` and are about its rarest subject, such as a transaction or a slot.
+fn consequences(
+    narrator: &Narrator<'_>,
+    misfire: &RuleFiring,
+    clues: &[Clue<'_>],
+) -> Vec<(EventId, &'static str)> {
+    const MAX_CONSEQUENCES: usize = 2;
+    let facts =
+        subjects_of_facts(&narrator.failure.trace, misfire.event).filter(|_| misfire.subjects.is_empty());
+    let subject = narrator.topic.rarest(misfire.subjects.iter().cloned().chain(facts));
+    let Some(subject) = subject.filter(|_| !narrator.failure.is_gradual()) else { return Vec::new() };
+    let is_significant = |it: &&Clue<'_>| matches!(&it.source, Source::Fact(fact) if fact.matters);
+    let mut kinds =
+        SortedSet::from_iter(clues.iter().filter(|it| it.event == misfire.event).map(|it| it.kind));
+    let later = clues.iter().rev().filter(|it| it.event > misfire.event && it.subjects.contains(&subject));
+    later
+        .filter(is_significant)
+        .filter(|it| kinds.insert(it.kind))
+        .take(MAX_CONSEQUENCES)
+        .map(|it| (it.event, it.kind))
+        .collect()
+}
+
 /// What the story says so far, against which clues are judged.
 struct Judge<'a> {
     narrator: &'a Narrator<'a>,
@@ -139,6 +162,8 @@ struct Judge<'a> {
     encounters: Vec<EventId>,
     /// For each misfire, its node's previous significant fact about the same key, slot or request.
     previous_writes: Vec<EventId>,
+    /// For each misfire, the next significant facts about the thing that it concerns, each with its name.
+    consequences: Vec<(EventId, &'static str)>,
     /// The events that decided the responses to reads, which say where a value came from.
     reads: Vec<EventId>,
     acknowledgements: Vec<EventId>,
@@ -257,6 +282,12 @@ impl<'a> Judge<'a> {
             witness_chains: witness_chains.collect(),
             encounters,
             previous_writes: findings.misfire.firings.iter().filter_map(previous_writes).collect(),
+            consequences: findings
+                .misfire
+                .firings
+                .iter()
+                .flat_map(|it| consequences(narrator, it, clues))
+                .collect(),
             receipts,
             acknowledgements: writes.filter_map(|it| narrator.response_event(it)).collect(),
             candidacies: victories.flat_map(own_triggers).collect(),
@@ -268,6 +299,12 @@ impl<'a> Judge<'a> {
             actors: narrator.topic.actors.iter().copied().chain(actors).collect(),
             counts,
         }
+    }
+
+    /// How many events lie between `event` and the nearest misfire or, if there is none, the harm.
+    fn distance(&self, event: EventId) -> u64 {
+        let distances = self.misfire.firings.iter().map(|it| it.event.0.abs_diff(event.0));
+        distances.min().unwrap_or(self.narrator.failure.harm.event.0 - event.0)
     }
 
     /// `is_current_election` says whether the clue is its actor's last election before the harm.
@@ -323,13 +360,14 @@ impl<'a> Judge<'a> {
             (is_strike && (is_central || is_cause && is_involved), 2),
             (is_strike && (is_current_election || self.witness_chains.contains(&event)), 6),
             (self.previous_writes.contains(&event) || self.encounters.contains(&event), 6),
+            (self.consequences.contains(&(event, clue.kind)), 6),
             // The work went on after an earlier strike, so that one did not stop it.
             (
                 is_strike && failure.is_deadline() && self.misfire.firings.iter().all(|it| event < it.event),
                 -9,
             ),
             (is_current_election, if is_involved { 5 } else { 1 }),
-            (!is_current_election && topic.strays(&clue.subjects), -4),
+            (!is_current_election && topic.strays(&clue.subjects), if failure.is_busy() { -8 } else { -4 }),
             (is_central && topic.agreement(&clue.subjects) > 1, 2),
             (self.counts.get(clue.kind) > Some(&ROUTINE_COUNT) && !is_central, -1),
         ])
@@ -382,7 +420,8 @@ pub(super) async fn add_links(
     });
     let mut decisions = SortedSet::from_iter(findings.misfire.firings.iter().map(|it| it.source_location));
     for _ in 0..MAX_LINKS {
-        let told = beats.iter().filter(|it| it.purpose != Purpose::Fault).count();
+        let is_consequence = |beat: &Beat| judge.consequences.iter().any(|it| it.0 == beat.event);
+        let told = beats.iter().filter(|it| it.purpose != Purpose::Fault && !is_consequence(it)).count();
         let needed =
             MIN_SCORES.iter().find(|(steps, _)| told <= *steps).map_or(i32::MAX, |(_, score)| *score);
         // Each thing that the violation names should have its history in some step.
@@ -400,8 +439,10 @@ pub(super) async fn add_links(
                         .any(|it| actor_of(it).is_some_and(ActorId::is_client) && clue.subjects.contains(it))
         };
         let score = |at: &usize| clues[*at].score + 4 * i32::from(is_news(&clues[*at]));
-        // Of two clues with the same score, the earlier one is told.
-        let Some(index) = (0..clues.len()).filter(|at| score(at) >= needed).max_by_key(score) else {
+        // Of two clues with the same score, the earlier one is told, but in a busy run that may belong to another incident.
+        let rank =
+            |at: &usize| (score(at), failure.is_busy().then(|| Reverse(judge.distance(clues[*at].event))));
+        let Some(index) = (0..clues.len()).filter(|at| score(at) >= needed).max_by_key(rank) else {
             break;
         };
         let best = clues.remove(index);

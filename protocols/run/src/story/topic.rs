@@ -129,7 +129,10 @@ impl Topic {
         self.actors.extend(named.iter().chain(&reported).filter_map(actor_of));
         self.actors.extend(trace.event(event).and_then(|record| record.actor).filter(|_| !is_arbitrary));
         self.add(reported, if named.is_empty() { CENTRAL } else { RELATED });
-        self.add(named, CENTRAL);
+        // Every read has the same label.
+        let reads = trace.story.operations.iter().filter(|it| it.input.is_empty());
+        let labels = SortedSet::from_iter(reads.map(|it| Subject::Text(it.label.clone())));
+        self.add(named.into_iter().filter(|it| !labels.contains(it)), CENTRAL);
     }
 
     pub fn add(&mut self, subjects: impl IntoIterator<Item = Subject>, weight: u32) {
@@ -154,6 +157,11 @@ impl Topic {
     /// Whether `subject` picks out one thing among many.
     pub fn is_distinctive(&self, subject: &Subject) -> bool {
         actor_of(subject).is_none() && self.rarity(subject) >= DISTINCTIVE - 1
+    }
+
+    /// The one of `subjects` that picks out a thing best, if any does. Of equally rare ones, it is the first.
+    pub fn rarest(&self, subjects: impl Iterator<Item = Subject>) -> Option<Subject> {
+        subjects.filter(|it| self.is_distinctive(it)).min_by_key(|it| std::cmp::Reverse(self.rarity(it)))
     }
 
     /// From 0 for unrelated subjects to 7.
@@ -213,7 +221,8 @@ impl Topic {
         let has_rival = |subject: &Subject| {
             self.weights.iter().any(|(other, weight)| match (subject, other) {
                 (Subject::Id { kind, .. }, Subject::Id { kind: theirs, .. }) => {
-                    kind == theirs && *weight >= RELATED && is_distinctive(other)
+                    let is_named = *weight == CENTRAL && self.weights.get(subject) != Some(&CENTRAL);
+                    kind == theirs && (is_named || *weight >= RELATED && is_distinctive(other))
                 }
                 _ => false,
             })

@@ -9,6 +9,7 @@ use super::source::Source;
 use serde_json::Value as Json;
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::ordered::{SortedMap, SortedSet};
+use sim::rules::ProgramTest;
 use sim::timeline_data::MessageArrow;
 use sim::trace::{EventKind, EventRecord};
 use std::collections::VecDeque;
@@ -27,6 +28,8 @@ pub(super) struct Message {
     pub arrow: MessageArrow,
     /// It is null if the message is too long.
     pub body: Json,
+    /// For one of a call's `sends`, the line that sends it, if the source is known.
+    pub line: Option<u32>,
 }
 
 impl Message {
@@ -60,6 +63,7 @@ pub(super) struct Call {
     /// The index of the first call in that chain, which usually handles a client's request.
     pub root: usize,
     pub lines: Vec<u32>,
+    pub tests: Vec<ProgramTest>,
     pub changes: Vec<Change>,
     pub sends: Vec<Message>,
     /// The first line that it logs.
@@ -79,6 +83,31 @@ impl Call {
             || self.message().is_some_and(|it| !it.arrow.asks)
     }
 
+    /// The tests in `line` whose values say more than their outcome. A comparison of two names does not, and neither does a value that is merely true.
+    pub fn telling_tests(&self, line: u32) -> impl Iterator<Item = &ProgramTest> {
+        self.tests.iter().filter(move |test| {
+            test.line == line
+                && match &test.right {
+                    Some(("==" | "!=", _)) => !test.is_of_text,
+                    Some(_) => true,
+                    None => !test.holds,
+                }
+        })
+    }
+
+    /// Whether `line` only tests the type of the call's message.
+    pub fn dispatches(&self, line: u32) -> bool {
+        let kind = self.message().map(|it| it.body["type"].to_string());
+        let mut tests = self.tests.iter().filter(|it| it.line == line).peekable();
+        tests.peek().is_some() && tests.all(|it| kind.as_ref() == Some(&it.left))
+    }
+
+    /// The message of this call that `receiver` handles.
+    pub fn sent_to(&self, receiver: &Self) -> Option<&Message> {
+        let arrow = receiver.message()?.arrow;
+        self.sends.iter().find(|it| it.arrow == arrow)
+    }
+
     pub fn response(&self) -> Option<&Message> {
         self.sends.iter().find(|it| it.arrow.to.is_client() && !it.arrow.asks)
     }
@@ -90,8 +119,8 @@ pub(super) struct Calls {
     pub all: Vec<Call>,
     /// The index of the call that sent each message.
     pub senders: SortedMap<MessageId, usize>,
-    /// For each node, the sender of each message that is waiting for the disk.
-    held: SortedMap<ActorId, VecDeque<usize>>,
+    /// For each node, the call and the line that sent each message that is waiting for the disk.
+    held: SortedMap<ActorId, VecDeque<(usize, Option<u32>)>>,
     /// The requests that have neither a response nor a timeout yet, each as the index of a call and of one of its messages.
     unanswered: Vec<(usize, usize)>,
 }
@@ -172,6 +201,7 @@ impl Calls {
     ) -> Option<Call> {
         let (node, failure) = (record.actor?, narrator.failure);
         let firings = narrator.evidence.rules_in(event).iter();
+        let tests = firings.clone().flat_map(|it| &it.tests).cloned().collect();
         let lines =
             SortedSet::from_iter(firings.flat_map(|it| it.executed_program_line_numbers.iter().copied()));
         let is_in_timer = |line: &u32| source.function_of(*line).is_some_and(|(_, name)| name == "timer");
@@ -198,6 +228,7 @@ impl Calls {
             cause,
             root: cause.map_or(self.all.len(), |cause| self.all[cause].root),
             lines: lines.into_iter().collect(),
+            tests,
             changes: Vec::new(),
             sends: Vec::new(),
             log: facts.find(|it| it.name == LOG_FACT).and_then(|it| Some(it.values.first()?.to_string())),
@@ -228,9 +259,8 @@ impl Calls {
         let (index, event, failure) = (self.all.len(), call.event, narrator.failure);
         let held = self.held.entry(call.node).or_default();
         held.retain(|_| !matches!(call.input, Input::Restart));
-        held.extend(
-            narrator.evidence.rules_in(event).iter().filter(|it| it.rule_id == "send").map(|_| index),
-        );
+        let sends = narrator.evidence.rules_in(event).iter().filter(|it| it.rule_id == "send");
+        held.extend(sends.map(|it| (index, it.executed_program_line_numbers.first().copied())));
         self.unanswered.retain(|&(asker, request)| match &call.input {
             _ if self.all[asker].node != call.node => true,
             Input::Message(it) => it.body["in_reply_to"] != self.all[asker].sends[request].body["msg_id"],
@@ -238,25 +268,26 @@ impl Calls {
             other => !matches!(other, Input::Restart),
         });
         self.all.push(call);
-        let mut previous: Option<(MessageArrow, usize)> = None;
+        let mut previous: Option<(MessageArrow, (usize, Option<u32>))> = None;
         for (id, arrow) in failure.sent_in(event) {
             let sent = message(narrator, id, arrow);
             // The network may have duplicated the previous message.
-            let is_copy = |(other, sender): &(MessageArrow, usize)| {
+            let is_copy = |(other, (sender, _)): &(MessageArrow, (usize, _))| {
                 other.to == arrow.to && self.all[*sender].sends.last().is_some_and(|it| it.body == sent.body)
             };
-            let sender =
-                previous.filter(is_copy).map(|it| it.1).or_else(|| held.pop_front()).unwrap_or(index);
+            let (sender, line) =
+                previous.filter(is_copy).map(|it| it.1).or_else(|| held.pop_front()).unwrap_or((index, None));
             self.senders.insert(id, sender);
             self.unanswered.extend(sent.body.get("msg_id").map(|_| (sender, self.all[sender].sends.len())));
-            self.all[sender].sends.push(sent);
-            previous = Some((arrow, sender));
+            self.all[sender].sends.push(Message { line, ..sent });
+            previous = Some((arrow, (sender, line)));
         }
     }
 }
 
 fn message(narrator: &Narrator<'_>, id: MessageId, arrow: MessageArrow) -> Message {
-    Message { arrow, body: narrator.evidence.message(id).and_then(super::body_of).unwrap_or_default() }
+    let body = narrator.evidence.message(id).and_then(super::body_of).unwrap_or_default();
+    Message { arrow, body, line: None }
 }
 
 /// The state of a key-value service after `call`, if that stores a value.

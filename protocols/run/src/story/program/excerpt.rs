@@ -31,8 +31,10 @@ impl Inquiry<'_> {
         let (call, note, source) = (self.call(index), &self.notes[index], self.source);
         let changes = self.changes_to_tell(index);
         let writers = changes.iter().filter_map(|it| self.writer(call, it));
-        let mut pending =
-            Vec::from_iter(writers.chain(note.lines.iter().copied()).map(|line| (line, FULL_WEIGHT)));
+        let sent = self.message_to_tell(index, told).and_then(|it| it.line);
+        let mut pending = Vec::from_iter(
+            writers.chain(note.lines.iter().copied()).chain(sent).map(|line| (line, FULL_WEIGHT)),
+        );
         for &line in &call.lines {
             // If a call does nothing, its conditions and its assignments say why.
             let is_decision =
@@ -68,13 +70,20 @@ impl Inquiry<'_> {
                 ),
             ]);
         }
-        let mut lines = Vec::from_iter(
-            weights.iter().filter(|(line, weight)| !source.is_boilerplate(**line) && **weight >= MIN_WEIGHT),
-        );
+        let mut lines = Vec::from_iter(weights.iter().filter(|(line, weight)| {
+            !source.is_boilerplate(**line) && !call.dispatches(**line) && **weight >= MIN_WEIGHT
+        }));
         lines.order_by(|(line, weight)| std::cmp::Reverse((**weight, **line)));
-        source.with_structure(&Vec::from_iter(
-            lines.iter().take(count.max(note.lines.len().min(MAX_FLAGGED_LINES))).map(|(line, _)| **line),
-        ))
+        lines.truncate(count.max(note.lines.len().min(MAX_FLAGGED_LINES)));
+        source.with_structure(&Vec::from_iter(lines.iter().map(|(line, _)| **line)), &call.lines)
+    }
+
+    /// For a call whose lines another step has quoted, the condition that decides its first change or, without one, its last condition.
+    pub(super) fn deciding_lines(&self, index: usize) -> Vec<u32> {
+        let call = self.call(index);
+        let writer = self.changes_to_tell(index).first().and_then(|it| self.writer(call, it));
+        let mut conditions = call.lines.iter().copied().filter(|it| call.telling_tests(*it).next().is_some());
+        Vec::from_iter(conditions.rfind(|it| writer.is_none_or(|writer| *it < writer)))
     }
 
     /// The lines of `call` on which `line` depends: the last condition before it, those that compute its variables or the results of

@@ -31,6 +31,8 @@ pub(super) struct Note {
     pub closeness: i32,
     /// Whether the harm shows in it, or it was the last chance to prevent the harm.
     pub is_anchor: bool,
+    /// Whether it is the last to change an entry from which a witness's response is made.
+    pub is_source: bool,
     /// For the strongest sign of trouble in it.
     pub points: i32,
     /// Something that the recorded calls show, which the step adds.
@@ -53,7 +55,7 @@ pub(super) struct Inquiry<'a> {
     pub victim: Option<&'a OperationRecord>,
     pub data: Vec<Datum>,
     /// The index of the call that receives the last witness, if that writes nothing.
-    reader: Option<usize>,
+    pub reader: Option<usize>,
     /// The lines that run in a rerun without faults, if the failure needs a fault.
     pub usual_lines: Option<SortedSet<u32>>,
     /// The indices of each node's calls that change its state.
@@ -375,7 +377,9 @@ impl<'a> Inquiry<'a> {
         }
         drop(earlier);
         for (writer, change, cost) in read.into_iter().filter(|(.., cost)| *cost < closeness) {
+            let is_source = self.notes[index].is_anchor && call.response().is_some() && cost <= 2;
             let note = self.reach(writer, closeness - cost);
+            note.is_source |= is_source;
             if closeness - cost + 2 >= note.closeness && !note.paths.contains(&change.path) {
                 note.paths.push(change.path.clone());
             }
@@ -392,7 +396,7 @@ impl<'a> Inquiry<'a> {
 
     fn score(&self, index: usize) -> i32 {
         let (call, note) = (self.call(index), &self.notes[index]);
-        if note.closeness == 0 || !call.node.is_node() {
+        if note.closeness == 0 || call.node.is_client() && note.points == 0 {
             return 0;
         }
         let lasting = || call.changes.iter().filter(|it| !self.is_transient(it));
@@ -422,12 +426,15 @@ impl<'a> Inquiry<'a> {
     fn overlap(&self, told: usize, other: usize) -> i32 {
         let ([one, next], is_anchor) = ([self.call(told), self.call(other)], self.notes[other].is_anchor);
         let kind = |call: &'a Call| (&call.lines, call.message().map(|it| &it.body["type"]));
-        // Replicas do the same with the same data.
+        // Replicas do the same with the same data, and a node may do it again.
         let is_copy = |it: &Change| {
             one.changes.iter().any(|own| (&own.path, &own.was, &own.now) == (&it.path, &it.was, &it.now))
         };
-        let is_echo = one.node != next.node && next.changes.iter().any(is_copy);
-        let is_alike = kind(one) == kind(next);
+        let copies = next.changes.iter().filter(|it| is_copy(it)).count();
+        let is_echo = copies > 0
+            && (one.node != next.node || copies == next.changes.len() && kind(one).1 == kind(next).1)
+            && !self.notes[other].is_source;
+        let is_alike = kind(one) == kind(next) && next.node.is_node();
         let penalty = total([(is_alike, 2), (is_echo || one.root == next.root && is_alike, 6)]);
         let remark = &self.notes[other].remark;
         match remark {

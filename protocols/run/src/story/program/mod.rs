@@ -34,6 +34,7 @@ use source::{Source, words};
 const MAX_CHANGES_PER_CALL: usize = 2;
 /// How many lines are quoted for each step, from the most telling one down.
 const LINES_QUOTED: [usize; inquiry::MAX_CALLS_TOLD] = [5, 4, 3, 2, 2, 2];
+const MAX_WITNESS_CHARS: usize = 160;
 const MAX_LOG_CHARS: usize = 72;
 /// A sign of trouble with this many points is evidence against a line.
 const STRONG_SIGN: i32 = 8;
@@ -111,7 +112,12 @@ pub(super) async fn add_handlers(
             && inquiry.notes[index].lines.is_empty();
         // If the bug is known, only its own line is quoted.
         let lines = match strikes {
-            [] => inquiry.excerpt(index, &told, if is_repeat { 0 } else { LINES_QUOTED[rank] }),
+            // A service has no code of its own.
+            [] if inquiry.call(index).node.is_client() => {
+                Vec::from_iter(inquiry.line_of_request(index, &told))
+            }
+            [] if is_repeat => inquiry.deciding_lines(index),
+            [] => inquiry.excerpt(index, &told, LINES_QUOTED[rank]),
             _ => Vec::from_iter(
                 lines
                     .iter()
@@ -120,11 +126,12 @@ pub(super) async fn add_handlers(
             ),
         };
         beats.retain(|it| (it.event, it.purpose) != (event, Purpose::Misfire));
-        beats.extend(narrator.odd_arrival_beat(event).filter(|_| strike.is_none()));
+        beats.retain(|it| (it.event, it.purpose) != (event, Purpose::Fault) || !it.faults.is_empty());
         let purpose = if strike.is_some() { Purpose::Misfire } else { Purpose::Link };
         let actors = Vec::from_iter(inquiry.call(index).message().map(|it| it.arrow.from));
         let clause = inquiry.describe(index, &told, strike);
-        beats.push(Beat { actors, code: source.excerpt(&lines), ..Beat::new(event, purpose, clause) });
+        let code = source.excerpt(&lines, inquiry.call(index));
+        beats.push(Beat { actors, code, ..Beat::new(event, purpose, clause) });
     }
     beats.extend(inquiry.logged_exception());
 }
@@ -218,6 +225,18 @@ impl<'a> Inquiry<'a> {
             .collect()
     }
 
+    /// The line that sends the message which the call at `index` handles, unless one of the `told` calls quotes it.
+    fn line_of_request(&self, index: usize, told: &[usize]) -> Option<u32> {
+        let sender = self.call(index).cause.filter(|it| !told.contains(it))?;
+        self.call(sender).sent_to(self.call(index))?.line
+    }
+
+    /// The message of the call at `index` that another of the `told` calls handles.
+    fn message_to_tell(&self, index: usize, told: &[usize]) -> Option<&'a Message> {
+        let receivers = told.iter().map(|it| self.call(*it)).filter(|it| it.cause == Some(index));
+        receivers.into_iter().find_map(|it| self.call(index).sent_to(it))
+    }
+
     /// Says what the call at `index` is given.
     fn opening(&self, index: usize) -> String {
         let (call, node) = (self.call(index), self.call(index).node);
@@ -235,15 +254,22 @@ impl<'a> Inquiry<'a> {
                 let room =
                     MAX_VALUE_CHARS * if (5..CLOSEST).contains(&self.notes[index].points) { 2 } else { 1 };
                 let body = self.print(|it| Printer { room, ..*it }.show(&message.body));
-                format!(
-                    "{node}{verb} {} from {from}",
-                    if message.body.is_null() { "a long message" } else { &body }
-                )
+                let oddity = match self.narrator.failure.oddity_of(call.event) {
+                    Some(Oddity::Duplicate) => format!(" a second time (sent at {})", arrow.sent),
+                    Some(Oddity::Late) => format!(" only now (sent at {})", arrow.sent),
+                    Some(Oddity::LateAndOvertaken) => format!(" out of order (sent at {})", arrow.sent),
+                    Some(Oddity::Byzantine) | None => String::new(),
+                };
+                let body = if message.body.is_null() { "a long message" } else { &body };
+                format!("{node}{verb} {body} from {from}{oddity}")
             }
             _ if let Some(request) = self.timed_out_request(call) => {
                 format!("{node} times out waiting for {} to answer {}", request.arrow.to, self.show(request))
             }
             Input::Synced => format!("{node} resumes after flush()"),
+            Input::Alarm if call.lines.iter().any(|it| self.source.calls(*it, &["sleep"])) => {
+                format!("{node} resumes after sleep()")
+            }
             Input::Timer | Input::Alarm | Input::Timeout(_) => {
                 let rule = self.narrator.evidence.rules_in(call.event).first();
                 format!("{node} {}", rule.map_or("wakes up", |it| &it.explanation))
@@ -254,12 +280,21 @@ impl<'a> Inquiry<'a> {
     /// Says how the call at `index` responds to `request`. `is_known` says whether the step has already named that request.
     fn describe_response(&self, index: usize, request: &OperationRecord, is_known: bool) -> Option<String> {
         let response = self.call(index).sends.iter().find(|it| it.arrow.to == request.client)?;
-        let whose = format!("{}'s “{}”", request.client, request.label);
+        // A transaction's response repeats its request, and any part of a witness's may be the one that is wrong.
+        let name = if request.function == "txn" {
+            "transaction".to_owned()
+        } else {
+            format!("“{}”", request.label)
+        };
+        let whose = format!("{}'s {name}", request.client);
+        let is_witness = self.narrator.witnesses.iter().any(|it| it.id == request.id);
+        let room = if is_witness { MAX_WITNESS_CHARS } else { MAX_VALUE_CHARS };
+        let body = self.print(|it| Printer { room, ..*it }.show(&response.body));
         Some(match (response.is_plain_ack(), is_known) {
             (true, true) => "acknowledges the request".to_owned(),
             (true, false) => format!("acknowledges {whose}"),
-            (false, true) => format!("responds with {}", self.show(response)),
-            (false, false) => format!("responds to {whose} with {}", self.show(response)),
+            (false, true) => format!("responds with {body}"),
+            (false, false) => format!("responds to {whose} with {body}"),
         })
     }
 
@@ -267,13 +302,15 @@ impl<'a> Inquiry<'a> {
     /// failure's data to a call that is not among the `told`.
     fn describe_sends(&self, index: usize, told: &[usize], is_idle: bool) -> Option<String> {
         let call = self.call(index);
+        if call.node.is_client() {
+            return Some(format!("it responds with {}", self.show(call.sends.first().filter(|_| is_idle)?)));
+        }
         let mut requests = self.requests.iter().copied().chain(&self.narrator.failure.trace.story.operations);
         if let Some(request) = requests.find(|it| self.responder(it) == Some(index)) {
             let is_known = call.message().is_some_and(|it| it.arrow.from == request.client);
             return Some(format!("it {}", self.describe_response(index, request, is_known)?));
         }
-        let is_told =
-            told.iter().any(|it| self.call(*it).cause == Some(index) && self.call(*it).message().is_some());
+        let is_told = self.message_to_tell(index, told).is_some();
         let best = call
             .sends
             .iter()

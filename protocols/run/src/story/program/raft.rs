@@ -11,9 +11,10 @@ impl<'a> Inquiry<'a> {
         self.find_double_vote();
         self.find_stuck_candidates();
         // Once a term has two leaders, everything else follows.
-        if self.find_elections().is_none() {
-            let conflict = self.find_conflicting_commit();
-            self.find_false_match(conflict.unwrap_or(usize::MAX));
+        let elections = self.elections();
+        if self.find_rival_leaders(&elections).is_none() {
+            let end = self.find_unfit_leader(&elections).or_else(|| self.find_conflicting_commit());
+            self.find_false_match(end.unwrap_or(usize::MAX));
         }
     }
 
@@ -48,46 +49,48 @@ impl<'a> Inquiry<'a> {
         field(state, "log").get(usize::try_from(position).ok()?)
     }
 
-    /// Flags two nodes that lead one term. If there are none, it flags the last election and its deciding vote, and returns `None`.
-    fn find_elections(&mut self) -> Option<()> {
+    /// The changes by which a node becomes the leader, each with the index of its call.
+    fn elections(&self) -> Vec<(usize, &'a Change)> {
         let is_leader = |it: &Json| it.as_str().is_some_and(|role| role.eq_ignore_ascii_case("leader"));
-        let all = Vec::from_iter(
-            self.changes_of("role").chain(self.changes_of("state")).filter(|(_, it)| is_leader(&it.now)),
-        );
+        self.changes_of("role").chain(self.changes_of("state")).filter(|(_, it)| is_leader(&it.now)).collect()
+    }
+
+    /// Flags the first two nodes that lead one term.
+    fn find_rival_leaders(&mut self, elections: &[(usize, &'a Change)]) -> Option<()> {
         let calls = self.calls;
         let term = |index: usize| term(&calls.all[index].state);
-        let mut pairs = all.iter().flat_map(|second| {
-            all.iter().take_while(|it| it.0 < second.0).map(move |first| [*first, *second])
+        let mut pairs = elections.iter().flat_map(|second| {
+            elections.iter().take_while(|it| it.0 < second.0).map(move |first| [*first, *second])
         });
-        let rivals = pairs.find(|[first, second]| {
+        let [first, second] = pairs.find(|[first, second]| {
             term(first.0) == term(second.0)
                 && term(first.0) > 0
                 && self.call(first.0).node != self.call(second.0).node
-        });
-        let Some([first, second]) = rivals else {
-            let [_, .., last] = all[..] else { return None };
-            for (index, points) in
-                [(last.0, 5)].into_iter().chain(self.call(last.0).cause.map(|vote| (vote, 4)))
-            {
-                let log = items(field(&self.call(index).state, "log"));
-                let end = log
-                    .iter()
-                    .rfind(|it| it["term"] != term(last.0))
-                    .filter(|it| it["term"].as_u64() > Some(0))
-                    .map(|it| format!("its last log entry is from term {}", it["term"]));
-                self.flag(index, points, end);
-            }
-            self.flag_change(last, 5, None);
-            self.find_missing_commit(last.0);
-            self.changes_of("votedfor")
-                .filter(|it| Some(it.0) == calls.all[last.0].cause)
-                .for_each(|vote| self.flag_change(vote, 5, None));
-            return None;
-        };
+        })?;
         let remark = format!("{} has won the same term, {}", self.call(first.0).node, term(first.0));
         self.flag_change(first, 6, None);
         self.flag_change(second, 8, Some(remark));
         Some(())
+    }
+
+    /// Flags the first election whose winner lacks a committed entry, with its deciding vote, and returns the index of its call. If
+    /// there is none, it flags the last change of leader.
+    fn find_unfit_leader(&mut self, elections: &[(usize, &'a Change)]) -> Option<usize> {
+        let [_, .., last] = *elections else { return None };
+        let unfit = elections.iter().copied().find(|it| self.find_missing_commit(it.0).is_some());
+        let (election, points) = unfit.map_or((last, 4), |it| (it, 8));
+        let Call { state, cause: vote, .. } = self.call(election.0);
+        for index in vote.iter().copied().chain([election.0]) {
+            let log = items(field(&self.call(index).state, "log"));
+            let end =
+                log.iter().rfind(|it| it["term"] != term(state)).filter(|it| it["term"].as_u64() > Some(0));
+            self.flag(index, points, end.map(|it| format!("its last log entry is from term {}", it["term"])));
+        }
+        self.flag_change(election, points + 1, None);
+        self.changes_of("votedfor")
+            .filter(|it| Some(it.0) == *vote)
+            .for_each(|it| self.flag_change(it, points + 1, None));
+        unfit.map(|it| it.0)
     }
 
     /// Flags the first commit of an entry that the winner of the call at `election` lacks, and the call that had appended that entry.
@@ -107,7 +110,7 @@ impl<'a> Inquiry<'a> {
         self.changes_of("log").rfind(is_append).into_iter().for_each(|it| self.flag_change(it, 5, None));
         self.flag_change(commit, 6, None);
         self.notes[commit.0].is_anchor = true;
-        self.flag(election, 6, Some(format!("it lacks entry {index}, which {node} has committed")));
+        self.flag(election, 10, Some(format!("it lacks entry {index}, which {node} has committed")));
         Some(())
     }
 
@@ -206,9 +209,17 @@ impl<'a> Inquiry<'a> {
     }
 }
 
-/// Whether `name` is `plain` once its case and underscores are ignored.
+/// Whether `name` is `plain` or a common synonym, once its case and underscores are ignored.
 fn is_named(name: &str, plain: &str) -> bool {
-    name.bytes().filter(|it| *it != b'_').map(|it| it.to_ascii_lowercase()).eq(plain.bytes())
+    let synonyms: &[&str] = match plain {
+        "log" => &["entries"],
+        "commitindex" => &["commit", "committed"],
+        "matchindex" => &["match", "matched"],
+        "votedfor" => &["vote", "voted"],
+        _ => &[],
+    };
+    let letters = name.bytes().filter(|it| *it != b'_').map(|it| it.to_ascii_lowercase());
+    [plain].iter().chain(synonyms).any(|it| letters.clone().eq(it.bytes()))
 }
 
 fn field<'a>(state: &'a State, plain: &str) -> &'a Json {

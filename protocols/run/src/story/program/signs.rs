@@ -44,13 +44,14 @@ impl<'a> Inquiry<'a> {
             failure.subjects_of_harm().filter_map(super::super::topic::actor_of).filter(|it| it.is_node());
         let nodes = Vec::from_iter(answer.map(|it| self.call(it).node).into_iter().chain(named));
         for write in &writes {
-            self.find_undoing(write, answer);
+            let is_undone = self.find_undoing(write, answer);
+            self.find_refusal(write, answer);
             if let Some(origin) = self
                 .receiver(write)
                 .filter(|_| failure.is_deadline() || matches!(write.function, "add" | "send"))
             {
                 let writer = self.call(origin).node;
-                nodes.iter().copied().find(|it| *it != writer).into_iter().for_each(|reader| {
+                nodes.iter().copied().find(|it| *it != writer && !is_undone).into_iter().for_each(|reader| {
                     self.follow_spread(write, origin, reader, answer.unwrap_or(self.notes.len()))
                 });
             } else if let Some(response) = self.responder(write).filter(|_| write.function != "txn") {
@@ -95,9 +96,10 @@ impl<'a> Inquiry<'a> {
         Some(!has_arrived && !later.any(is_seen))
     }
 
-    /// Flags the first call that takes away what `write` had changed, or the one that acknowledges it and changes nothing.
-    fn find_undoing(&mut self, write: &OperationRecord, answer: Option<usize>) {
-        let (effects, label) = (self.effects(write, answer), &write.label);
+    /// Flags the first call that takes away what `write` had changed, or the one that acknowledges it and changes nothing. Returns
+    /// whether the change is undone at the node that made it.
+    fn find_undoing(&mut self, write: &OperationRecord, answer: Option<usize>) -> bool {
+        let (effects, label, mut is_undone) = (self.effects(write, answer), &write.label, false);
         if let Some(origin) = self.receiver(write) {
             let is_ignored = self.responder(write) == Some(origin) && self.call(origin).changes.is_empty();
             self.reach(origin, CLOSEST - if answer.is_some() { 2 } else { 6 }).is_anchor |= is_ignored;
@@ -107,7 +109,9 @@ impl<'a> Inquiry<'a> {
             let nodes = [Some(origin), answer].into_iter().flatten().map(|it| self.call(it).node);
             let later = nodes.flat_map(|node| self.changes_before(node, answer.unwrap_or(usize::MAX)));
             let undoings = later.filter(|(index, it)| {
+                // A read only reuses the fields in which the node keeps its current request.
                 *index > origin
+                    && Some(self.call(*index).root) != self.reader
                     && it.removes(effect)
                     && (it.now.is_number() || self.moves_data(it) && !holds(&self.call(*index).state, write))
             });
@@ -121,9 +125,37 @@ impl<'a> Inquiry<'a> {
                         && entry_at(state, &it.path) == &it.now
                 };
                 let remark = (!effects.iter().any(is_kept)).then(|| format!("that undoes “{label}”"));
+                is_undone |= remark.is_some() && *node == self.call(origin).node;
                 self.flag(index, 8, remark).paths.push(change.path.clone());
             }
         }
+        is_undone
+    }
+
+    /// Flags the last call that `write` leads to in which a condition keeps the node from changing its state. If the write is missing
+    /// from `answer`, that must be the same node.
+    fn find_refusal(&mut self, write: &OperationRecord, answer: Option<usize>) -> Option<()> {
+        let (root, source, reader) = (self.receiver(write)?, self.source, answer.map(|it| self.call(it)));
+        let guards = |call: &Call| {
+            let is_guard = |line: &u32| {
+                source.is_skipped(*line, &call.lines) && call.telling_tests(*line).next().is_some()
+            };
+            Vec::from_iter(call.lines.iter().copied().filter(is_guard))
+        };
+        let is_lost_at = |call: &Call, message: &Message| match reader {
+            Some(it) => {
+                write.outcome == OperationOutcome::Ok && it.node == call.node && call.event < it.event
+            }
+            None => write.outcome == OperationOutcome::Unknown && self.has_data(&message.body),
+        };
+        let is_refusal = |call: &Call| {
+            call.root == root
+                && call.changes.is_empty()
+                && call.message().is_some_and(|it| it.arrow.asks && is_lost_at(call, it))
+        };
+        let (index, call) = self.select(is_refusal).rfind(|(_, it)| !guards(it).is_empty())?;
+        self.flag(index, 8, None).lines.extend(guards(call).last());
+        Some(())
     }
 
     /// The first call in which `reader` handles a wanted message that another node has sent since its call at `origin`.
@@ -234,11 +266,15 @@ impl<'a> Inquiry<'a> {
         let holders = Vec::from_iter(states.iter().filter(|(_, it)| holds(it, write)).map(|(node, _)| *node));
         let is_news = match Some(index) == self.responder(write) {
             true => matches!(write.function, "write" | "cas") && 2 * holders.len() <= states.len(),
-            false => !holders.contains(&calls[index].node),
+            // A node that has the write only in a queue may still respond without it.
+            false => !holders.iter().any(|it| {
+                *it == calls[index].node
+                    || calls[index].message().is_some_and(|message| message.arrow.from == *it)
+            }),
         };
         let is_missed = self.responder(write) != Some(index)
             && find_missed_operation(&self.requests).is_some_and(|it| it.id == write.id);
-        if is_missed
+        if (is_missed || Some(index) != self.responder(write))
             && let Some((field, _)) =
                 calls[index].state.iter().find(|(_, it)| Datum::of(write).iter().any(|datum| datum.is_in(it)))
         {
@@ -258,20 +294,25 @@ impl<'a> Inquiry<'a> {
         self.call(call.cause?).sends.get(which)
     }
 
+    /// Says what a service has done with the request whose timeout `call` catches.
+    fn fate_of_request(&self, call: &Call) -> Option<String> {
+        let arrow = self.timed_out_request(call).filter(|it| it.body["type"] != "read")?.arrow;
+        let is_it = |it: &Call| it.event < call.event && it.message().is_some_and(|it| it.arrow == arrow);
+        let (_, service) = self.select(is_it).next().filter(|it| it.1.node.is_client())?;
+        let is_refused = service.sends.first()?.body["type"] == "error";
+        Some(format!("{} has {} that request", arrow.to, if is_refused { "refused" } else { "applied" }))
+    }
+
     /// Looks for trouble in the call at `index`, once the closeness of all later ones is known.
     pub(super) fn check_call(&mut self, index: usize) {
         let call = self.call(index);
         match call.input {
             Input::Restart => _ = self.check_recovery(index),
             _ if self.notes[index].closeness < CLOSEST / 2 => {}
-            // A service has no code to show, so its change is told with the request for it.
-            _ if call.node.is_client() => {
-                let Some((asker, change)) = call.cause.zip(call.changes.first()) else { return };
-                let remark = (!change.was.is_null())
-                    .then(|| format!("at {}, {}", call.node, self.print(|it| it.describe(change))));
-                self.flag(asker, if self.loses(index) { 6 } else { 2 }, remark);
+            _ if call.node.is_client() && !call.changes.is_empty() => {
+                self.flag(index, if self.loses(index) { 6 } else { 2 }, None);
             }
-            Input::Timeout(_) => _ = self.flag(index, 2, None),
+            Input::Timeout(_) => _ = self.flag(index, 2, self.fate_of_request(call)),
             _ if call.is_resumed() => _ = self.check_resumption(index),
             _ => {}
         }

@@ -1,11 +1,14 @@
 //! Reads a learner's source text for hints on how its fields are used. A wrong hint costs a less telling story, never a false
 //! claim about the run.
 
+use super::calls::Call;
 use crate::run::Run;
 use sim::code::Language;
 use sim::ordered::SortedSet;
+use sim::rules::ProgramTest;
 
 const MAX_LINE_CHARS: usize = 150;
+const MAX_TESTS_SHOWN: usize = 3;
 
 pub(in crate::story) struct Source<'a> {
     lines: Vec<&'a str>,
@@ -41,16 +44,33 @@ impl<'a> Source<'a> {
         self.indents.get((number as usize).wrapping_sub(1)).copied().unwrap_or(0)
     }
 
-    /// Quotes lines with their numbers. Each level of indentation among those of one function becomes two spaces.
-    pub fn excerpt(&self, numbers: &[u32]) -> Vec<(u32, String)> {
+    /// Quotes lines of `call` with their numbers. Each level of indentation among those of one function becomes two spaces.
+    pub(super) fn excerpt(&self, numbers: &[u32], call: &Call) -> Vec<(u32, String)> {
         let quote = |number: &u32| {
             let neighbours =
                 numbers.iter().filter(|other| self.function_of(**other) == self.function_of(*number));
             let levels = SortedSet::from_iter(neighbours.map(|other| self.indent(*other)));
             let depth = levels.iter().filter(|level| **level < self.indent(*number)).count();
-            (*number, format!("{}{}", "  ".repeat(depth), shorten::after(self.line(*number), MAX_LINE_CHARS)))
+            let code = shorten::after(self.line(*number), MAX_LINE_CHARS);
+            (*number, format!("{}{code}{}", "  ".repeat(depth), self.comment(*number, call)))
         };
         numbers.iter().map(quote).collect()
+    }
+
+    /// A comment with the values that line `number` tests in `call`. Failing that, it marks a condition that does not hold.
+    fn comment(&self, number: u32, call: &Call) -> String {
+        let describe = |ProgramTest { left, right, holds, .. }: &ProgramTest| {
+            let right =
+                String::from_iter(right.iter().map(|(operator, right)| format!(" {operator} {right}")));
+            format!("{left}{right} → {}", if *holds { "True" } else { "False" })
+        };
+        let tests = Vec::from_iter(call.telling_tests(number).take(MAX_TESTS_SHOWN).map(describe));
+        match self.language {
+            _ if !tests.is_empty() => format!("  # {}", tests.join("; ")),
+            _ if !self.is_skipped(number, &call.lines) => String::new(),
+            Language::Python => "  # False".to_owned(),
+            _ => "  // false".to_owned(),
+        }
     }
 
     /// The number of the line that starts the function around line `number`, and the function's name.
@@ -116,9 +136,16 @@ impl<'a> Source<'a> {
         ["if ", "elif ", "while ", "} else if "].iter().any(|it| self.line(number).starts_with(it))
     }
 
+    /// Whether line `number` is a condition whose block is not among the `executed` lines.
+    pub fn is_skipped(&self, number: u32, executed: &[u32]) -> bool {
+        let is_inside = |it: &u32| self.line(*it).is_empty() || self.indent(*it) > self.indent(number);
+        let mut block = (number + 1..=self.line_count()).take_while(is_inside).peekable();
+        self.is_condition(number) && block.peek().is_some() && block.all(|it| !executed.contains(&it))
+    }
+
     /// Sorts `numbers`, and adds the lines without which an excerpt would mislead: the `else` or `except` that a line is under,
-    /// the `return` of a guard, and a `flush()` between two of them.
-    pub fn with_structure(&self, numbers: &[u32]) -> Vec<u32> {
+    /// the `return` of a guard, and an `executed` `flush()` between two of them.
+    pub fn with_structure(&self, numbers: &[u32], executed: &[u32]) -> Vec<u32> {
         let mut all = SortedSet::from_iter(numbers.iter().copied());
         for &number in numbers {
             let opener =
@@ -141,7 +168,10 @@ impl<'a> Source<'a> {
                 .iter()
                 .filter(|it| **it > number && self.function_of(**it) == self.function_of(number))
                 .min();
-            all.extend((number..*next.unwrap_or(&number)).filter(|it| self.calls(*it, &["flush"])));
+            all.extend(
+                (number..*next.unwrap_or(&number))
+                    .filter(|it| executed.contains(it) && self.calls(*it, &["flush"])),
+            );
         }
         all.into_iter().collect()
     }
