@@ -573,6 +573,19 @@ fn a_busy_run_is_not_replaced_by_another_busy_one() {
 }
 
 #[test]
+fn a_condition_that_is_still_waiting_has_no_outcome() {
+    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/timeout-taken-for-success.txt")));
+    assert!(quotes(&story, "== hi:  # 4 == 4 → True") && !quotes(&story, "== hi:  # False"), "{story:#?}");
+}
+
+#[test]
+fn an_election_long_before_a_stale_read_is_not_blamed() {
+    let story = chaotic("spanner", 94739, "old_lease_ignored=on");
+    let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
+    assert!(strike.at > Time::millis(4_000) && story.cause.starts_with("The bug, in step "), "{story:#?}");
+}
+
+#[test]
 fn what_becomes_of_the_transaction_that_a_bug_strikes_is_told() {
     let story = chaotic("2pc", 77354, "presume_while_deciding=on");
     assert!(says(&story, "decides to commit transaction n2.3.4"), "{story:#?}");

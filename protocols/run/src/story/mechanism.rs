@@ -262,6 +262,12 @@ impl Inquiry<'_> {
                 (trace.facts.iter_for_event(event).any(|it| !it.is_from_kernel()), 1),
                 (last_chance.is_some_and(|it| evidence.step_start(it) == evidence.step_start(event)), 3),
                 (missed.contains(&event), 3),
+                // Among random faults, fixing any earlier strike shifts the timing enough to avoid the harm.
+                (
+                    failure.is_busy()
+                        && witnesses.first().is_some_and(|it| firing.at + TOLERANCE >= it.invoked),
+                    3,
+                ),
                 (internal.is_some_and(|it| it < event), -2),
                 (topic.strays(&subjects) && firing.subjects.is_empty(), -2),
             ];
@@ -339,10 +345,11 @@ impl Inquiry<'_> {
         for (rank, strike) in strikes.iter().enumerate() {
             let RuleFiring { event, actor, at, source_location, .. } = strike.firing;
             let start = evidence.step_start(event);
-            // A repeat of a decision that is blamed already adds nothing, unless it is just as telling.
+            // A repeat of a blamed decision adds nothing unless it is more telling, and neither does a busy run's earlier incident.
             let is_news = blamed.iter().all(|it| {
                 let is_repeat = (it.firing.actor, it.firing.source_location) == (actor, source_location);
-                strike.score + if is_repeat { -1 } else { 3 } >= it.score
+                let is_long_before = failure.is_busy() && at + TOLERANCE < it.firing.at;
+                strike.score + if is_repeat || is_long_before { -1 } else { 3 } >= it.score
             });
             // In a busy run, the last chance may only have been one to shift the timing.
             let is_last_chance = last_chance.is_some_and(|it| evidence.step_start(it) == start)

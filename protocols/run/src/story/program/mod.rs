@@ -240,6 +240,11 @@ impl<'a> Inquiry<'a> {
     /// Says what the call at `index` is given.
     fn opening(&self, index: usize) -> String {
         let (call, node) = (self.call(index), self.call(index).node);
+        // The order of a call's lines is not known, so any of these may be the one at which it resumes.
+        let mut waits = call.lines.iter().filter(|it| {
+            self.source.line(**it).contains("await ")
+                && call.cause.is_none_or(|cause| self.call(cause).lines.contains(it))
+        });
         match &call.input {
             Input::Start => format!("{node} starts"),
             Input::Restart => format!("{node} restarts"),
@@ -267,7 +272,9 @@ impl<'a> Inquiry<'a> {
                 format!("{node} times out waiting for {} to answer {}", request.arrow.to, self.show(request))
             }
             Input::Synced => format!("{node} resumes after flush()"),
-            Input::Alarm if call.lines.iter().any(|it| self.source.calls(*it, &["sleep"])) => {
+            Input::Alarm
+                if waits.clone().next().is_some() && waits.all(|it| self.source.calls(*it, &["sleep"])) =>
+            {
                 format!("{node} resumes after sleep()")
             }
             Input::Timer | Input::Alarm | Input::Timeout(_) => {

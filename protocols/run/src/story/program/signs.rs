@@ -311,6 +311,12 @@ impl<'a> Inquiry<'a> {
             _ if self.notes[index].closeness < CLOSEST / 2 => {}
             _ if call.node.is_client() && !call.changes.is_empty() => {
                 self.flag(index, if self.loses(index) { 6 } else { 2 }, None);
+                // A node that overwrites a value after reading it has decided to do so.
+                let overwrites = call.changes.iter().any(|it| it.was.is_string());
+                call.cause
+                    .filter(|it| overwrites && self.call(*it).is_resumed())
+                    .into_iter()
+                    .for_each(|it| _ = self.flag(it, 4, None));
             }
             Input::Timeout(_) => _ = self.flag(index, 2, self.fate_of_request(call)),
             _ if call.is_resumed() => _ = self.check_resumption(index),

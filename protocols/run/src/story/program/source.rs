@@ -67,6 +67,8 @@ impl<'a> Source<'a> {
         let tests = Vec::from_iter(call.telling_tests(number).take(MAX_TESTS_SHOWN).map(describe));
         match self.language {
             _ if !tests.is_empty() => format!("  # {}", tests.join("; ")),
+            // A condition that waits has no outcome yet, and a pothole's step says what its condition does.
+            _ if words(self.line(number)).any(|it| it == "await" || it == "pothole") => String::new(),
             _ if !self.is_skipped(number, &call.lines) => String::new(),
             Language::Python => "  # False".to_owned(),
             _ => "  // false".to_owned(),
