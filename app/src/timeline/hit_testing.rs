@@ -152,16 +152,8 @@ fn find_operation(timeline: &TimelineData, id: OperationId) -> Option<&Operation
 }
 
 fn show_command_tooltip(ui: &mut Ui, names: DisplayNames, executed: &ExecutedCommand) {
-    ui.label(theme::heading_text(describe_executed_command(names, executed)));
+    ui.label(theme::heading_text(capitalized(&executed.describe(names))));
     ui.label(theme::secondary_text(ui, command_tooltip_details(names, executed)));
-}
-
-/// Describes an executed command in plain English, for its tooltip's heading. Falls back to the command's text if it cannot be
-/// parsed.
-fn describe_executed_command(names: DisplayNames, executed: &ExecutedCommand) -> String {
-    executed
-        .command()
-        .map_or_else(|| executed.text.to_string(), |command| capitalized(&names.describe_command(&command)))
 }
 
 /// The body of a command flag's tooltip: the command as it would be typed, when it ran, and whether the user or chaos mode issued
@@ -244,7 +236,7 @@ pub(super) fn tooltip_heading_and_body(
         }
         HoverTarget::CommandMarker(index) => {
             let mark = story.marks.get(index)?;
-            Some((describe_executed_command(names, mark), command_tooltip_details(names, mark)))
+            Some((capitalized(&mark.describe(names)), command_tooltip_details(names, mark)))
         }
         HoverTarget::ActorStateAtTime(actor, at) => {
             let band = story.state_period_at(actor, at)?;

@@ -128,36 +128,6 @@ pub const API_REFERENCE: &[(&str, &str)] = &[
 const WALL_CLOCK_DESCRIPTION: &str =
     "Returns this node's time of day in milliseconds. Clock faults can make it jump in either direction.";
 
-/// Like [`API_REFERENCE`], for Python.
-#[doc(hidden)]
-#[rustfmt::skip]
-pub const PYTHON_API_REFERENCE: &[(&str, &str)] = &[
-    ("def start(self, disk):", "Called when the node starts or restarts. “disk” is a dict of the data that the node has stored."),
-    ("def request(self, r):", "Called for each client request. r[\"type\"] is its type, and r[\"src\"] is the client."),
-    ("def message(self, m):", "Called for each message from another node or a service. m[\"src\"] is the sender."),
-    ("def timer(self, name):", "Called when the timer with this name fires."),
-    ("reply(r, {\"value\": 7})", "Responds to a request. By default, the response's type is the request's type followed by _ok."),
-    ("fail(r, 22, \"why\")", "Responds with an error code, such as 11 (temporarily unavailable) or 22 (precondition failed)."),
-    ("send(\"n2\", {\"type\": \"hello\"})", "Sends a message to a node or a service. The network may lose, delay or duplicate it."),
-    ("set_timer(\"again\", 100)", "Calls timer(\"again\") after 100 milliseconds. Setting the same timer again restarts it."),
-    ("cancel_timer(\"again\")", "Cancels the timer with this name."),
-    ("write(\"key\", value)", "Writes a value to disk. The value may be lost in a crash until flush() has synced it."),
-    ("disk_append(\"log\", entry)", "Appends an item to a list on disk. Like write(), it needs a flush()."),
-    ("disk_truncate(\"log\", 5)", "Keeps only the first 5 items of a list on disk."),
-    ("flush()", "Syncs all earlier writes. Messages sent after this call are held until the sync finishes. You can also await it."),
-    ("me()", "Returns this node's ID, such as \"n1\"."),
-    ("nodes()", "Returns the IDs of all nodes."),
-    ("others()", "Returns the IDs of all other nodes."),
-    ("now()", "Returns the time in milliseconds on this node's monotonic clock."),
-    ("wall_clock()", WALL_CLOCK_DESCRIPTION),
-    ("log(value)", "Shows a value on the timeline. So does print()."),
-    ("await rpc(\"n2\", {\"type\": \"read\"}, timeout_ms=200)", "Sends a request and returns the response. Raises TimeoutError or RpcError."),
-    ("await sleep(100)", "Waits for 100 milliseconds, while the node handles other events."),
-    ("await gather(*calls)", "Runs several calls concurrently, and returns a list of their results."),
-    ("spawn(coroutine)", "Runs a call of an async function in the background."),
-    ("@invariant", "Marks a function that is checked after every event. It gets a dict of the running nodes by ID."),
-];
-
 /// The names of host functions, such as `send`, each with an example call to show when a program passes the wrong arguments.
 const HOST_FN_USAGE_EXAMPLES: &[(&str, &str)] = &[
     ("send", "send(\"n2\", #{ type: \"hello\" })"),

@@ -31,12 +31,14 @@ pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
 /// Shows the run's verdict and, if there is one, the counterexample. Unlike the full verdict panel, it omits the list of
 /// guarantees.
 pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let headline = VerdictHeadline::for_playback(&state.playback);
+    let target = state.puzzle_target_headline();
+    let may_lead_with_history = target.is_none() && lab_guarantees_checked_consistency(&state.playback);
+    let headline = target.unwrap_or_else(|| VerdictHeadline::for_playback(&state.playback));
     let breach = violation_details_for(&state.playback, headline.about);
     match (state.playback.first_checked_guarantee_verdict(), breach) {
         // The proof from the clients' history is more informative than the name of a violated guarantee.
         (LiveVerdict::Broken { at, event, .. }, breach)
-            if breach.is_none() || lab_guarantees_checked_consistency(&state.playback) =>
+            if breach.is_none() || may_lead_with_history =>
         {
             let moment = state.playback.position_after_event(*event).unwrap_or(RunPosition::end_of(*at));
             show_consistency_violation(ui, state, &headline, moment, actions);

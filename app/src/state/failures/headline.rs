@@ -100,10 +100,10 @@ impl VerdictHeadline {
 
     /// Adapts the headline to a puzzle that asks for a violation of `targets`. A puzzle may call for long waits, or for faults that
     /// the lab does not tolerate, and a warning about those would read like a broken rule.
-    fn in_puzzle(self, playback: &Playback, targets: &[&str]) -> Self {
+    fn in_puzzle(self, playback: &Playback, targets: &[&'static str]) -> Self {
         if let Some(id) = targets.iter().find(|id| playback.violation_time_and_event(id).is_some()) {
             let name = guarantees::describe_guarantee(playback.lab(), id).violation_name;
-            return Self::new(Verdict::Violated, &name, "", self.about);
+            return Self::new(Verdict::Violated, &name, "", HeadlineSubject::of_violation(playback, id));
         }
         match playback.harm().filter(|harm| harm.guarantee().is_some()) {
             Some(_) if self.verdict == Verdict::Violated => self,
@@ -119,13 +119,7 @@ impl VerdictHeadline {
     fn for_violation(playback: &Playback, harm: &Harm) -> Option<Self> {
         const MAX_VALUE_CHARS: usize = 16;
         let id = harm.guarantee()?;
-        let is_history = playback.is_checker_verdict_overall_result()
-            && id == playback.first_checked_guarantee_claim_status().0.name();
-        let about = match playback.guarantee_statuses().iter().any(|status| status.guarantee == id) {
-            _ if is_history => HeadlineSubject::HistoryCheck,
-            true => HeadlineSubject::Guarantee(id),
-            false => HeadlineSubject::Invariant(id),
-        };
+        let about = HeadlineSubject::of_violation(playback, id);
         let (verdict, qualifier) = match harm.promised {
             // A guarantee that only applies later is reported like any other.
             GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => {
@@ -137,6 +131,18 @@ impl VerdictHeadline {
         let value = harm.lost_value.as_ref().filter(|value| value.chars().count() <= MAX_VALUE_CHARS);
         let value = value.map_or_else(String::new, |value| format!(": “{value}”"));
         Some(Self::new(verdict, &harm.name, &format!("{value}{qualifier}"), about))
+    }
+}
+
+impl HeadlineSubject {
+    fn of_violation(playback: &Playback, id: &'static str) -> Self {
+        let is_history = playback.is_checker_verdict_overall_result()
+            && id == playback.first_checked_guarantee_claim_status().0.name();
+        match playback.guarantee_statuses().iter().any(|status| status.guarantee == id) {
+            _ if is_history => Self::HistoryCheck,
+            true => Self::Guarantee(id),
+            false => Self::Invariant(id),
+        }
     }
 }
 
@@ -189,6 +195,12 @@ impl State {
             }
             _ => headline,
         }
+    }
+
+    /// The badge's headline, if it reports the violation that the open puzzle asks for.
+    pub(crate) fn puzzle_target_headline(&self) -> Option<VerdictHeadline> {
+        let targets = &self.assignment.as_ref().filter(|open| open.kind() == ProblemKind::Puzzle)?.definition().breaks;
+        targets.iter().any(|id| self.playback.violation_time_and_event(id).is_some()).then(|| self.verdict_headline())
     }
 
     /// Makes a sentence about the run easier to read by saying what kind of actor each ID is: "n5 skips offset 3" becomes

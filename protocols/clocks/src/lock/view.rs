@@ -68,6 +68,11 @@ fn describe_wait_queue(service: &LockService) -> String {
 fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
     client.fill_view(view, |wish| super::names::DISPLAY_NAMES.reword(&wish.to_string()).into_owned());
     let Some(lease) = &client.memory.lease else { return };
+    if let Some((_, status)) = view.waiting.as_mut().filter(|_| client.memory.step == EditingList) {
+        // The request is still open, but the client is not waiting for any node.
+        *status = phase_label(EditingList).to_owned();
+        view.subline = sim::kit::capitalized(status);
+    }
     let lock = lease.pass.fencing_token();
     view.set_heading(fact::lock_holder_role(lock), "Believes that it holds the lock");
     view.badge = if lock > 0 { format!("token {lock}") } else { "holder".to_owned() };
