@@ -549,7 +549,7 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("epoch-not-compared", "rec[1]:  # 1 > 1 → False"),
         ("gap-acknowledged", r#""upto": m["first"] + len(m["items"])"#),
         ("leader-not-cleared", "`role` goes from `leader` to `follower`"),
-        ("retry-after-timeout", "c4 has applied that request"),
+        ("retry-after-timeout", "” that timed out"),
     ] {
         let story = tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))));
         let mut texts =

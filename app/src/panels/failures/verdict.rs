@@ -37,9 +37,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
     let breach = violation_details_for(&state.playback, headline.about);
     match (state.playback.first_checked_guarantee_verdict(), breach) {
         // The proof from the clients' history is more informative than the name of a violated guarantee.
-        (LiveVerdict::Broken { at, event, .. }, breach)
-            if breach.is_none() || may_lead_with_history =>
-        {
+        (LiveVerdict::Broken { at, event, .. }, breach) if breach.is_none() || may_lead_with_history => {
             let moment = state.playback.position_after_event(*event).unwrap_or(RunPosition::end_of(*at));
             show_consistency_violation(ui, state, &headline, moment, actions);
         }

@@ -199,8 +199,12 @@ impl State {
 
     /// The badge's headline, if it reports the violation that the open puzzle asks for.
     pub(crate) fn puzzle_target_headline(&self) -> Option<VerdictHeadline> {
-        let targets = &self.assignment.as_ref().filter(|open| open.kind() == ProblemKind::Puzzle)?.definition().breaks;
-        targets.iter().any(|id| self.playback.violation_time_and_event(id).is_some()).then(|| self.verdict_headline())
+        let targets =
+            &self.assignment.as_ref().filter(|open| open.kind() == ProblemKind::Puzzle)?.definition().breaks;
+        targets
+            .iter()
+            .any(|id| self.playback.violation_time_and_event(id).is_some())
+            .then(|| self.verdict_headline())
     }
 
     /// Makes a sentence about the run easier to read by saying what kind of actor each ID is: "n5 skips offset 3" becomes

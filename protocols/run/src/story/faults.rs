@@ -441,7 +441,7 @@ impl<'a> Fault<'a> {
                 );
                 event = first.end_event;
             } else {
-                let fails = if when.is_empty() { "never reaches" } else { "will not reach" };
+                let fails = if first.sent > self.mark.at { "will not reach" } else { "never reaches" };
                 clause += &format!(", so {}'s {noun}{when} {fails} {receivers}", first.from);
             }
         }

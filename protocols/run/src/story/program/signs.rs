@@ -296,11 +296,13 @@ impl<'a> Inquiry<'a> {
 
     /// Says what a service has done with the request whose timeout `call` catches.
     fn fate_of_request(&self, call: &Call) -> Option<String> {
-        let arrow = self.timed_out_request(call).filter(|it| it.body["type"] != "read")?.arrow;
+        let request = self.timed_out_request(call)?;
+        let (arrow, kind) = (request.arrow, request.body["type"].as_str().filter(|it| *it != "read")?);
         let is_it = |it: &Call| it.event < call.event && it.message().is_some_and(|it| it.arrow == arrow);
         let (_, service) = self.select(is_it).next().filter(|it| it.1.node.is_client())?;
         let is_refused = service.sends.first()?.body["type"] == "error";
-        Some(format!("{} has {} that request", arrow.to, if is_refused { "refused" } else { "applied" }))
+        let verb = if is_refused { "refused" } else { "applied" };
+        Some(format!("{} has {verb} the “{kind}” that timed out", arrow.to))
     }
 
     /// Looks for trouble in the call at `index`, once the closeness of all later ones is known.
