@@ -213,7 +213,8 @@ mod tests {
     /// Searches with `count` workers, of which the first is lost after `lifetime` messages. Returns the failing run and the work done.
     fn search_with(count: usize, lifetime: usize) -> (Run, (u64, u64), usize) {
         let mut run = Run::new(catalog::lab("raft").unwrap());
-        run.parameters.assign("vote_not_persisted=on").unwrap();
+        run.parameters.assign("ack_before_majority=on").unwrap();
+        run.end = sim::Time::millis(3_000);
         let variation = Variation::around(&run, &[]);
         let search =
             FailureSearch::within(&run, SearchGoal::AnyViolation, variation, SearchBudget::Unlimited);
@@ -244,6 +245,7 @@ mod tests {
         for (count, lifetime) in [(1, usize::MAX), (3, usize::MAX), (2, 5), (1, 3)] {
             let (run, shared_work, responses) = search_with(count, lifetime);
             assert!(responses > count, "the workers ran no job");
+            assert!(lifetime == usize::MAX || responses >= lifetime, "no worker was lost");
             assert_eq!((&run, shared_work), (&alone, work), "{count} workers");
         }
     }
