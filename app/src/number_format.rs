@@ -34,7 +34,12 @@ pub fn format_grouped_digits(number: i64) -> String {
 
 /// Formats a number followed by its unit, if the unit is not empty.
 pub fn format_with_unit(value: f64, unit: &str) -> String {
-    if unit.is_empty() { format_number(value) } else { format!("{} {unit}", format_number(value)) }
+    format!("{} {}", format_number(value), spell_out_rate_unit(unit)).trim_end().to_owned()
+}
+
+/// Returns a unit as it should be printed after a number: `1/s` becomes `per second`, and other units are unchanged.
+pub(crate) fn spell_out_rate_unit(unit: &str) -> &str {
+    if unit == "1/s" { "per second" } else { unit }
 }
 
 crate::deprecated::aliases!(number_format);

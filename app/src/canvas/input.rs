@@ -544,6 +544,7 @@ fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayN
             Some(role) => format!("{name} ({})", names.title(NameKind::Role, role.label)),
             None => name,
         },
+        _ if name.starts_with(&capitalized(&actor.headline)) => name,
         _ => format!("{name}: {}", actor.headline),
     };
     ui.label(theme::heading_text(headline));

@@ -61,11 +61,6 @@ pub(super) fn format_metric_value(value: f64) -> String {
     if value.is_finite() { format_number(value) } else { "–".to_owned() }
 }
 
-/// Returns a unit as it should be printed after a number: `1/s` becomes `per second`, and other units are unchanged.
-pub(super) fn spell_out_rate_unit(unit: &str) -> &str {
-    if unit == "1/s" { "per second" } else { unit }
-}
-
 /// Returns a footnote that says how many operations are left out of the latency metrics because they never got a response.
 /// Returns `None` if this affects none of the lab's metrics.
 pub(super) fn unanswered_operations_footnote(lab: &dyn Lab, operations: &OperationCounts) -> Option<String> {

@@ -374,10 +374,11 @@ impl Chart<'_> {
 
     /// Returns the titles of the x-axis and the y-axis.
     pub fn axis_titles(&self) -> (String, String) {
-        let named = |axis: &ChartAxis<'_>| match (axis.name, axis.unit) {
-            (name, "") | ("", name) => name.to_owned(),
-            (name, unit) => format!("{name} ({unit})"),
-        };
+        let named =
+            |axis: &ChartAxis<'_>| match (axis.name, crate::number_format::spell_out_rate_unit(axis.unit)) {
+                (name, "") | ("", name) => name.to_owned(),
+                (name, unit) => format!("{name} ({unit})"),
+            };
         let y = match named(&self.y) {
             _ if self.shares => format!("cumulative share of {}", self.y.name),
             y if y.is_empty() => y,

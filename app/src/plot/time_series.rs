@@ -427,7 +427,8 @@ fn paint_plot(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &PlotLayout) {
             y,
             Stroke::new(spacing::HAIRLINE_WIDTH, palette.hairline),
         ));
-        let at = pos2(layout.plot_area.left() - 8.0, y);
+        // The top label would otherwise touch the title.
+        let at = pos2(layout.plot_area.left() - 8.0, y.max(layout.plot_area.top() + 4.0));
         paint.draw_text(at, Align2::RIGHT_CENTER, small, &AxisScale::format_tick(value), palette.faint);
     }
     paint_title_and_legend(paint, plot, layout);

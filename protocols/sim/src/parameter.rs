@@ -327,10 +327,11 @@ impl Parameters {
     /// # Errors
     /// Says which values are valid.
     pub fn parse_value(&self, spec: &Parameter, text: &str) -> Result<ParameterValue, ParameterError> {
+        let lacks_unit = || matches!(spec.kind, ParameterKind::Span { .. }) && text.parse::<u32>().is_ok();
         spec.parse_value(self.names.choice_id_for_alias(spec.id, text)).map_err(|_| ParameterError::Value {
             id: self.names.alias_or_id(names::NameKind::Setting, spec.id).to_owned(),
             given: text.chars().take(30).collect(),
-            range: self.describe_range(spec),
+            range: self.describe_range(spec) + if lacks_unit() { ", with the unit" } else { "" },
         })
     }
 

@@ -290,7 +290,7 @@ fn metric_values_table(lab: &dyn Lab, report: &RunReport) -> Table {
             &*title,
             names.alias_or_id(NameKind::Measure, id),
             &wording::format_metric_value(*value),
-            wording::spell_out_rate_unit(measure.unit),
+            crate::number_format::spell_out_rate_unit(measure.unit),
         ]);
     }
     table

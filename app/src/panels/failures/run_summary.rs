@@ -53,7 +53,7 @@ pub fn show_run_summary_panel(
     }
     // The caption has taken the headline's place.
     let sentence = &summary.generated_summary().sentence;
-    if !sentence.is_empty() && sentence != summary.headline() {
+    if !sentence.is_empty() && !summary.headline().contains(sentence) {
         ui.label(theme::heading_text(sentence));
     }
     // The steps often fill the column, so what to do next comes before them.

@@ -530,6 +530,9 @@ fn show_lesson_end(
 ) {
     let lesson = active_lesson.lesson();
     widgets::full_width_separator(ui);
+    if saved.progress.get(&lesson.id).is_some_and(|progress| progress.finished) {
+        widgets::verdict_heading(ui, theme::Verdict::Holds, "Lesson complete");
+    }
     if !lesson.say.is_empty() {
         ui.label(theme::accent_text(ui, "Takeaway"));
         ui.label(theme::heading_text(lesson.say.as_str()));
@@ -545,7 +548,7 @@ fn show_lesson_end(
     crate::panels::problems::practice::show_next_stops(ui, routes, &lesson.title, actions);
     // Leave out the next lesson, which already has the primary button.
     let next = active_lesson.main(saved).map(|main| UiAction::Lesson(main.ask));
-    let links = lesson.next.iter().filter_map(|place| link_for_suggested_next_activity(place));
+    let links = lesson.next.iter().filter_map(|place| link_for_suggested_next_activity(place, &lesson.id));
     let links: Vec<_> = links.filter(|(_, action)| Some(action) != next.as_ref()).collect();
     if !links.is_empty() {
         ui.label(theme::secondary_text(ui, "Where to go next:"));
@@ -569,8 +572,8 @@ fn show_lesson_end(
 
 /// Resolves an entry of a lesson's `next` list to a link label and the action that the link performs. The entry is a lesson ID,
 /// `failure <alias>` for an item in the failure gallery, or a lab ID followed by `name=value` settings. Returns `None` if it
-/// matches nothing.
-fn link_for_suggested_next_activity(entry: &str) -> Option<(String, UiAction)> {
+/// matches nothing. The ID of the open lesson, `own_id`, stands for the lab of the same name.
+fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String, UiAction)> {
     if let Some(asked) = entry.strip_prefix("failure ") {
         let failure =
             gallery::all_gallery_failures().find(|one| one.also.split(", ").any(|name| name == asked))?;
@@ -578,7 +581,7 @@ fn link_for_suggested_next_activity(entry: &str) -> Option<(String, UiAction)> {
         let whom = failure.title.rsplit(": ").next()?;
         return Some((whom.to_owned(), UiAction::PlayFailure(failure.title)));
     }
-    if let Some(lesson) = lessons::find(entry) {
+    if let Some(lesson) = lessons::find(entry).filter(|_| entry != own_id) {
         return Some((lesson.title.clone(), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))));
     }
     let mut words = entry.split_whitespace();

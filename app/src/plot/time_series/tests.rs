@@ -154,7 +154,7 @@ fn plots_are_described_chosen_and_scrolled() {
         h.get_by_label(title).accesskit_node().description().unwrap_or_default()
     };
     let told = described(&h, "Operations per second");
-    assert!(told.contains(": currently ") && told.contains(" 1/s, ranging from 0 to "), "{told}");
+    assert!(told.contains(": currently ") && told.contains(" per second, ranging from 0 to "), "{told}");
     let title = title_of("fact committed 0");
     assert!(h.query_by_label(&title).is_none(), "it is further down");
     h.get_by_role_and_label(accesskit::Role::Link, "Choose …").click();

@@ -196,9 +196,12 @@ impl State {
         if self.is_prediction_pending() {
             return Vec::new();
         }
-        let parts = self
-            .branch_comparison_status()
-            .and_then(|(name, difference)| Some((difference?.at, format!("diverges from “{name}”"))));
+        let parts = self.branch_comparison_status().and_then(|(name, difference)| {
+            Some((
+                difference?.at,
+                format!("diverges from “{}”", crate::text_format::truncate_with_ellipsis(name, 24)),
+            ))
+        });
         let analysis = self
             .failure_forecast()
             .filter(|_| self.forecast_matches_current_run())

@@ -1,10 +1,13 @@
 //! The summary that a shared link opens with: the `Story` of its failure, the caption that its author wrote, and the changes
 //! that a reader can try.
 
+use run::sorting::SharedSort;
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
 use run::{Playback, PlaybackProgress, Run};
 use sim::command::Command;
 use sim::kit::capitalized;
+use sim::names::NameKind;
+use sim::timeline_data::{RoleCategory, TimelineActorState};
 use sim::{Lab, RunPosition, Span, Time, TimedCommand};
 
 use super::headline::VerdictHeadline;
@@ -306,8 +309,8 @@ impl RunSummaryState {
     }
 }
 
-/// Summarises a run that did not fail by listing its first few faults up to `until`. Such a summary has no headline, so it is
-/// shown only if the link has a caption.
+/// Summarises a run that did not fail by listing its first few faults and failovers up to `until`. Such a summary has no
+/// headline, so it is shown only if the link has a caption.
 fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummary {
     let (lab, mut summary) = (playback.lab(), RunSummary::default());
     let commands = playback.run().commands.iter().filter(|timed| !timed.disabled);
@@ -322,6 +325,24 @@ fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummar
         summary.chapters.push(SummaryStep { moment, told: capitalized(&told), by_hand: true });
         summary.faults.push((moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
     }
+    // A failover explains most outages and slow requests.
+    let since = summary.chapters.first().map_or(until.at, |first| first.moment.at);
+    let mut failovers = Vec::new();
+    for lane in &playback.timeline().lanes {
+        for band in lane.bands.iter().filter(|band| since < band.from && band.from <= until.at) {
+            if let TimelineActorState::Role(role) = band.state
+                && role.rank == RoleCategory::Leader
+                && let Some(moment) = playback.position_after_event(band.event)
+            {
+                let role = lab.names().title(NameKind::Role, role.label).to_lowercase();
+                let told = format!("{} becomes {role} at {}", lane.actor, band.from);
+                failovers.push(SummaryStep { moment, told, by_hand: false });
+            }
+        }
+    }
+    failovers.order_by(|step| step.moment);
+    summary.chapters.extend(failovers.into_iter().take(MAX_FAULTS_LISTED));
+    summary.chapters.order_by(|step| step.moment);
     summary
 }
 
@@ -591,6 +612,14 @@ mod tests {
         let crash = capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds("n2 crashes"));
         assert_eq!((tale.headline(), told(&state)), ("Two go on", vec![crash.as_str()]));
         assert_eq!(tale.cause_sentences().collect::<Vec<_>>(), ["That is a majority"]);
+    }
+
+    #[test]
+    fn a_run_without_a_failure_lists_the_failover_after_its_fault() {
+        let text = "potholes 1\nlab raft\nfor 4s\nat 1s crash @leader\nshown 3s\n";
+        let state = opened(text, "&say=Slow");
+        let steps = told(&state);
+        assert!(steps.len() == 2 && steps[1].contains("becomes leader"), "{steps:?}");
     }
 
     #[test]

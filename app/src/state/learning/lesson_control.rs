@@ -51,7 +51,13 @@ impl State {
         self.close_counterexample();
         let Some(active_lesson) = &mut self.lesson else { return };
         let lab = self.playback.run().lab_id();
+        let was_exercise = active_lesson.current_step().is_programming_exercise();
         let should_play = active_lesson.apply_action(&action, &mut self.playback, &mut self.saved);
+        // The results of an exercise's test mean nothing in a step of another kind.
+        if was_exercise && !active_lesson.current_step().is_programming_exercise() {
+            let layout = &mut self.saved.layout;
+            layout.inspector &= layout.tab != SidePanelTab::ViolationSearch;
+        }
         if self.playback.run().lab_id() != lab {
             (self.selection, self.why) = (Selection::None, None);
             self.reset_run_analyses();
@@ -162,7 +168,10 @@ impl State {
         if phase_change == Some(StepPhaseChange::StepDone) && self.passed_search().is_none() {
             self.apply_search_action(crate::action::ViolationSearchAction::StopSearch);
         }
+        // The learner may already have selected the node that the step is about to ask for.
+        let keeps_card = self.is_selected_by_user && phase_change == Some(StepPhaseChange::AwaitingLearner);
         self.reveal_panels_for_lesson_step();
+        self.is_selected_by_user = keeps_card && !self.is_prediction_pending();
     }
 
     /// Shows the panels that the lesson's current step needs, in addition to those of earlier steps.

@@ -5,6 +5,8 @@ use lessons::assignment::design_test::DesignTest;
 use lessons::assignment::incident::DiagnosisVerdict;
 use lessons::assignment::scheme::Scheme;
 use run::Run;
+use sim::names::NameKind;
+use sim::parameter::ParameterError;
 
 use super::investigation::Investigation;
 use crate::action::ProblemAction;
@@ -75,7 +77,13 @@ impl Attempt {
         let mut result = Ok(());
         match (action, investigation) {
             (ProblemAction::Set(id, value), None) => {
-                result = self.design.parameters.set(id, &value).map_err(|error| error.to_string());
+                let title = self.design.lab().names().title(NameKind::Setting, id);
+                result = self.design.parameters.set(id, &value).map_err(|error| match error {
+                    ParameterError::Value { given, range, .. } => {
+                        format!("“{title}” cannot be “{given}”. Allowed: {range}.")
+                    }
+                    other => other.to_string(),
+                });
                 // Otherwise the old design could win while the new one is shown.
                 self.test.take_if(|test| !test.is_finished() && *test.design() != self.design);
             }
@@ -103,7 +111,10 @@ impl Attempt {
             (ProblemAction::EndExperiment, Some(investigation)) => investigation.end_experiment(),
             _ => {}
         }
-        (self.is_error_new, self.input_error) = (result.is_err(), result.err());
+        // One click can commit a refused value and change another setting.
+        if result.is_err() || !self.is_error_new {
+            (self.is_error_new, self.input_error) = (result.is_err(), result.err());
+        }
     }
 
     pub fn is_testing(&self) -> bool {
@@ -117,5 +128,25 @@ impl Attempt {
         test.advance(EVENTS_PER_FRAME);
         self.failures += usize::from(test.is_finished() && !test.is_passed());
         test.is_passed().then(|| test.design().clone())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refused_value_is_reported_when_the_same_click_changes_another_setting() {
+        let text = "---\ntitle: T\nlab: raft\nfor: 2s\nchange: nodes, heartbeat\n\
+            scenario: S\nrequire: linearizable\n---\n";
+        let assignment = Assignment::parse("b.md", text).unwrap();
+        let scheme = assignment.scheme();
+        let mut attempt = Attempt::new(&assignment, &scheme).unwrap();
+        attempt.apply(ProblemAction::Set("heartbeat", "70".to_owned()), &assignment, &scheme);
+        attempt.apply(ProblemAction::Set("nodes", "3".to_owned()), &assignment, &scheme);
+        assert!(attempt.input_error.as_ref().is_some_and(|error| error.ends_with("with the unit.")));
+        attempt.poll();
+        attempt.apply(ProblemAction::Set("heartbeat", "70ms".to_owned()), &assignment, &scheme);
+        assert_eq!(attempt.input_error, None);
     }
 }

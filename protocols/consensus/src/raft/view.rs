@@ -51,7 +51,7 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     if let Role::Leader(leader) = raft.role() {
         let heard = leader.majority_last_heard_at(raft.id, raft.configuration());
         let answered = heard.map_or_else(|| "not needed".to_owned(), |heard| format!("at {heard}"));
-        view.add_field("heard", "last heard from a majority", answered, "");
+        view.add_field("heard", "last heard from a majority (local clock)", answered, "");
         let reason = explain_why_still_leader(raft, leader, heard);
         view.add_field("leads", "reason for remaining leader", reason, "");
         let matched = leader.progress.iter().map(|(node, progress)| format!("{node} {}", progress.matched));

@@ -24,7 +24,7 @@ pub(super) fn show_sections(ui: &mut Ui, state: &State, takes_focus: bool, actio
     let note = if problems().is_empty() {
         String::new()
     } else {
-        format!("{solved} of {} solved", problems().len())
+        format!("{solved} of {} problems solved", problems().len())
     };
     show_section_heading(ui, "Practice", &note);
     ui.horizontal_wrapped(|ui| {
@@ -65,7 +65,7 @@ pub(super) fn show_problems(
         }
         PracticeSection::Problems(kind) => (kind.description(), by_topic(kind)),
         PracticeSection::ProgrammingLessons => {
-            ("Build a node from scratch, in a lesson that tests it.", programming_lessons())
+            ("Lessons in which you write a program, and a test judges it.", programming_lessons())
         }
     };
     ui.label(theme::body_text(description));

@@ -25,7 +25,7 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
         }
         Some(_) if attempt.is_testing() => "Testing …".to_owned(),
         Some(test) if test.is_passed() => format!("All {} runs meet the requirements.", test.progress().1),
-        Some(_) => "Some runs miss a requirement. Open one to see why.".to_owned(),
+        Some(_) => "Some runs miss a requirement. Open one to see what happened.".to_owned(),
     };
     ui.add_space(spacing::STANDARD_GAP);
     let status = ui.label(theme::muted_text(ui, status));
