@@ -146,7 +146,11 @@ impl ProgramPanel {
         let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
         let has_title = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         if has_title {
-            self.show_title_row(ui, language, is_phone_layout, actions);
+            // The steps around an exercise run the lab's program, whatever the learner wrote.
+            let is_built_in = state.lesson.is_some() && state.playback.run().parameters.code().is_none();
+            let title =
+                if is_built_in && !buffer.is_modified() { "Built-in program" } else { "Your program" };
+            self.show_title_row(ui, title, language, is_phone_layout, actions);
         }
         let mut request = None;
         ui.horizontal(|ui| {
@@ -232,12 +236,13 @@ impl ProgramPanel {
     fn show_title_row(
         &mut self,
         ui: &mut Ui,
+        title: &str,
         language: Language,
         is_phone_layout: bool,
         actions: &mut Vec<UiAction>,
     ) {
         ui.horizontal(|ui| {
-            widgets::heading(ui, 3, theme::heading_text("Your program"));
+            widgets::heading(ui, 3, theme::heading_text(title));
             ui.label(theme::secondary_text(ui, format!("in {}", language.name())));
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 if !is_phone_layout
