@@ -145,7 +145,7 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
                     if role.rank == RoleCategory::Leader { ItemStyle::Leader } else { ItemStyle::Faint };
                 (if role.label == "node" { "running" } else { role.label }, style, Some(node.fields()))
             }
-            _ => ("down", ItemStyle::Down, None),
+            _ => (items::absence(cluster), ItemStyle::Down, None),
         };
         let detail = format!("Its disk holds {}.", pluralize(disk.key_count() as u64, "key"));
         grid.rows[0].cells.push(Some(DiagramItem::new(status, style).tooltip(&detail).selecting(*id)));

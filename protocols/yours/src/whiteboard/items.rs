@@ -16,7 +16,15 @@ pub(super) struct DrawnNode {
     /// `None` while the node is down.
     pub role: Option<Role>,
     is_stale: bool,
+    /// What to show in place of a role.
+    absence: &'static str,
     state: Value,
+}
+
+/// Describes a node that is not running. Before the first event, no node is.
+pub(super) fn absence(cluster: &Cluster<'_, UserProgramProtocol>) -> &'static str {
+    let has_begun = cluster.now > sim::Time::ZERO || cluster.running(Actor::node).next().is_some();
+    if has_begun { "down" } else { "not started" }
 }
 
 impl DrawnNode {
@@ -27,7 +35,13 @@ impl DrawnNode {
             let role = node.map(|node| node.role());
             let is_stale =
                 role.is_some_and(|it| it.rank == RoleCategory::Leader && Some(it.version) < newest);
-            Self { id, role, is_stale, state: node.map(|node| node.fields()).unwrap_or_default() }
+            Self {
+                id,
+                role,
+                is_stale,
+                absence: absence(cluster),
+                state: node.map(|node| node.fields()).unwrap_or_default(),
+            }
         });
         nodes.collect()
     }
@@ -49,7 +63,7 @@ impl DrawnNode {
     pub fn heading(&self, spec: &Spec) -> DiagramItem {
         let id = self.id;
         let Some(role) = self.role else {
-            return DiagramItem::new(&format!("{id}\ndown"), ItemStyle::Down).selecting(id);
+            return DiagramItem::new(&format!("{id}\n{}", self.absence), ItemStyle::Down).selecting(id);
         };
         let mut text = match (role.label, self.field("role").and_then(Value::as_str)) {
             ("node", Some(own)) => format!("{} {id}", one_line_label(own)),
