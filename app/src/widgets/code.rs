@@ -275,7 +275,10 @@ impl<'a> CodeEditor<'a> {
             self.scroll_to_line.and_then(|line| output.galley.rows.get(line.checked_sub(1)? as usize))
         {
             let rows: Rangef = row.rect().translate(offset).y_range();
-            if rows.min < viewport.top() || rows.max > viewport.bottom() - 3.0 * rows.span() {
+            if self.scroll_to_line == Some(1) {
+                // A new program opens here, and must not inherit the previous one's sideways offset.
+                ui.scroll_to_rect(Rect::from_pos(output.galley_pos), Some(Align::Center));
+            } else if rows.min < viewport.top() || rows.max > viewport.bottom() - 3.0 * rows.span() {
                 ui.scroll_to_rect(Rect::from_x_y_ranges(viewport.x_range(), rows), Some(Align::Center));
             }
         } else if let Some(cursor) = output.cursor_range.filter(|_| viewport.height() < previous) {

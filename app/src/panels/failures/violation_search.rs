@@ -315,6 +315,9 @@ fn show_failing_run(
             );
             ui.label(theme::secondary_text(ui, text));
         }
+        if run.parameters.get_switch("load") {
+            ui.label(theme::secondary_text(ui, "The clients also send requests by themselves."));
+        }
     }
     let names = run.lab().names();
     for timed in &run.commands {
@@ -367,6 +370,10 @@ fn branch_index_before_search(playback: &Playback) -> Option<usize> {
 fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
     let progress = search.describe_progress();
     let (verdict, heading, text) = match (search.is_test(), search.has_passed()) {
+        // The description of an exhaustive search has its own caveat.
+        (true, true) if search.exhaustive_coverage().is_some() => {
+            (Verdict::Holds, "Your program passed", format!("{progress}."))
+        }
         (true, true) => (
             Verdict::Holds,
             "Your program passed",

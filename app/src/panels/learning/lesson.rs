@@ -20,6 +20,7 @@ use crate::icons::Icon;
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::state::learning::study::Status;
+use crate::state::pages::practice::PracticeSection;
 use crate::state::pages::routes::short_routes;
 use crate::state::pages::{core_course, gallery};
 use crate::state::storage::saved_state::SavedState;
@@ -564,6 +565,11 @@ fn show_lesson_end(
         actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
         // Resume playback so that the effects of the learner's faults are visible.
         actions.push(UiAction::Window(Command::Play));
+    }
+    if lesson.steps.iter().any(lessons::LessonStep::is_programming_exercise)
+        && Button::secondary("More programming lessons").full_width().show(ui).clicked()
+    {
+        actions.push(PracticeSection::ProgrammingLessons.open_action());
     }
     if Button::secondary("Copy link").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Command::CopyLink));

@@ -56,7 +56,9 @@ impl State {
         // The results of an exercise's test mean nothing in a step of another kind.
         if was_exercise && !active_lesson.current_step().is_programming_exercise() {
             let layout = &mut self.saved.layout;
-            layout.inspector &= layout.tab != SidePanelTab::ViolationSearch;
+            if layout.tab == SidePanelTab::ViolationSearch {
+                (layout.tab, layout.sheet) = (SidePanelTab::CodeEditor, SidePanelTab::Lesson);
+            }
         }
         if self.playback.run().lab_id() != lab {
             (self.selection, self.why) = (Selection::None, None);

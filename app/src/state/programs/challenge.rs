@@ -197,6 +197,19 @@ mod tests {
     }
 
     #[test]
+    fn leaving_an_exercise_closes_its_test_results() {
+        let steps = &lessons::find("causal-broadcast").unwrap().steps;
+        let step = steps.iter().position(lessons::LessonStep::is_programming_exercise).unwrap();
+        let (lesson, playback) =
+            ActiveLesson::open_built_in_at_step("causal-broadcast", step, false).unwrap();
+        let mut state = State::new(playback, SavedState::default());
+        state.lesson = Some(lesson);
+        state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+        state.apply_action(UiAction::Lesson(crate::action::LessonAction::PreviousStep));
+        assert_eq!(state.saved.layout.tab, SidePanelTab::CodeEditor);
+    }
+
+    #[test]
     fn a_pass_survives_a_reload_but_a_failure_earns_nothing() {
         let reloaded = |state: &State| {
             let mut state = State::restore_lesson_or_run(state.to_saved_state());

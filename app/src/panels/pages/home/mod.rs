@@ -267,6 +267,8 @@ impl HomePage {
             ("Start here", "Start")
         } else if state.assignment.as_ref().is_some_and(|open| open.winning_score().is_some()) {
             ("Your last problem", "Open")
+        } else if state.lesson.as_ref().is_some_and(|open| open.session().is_finished()) {
+            ("Your last lesson", "Open")
         } else {
             ("Continue where you left off", "Continue")
         };

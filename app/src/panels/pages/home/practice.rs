@@ -23,6 +23,13 @@ pub(super) fn show_sections(ui: &mut Ui, state: &State, takes_focus: bool, actio
     let solved = problems().iter().filter_map(|problem| state.saved.best_score(&problem.assignment)).count();
     let note = if problems().is_empty() {
         String::new()
+    } else if state.shown_practice_section() == Some(PracticeSection::ProgrammingLessons) {
+        let stops = Vec::from_iter(programming_lessons().into_iter().flat_map(|path| path.stops));
+        format!(
+            "{} of {} lessons done",
+            stops.iter().filter(|stop| routes::is_done(state, **stop)).count(),
+            stops.len()
+        )
     } else {
         format!("{solved} of {} problems solved", problems().len())
     };

@@ -29,7 +29,7 @@ pub(super) fn show_section(
     top
 }
 
-fn is_done(state: &State, stop: Stop) -> bool {
+pub(super) fn is_done(state: &State, stop: Stop) -> bool {
     match stop {
         Stop::Lesson(lesson) => state.saved.has_finished_lesson(&lesson.id),
         Stop::Problem(problem) => state.saved.best_score(&problem.assignment).is_some(),
