@@ -4,6 +4,8 @@ use eframe::egui::{
     Align2, Color32, CornerRadius, Painter, Pos2, Rect, Shape, Stroke, StrokeKind, epaint::RectShape, pos2,
     vec2,
 };
+use sim::command::{Command, LinkSelector};
+use sim::kit::join_with;
 use sim::names::DisplayNames;
 use sim::timeline_data::{ActorStatePeriod, ExecutedCommand, RoleCategory, TimelineActorState, TimelineLane};
 use sim::{Time, TimelineData};
@@ -449,30 +451,9 @@ impl<'a> TimelinePainter<'a> {
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
             let word = self.lab_display_names.command_display_name(&mark.word);
             // A flag names its target too, unless there are so many that it would crowd out others.
-            let is_target = |it: &&str| {
-                *it == "all"
-                    || it.starts_with('@')
-                    || it.split(['-', '→', '↔']).any(|end| end.parse::<sim::ActorId>().is_ok())
-            };
-            // A partition is known by its smaller side, and a single link by both ends.
-            let sides = mark.text.split('|').map(|side| {
-                Vec::from_iter(side.split(' ').skip_while(|it| !is_target(it)).take_while(is_target))
-            });
-            let targets = match &Vec::from_iter(sides)[..] {
-                [a, b] if a.len() == 1 && b.len() == 1 => vec![a[0], "|", b[0]],
-                sides => sides
-                    .iter()
-                    .min_by_key(|side| side.len())
-                    .filter(|side| side.len() <= 3)
-                    .cloned()
-                    .unwrap_or_default(),
-            };
             let has_room = (shown.len() as f32) < self.room.width() / MIN_WIDTH_PER_FLAG_WITH_TARGET;
-            let word = &[word]
-                .into_iter()
-                .chain(targets.into_iter().filter(|_| has_room))
-                .collect::<Vec<_>>()
-                .join(" ");
+            let target = has_room.then(|| flag_target(&mark.command()?)).flatten();
+            let word = &target.map_or_else(|| word.to_owned(), |target| format!("{word} {target}"));
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
             let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;
@@ -700,6 +681,39 @@ impl RunScrubber<'_> {
             ));
         }
     }
+}
+
+/// What a command's flag names after its first word. A partition is known by its smaller side, and a single link by both ends.
+fn flag_target(command: &Command) -> Option<String> {
+    const MAX_ACTORS: usize = 3;
+    let actors = match command {
+        Command::Mend(partition) => return flag_target(partition.as_deref()?),
+        Command::Cut { groups, .. } if groups.iter().map(Vec::len).eq([1, 1]) => {
+            return Some(join_with(groups.iter().flatten(), " | "));
+        }
+        Command::Release(LinkSelector::All) => return None,
+        Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => {
+            return Some(links.to_string());
+        }
+        Command::Drop(which)
+        | Command::DropNext { which, .. }
+        | Command::Delay { which, .. }
+        | Command::Deliver(which)
+        | Command::Duplicate(which)
+        | Command::Bend { which, .. } => {
+            let ends =
+                [&which.from, &which.to].map(|end| end.as_ref().map_or("*".to_owned(), ToString::to_string));
+            return Some(ends.join("→"));
+        }
+        Command::CutOneWay { from, to, .. } => {
+            let sides = [from, to].map(|side| join_with(side, " "));
+            return (from.len() + to.len() <= MAX_ACTORS).then(|| sides.join("→"));
+        }
+        Command::Cut { groups, .. } => groups.iter().min_by_key(|group| group.len())?.clone(),
+        Command::Lie { who, .. } => vec![who.clone()],
+        _ => command.actors(),
+    };
+    (1..=MAX_ACTORS).contains(&actors.len()).then(|| join_with(actors, " "))
 }
 
 crate::deprecated::aliases!(timeline::paint);

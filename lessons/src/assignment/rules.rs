@@ -215,8 +215,8 @@ impl Assignment {
     }
 
     fn permits_kind_of(&self, run: &Run, fault: &Command) -> bool {
-        let words = run.lab().names().format_with_aliases(fault);
-        let kind = sim::command::command_id_for_alias(words.split(' ').next().unwrap_or_default());
+        let kind =
+            sim::command::command_id_for_alias(run.lab().names().command_display_name(fault.keyword()));
         self.kinds.is_empty() || self.kinds.iter().any(|allowed| allowed == kind)
     }
 }

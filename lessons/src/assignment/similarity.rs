@@ -298,15 +298,13 @@ fn copying_evidence_bits_for_pair(at: Time, time_difference: Span) -> u32 {
 
 impl CommandFingerprint {
     fn from_command(timed: &TimedCommand) -> Self {
-        let text = timed.command.to_string();
-        // Ignore a request's value, which is easy to change.
-        let mut words = text.split(['=', '#']).next().unwrap_or_default().split([' ', '|', '→', ',']);
-        let command_name = words.next().unwrap_or_default().to_owned();
-        let who = |word: &str| match word.parse::<ActorId>() {
-            Ok(actor) => Some(Some(actor)),
-            Err(_) => word.starts_with('@').then_some(None),
-        };
-        Self { issued_at: timed.at.at, command_name, actors: words.filter_map(who).collect() }
+        let named = timed
+            .command
+            .actors()
+            .into_iter()
+            .filter(|who| !matches!(who, sim::command::ActorSelector::Site(_)));
+        let actors = named.map(|who| who.actor()).collect();
+        Self { issued_at: timed.at.at, command_name: timed.command.keyword().to_owned(), actors }
     }
 
     /// Whether two commands could be the same action. They need the same name and an actor in common; a command that names a role

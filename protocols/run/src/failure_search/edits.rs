@@ -6,13 +6,12 @@ use crate::report::RunExecution;
 use crate::run::{MAX_COMMANDS, Run};
 use sim::chaos::ChaosLevel;
 use sim::command::{self, ActorSelector, Command, LinkQualityOverrides, MessageSelector, TimedCommand};
-use sim::ids::EventId;
+use sim::ids::{ActorId, EventId};
 use sim::parameter::ParameterValue;
 use sim::time::{RunPosition, Span, Time};
 use sim::timeline_data::{MessageOutcome, OperationRecord};
 use sim::trace::TraceRecorder;
 use std::cmp::Ordering;
-use std::ops::Range;
 
 /// How long a truncated run continues after the violation.
 const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
@@ -155,7 +154,8 @@ pub(super) fn convert_workload_to_commands(run: &Run, delay: Span) -> Option<Run
 /// Replaces each role in the commands, such as `@leader`, with the ID of the actor that had the role at the time. Returns `None`
 /// if no command names a role.
 pub(super) fn resolve_role_selectors(run: &Run) -> Option<Run> {
-    let named = |timed: &TimedCommand| timed.command.to_string().contains('@');
+    let named =
+        |timed: &TimedCommand| timed.command.actors().iter().any(|who| matches!(who, ActorSelector::Role(_)));
     if !run.commands.iter().any(named) {
         return None;
     }
@@ -167,15 +167,17 @@ pub(super) fn resolve_role_selectors(run: &Run) -> Option<Run> {
             after => RunPosition { at: timed.at.at, after: after - 1 },
         };
         world.advance(before, super::MAX_EVENTS_PER_CANDIDATE, &mut TraceRecorder::discarding());
-        let mut text = timed.command.to_string();
-        for role in run.lab().roles() {
-            if let Some(actor) = world.who(role) {
-                text = text.replace(&format!("@{role}"), &actor.to_string());
+        explicit.commands[at].command.visit_actors(&mut |who| {
+            if let ActorSelector::Role(role) = who
+                && let Some(actor) = world.who(role)
+            {
+                *who = ActorSelector::Actor(actor);
             }
-        }
-        explicit.commands[at].command = command::parse_command(&text).ok()?;
+        });
     }
-    Some(explicit)
+    // A partition may now name a node twice, which a run file cannot.
+    let can_be_saved = |timed: &TimedCommand| command::parse_command(&timed.command.to_string()).is_ok();
+    explicit.commands.iter().all(can_be_saved).then_some(explicit)
 }
 
 fn would_change_parameters(run: &Run, assignment: &str) -> bool {
@@ -295,40 +297,22 @@ pub(super) fn without_node(run: &Run, node: u32, seed_offset: u64) -> Option<Run
     let count = node_count(run).filter(|count| *count > 1 && node <= *count)?;
     let mut fewer = run.with_seed((run.seed + seed_offset) % crate::run::SEED_UPPER_BOUND);
     fewer.parameters.set(NODE_COUNT_PARAMETER, &(count - 1).to_string()).ok()?;
-    let texts =
-        run.commands.iter().map(|timed| renumber_nodes_after_removal(&timed.command.to_string(), node));
-    let kept = run.commands.iter().zip(texts).filter_map(|(timed, text)| Some((timed, text?)));
-    let parsed =
-        kept.map(|(timed, text)| Some(TimedCommand::new(timed.at, command::parse_command(&text).ok()?)));
-    fewer.commands = parsed.collect::<Option<_>>()?;
+    fewer.commands.retain_mut(|timed| renumber_nodes(&mut timed.command, node));
     commands_are_valid(&fewer).then_some(fewer)
 }
 
-/// Renumbers the nodes after `removed_node` in a command's text. Returns `None` if the command names that node.
-fn renumber_nodes_after_removal(command_text: &str, removed_node: u32) -> Option<String> {
-    let (mut new, mut from) = (String::new(), 0);
-    for (range, number) in find_node_ids(command_text) {
-        new.push_str(&command_text[from..range.start]);
-        match number.cmp(&removed_node) {
-            Ordering::Less => new.push_str(&command_text[range.clone()]),
-            Ordering::Equal => return None,
-            Ordering::Greater => new.push_str(&format!("n{}", number - 1)),
+/// Renumbers the nodes after `removed`. Returns false if the command names that node.
+fn renumber_nodes(command: &mut Command, removed: u32) -> bool {
+    let mut is_kept = true;
+    command.visit_actors(&mut |who| {
+        let Some(node) = who.actor().filter(|it| it.is_node()) else { return };
+        match u32::from(node.number()).cmp(&removed) {
+            Ordering::Less => {}
+            Ordering::Equal => is_kept = false,
+            Ordering::Greater => *who = ActorSelector::Actor(ActorId::node(node.number() - 1)),
         }
-        from = range.end;
-    }
-    Some(new + &command_text[from..])
-}
-
-/// Finds the node IDs in a command's text, as whole words. Yields each one's byte range and number.
-fn find_node_ids(text: &str) -> impl Iterator<Item = (Range<usize>, u32)> {
-    text.match_indices('n').filter_map(|(at, _)| {
-        let rest = &text[at + 1..];
-        let digits = rest.find(|next: char| !next.is_ascii_digit()).unwrap_or(rest.len());
-        let beside =
-            text[..at].ends_with(char::is_alphanumeric) || rest[digits..].starts_with(char::is_alphanumeric);
-        let number = rest[..digits].parse().ok().filter(|_| !beside)?;
-        Some((at..at + 1 + digits, number))
-    })
+    });
+    is_kept
 }
 
 #[cfg(test)]
@@ -350,7 +334,10 @@ mod tests {
 
     #[test]
     fn removing_a_node_renumbers_only_node_ids() {
-        let renamed = |text| renumber_nodes_after_removal(text, 3);
+        let renamed = |text| {
+            let mut command = command::parse_command(text).unwrap();
+            renumber_nodes(&mut command, 3).then(|| command.to_string())
+        };
         for gone in ["crash n3", "cut n7 n3 | n5", "drop next 1 n5→n3 append"] {
             assert_eq!(renamed(gone), None, "{gone}");
         }
@@ -358,6 +345,8 @@ mod tests {
             ("cut n7 n2 | n4", "cut n6 n2 | n3"),
             ("put c5 list=nuts5 to n30", "put c5 list=nuts5 to n29"),
             ("drop next 1 n5→c3 n4th", "drop next 1 n4→c3 n4th"),
+            ("put c1 n3=n4 @n5", "put c1 n3=n4 @n4"),
+            ("site east n1 n4 c4", "site east n1 n3 c4"),
             ("crash @leader", "crash @leader"),
         ] {
             assert_eq!(renamed(old).as_deref(), Some(new));

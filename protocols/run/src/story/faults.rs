@@ -248,8 +248,7 @@ impl<'a> Fault<'a> {
             trace.facts.iter_for_event(mark.event).filter(FactRecord::is_crash).map(|it| it.actor),
         );
         if actors.is_empty() {
-            let words = mark.text.split(|letter: char| !letter.is_alphanumeric());
-            actors.extend(words.filter_map(|word| word.parse::<ActorId>().ok()));
+            actors.extend(timed.command.actors().iter().filter_map(ActorSelector::actor));
         }
         let lost = Vec::from_iter(losses.iter().filter(|it| it.2 == mark.event).map(|it| (it.0, it.1)));
         let is_misfired = |arrow: &MessageArrow| {

@@ -316,21 +316,12 @@ impl Command {
     }
 
     /// Returns every actor selector in the command.
-    pub(crate) fn actor_selectors(&self) -> Vec<&ActorSelector> {
+    pub(crate) fn selectors_mut(&mut self) -> Vec<&mut ActorSelector> {
         match self {
-            Command::Cut { groups, .. } => groups.iter().flatten().collect(),
-            Command::CutOneWay { from, to, .. } => from.iter().chain(to).collect(),
-            Command::Mend(Some(cut)) => cut.actor_selectors(),
-            Command::Heal(names) => names.iter().collect(),
-            Command::Restart(who)
-            | Command::Resume(who)
-            | Command::Crash { who, .. }
-            | Command::Pause { who, .. }
-            | Command::Slow { who, .. }
-            | Command::Clock { who, .. }
-            | Command::Disk { who, .. }
-            | Command::Fire { who, .. }
-            | Command::Verb { who, .. } => vec![who],
+            Command::Cut { groups, .. } => groups.iter_mut().flatten().collect(),
+            Command::CutOneWay { from, to, .. } => from.iter_mut().chain(to).collect(),
+            Command::Mend(Some(cut)) => cut.selectors_mut(),
+            Command::Heal(names) => names.iter_mut().collect(),
             Command::Lie { who, to, .. } => std::iter::once(who).chain(to).collect(),
             Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => match links {
                 LinkSelector::All => Vec::new(),
@@ -342,13 +333,90 @@ impl Command {
             | Command::Delay { which, .. }
             | Command::Deliver(which)
             | Command::Duplicate(which)
-            | Command::Bend { which, .. } => which.from.iter().chain(&which.to).collect(),
-            Command::Mend(None)
-            | Command::Set { .. }
-            | Command::Redraw(_)
-            | Command::Site { .. }
-            | Command::Apart { .. } => Vec::new(),
+            | Command::Bend { which, .. } => which.from.iter_mut().chain(&mut which.to).collect(),
+            _ => Vec::from_iter(self.single_target_mut()),
         }
+    }
+
+    /// Calls `visit` for everyone that the command names: its selectors, a site's members, and the IDs and roles among a lab
+    /// command's arguments. `visit` may replace them.
+    #[doc(hidden)]
+    pub fn visit_actors(&mut self, visit: &mut dyn FnMut(&mut ActorSelector)) {
+        self.selectors_mut().into_iter().for_each(&mut *visit);
+        match self {
+            Command::Site { who, .. } => {
+                for member in who {
+                    let mut selector = ActorSelector::Actor(*member);
+                    visit(&mut selector);
+                    *member = selector.actor().unwrap_or(*member);
+                }
+            }
+            Command::Verb { words, .. } => {
+                for word in words {
+                    // `@n2` is the node to which a client sends its request.
+                    let (prefix, name) = word.split_at(usize::from(word.starts_with('@')));
+                    let (prefix, original) = match name.parse() {
+                        Ok(id) => (prefix, ActorSelector::Actor(id)),
+                        Err(_) if prefix.is_empty() => continue,
+                        Err(_) => ("", ActorSelector::Role(name.into())),
+                    };
+                    let mut selector = original.clone();
+                    visit(&mut selector);
+                    if selector != original {
+                        *word = format!("{prefix}{selector}").into();
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Everyone that the command names, in order.
+    #[doc(hidden)]
+    pub fn actors(&self) -> Vec<ActorSelector> {
+        let mut all = Vec::new();
+        self.clone().visit_actors(&mut |who| all.push(who.clone()));
+        all
+    }
+
+    /// The command's first word in a run file: one of [`KERNEL_COMMAND_IDS`], or a lab's verb.
+    #[doc(hidden)]
+    pub fn keyword(&self) -> &str {
+        match self {
+            Command::Cut { .. } | Command::CutOneWay { .. } => "cut",
+            Command::Mend(_) => "mend",
+            Command::Crash { .. } => "crash",
+            Command::Restart(_) => "restart",
+            Command::Pause { .. } => "pause",
+            Command::Resume(_) => "resume",
+            Command::Slow { .. } => "slow",
+            Command::Clock { .. } => "clock",
+            Command::Disk { .. } => "disk",
+            Command::Lie { .. } => "lie",
+            Command::Link { .. } => "link",
+            Command::Drop(_) | Command::DropNext { .. } => "drop",
+            Command::Delay { .. } => "delay",
+            Command::Deliver(_) => "deliver",
+            Command::Duplicate(_) => "duplicate",
+            Command::Bend { .. } => "bend",
+            Command::Hold(_) => "hold",
+            Command::Release(_) => "release",
+            Command::Fire { .. } => "fire",
+            Command::Set { .. } => "set",
+            Command::Redraw(_) => "redraw",
+            Command::Heal(_) => "heal",
+            Command::Site { .. } => "site",
+            Command::Apart { .. } => "apart",
+            Command::Verb { verb, .. } => verb,
+        }
+    }
+}
+
+impl ActorSelector {
+    /// The actor's ID, unless this names a role or a site.
+    #[doc(hidden)]
+    pub fn actor(&self) -> Option<ActorId> {
+        if let Self::Actor(id) = self { Some(*id) } else { None }
     }
 }
 

@@ -2,7 +2,7 @@
 //! validated once, before they run. It is not an error if a valid command later has no effect.
 
 use super::error::excerpt;
-use super::{ActorSelector, Command, CommandError, LinkSelector, MessageSelector, TimedCommand};
+use super::{ActorSelector, Command, CommandError, TimedCommand};
 use crate::code::ProgramTimers;
 use crate::ids::ActorId;
 use crate::lab::info::{ActorCounts, CommandSpec};
@@ -127,37 +127,12 @@ impl CommandValidator<'_> {
 
     fn check_command(&self, command: &Command) -> Result<(), CommandError> {
         match command {
-            Command::Cut { groups, .. } => groups.iter().try_for_each(|group| self.check_selectors(group)),
-            Command::CutOneWay { from, to, .. } => {
-                self.check_selectors(from).and_then(|()| self.check_selectors(to))
-            }
-            Command::Mend(cut) => cut.as_deref().map_or(Ok(()), |cut| self.check_command(cut)),
             Command::Crash { who, .. } => self.check_is_node("crash", who),
             Command::Restart(who) => self.check_is_node("restart", who),
             Command::Disk { who, .. } => self.check_is_node("disk", who),
-            Command::Pause { who, .. }
-            | Command::Resume(who)
-            | Command::Slow { who, .. }
-            | Command::Clock { who, .. } => self.check_selector(who),
-            Command::Lie { who, how, to, .. } => {
-                self.check_selector(who)?;
-                self.check_selectors(to)?;
-                if &**how == "off" {
-                    Ok(())
-                } else {
-                    self.check_known_name(NameKind::ByzantineBehaviour, how, self.byzantine_behaviours)
-                }
-            }
-            Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => {
-                self.check_links(links)
-            }
-            Command::Drop(which)
-            | Command::DropNext { which, .. }
-            | Command::Delay { which, .. }
-            | Command::Deliver(which)
-            | Command::Duplicate(which) => self.check_message_selector(which),
-            Command::Bend { which, how } => {
-                self.check_message_selector(which)?;
+            Command::Lie { how, .. } if &**how == "off" => self.check_selectors(command),
+            Command::Lie { how, .. } | Command::Bend { how, .. } => {
+                self.check_selectors(command)?;
                 self.check_known_name(NameKind::ByzantineBehaviour, how, self.byzantine_behaviours)
             }
             Command::Fire { who, timer } => {
@@ -165,8 +140,6 @@ impl CommandValidator<'_> {
                 self.check_timer(timer)
             }
             Command::Set { parameter, value } => self.check_parameter_assignment(parameter, value),
-            Command::Redraw(_) => Ok(()),
-            Command::Heal(names) => self.check_selectors(names),
             Command::Verb { verb, who, words } => self.check_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 if self.role_ids.contains(&&**name) {
@@ -177,6 +150,7 @@ impl CommandValidator<'_> {
                 who.iter().try_for_each(|who| self.check_actor_exists(*who))
             }
             Command::Apart { sites, .. } => sites.iter().try_for_each(|site| self.check_site(site)),
+            _ => self.check_selectors(command),
         }
     }
 
@@ -268,22 +242,8 @@ impl CommandValidator<'_> {
         }
     }
 
-    fn check_selectors(&self, selectors: &[ActorSelector]) -> Result<(), CommandError> {
-        selectors.iter().try_for_each(|who| self.check_selector(who))
-    }
-
-    fn check_links(&self, links: &LinkSelector) -> Result<(), CommandError> {
-        match links {
-            LinkSelector::All => Ok(()),
-            LinkSelector::Of(who) => self.check_selector(who),
-            LinkSelector::Directed(from, to) | LinkSelector::Both(from, to) => {
-                self.check_selector(from).and_then(|()| self.check_selector(to))
-            }
-        }
-    }
-
-    fn check_message_selector(&self, selector: &MessageSelector) -> Result<(), CommandError> {
-        selector.from.iter().chain(&selector.to).try_for_each(|who| self.check_selector(who))
+    fn check_selectors(&self, command: &Command) -> Result<(), CommandError> {
+        command.actors().iter().try_for_each(|who| self.check_selector(who))
     }
 
     fn check_parameter_assignment(&self, parameter: &str, value: &str) -> Result<(), CommandError> {

@@ -7,10 +7,7 @@ use crate::command::syntax::{ActorSelector, LinkSelector, MessageSelector};
 
 impl Kernel {
     pub(crate) fn resolve_actor(&self, selector: &ActorSelector) -> Option<ActorIndex> {
-        match selector {
-            ActorSelector::Actor(id) => self.actor_index_of(*id),
-            ActorSelector::Role(_) | ActorSelector::Site(_) | ActorSelector::RoleAt(..) => None,
-        }
+        self.actor_index_of(selector.actor()?)
     }
 
     pub(crate) fn resolve_actors(&self, selectors: &[ActorSelector]) -> Vec<ActorIndex> {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{DisplayNames, NameKind, pattern};
-use crate::command::{self, ActorSelector, Command, LinkSelector, MessageSelector};
+use crate::command::{self, ActorSelector, Command, MessageSelector};
 
 /// The form that names are translated into: their IDs, or the aliases that users see.
 #[derive(Clone, Copy)]
@@ -24,7 +24,7 @@ impl DisplayNames {
         let mut command = command.clone();
         NameTranslator { names: self, output_form: IdOrAlias::Alias }.translate_command(&mut command);
         let text = command.to_string();
-        let first = text.split(' ').next().unwrap_or_default();
+        let first = command.keyword();
         format!("{}{}", command::display_name_for_command(first), &text[first.len()..])
     }
 
@@ -85,12 +85,7 @@ impl NameTranslator {
         }
     }
 
-    fn translate_selectors<'a>(&self, actors: impl IntoIterator<Item = &'a mut ActorSelector>) {
-        actors.into_iter().for_each(|who| self.translate_selector(who));
-    }
-
     fn translate_message_selector(&self, selector: &mut MessageSelector) {
-        self.translate_selectors(selector.from.iter_mut().chain(&mut selector.to));
         selector.kind.iter_mut().for_each(|kind| self.translate_id_or_alias(NameKind::Message, kind));
     }
 
@@ -104,30 +99,9 @@ impl NameTranslator {
     }
 
     fn translate_command(&self, command: &mut Command) {
+        command.visit_actors(&mut |who| self.translate_selector(who));
         match command {
-            Command::Cut { groups, .. } => self.translate_selectors(groups.iter_mut().flatten()),
-            Command::CutOneWay { from, to, .. } => self.translate_selectors(from.iter_mut().chain(to)),
-            Command::Mend(partition) => {
-                partition.iter_mut().for_each(|partition| self.translate_command(partition))
-            }
-            Command::Crash { who, .. }
-            | Command::Restart(who)
-            | Command::Pause { who, .. }
-            | Command::Resume(who)
-            | Command::Slow { who, .. }
-            | Command::Clock { who, .. }
-            | Command::Disk { who, .. } => self.translate_selector(who),
-            Command::Lie { who, how, to, .. } => {
-                self.translate_selectors(to.iter_mut().chain([who]));
-                self.translate_id_or_alias(NameKind::ByzantineBehaviour, how);
-            }
-            Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => match links {
-                LinkSelector::All => {}
-                LinkSelector::Of(who) => self.translate_selector(who),
-                LinkSelector::Directed(from, to) | LinkSelector::Both(from, to) => {
-                    self.translate_selectors([from, to])
-                }
-            },
+            Command::Lie { how, .. } => self.translate_id_or_alias(NameKind::ByzantineBehaviour, how),
             Command::Drop(which)
             | Command::DropNext { which, .. }
             | Command::Delay { which, .. }
@@ -137,23 +111,10 @@ impl NameTranslator {
                 self.translate_message_selector(which);
                 self.translate_id_or_alias(NameKind::ByzantineBehaviour, how);
             }
-            Command::Fire { who, timer } => {
-                self.translate_selector(who);
-                self.translate_id_or_alias(NameKind::Timer, timer);
-            }
+            Command::Fire { timer, .. } => self.translate_id_or_alias(NameKind::Timer, timer),
             Command::Set { parameter, value } => self.translate_assignment(parameter, value),
-            Command::Heal(actors) => self.translate_selectors(actors),
-            Command::Verb { verb, who, words } => {
-                self.translate_id_or_alias(NameKind::LabCommand, verb);
-                self.translate_selector(who);
-                for word in words {
-                    if let Some(mut role) = word.strip_prefix('@').map(Arc::from) {
-                        self.translate_id_or_alias(NameKind::Role, &mut role);
-                        *word = format!("@{role}").into();
-                    }
-                }
-            }
-            Command::Redraw(_) | Command::Site { .. } | Command::Apart { .. } => {}
+            Command::Verb { verb, .. } => self.translate_id_or_alias(NameKind::LabCommand, verb),
+            _ => {}
         }
     }
 }

@@ -35,7 +35,7 @@ impl<P: Protocol> World<P> {
         let event = self.kernel.begin_event(None, EventKind::Command(mark), None, content, recorder);
         if let Some(trace) = recorder.trace.as_deref_mut() {
             let text: Arc<str> = timed.command.to_string().into();
-            let word = text.split(' ').next().unwrap_or_default().into();
+            let word = timed.command.keyword().into();
             let at = self.kernel.now();
             let (nothing_to_do, why) = (false, Arc::default());
             trace.story.marks.push(ExecutedCommand { at, event, word, text, nothing_to_do, why, by_chaos });

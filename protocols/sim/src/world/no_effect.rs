@@ -16,7 +16,7 @@ impl<P: Protocol> World<P> {
             ActorSelector::Site(name) => self.kernel.sites.members_of(name).is_empty(),
             who => self.resolve_actor(who).is_none(),
         };
-        if let Some(who) = command.actor_selectors().into_iter().find(is_nobody) {
+        if let Some(who) = command.clone().selectors_mut().into_iter().map(|who| &*who).find(is_nobody) {
             return explain_unmatched_selector(&self.kernel, display_names_for::<P>(), command, who);
         }
         if let Some(reason) =
