@@ -14,6 +14,7 @@
 
 mod adversary;
 mod corpus;
+pub(crate) mod delta_debugging;
 mod driver;
 mod edits;
 mod exploration;

@@ -1,8 +1,8 @@
 //! Shrinks a failing run while preserving the violated guarantee and its cause.
 //!
 //! First, randomness that might matter is turned into explicit, removable commands: chaos faults, roles, random message
-//! losses and client requests. The commands are also moved earlier if the run still fails. Delta debugging (Zeller and
-//! Hildebrandt, IEEE TSE 2002) then removes them in ever smaller chunks, and finally in pairs, because a crash and its
+//! losses and client requests. The commands are also moved earlier if the run still fails. Delta debugging
+//! then removes them in ever smaller chunks, and finally in pairs, because a crash and its
 //! restart may be removable only together. What remains is simplified: no torn writes, default settings, fewer nodes, round
 //! times.
 //!
@@ -15,6 +15,7 @@
 //!
 //! Each attempt is one run, and [`Shrinker::advance_by_attempts`] makes a given number of attempts.
 
+use super::delta_debugging::Chunk;
 use super::edits::{
     convert_workload_to_commands, expand_random_faults_to_commands, keep_last_commands, node_count,
     replace_random_loss_with_drops, reset_or_decrement_parameter, resolve_role_selectors,
@@ -88,8 +89,8 @@ enum ShrinkStage {
     /// Move all commands earlier by the same amount. The value is an index into [`TARGET_TIMES_FOR_FIRST_COMMAND`], which gives
     /// the first command's new time.
     ShiftCommandsEarlier(usize),
-    /// Remove `chunk_size` commands starting at `start_index`.
-    RemoveCommandChunk { chunk_size: usize, start_index: usize },
+    /// Remove these commands.
+    RemoveCommandChunk(Chunk),
     /// Remove the commands at these two indices.
     RemoveCommandPair { first_index: usize, second_index: usize },
     /// Apply simplification number `simplification_index` (see [`simplify_command`]) to the command at `command_index`.
@@ -98,8 +99,8 @@ enum ShrinkStage {
     SimplifyParameter { parameter_index: usize, simplification_index: u8 },
     /// Remove this node and the commands that name it, and add `seed_offset` to the run's seed.
     RemoveNode { node: u32, seed_offset: u64 },
-    /// Remove `chunk_size` commands starting at `start_index`, and add `seed_offset` to the run's seed.
-    ReseedAndRemoveChunk { chunk_size: usize, start_index: usize, seed_offset: u64 },
+    /// Remove these commands, and add `seed_offset` to the run's seed.
+    ReseedAndRemoveChunk { chunk: Chunk, seed_offset: u64 },
     /// Nothing is left to try.
     Done,
 }
@@ -271,7 +272,7 @@ impl Shrinker {
     fn is_worth_a_slow_run(&self) -> bool {
         let has_budget = self.simulated_event_count <= MAX_EXTERNAL_EVENTS_FOR_POLISHING;
         match self.stage {
-            ShrinkStage::TruncateAfterViolation | ShrinkStage::RemoveCommandChunk { .. } => true,
+            ShrinkStage::TruncateAfterViolation | ShrinkStage::RemoveCommandChunk(_) => true,
             ShrinkStage::ExpandWorkloadToCommands(_) => {
                 has_budget && !matches!(self.requests, Requests::Needed)
             }
@@ -291,9 +292,9 @@ impl Shrinker {
     /// would take hundreds of runs, and leave a longer list of steps than before.
     fn restore_load_if_needed(&mut self) {
         let commands = self.smallest_run.commands.len();
-        if let ShrinkStage::RemoveCommandChunk { chunk_size, .. } = self.stage
+        if let ShrinkStage::RemoveCommandChunk(chunk) = self.stage
             && let Requests::Explicit(earlier) = &self.requests
-            && commands > (chunk_size * MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING).max(earlier.0.commands.len())
+            && commands > (chunk.size * MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING).max(earlier.0.commands.len())
         {
             (self.smallest_run, self.violation) = (**earlier).clone();
             (self.requests, self.stage) = (Requests::Needed, ShrinkStage::ShiftCommandsEarlier(0));
@@ -365,14 +366,7 @@ impl Shrinker {
                 shift_commands_earlier(&self.smallest_run, *TARGET_TIMES_FOR_FIRST_COMMAND.get(which)?)
             }
             ShrinkStage::KeepLastCommands(attempt) => keep_last_commands(&self.smallest_run, attempt),
-            ShrinkStage::RemoveCommandChunk { chunk_size, start_index } => {
-                let mut run = self.smallest_run.clone();
-                let to = (start_index + chunk_size).min(run.commands.len());
-                (start_index < to).then(|| {
-                    run.commands.drain(start_index..to);
-                    run
-                })
-            }
+            ShrinkStage::RemoveCommandChunk(chunk) => Some(self.without_chunk(chunk, 0)),
             ShrinkStage::RemoveCommandPair { first_index, second_index } => {
                 (second_index < self.smallest_run.commands.len()).then(|| {
                     let mut run = self.smallest_run.clone();
@@ -381,21 +375,14 @@ impl Shrinker {
                     run
                 })
             }
-            ShrinkStage::ReseedAndRemoveChunk { chunk_size, start_index, seed_offset } => {
-                let mut run = self
-                    .smallest_run
-                    .with_seed((self.smallest_run.seed + seed_offset) % crate::run::SEED_UPPER_BOUND);
-                let to = (start_index + chunk_size).min(run.commands.len());
-                (start_index < to).then(|| {
-                    run.commands.drain(start_index..to);
-                    run
-                })
+            ShrinkStage::ReseedAndRemoveChunk { chunk, seed_offset } => {
+                Some(self.without_chunk(chunk, seed_offset))
             }
             ShrinkStage::SimplifyCommand { command_index, simplification_index } => {
                 simplify_command(&self.smallest_run, command_index, simplification_index)
             }
-            ShrinkStage::SimplifyParameter { parameter_index: command_index, simplification_index } => {
-                reset_or_decrement_parameter(&self.smallest_run, command_index, simplification_index)
+            ShrinkStage::SimplifyParameter { parameter_index, simplification_index } => {
+                reset_or_decrement_parameter(&self.smallest_run, parameter_index, simplification_index)
             }
             ShrinkStage::RemoveNode { node, seed_offset } => {
                 without_node(&self.smallest_run, node, seed_offset)
@@ -404,12 +391,23 @@ impl Shrinker {
         }
     }
 
+    fn without_chunk(&self, chunk: Chunk, seed_offset: u64) -> Run {
+        let mut run = self
+            .smallest_run
+            .with_seed((self.smallest_run.seed + seed_offset) % crate::run::SEED_UPPER_BOUND);
+        run.commands.drain(chunk.indices(run.commands.len()));
+        run
+    }
+
     /// Returns the next stage, given whether the current stage's candidate was adopted.
     fn next_stage(&mut self, was_adopted: bool) -> ShrinkStage {
         let commands = self.smallest_run.commands.len();
-        let parts = || match commands {
-            0 => ShrinkStage::SimplifyParameter { parameter_index: 0, simplification_index: 0 },
-            _ => ShrinkStage::RemoveCommandChunk { chunk_size: commands.div_ceil(2), start_index: 0 },
+        let simplify = ShrinkStage::SimplifyCommand { command_index: 0, simplification_index: 0 };
+        let reseed = |chunk: Option<Chunk>| {
+            chunk.map_or(ShrinkStage::Done, |chunk| ShrinkStage::ReseedAndRemoveChunk {
+                chunk,
+                seed_offset: 1,
+            })
         };
         match self.stage {
             ShrinkStage::ExpandRandomFaultsToCommands => ShrinkStage::TruncateAfterViolation,
@@ -446,20 +444,17 @@ impl Shrinker {
             {
                 ShrinkStage::ShiftCommandsEarlier(which + 1)
             }
-            ShrinkStage::ShiftCommandsEarlier(_) => parts(),
-            ShrinkStage::RemoveCommandChunk { chunk_size, start_index } => {
+            ShrinkStage::ShiftCommandsEarlier(_) => {
+                Chunk::first_half(commands).map_or(simplify, ShrinkStage::RemoveCommandChunk)
+            }
+            ShrinkStage::RemoveCommandChunk(chunk) => {
                 self.has_shrunk_this_round |= was_adopted;
-                let start_index = if was_adopted { start_index } else { start_index + chunk_size };
-                match (start_index < commands, chunk_size) {
-                    (true, _) => ShrinkStage::RemoveCommandChunk { chunk_size, start_index },
-                    (false, 1) if (2..=MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING).contains(&commands) => {
+                match chunk.next(was_adopted, commands) {
+                    Some(next) => ShrinkStage::RemoveCommandChunk(next),
+                    None if (2..=MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING).contains(&commands) => {
                         ShrinkStage::RemoveCommandPair { first_index: 0, second_index: 1 }
                     }
-                    (false, 1) => ShrinkStage::SimplifyCommand { command_index: 0, simplification_index: 0 },
-                    (false, _) => ShrinkStage::RemoveCommandChunk {
-                        chunk_size: (chunk_size / 2).min(commands.max(1)).max(1),
-                        start_index: 0,
-                    },
+                    None => simplify,
                 }
             }
             ShrinkStage::RemoveCommandPair { first_index, second_index } => {
@@ -472,9 +467,7 @@ impl Shrinker {
                         first_index: first_index + 1,
                         second_index: first_index + 2,
                     },
-                    (false, false) => {
-                        ShrinkStage::SimplifyCommand { command_index: 0, simplification_index: 0 }
-                    }
+                    (false, false) => simplify,
                 }
             }
             ShrinkStage::SimplifyCommand { command_index, simplification_index }
@@ -492,23 +485,21 @@ impl Shrinker {
             ShrinkStage::SimplifyCommand { .. } => {
                 ShrinkStage::SimplifyParameter { parameter_index: 0, simplification_index: 0 }
             }
-            ShrinkStage::SimplifyParameter { parameter_index: command_index, simplification_index } => {
+            ShrinkStage::SimplifyParameter { parameter_index, simplification_index } => {
                 self.has_shrunk_this_round |= was_adopted && simplification_index > 0;
                 let count = self.smallest_run.parameters.specs().len();
-                match (command_index < count, simplification_index, was_adopted) {
+                match (parameter_index < count, simplification_index, was_adopted) {
                     (false, ..) if !self.tries_other_seeds => ShrinkStage::Done,
                     (false, ..) => self.first_reseeding_stage(),
                     // A decremented count may shrink further.
-                    (true, 1, true) => ShrinkStage::SimplifyParameter {
-                        parameter_index: command_index,
-                        simplification_index: 1,
-                    },
-                    (true, 0, false) => ShrinkStage::SimplifyParameter {
-                        parameter_index: command_index,
-                        simplification_index: 1,
-                    },
+                    (true, 1, true) => {
+                        ShrinkStage::SimplifyParameter { parameter_index, simplification_index: 1 }
+                    }
+                    (true, 0, false) => {
+                        ShrinkStage::SimplifyParameter { parameter_index, simplification_index: 1 }
+                    }
                     _ => ShrinkStage::SimplifyParameter {
-                        parameter_index: command_index + 1,
+                        parameter_index: parameter_index + 1,
                         simplification_index: 0,
                     },
                 }
@@ -518,15 +509,10 @@ impl Shrinker {
                 match (was_adopted, seed_offset < SEEDS_TRIED_PER_REMOVED_NODE, node) {
                     (false, true, 1..) => ShrinkStage::RemoveNode { node, seed_offset: seed_offset + 1 },
                     (.., 2..) => ShrinkStage::RemoveNode { node: node - 1, seed_offset: 0 },
-                    _ if commands == 0 => ShrinkStage::Done,
-                    _ => ShrinkStage::ReseedAndRemoveChunk {
-                        chunk_size: commands.div_ceil(2),
-                        start_index: 0,
-                        seed_offset: 1,
-                    },
+                    _ => reseed(Chunk::first_half(commands)),
                 }
             }
-            ShrinkStage::ReseedAndRemoveChunk { chunk_size, start_index, seed_offset } => {
+            ShrinkStage::ReseedAndRemoveChunk { chunk, seed_offset } => {
                 self.has_shrunk_this_round |= was_adopted;
                 if self.attempt_count >= MAX_SHRINK_ATTEMPTS {
                     return ShrinkStage::Done;
@@ -535,30 +521,13 @@ impl Shrinker {
                     commands <= MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING
                         && self.smallest_run_event_count <= MAX_EVENTS_FOR_EXTRA_SEEDS,
                 )];
-                match (
-                    was_adopted,
-                    seed_offset < reseeds && start_index < commands,
-                    start_index + chunk_size < commands,
-                    chunk_size,
-                ) {
+                if was_adopted {
                     // The seed has changed, so retry all the cheaper stages with it first.
-                    (true, ..) => ShrinkStage::TruncateAfterViolation,
-                    (false, true, ..) => ShrinkStage::ReseedAndRemoveChunk {
-                        chunk_size,
-                        start_index,
-                        seed_offset: seed_offset + 1,
-                    },
-                    (false, false, true, _) => ShrinkStage::ReseedAndRemoveChunk {
-                        chunk_size,
-                        start_index: start_index + chunk_size,
-                        seed_offset: 1,
-                    },
-                    (false, false, false, 1) => ShrinkStage::Done,
-                    (false, false, false, _) => ShrinkStage::ReseedAndRemoveChunk {
-                        chunk_size: chunk_size / 2,
-                        start_index: 0,
-                        seed_offset: 1,
-                    },
+                    ShrinkStage::TruncateAfterViolation
+                } else if seed_offset < reseeds {
+                    ShrinkStage::ReseedAndRemoveChunk { chunk, seed_offset: seed_offset + 1 }
+                } else {
+                    reseed(chunk.next(false, commands))
                 }
             }
             ShrinkStage::Done => ShrinkStage::Done,

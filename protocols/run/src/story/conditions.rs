@@ -9,6 +9,7 @@ use super::failure::Failure;
 use super::fix::{Change, SCENARIO_SETTINGS, TIMING_SETTINGS};
 use super::harm::Harm;
 use super::reruns::{Rerun, Reruns};
+use crate::failure_search::delta_debugging::Chunk;
 use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
 use crate::run::Run;
@@ -157,11 +158,10 @@ pub(super) async fn minimize(
     }
     // Removing one command at a time keeps a short run closest to the one that is told.
     let count = search.smallest.run.commands.len();
-    let mut size = if count > MAX_COMMANDS_REMOVED_SINGLY { count / 2 } else { 1 };
-    while size > 1 && (!is_busy || size * BUSY_RUN_CHUNKS * 2 > search.smallest.run.commands.len()) {
-        search.remove_chunks(size).await;
-        size = size.min(search.smallest.run.commands.len()) / 2;
-    }
+    let is_large = |size, count| size > 1 && (!is_busy || size * BUSY_RUN_CHUNKS * 2 > count);
+    search
+        .remove_chunks(Chunk::first_half(count).filter(|_| count > MAX_COMMANDS_REMOVED_SINGLY), is_large)
+        .await;
     let commands = &search.smallest.run.commands;
     if is_busy && commands.len() > *BUSY_RUN_COMMANDS_TESTED.start() + MAX_COMMANDS_REMOVED_SINGLY / 2 {
         let began = harm
@@ -178,7 +178,8 @@ pub(super) async fn minimize(
     // Each removal can make another condition unnecessary.
     while !search.reruns.is_exhausted() {
         search.smallest.is_proved = true;
-        if !search.remove_chunks(1).await && !search.reset_settings().await {
+        let first = Chunk::first_item(search.smallest.run.commands.len());
+        if !search.remove_chunks(first, |_, _| true).await && !search.reset_settings().await {
             return search.smallest;
         }
     }
@@ -186,17 +187,25 @@ pub(super) async fn minimize(
 }
 
 impl Minimizer {
-    /// Tries to remove each run of `size` commands, starting from the end. Returns whether any was removed.
-    async fn remove_chunks(&mut self, size: usize) -> bool {
-        let (mut end, mut has_shrunk) = (self.smallest.run.commands.len(), false);
-        while end > 0 && !self.reruns.is_exhausted() {
-            let chunk = end.saturating_sub(size)..end;
-            if !self.smallest.untested.contains(&self.smallest.run.commands[chunk.start]) {
-                has_shrunk |= self.remove(|index, _| chunk.contains(&index)).await;
-            }
-            end = chunk.start;
+    /// Tries to remove chunks of commands, counted from the end, while `is_wanted` accepts their size and the number of commands.
+    /// Returns whether any was removed.
+    async fn remove_chunks(
+        &mut self,
+        mut next: Option<Chunk>,
+        is_wanted: impl Fn(usize, usize) -> bool,
+    ) -> bool {
+        let mut has_shrunk = false;
+        while let count = self.smallest.run.commands.len()
+            && let Some(chunk) = next.filter(|it| is_wanted(it.size, count) && !self.reruns.is_exhausted())
+        {
+            let from_end = chunk.indices(count);
+            let is_removed =
+                !self.smallest.untested.contains(&self.smallest.run.commands[count - from_end.end])
+                    && self.remove(|index, _| from_end.contains(&(count - 1 - index))).await;
+            has_shrunk |= is_removed;
+            next = chunk.next(is_removed, self.smallest.run.commands.len());
         }
-        self.smallest.is_proved &= end == 0;
+        self.smallest.is_proved &= next.is_none();
         has_shrunk
     }
 
