@@ -22,9 +22,9 @@
 pub use ::conformance;
 pub use ::conformance::{parallel, run_helpers, script};
 
+pub mod assertions;
 #[cfg(test)]
 mod byzantine;
-#[cfg(test)]
 #[cfg(any(test, doctest))]
 mod doc_examples;
 #[cfg(test)]

@@ -1,36 +1,7 @@
 //! Tests that the whiteboard explains each violation.
 
-use sim::chaos::ChaosLevel;
-use sim::ids::EventId;
-use sim::whiteboard::{ItemStyle, TraceSoFar, Violation};
-use sim::{Lab, Time};
-use tests::run_helpers::{build_run_setup, run_to_end};
+use tests::assertions::{assert_says, marked};
 use training::descent::LAB;
-
-/// Everything that the picture marks as wrong after a run without load, given a violation with this ID at its end.
-fn marked(
-    lab: &'static dyn Lab,
-    (seed, millis): (u64, u64),
-    id: &'static str,
-    set: &[&str],
-    commands: &[&str],
-) -> String {
-    let at = Time::millis(millis);
-    let played = run_to_end(
-        lab,
-        build_run_setup(lab, seed, ChaosLevel::None, at, &[&["load=off"], set].concat(), commands),
-    );
-    let events = EventId(played.trace.events.len().try_into().unwrap());
-    let past = TraceSoFar::new(&played.trace, events, at, Some(Violation { id, at, operations: &[] }));
-    let picture = played.simulation.whiteboard(&past).unwrap();
-    let wrong = picture.items().into_iter().filter(|item| item.style == ItemStyle::Violation);
-    wrong.map(|item| item.text.clone()).collect::<Vec<_>>().join(" | ")
-}
-
-#[track_caller]
-fn assert_says(marked: &str, expected: &[&str]) {
-    assert!(expected.iter().all(|text| marked.contains(text)), "{marked}");
-}
 
 #[test]
 fn a_corrupt_sum_is_traced_to_its_sender_and_to_the_loss() {
