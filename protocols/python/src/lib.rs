@@ -33,6 +33,6 @@ pub use {
     names::Key,
     packet::Packet,
     parcel::Parcel,
-    program::{Module, Program},
+    program::{Environment, Module, Program},
     view::View,
 };

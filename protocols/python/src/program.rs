@@ -8,12 +8,48 @@ use crate::error::Error;
 use crate::library;
 use crate::limits::{MAX_SOURCE_BYTES, format_bytes};
 use crate::names::{Interner, Name};
+use crate::syntax::ast::Tree;
+use crate::syntax::parse;
 
 /// A module that the embedder supplies. It takes the place of a library module with the same name.
 #[derive(Clone, Copy, Debug)]
 pub struct Module<'a> {
     pub name: &'a str,
     pub source: &'a str,
+}
+
+impl Module<'_> {
+    fn parse(self) -> Result<ParsedModule, Error> {
+        let tree = parse(self.source).map_err(|error| error_in(self.name, &error))?;
+        Ok(ParsedModule { name: self.name.to_owned(), tree })
+    }
+}
+
+struct ParsedModule {
+    name: String,
+    tree: Tree,
+}
+
+fn error_in(module: &str, error: &Error) -> Error {
+    Error::new(
+        error.kind,
+        &error.type_name,
+        format!("{} (module {module}, line {})", error.message, error.line),
+    )
+}
+
+/// The built-ins and the embedder's modules, parsed once for any number of programs. They are far longer than most programs.
+pub struct Environment {
+    prelude: Vec<ParsedModule>,
+    modules: Vec<ParsedModule>,
+}
+
+impl Environment {
+    pub fn new(modules: &[Module]) -> Result<Self, Error> {
+        let prelude = library::PRELUDE.iter().map(|source| Module { name: "builtins", source }.parse());
+        let modules = modules.iter().map(|module| module.parse());
+        Ok(Self { prelude: prelude.collect::<Result<_, _>>()?, modules: modules.collect::<Result<_, _>>()? })
+    }
 }
 
 /// Immutable bytecode, shared by all the machines that run it.
@@ -34,6 +70,11 @@ pub(crate) struct Compiled {
 impl Program {
     /// Compiles the learner's source, all of `modules`, and the library modules that any of them import.
     pub fn compile(source: &str, modules: &[Module]) -> Result<Self, Error> {
+        Self::compile_in(source, &Environment::new(modules)?)
+    }
+
+    /// Like [`Program::compile`], with modules that have already been parsed.
+    pub fn compile_in(source: &str, Environment { prelude, modules }: &Environment) -> Result<Self, Error> {
         if source.len() > MAX_SOURCE_BYTES {
             return Err(Error::limit(format!(
                 "too large: a program has at most {}",
@@ -41,7 +82,9 @@ impl Program {
             )));
         }
         let (mut names, mut codes) = (Interner::new(), Vec::new());
-        let (main, mut imports) = compile(source, true, &mut names, &mut codes).map_err(|error| *error)?;
+        let (main, mut imports) = parse(source)
+            .and_then(|tree| compile(&tree, true, &mut names, &mut codes))
+            .map_err(|error| *error)?;
         let exists =
             |name: &str| library::source(name).is_some() || modules.iter().any(|module| module.name == name);
         if let Some(import) = imports.iter().find(|import| import.is_unconditional && !exists(&import.module))
@@ -49,11 +92,11 @@ impl Program {
             return Err(*import.at.locate(Error::refusal(&format!("the module '{}'", import.module))));
         }
         let mut compiled = Compiled { names, codes, prelude: Vec::new(), modules: Vec::new(), main };
-        for source in library::PRELUDE {
-            let (_, code) = compiled.add(Module { name: "builtins", source }, &mut imports)?;
+        for part in prelude {
+            let (_, code) = compiled.add(part, &mut imports)?;
             compiled.prelude.push(code);
         }
-        for &module in modules {
+        for module in modules {
             let module = compiled.add(module, &mut imports)?;
             compiled.modules.push(module);
         }
@@ -62,7 +105,7 @@ impl Program {
                 && let Some(source) = library::source(&name)
             {
                 let module @ (_, CodeId(first)) =
-                    compiled.add(Module { name: &name, source }, &mut imports)?;
+                    compiled.add(&Module { name: &name, source }.parse()?, &mut imports)?;
                 compiled.codes[first as usize..].iter_mut().for_each(|code| code.is_library = true);
                 compiled.modules.push(module);
             }
@@ -73,14 +116,11 @@ impl Program {
 }
 
 impl Compiled {
-    fn add(&mut self, module: Module, imports: &mut Vec<Import>) -> Result<(Name, CodeId), Error> {
-        let (code, more) =
-            compile(module.source, false, &mut self.names, &mut self.codes).map_err(|error| {
-                let message = format!("{} (module {}, line {})", error.message, module.name, error.line);
-                Error::new(error.kind, &error.type_name, message)
-            })?;
+    fn add(&mut self, module: &ParsedModule, imports: &mut Vec<Import>) -> Result<(Name, CodeId), Error> {
+        let (code, more) = compile(&module.tree, false, &mut self.names, &mut self.codes)
+            .map_err(|error| error_in(&module.name, &error))?;
         imports.extend(more);
-        Ok((self.names.intern(module.name), code))
+        Ok((self.names.intern(&module.name), code))
     }
 
     #[inline]

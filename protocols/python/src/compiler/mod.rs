@@ -14,7 +14,7 @@ use crate::heap::Value;
 use crate::limits::{MAX_GENERATED_BYTES, MAX_INSTRUCTIONS};
 use crate::names::{Interner, Name, name};
 use crate::syntax::ast::{Expr, ExprId, Tree};
-use crate::syntax::{Parsed, Position, parse};
+use crate::syntax::{Parsed, Position};
 use scopes::{Scope, ScopeKind};
 
 type Emitted = Parsed<()>;
@@ -46,16 +46,15 @@ struct Compiler<'a> {
 
 /// Appends a module's code objects to `codes`. Returns the code of its top level, and what it imports.
 pub fn compile(
-    source: &str,
+    tree: &Tree,
     is_user: bool,
     names: &mut Interner,
     codes: &mut Vec<Code>,
 ) -> Parsed<(CodeId, Vec<Import>)> {
-    let tree = parse(source)?;
     let first_id = codes.len();
     let code = Code { name: "<module>".to_owned(), is_user, ..Code::default() };
     let mut compiler = Compiler {
-        tree: &tree,
+        tree,
         names,
         scopes: vec![Scope::new(ScopeKind::Module, 0, "", code)],
         current: 0,

@@ -7,6 +7,7 @@ use crate::host::{CLIENT_NAMES, NODE_NAMES};
 use crate::limits::EVENT_LIMITS_AT_RUN_START;
 use python::{Machine, Module, Value, View};
 use sim::code::ProgramError;
+use std::sync::LazyLock;
 
 /// The `__name__` of the learner's file. It is not `__main__`, so a block of local tests does not run.
 pub(super) const MODULE_NAME: &str = "node";
@@ -136,7 +137,7 @@ impl PythonProgram {
     }
 }
 
-fn run_top_level(source: &str) -> Result<Machine, ProgramError> {
+fn parse_modules() -> Result<python::Environment, python::Error> {
     let shared = PYTHON_MODULE.split(CPYTHON_ONLY_MARKER).next().unwrap_or_default();
     // Strings that occur in the source are interned, which makes them quick to pass and to look up.
     let prelude = format!(
@@ -149,7 +150,13 @@ fn run_top_level(source: &str) -> Result<Machine, ProgramError> {
         Module { name: "time", source: include_str!("simulated_time.py") },
         TEXTBOOK_MODULE,
     ];
-    let compiled = python::Program::compile(source, &modules).map_err(|error| program_error(&error, 1))?;
+    python::Environment::new(&modules)
+}
+
+fn run_top_level(source: &str) -> Result<Machine, ProgramError> {
+    static MODULES: LazyLock<Result<python::Environment, python::Error>> = LazyLock::new(parse_modules);
+    let modules = MODULES.as_ref().map_err(|error| program_error(error, 1))?;
+    let compiled = python::Program::compile_in(source, modules).map_err(|error| program_error(&error, 1))?;
     let mut machine = Machine::new(&compiled, python_limits(EVENT_LIMITS_AT_RUN_START));
     let mut host = DetachedHost::at_top_level();
     machine.run_top_level(&mut host, MODULE_NAME).map_err(|error| program_error(&error, 1))?;
