@@ -717,3 +717,19 @@ fn flag_target(command: &Command) -> Option<String> {
 }
 
 crate::deprecated::aliases!(timeline::paint);
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_flag_names_the_target_of_its_command() {
+        for (command, target) in [
+            ("cut n1 n2 n4 | n3", Some("n3")),
+            ("mend n1 | n2", Some("n1 | n2")),
+            ("cut east for 1s", Some("east")),
+            ("drop next 2 n1→* append", Some("n1→*")),
+            ("heal", None),
+        ] {
+            assert_eq!(super::flag_target(&sim::command::parse_command(command).unwrap()).as_deref(), target);
+        }
+    }
+}
