@@ -1,7 +1,7 @@
 //! Checks the stories and the hints that a learner gets for a bug of their own.
 
+use crate::stories::harm_of;
 use run::Run;
-use run::report::RunExecution;
 use run::story::hints::{HintStage, Hints};
 use run::story::{Harm, Story};
 use sim::ProgramSource;
@@ -37,10 +37,32 @@ fn failure(program: &str) -> (Run, Harm) {
     let text = "potholes 1\nlab yours\nset workload=g-counter\nset load=off\nfor 4s\nat 200ms add c1 5\nat 3s read c1\n";
     let mut run = Run::parse(text, catalog::LABS).unwrap().run;
     run.parameters.set_code(Some(ProgramSource::new(program)));
-    let mut execution = RunExecution::new(&run);
-    execution.poll_run_ended(u64::MAX);
-    while !execution.poll_checkers_done(1_000_000) {}
-    (run, execution.harm().expect("the run fails"))
+    let harm = harm_of(&run).expect("the run fails");
+    (run, harm)
+}
+
+#[test]
+fn hints_find_the_line_of_a_common_mistake() {
+    let cases = [
+        ("reply-before-flush", 13),
+        ("epoch-not-flushed", 17),
+        ("error-without-return", 32),
+        ("second-ack-raises", 38),
+        ("retry-after-timeout", 34),
+        ("tuple-comes-back-as-list", 22),
+        ("version-reset", 7),
+        ("write-instead-of-cas", 23),
+        ("wrong-value-stored", 14),
+    ];
+    for (name, line) in testkit::every_nth_unless_deep(cases, 7) {
+        let path = format!("{}/tests/learner_bugs/{name}.txt", env!("CARGO_MANIFEST_DIR"));
+        let run = Run::parse(&std::fs::read_to_string(path).unwrap(), catalog::LABS).unwrap().run;
+        let hints = Hints::find(&run, &harm_of(&run).unwrap());
+        assert!(
+            hints.lines.iter().any(|it| it.line == line && !it.evidence.is_empty()),
+            "{name}: {hints:#?}"
+        );
+    }
 }
 
 #[test]

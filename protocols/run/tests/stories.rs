@@ -21,7 +21,7 @@ fn gallery(name: &str) -> Run {
     parse(&read(&format!("app/gallery/{name}.txt")))
 }
 
-fn harm_of(run: &Run) -> Option<Harm> {
+pub(crate) fn harm_of(run: &Run) -> Option<Harm> {
     let mut execution = RunExecution::new(run);
     execution.poll_run_ended(u64::MAX);
     while !execution.poll_checkers_done(1_000_000) {}
@@ -550,12 +550,25 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("gap-acknowledged", r#""upto": m["first"] + len(m["items"])"#),
         ("leader-not-cleared", "`role` goes from `leader` to `follower`"),
         ("retry-after-timeout", "” that timed out"),
+        ("epoch-not-flushed", "no flush() follows"),
+        ("flag-left-set", "except TimeoutError"),
+        ("timer-set-inside-loop", "skips the set_timer() in line 26"),
+        ("cursor-overshoots", "gains `13` and it acknowledges the request"),
+        ("cursor-overshoots", "`pull{start: 4}` from n3"),
+        ("error-without-return", "`cas_ok` arrives before `error"),
+        ("queue-cleared-after-await", "if not batch:  # the value is []"),
     ] {
         let story = tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))));
         let mut texts =
             story.steps.iter().flat_map(|step| step.code.iter().map(|(_, line)| line).chain([&step.text]));
         assert!(texts.any(|text| text.contains(expected)), "{name}: {story:#?}");
     }
+}
+
+#[test]
+fn a_listing_of_three_logs_is_not_taken_for_a_write() {
+    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/poll-numbered-from-zero.txt")));
+    assert!(says(&story, "send 0 2") && !says(&story, "list_committed_offsets"), "{story:#?}");
 }
 
 #[test]

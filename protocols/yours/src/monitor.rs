@@ -491,8 +491,8 @@ impl Monitor {
         if *count == MAX_CONSECUTIVE_REQUEST_FAILURES {
             let label = super::client::request_label(request);
             let sentence = format!(
-                "{count} cas requests in a row were refused although the key had the expected value. The latest \
-                 was {client}'s “{label}”"
+                "{count} cas requests in a row were refused although the key had the expected value, most \
+                 recently {client}'s “{label}”"
             );
             report.violation(Invariant::RequestsServedAfterHealing, sentence);
             report.concerns(&[client, super::client::node_of(client, self.node_count)]);
@@ -570,8 +570,8 @@ impl Monitor {
         if *count == MAX_CONSECUTIVE_REQUEST_FAILURES {
             let kind = super::client::request_type(&request);
             let sentence = format!(
-                "{count} {kind} requests in a row have failed or timed out although no fault is active. The \
-                 latest was sent by {client}"
+                "{count} {kind} requests in a row have failed or timed out although no fault is active, most \
+                 recently {client}'s"
             );
             report.violation(Invariant::RequestsServedAfterHealing, sentence);
             report.concerns(&[client, super::client::node_of(client, self.node_count)]);

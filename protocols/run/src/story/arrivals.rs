@@ -33,6 +33,14 @@ impl Failure {
         in_flight.any(|fact| fact.is_crash() && fact.actor == arrow.from)
     }
 
+    /// Whether a fault makes the network duplicate messages.
+    pub fn has_duplicates(&self) -> bool {
+        self.commands().any(|(_, timed, _)| match &timed.command {
+            Command::Link { quality, .. } => quality.as_ref().is_some_and(|it| it.duplicate.is_some()),
+            other => matches!(other, Command::Duplicate(_)),
+        })
+    }
+
     /// What is unusual about the message that `event` delivers, if anything.
     pub fn oddity_of(&self, event: EventId) -> Option<Oddity> {
         let ((id, arrow), arrows) = (self.delivered(event)?, &self.trace.story.arrows);
@@ -47,17 +55,13 @@ impl Failure {
         if self.commands().any(is_lying) {
             return Some(Oddity::Byzantine);
         }
-        let duplicates = |(_, timed, _): (_, &TimedCommand, _)| match &timed.command {
-            Command::Link { quality, .. } => quality.as_ref().is_some_and(|it| it.duplicate.is_some()),
-            other => matches!(other, Command::Duplicate(_)),
-        };
         let mut earlier =
             self.sent_between(arrow.sent, arrow.ended).map(|(_, other)| other).filter(|other| {
                 (other.from, other.to) == (arrow.from, arrow.to)
                     && other.end == MessageOutcome::Delivered
                     && other.end_event < event
             });
-        if self.commands().any(duplicates)
+        if self.has_duplicates()
             && earlier.clone().any(|other| (other.sent_by, other.kind) == (arrow.sent_by, arrow.kind))
         {
             return Some(Oddity::Duplicate);

@@ -39,18 +39,23 @@ pub(super) fn subjects_of_operation(operation: &OperationRecord) -> Vec<Subject>
         // What is appended to a list of words begins with a space.
         texts.extend([operation.label.to_string(), format!(" {text}"), text]);
     }
-    texts.extend(written_steps(&operation.input).into_iter().map(|[.., value]| value.to_string()));
+    texts.extend(written_steps(operation).into_iter().map(|[.., value]| value.to_string()));
     texts.extend(operation.output.first().filter(|_| operation.function == "generate").map(Value::to_string));
     texts.into_iter().map(|it| Subject::Text(it.into())).collect()
 }
 
 /// The steps of a transaction, or of a request to a log, that write a value, each as its verb, key and value.
-pub(super) fn written_steps(input: &[Value]) -> Vec<[&Value; 3]> {
+pub(super) fn written_steps(operation: &OperationRecord) -> Vec<[&Value; 3]> {
+    // The names of three logs look like a step too.
+    if operation.function == "assign" { Vec::new() } else { steps_in(&operation.input) }
+}
+
+fn steps_in(input: &[Value]) -> Vec<[&Value; 3]> {
     match input {
         [verb @ Value::Text(_), key, value @ (Value::Int(_) | Value::Text(_))] => vec![[verb, key, value]],
         _ => input
             .iter()
-            .flat_map(|it| if let Value::List(parts) = it { written_steps(parts) } else { Vec::new() })
+            .flat_map(|it| if let Value::List(parts) = it { steps_in(parts) } else { Vec::new() })
             .collect(),
     }
 }

@@ -1,12 +1,13 @@
 //! Helps a learner to find the faulty line of their own program, in three stages: a question, the function, and at most three lines.
 //!
 //! It is mutation-based fault localisation (Papadakis and Le Traon, "Metallaxis-FL", 2015). The program is edited in many small ways
-//! (`edits`), and each edit is tried on several failing and passing runs (`suite`). A line is suspect if some edit of it prevents the
+//! (`edits`), and each edit is tried on several failing and passing runs (`suite`, `trials`). A line is suspect if some edit of it prevents the
 //! failures and disturbs little else (`ranking`). The edits are never shown, and no correct program is consulted.
 
 mod edits;
 mod ranking;
 mod suite;
+mod trials;
 
 use super::evidence::Evidence;
 use super::harm::Harm;
@@ -165,8 +166,12 @@ async fn find_hints(run: Run, harm: Harm, meter: Arc<Meter>) -> Hints {
     let (source, mut own) = (Source::of(&run), failure.run.clone());
     own.end = reruns.until;
     let suite = suite::Suite::gather(&meter, own).await;
+    if suite.own_count == 0 {
+        return hints;
+    }
     let suspects =
-        ranking::rank(&meter, &suite, &source, &super::program::suspect_lines(&meter, &narrator).await).await;
+        ranking::rank(&meter, &suite, &source, &super::program::involved_lines(&meter, &narrator).await)
+            .await;
     let Some(first) = suspects.first() else { return hints };
     hints.function =
         source.function_of(first.line).map(|(line, name)| SuspectFunction { name: name.to_owned(), line });

@@ -7,7 +7,7 @@ use crate::failure_search::{
 };
 use crate::report::{DEFAULT_CHECKER_STEP_BUDGET, RunExecution};
 use crate::run::{Run, SEED_UPPER_BOUND};
-
+use crate::sorting::SharedSort;
 use sim::ProgramSource;
 use sim::chaos::ChaosLevel;
 use sim::ids::EventId;
@@ -102,7 +102,10 @@ impl Case {
         let mut run = self.run.clone();
         run.parameters.set_code(Some(program.clone()));
         let outcome = execute(meter, &run, MAX_SLOWDOWN * self.outcome.events + 5_000).await;
-        let serves_fewer = outcome.successes + 1 + self.outcome.successes / 4 < self.outcome.successes;
+        // During a fault, a correct program may have to refuse what a wrong one serves.
+        let has_faults = run.chaos != ChaosLevel::None || run.commands.iter().any(|it| it.command.is_fault());
+        let serves_fewer =
+            outcome.successes + 1 < self.outcome.successes * if has_faults { 1 } else { 3 } / 4;
         Outcome { fails: outcome.fails || serves_fewer, ..outcome }
     }
 }
@@ -167,6 +170,9 @@ impl Suite {
         suite.add_cases(meter, variations).await;
         suite.own_count = suite.failing.len();
         suite.add_cases(meter, others).await;
+        // Most edits fail, and should do so cheaply.
+        suite.failing[suite.own_count..].order_by(|it| it.outcome.events);
+        suite.passing.order_by(|it| it.outcome.events);
         suite
     }
 
@@ -189,10 +195,12 @@ impl Suite {
         self.base.parameters.code().map_or("", ProgramSource::text)
     }
 
-    /// Whether a search of `events` events finds no failure of `program`.
-    pub async fn survives_search(&self, meter: &Meter, program: &ProgramSource, events: u64) -> bool {
+    /// Searches `events` events for a failure of `program`.
+    pub async fn find_failure(&self, meter: &Meter, program: &ProgramSource, events: u64) -> Option<Case> {
         let mut base = self.base.clone();
         base.parameters.set_code(Some(program.clone()));
-        search(meter, &base, 1, events).await.0.is_empty()
+        let run = search(meter, &base, 1, events).await.0.pop()?;
+        let outcome = Outcome { successes: 0, ..execute(meter, &run, MAX_EXPLAINED_EVENTS).await };
+        Some(Case { run, outcome, lines: SortedSet::new() })
     }
 }

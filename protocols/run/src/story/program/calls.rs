@@ -269,11 +269,15 @@ impl Calls {
         });
         self.all.push(call);
         let mut previous: Option<(MessageArrow, (usize, Option<u32>))> = None;
-        for (id, arrow) in failure.sent_in(event) {
+        let count = failure.sent_in(event).count();
+        for (done, (id, arrow)) in failure.sent_in(event).enumerate() {
             let sent = message(narrator, id, arrow);
-            // The network may have duplicated the previous message.
-            let is_copy = |(other, (sender, _)): &(MessageArrow, (usize, _))| {
-                other.to == arrow.to && self.all[*sender].sends.last().is_some_and(|it| it.body == sent.body)
+            // The network may have duplicated the previous message, but a node may also send the same one twice.
+            let is_copy = |(other, (sender, line)): &(MessageArrow, (usize, _))| {
+                other.to == arrow.to
+                    && self.all[*sender].sends.last().is_some_and(|it| it.body == sent.body)
+                    && (count - done > held.len()
+                        || held.front().is_some_and(|next| next.1 != *line) && failure.has_duplicates())
             };
             let (sender, line) =
                 previous.filter(is_copy).map(|it| it.1).or_else(|| held.pop_front()).unwrap_or((index, None));

@@ -155,6 +155,9 @@ impl Printer<'_> {
     fn write(&self, json: &Json, room: usize) -> String {
         match json {
             Json::Null => if self.language == Language::Python { "None" } else { "()" }.to_owned(),
+            Json::Bool(value) if self.language == Language::Python => {
+                if *value { "True" } else { "False" }.to_owned()
+            }
             Json::String(text) if !text.is_empty() => shorten::after(text, MAX_VALUE_CHARS),
             Json::Array(items) => {
                 format!("[{}]", self.join(items.iter().map(|it| (String::new(), it)), room))

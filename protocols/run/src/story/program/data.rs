@@ -27,7 +27,7 @@ impl Datum {
         if crate::outage::is_read(operation) {
             return data;
         }
-        for [verb, key, value] in written_steps(&operation.input) {
+        for [verb, key, value] in written_steps(operation) {
             data.push(Self {
                 key: key.to_string(),
                 value: value.to_string(),

@@ -20,7 +20,16 @@ impl Inquiry<'_> {
         let fit = |line: u32| {
             let target = self.source.target(line);
             let depth = change.path.iter().rposition(|key| words(target).any(|word| word == *key));
-            let is_alias = target.contains('[') && !target.starts_with(self.source.language.state_variable());
+            let variable = words(target).next().filter(|it| *it != self.source.language.state_variable());
+            let is_field = |other: &u32| {
+                variable.is_some()
+                    && *other < line
+                    && words(self.source.target(*other)).next() == variable
+                    && self.source.reads(*other, change.field())
+            };
+            let is_alias = variable.is_some() && (target.contains('[') || call.lines.iter().any(is_field));
+            // `entries = self.logs.setdefault(…)` matters less than the `entries.append(…)` that follows it.
+            let depth = depth.or(call.lines.iter().any(is_field).then_some(0));
             (depth.is_some() && target.contains(['.', '[']) || is_alias).then_some((depth, line))
         };
         call.lines.iter().filter_map(|line| fit(*line)).max().map(|(_, line)| line)
@@ -42,6 +51,12 @@ impl Inquiry<'_> {
             let is_output =
                 source.calls(line, &OUTPUTS) && (changes.is_empty() || note.is_anchor && note.points == 0);
             pending.push((line, if is_decision || is_output { FULL_WEIGHT - 1 } else { FULL_WEIGHT / 2 }));
+        }
+        // Otherwise the step would quote nothing at all.
+        if pending.iter().all(|(line, weight)| {
+            *weight < MIN_WEIGHT || source.is_boilerplate(*line) || call.dispatches(*line)
+        }) {
+            pending.iter_mut().for_each(|(_, weight)| *weight = FULL_WEIGHT - 1);
         }
         let mut weights = SortedMap::new();
         while let Some((line, weight)) = pending.pop() {

@@ -14,7 +14,7 @@ use serde_json::Value as Json;
 use sim::ids::{ActorId, EventId};
 use sim::ordered::{SortedMap, SortedSet};
 use sim::subject::Subject;
-use sim::timeline_data::OperationRecord;
+use sim::timeline_data::{OperationRecord, Value};
 
 /// The closeness of the call that shows the harm. Each step away from it costs a point or two.
 pub(super) const CLOSEST: i32 = 14;
@@ -168,6 +168,14 @@ impl<'a> Inquiry<'a> {
         self.narrator.evidence.rules_in(call.event).iter().any(|it| it.rule_id == "error")
     }
 
+    /// The line at which an error in `call` stops its node.
+    pub fn error_line(&self, call: &Call) -> Option<u32> {
+        let fact =
+            self.narrator.failure.trace.facts.iter_for_event(call.event).find(|it| it.name == "fails")?;
+        let Value::Int(line) = fact.values.first()? else { return None };
+        u32::try_from(*line).ok()
+    }
+
     pub fn has_data(&self, json: &Json) -> bool {
         self.data.iter().any(|datum| datum.is_in(json))
     }
@@ -227,6 +235,7 @@ impl<'a> Inquiry<'a> {
                 self.trace_back(index);
             }
         }
+        self.find_abandoned_change();
         let mut scores = Vec::from_iter((0..self.notes.len()).map(|index| (self.score(index), index)));
         scores.retain(|(score, _)| *score >= MIN_SCORE);
         let mut told = Vec::new();
@@ -260,7 +269,9 @@ impl<'a> Inquiry<'a> {
             ends.into_iter().flatten().for_each(|it| _ = self.reach(it, MIN_SCORE));
             // A read that the failure needs is usually the other side of a contradiction.
             self.anchor(
-                ends[1].filter(|_| request.input.is_empty() && !request.output.is_empty()),
+                ends[1].filter(|_| {
+                    request.input.is_empty() && !request.output.is_empty() && request.function != "generate"
+                }),
                 CLOSEST - 2,
             );
         }
@@ -281,6 +292,12 @@ impl<'a> Inquiry<'a> {
             let closeness =
                 if is_prompt && is_judged_by_log { CLOSEST / 3 } else { CLOSEST - 2 * age.min(1) as i32 };
             self.anchor(self.responder(request).or_else(last), closeness);
+            // A plain acknowledgement carries no data, so the handler had computed its response before it waited.
+            let waited = self.responder(request).map(|it| self.call(it)).filter(|it| {
+                it.message().is_some_and(Message::is_plain_ack)
+                    && it.response().is_some_and(|it| !it.is_plain_ack())
+            });
+            self.anchor(waited.and_then(|it| self.call(it.cause?).cause).filter(|_| age == 0), CLOSEST);
         }
         let stuck = failure.descendants_of_stuck_request().into_iter().filter_map(|it| self.calls.at(it));
         self.anchor(stuck.rev().find(|it| !matches!(self.call(*it).input, Input::Synced)), CLOSEST);

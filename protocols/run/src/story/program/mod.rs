@@ -9,6 +9,7 @@ mod inquiry;
 mod raft;
 mod signs;
 pub(super) mod source;
+pub(super) mod syntax;
 
 use super::arrivals::Oddity;
 use super::conditions::without_faults;
@@ -36,8 +37,6 @@ const MAX_CHANGES_PER_CALL: usize = 2;
 const LINES_QUOTED: [usize; inquiry::MAX_CALLS_TOLD] = [5, 4, 3, 2, 2, 2];
 const MAX_WITNESS_CHARS: usize = 160;
 const MAX_LOG_CHARS: usize = 72;
-/// A sign of trouble with this many points is evidence against a line.
-const STRONG_SIGN: i32 = 8;
 /// How Python, Java, Go and Rust begin to report an exception.
 const EXCEPTION_MARKERS: [&str; 4] =
     ["Traceback (most recent", "Exception in thread", "panic: ", " panicked at "];
@@ -136,23 +135,55 @@ pub(super) async fn add_handlers(
     beats.extend(inquiry.logged_exception());
 }
 
-/// The lines that run in the calls which a story would tell. One that makes a change with a strong sign of trouble comes with a sentence
-/// on that change.
-pub(super) async fn suspect_lines(meter: &Meter, narrator: &Narrator<'_>) -> SortedMap<u32, Option<String>> {
+/// How a line takes part in the calls that a story would tell.
+#[derive(Clone, Default)]
+pub(super) struct Involvement {
+    pub points: i32,
+    /// What it does there, as a sentence.
+    pub evidence: Option<String>,
+}
+
+/// The lines that run in the calls which a story would tell.
+pub(super) async fn involved_lines(meter: &Meter, narrator: &Narrator<'_>) -> SortedMap<u32, Involvement> {
     let source = &Source::of(&narrator.failure.run);
     let calls = &Calls::record(narrator, source, meter).await;
-    let (mut inquiry, mut lines) = (Inquiry::new(narrator, source, calls), SortedMap::new());
-    for index in inquiry.rank(&[]).into_iter().rev() {
-        let call = inquiry.call(index);
-        call.lines.iter().for_each(|line| _ = lines.entry(*line).or_default());
-        let change = inquiry
-            .changes_to_tell(index)
-            .into_iter()
-            .next()
-            .filter(|_| inquiry.notes[index].points >= STRONG_SIGN);
-        if let Some((change, line)) = change.and_then(|it| Some((it, inquiry.writer(call, it)?))) {
-            let (at, what) = (narrator.failure.time_of(call.event), inquiry.print(|it| it.describe(change)));
-            lines.insert(line, Some(format!("Here, at {at}, {what}.")));
+    let (mut inquiry, mut lines) =
+        (Inquiry::new(narrator, source, calls), SortedMap::<_, Involvement>::new());
+    inquiry.usual_lines = fault_free_lines(meter, narrator.failure).await;
+    let told = inquiry.rank(&[]);
+    for (rank, &index) in told.iter().enumerate() {
+        let (call, note) = (inquiry.call(index), &inquiry.notes[index]);
+        let at = narrator.failure.time_of(call.event);
+        let change = inquiry.changes_to_tell(index).into_iter().next();
+        let request = inquiry.line_of_request(index, &[]).filter(|_| call.node.is_client());
+        let writer = change.and_then(|it| inquiry.writer(call, it)).or(request);
+        let quoted = inquiry.excerpt(index, &told, LINES_QUOTED[rank]);
+        for &line in call.lines.iter().chain(&request).chain(&note.lines) {
+            let is_decisive = note.lines.contains(&line) || Some(line) == writer;
+            let (is_error, tests) = (
+                inquiry.error_line(call) == Some(line),
+                call.telling_tests(line).find(|it| it.right.is_some()).map(source::describe_test),
+            );
+            let points = super::links::total([
+                (true, 6),
+                (quoted.contains(&line), 4),
+                (note.lines.contains(&line), 8),
+                (is_decisive, 3 + 5 * note.points / 2),
+                (tests.is_some(), 4),
+                (is_error, 40),
+            ]);
+            let what = match change.filter(|_| Some(line) == writer) {
+                _ if is_error => Some(format!("an error stops {}", call.node)),
+                Some(change) => Some(inquiry.print(|it| it.describe(change))),
+                None if let Some(tests) = tests => Some(format!("{} evaluates `{tests}`", call.node)),
+                None => {
+                    (quoted.contains(&line) && call.lines.contains(&line)).then(|| inquiry.opening(index))
+                }
+            };
+            let known = lines.entry(line).or_default();
+            if points > known.points {
+                *known = Involvement { points, evidence: what.map(|it| format!("Here, at {at}, {it}.")) };
+            }
         }
     }
     lines
@@ -286,7 +317,10 @@ impl<'a> Inquiry<'a> {
 
     /// Says how the call at `index` responds to `request`. `is_known` says whether the step has already named that request.
     fn describe_response(&self, index: usize, request: &OperationRecord, is_known: bool) -> Option<String> {
-        let response = self.call(index).sends.iter().find(|it| it.arrow.to == request.client)?;
+        let mut responses = self.call(index).sends.iter().filter(|it| it.arrow.to == request.client);
+        let response = responses.clone().find(|it| Some(it.arrow.end_event) == request.completed_by)?;
+        let rival = responses
+            .find(|it| it.body["in_reply_to"] == response.body["in_reply_to"] && it.body != response.body);
         // A transaction's response repeats its request, and any part of a witness's may be the one that is wrong.
         let name = if request.function == "txn" {
             "transaction".to_owned()
@@ -298,6 +332,9 @@ impl<'a> Inquiry<'a> {
         let room = if is_witness { MAX_WITNESS_CHARS } else { MAX_VALUE_CHARS };
         let body = self.print(|it| Printer { room, ..*it }.show(&response.body));
         Some(match (response.is_plain_ack(), is_known) {
+            _ if let Some(rival) = rival => {
+                format!("responds twice to {whose}, and {body} arrives before {}", self.show(rival))
+            }
             (true, true) => "acknowledges the request".to_owned(),
             (true, false) => format!("acknowledges {whose}"),
             (false, true) => format!("responds with {body}"),

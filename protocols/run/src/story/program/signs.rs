@@ -208,12 +208,25 @@ impl<'a> Inquiry<'a> {
                 .filter(|(_, it)| it.node == node && !it.lines.is_empty())
         };
         let kind = |call: &'a Call| call.message().map(|it| (it.arrow.from, &it.body["type"]));
-        let answered =
-            own().find(|(_, it)| kind(it).is_some_and(|it| it.0 == reader) && it.sends.iter().any(carries));
+        let effects = &self.call(origin).changes;
+        let could_send = |call: &Call| effects.iter().any(|it| self.reads(call, it.field()));
+        let is_asked = |call: &'a Call| kind(call).is_some_and(|it| it.0 == reader);
+        let pushes = own().any(|(_, it)| it.message().is_none() && could_send(it));
+        let answered = own().find(|(_, it)| {
+            is_asked(it)
+                && (it.sends.iter().any(carries) || !pushes && could_send(it) && it.changes.is_empty())
+        });
         let asked = answered.and_then(|(_, it)| kind(it));
         let chance = own().rfind(|(_, it)| kind(it) == asked && !matches!(it.input, Input::Synced));
-        if self.find_stopped_timer(node).is_none()
-            && let Some((index, call)) = chance
+        if self.find_stopped_timer(node).is_some() {
+            return;
+        }
+        // If the first node is done, another may have been meant to pass the write on.
+        let relay = || {
+            self.select(|it| it.node != node && it.message().is_some_and(carries) && !it.changes.is_empty())
+                .next()
+        };
+        if let Some((index, call)) = chance.or_else(relay).filter(|(_, it)| it.node != reader)
             && !call.sends.iter().any(|it| it.arrow.to == reader && carries(it))
         {
             self.anchor(Some(index), CLOSEST - 1);
@@ -241,7 +254,7 @@ impl<'a> Inquiry<'a> {
         {
             return None;
         }
-        let function = source.function_of(call.lines[0]);
+        let function = call.lines.iter().find_map(|it| source.function_of(*it));
         let skipped =
             all_lines().find(|it| source.calls(*it, &["set_timer"]) && source.function_of(*it) == function);
         let remark = match skipped {
@@ -333,6 +346,7 @@ impl<'a> Inquiry<'a> {
         let (_, reader) = later
             .max_by_key(|(other, _)| self.notes[*other].closeness)
             .filter(|it| self.notes[it.0].closeness >= CLOSEST / 2)?;
+        self.find_unflushed_write(index);
         if restart.changes.iter().all(|it| !paths.contains(&it.path)) && !self.narrator.failure.is_busy() {
             // The recorded states do not show that a tuple has come back as a list, or a number as a string.
             let read =
@@ -350,12 +364,41 @@ impl<'a> Inquiry<'a> {
             let (call, closeness) = (self.call(last), self.notes[index].closeness);
             let writes =
                 Vec::from_iter(call.lines.iter().copied().filter(|it| self.source.calls(*it, &DISK_WRITES)));
-            let is_hasty = !writes.is_empty() && call.sends.iter().any(|it| it.arrow.sent_by == call.event);
+            let hasty = call.sends.iter().find(|it| it.arrow.sent_by == call.event && !writes.is_empty());
+            let verb = |it: &Message| if it.arrow.asks { "sends a message" } else { "responds" };
             let note = self.reach(last, closeness - 2);
             note.paths.push(lost.path.clone());
-            note.lines.extend(writes);
-            self.flag(last, 3, is_hasty.then(|| "it responds without waiting for flush()".to_owned()));
+            note.lines.extend(writes.into_iter().chain(hasty.and_then(|it| it.line)));
+            self.flag(last, 3, hasty.map(|it| format!("it {} without waiting for flush()", verb(it))));
         }
+        Some(())
+    }
+
+    /// Flags a node's last write to its disk before the restart at `index`, if no flush followed it.
+    fn find_unflushed_write(&mut self, index: usize) -> Option<()> {
+        let (restart, source) = (self.call(index), self.source);
+        let line_of =
+            |call: &Call, functions| call.lines.iter().copied().rfind(|it| source.calls(*it, functions));
+        let earlier = self.select(|it| it.node == restart.node && it.event < restart.event).rev();
+        let mut unflushed = earlier.take_while(|(_, it)| line_of(it, &["flush"]).is_none());
+        let (last, line) = unflushed.find_map(|(index, it)| Some((index, line_of(it, &DISK_WRITES)?)))?;
+        // A later write is flagged with the change that the crash loses.
+        let is_first = matches!(self.call(last).input, Input::Start | Input::Restart);
+        is_first.then(|| {
+            self.flag(last, 8, Some("it writes to its disk, and no flush() follows".to_owned()))
+                .lines
+                .push(line)
+        })
+    }
+
+    /// Flags the timeout that ends a handler, if that handler had made the last change on which a witness's response depends.
+    pub(super) fn find_abandoned_change(&mut self) -> Option<()> {
+        let is_abandoned =
+            |call: &Call| self.notes[call.root].is_source && self.call(call.root).node == call.node;
+        let (index, _) = self
+            .select(|it| matches!(it.input, Input::Timeout(_)) && it.sends.is_empty() && is_abandoned(it))
+            .next_back()?;
+        self.anchor(Some(index), CLOSEST - 1);
         Some(())
     }
 

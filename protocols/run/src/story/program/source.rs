@@ -2,9 +2,10 @@
 //! claim about the run.
 
 use super::calls::Call;
+use super::syntax::{Statement, statements};
 use crate::run::Run;
 use sim::code::Language;
-use sim::ordered::SortedSet;
+use sim::ordered::{SortedMap, SortedSet};
 use sim::rules::ProgramTest;
 
 const MAX_LINE_CHARS: usize = 150;
@@ -13,6 +14,9 @@ const MAX_TESTS_SHOWN: usize = 3;
 pub(in crate::story) struct Source<'a> {
     lines: Vec<&'a str>,
     indents: Vec<usize>,
+    pub statements: Vec<Statement<'a>>,
+    /// The target of the statement that starts in each line, if it has one.
+    targets: SortedMap<u32, &'a str>,
     pub language: Language,
 }
 
@@ -23,11 +27,10 @@ impl<'a> Source<'a> {
         let text = text.filter(|_| !run.has_external_program()).unwrap_or_default();
         let indents =
             text.lines().map(|line| line.chars().take_while(|it| it.is_whitespace()).count()).collect();
-        Self {
-            lines: text.lines().map(str::trim).collect(),
-            indents,
-            language: if text.is_empty() { Language::Python } else { Language::of(text) },
-        }
+        let language = if text.is_empty() { Language::Python } else { Language::of(text) };
+        let statements = statements(text, language);
+        let targets = statements.iter().filter_map(|it| Some((it.line(), it.text(it.target()?)))).collect();
+        Self { lines: text.lines().map(str::trim).collect(), indents, statements, targets, language }
     }
 
     /// The line with this number, counted from 1.
@@ -44,13 +47,10 @@ impl<'a> Source<'a> {
         self.indents.get((number as usize).wrapping_sub(1)).copied().unwrap_or(0)
     }
 
-    /// Quotes lines of `call` with their numbers. Each level of indentation among those of one function becomes two spaces.
+    /// Quotes lines of `call` with their numbers. Each is indented by two spaces for every quoted line that encloses it.
     pub(super) fn excerpt(&self, numbers: &[u32], call: &Call) -> Vec<(u32, String)> {
         let quote = |number: &u32| {
-            let neighbours =
-                numbers.iter().filter(|other| self.function_of(**other) == self.function_of(*number));
-            let levels = SortedSet::from_iter(neighbours.map(|other| self.indent(*other)));
-            let depth = levels.iter().filter(|level| **level < self.indent(*number)).count();
+            let depth = self.openers(*number).filter(|it| numbers.contains(it)).count();
             let code = shorten::after(self.line(*number), MAX_LINE_CHARS);
             (*number, format!("{}{code}{}", "  ".repeat(depth), self.comment(*number, call)))
         };
@@ -59,12 +59,7 @@ impl<'a> Source<'a> {
 
     /// A comment with the values that line `number` tests in `call`. Failing that, it marks a condition that does not hold.
     fn comment(&self, number: u32, call: &Call) -> String {
-        let describe = |ProgramTest { left, right, holds, .. }: &ProgramTest| {
-            let right =
-                String::from_iter(right.iter().map(|(operator, right)| format!(" {operator} {right}")));
-            format!("{left}{right} → {}", if *holds { "True" } else { "False" })
-        };
-        let tests = Vec::from_iter(call.telling_tests(number).take(MAX_TESTS_SHOWN).map(describe));
+        let tests = Vec::from_iter(call.telling_tests(number).take(MAX_TESTS_SHOWN).map(describe_test));
         match self.language {
             _ if !tests.is_empty() => format!("  # {}", tests.join("; ")),
             // A condition that waits has no outcome yet, and a pothole's step says what its condition does.
@@ -75,17 +70,20 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// The number of the line that starts the function around line `number`, and the function's name.
-    pub fn function_of(&self, number: u32) -> Option<(u32, &'a str)> {
+    /// The lines that open the blocks around line `number`, innermost first.
+    fn openers(&self, number: u32) -> impl Iterator<Item = u32> {
         let mut indent = self.indent(number);
-        let earlier = (1..number).rev().filter(|other| self.line(*other).starts_with(char::is_alphabetic));
-        // Only the lines that open the blocks around it count, and not an earlier function outside its class.
-        let mut outer = earlier.filter(|other| {
+        let earlier = &self.statements[..self.statements.partition_point(|it| it.line() < number)];
+        earlier.iter().rev().map(Statement::line).filter(move |other| {
             let is_outer = self.indent(*other) < indent;
             indent = indent.min(self.indent(*other));
             is_outer
-        });
-        outer.find_map(|other| {
+        })
+    }
+
+    /// The number of the line that starts the function around line `number`, and the function's name.
+    pub fn function_of(&self, number: u32) -> Option<(u32, &'a str)> {
+        self.openers(number).find_map(|other| {
             let rest =
                 ["fn ", "def ", "async def "].iter().find_map(|it| self.line(other).strip_prefix(it))?;
             Some((other, rest.split('(').next()?))
@@ -102,11 +100,7 @@ impl<'a> Source<'a> {
 
     /// The part of line `number` that names what it assigns to or changes in place, such as `self.log[index]`.
     pub fn target(&self, number: u32) -> &'a str {
-        const CHANGES: &str = " = , += , -= , |= ,.push(,.pop(,.append(,.insert(,.remove(,.truncate(,.clear(,.shift(,\
-            .add(,.discard(,.extend(,.update(,.popleft(,.setdefault(,.sort(";
-        let line = self.line(number);
-        let end = CHANGES.split(',').filter_map(|change| line.find(change)).max();
-        line.strip_prefix("del ").unwrap_or(&line[..end.unwrap_or(0)])
+        self.targets.get(&number).copied().unwrap_or_default()
     }
 
     /// Whether line `number` appears to use the value of `name`, instead of only assigning to it.
@@ -150,8 +144,7 @@ impl<'a> Source<'a> {
     pub fn with_structure(&self, numbers: &[u32], executed: &[u32]) -> Vec<u32> {
         let mut all = SortedSet::from_iter(numbers.iter().copied());
         for &number in numbers {
-            let opener =
-                (1..number).rfind(|it| !self.line(*it).is_empty() && self.indent(*it) < self.indent(number));
+            let opener = self.openers(number).next();
             let is_after_decision = |opener: u32| {
                 numbers.iter().any(|it| {
                     *it < opener
@@ -176,6 +169,16 @@ impl<'a> Source<'a> {
             );
         }
         all.into_iter().collect()
+    }
+}
+
+pub(super) fn describe_test(ProgramTest { left, right, holds, .. }: &ProgramTest) -> String {
+    match right {
+        Some((operator, right)) => {
+            format!("{left} {operator} {right} → {}", if *holds { "True" } else { "False" })
+        }
+        // An arrow would suggest the outcome of the whole condition, which may have a `not`.
+        None => format!("the value is {left}"),
     }
 }
 
