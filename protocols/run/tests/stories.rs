@@ -551,12 +551,16 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("leader-not-cleared", "`role` goes from `leader` to `follower`"),
         ("retry-after-timeout", "” that timed out"),
         ("epoch-not-flushed", "no flush() follows"),
+        ("failed-cas-ignored", "await replace(cur, client, r)"),
+        ("wrong-parent", "in self.links"),
+        ("queue-never-drained", "if not self.busy:  # False"),
+        ("decrement-merged-away", "undoes “add -5”"),
         ("flag-left-set", "except TimeoutError"),
         ("timer-set-inside-loop", "skips the set_timer() in line 26"),
         ("cursor-overshoots", "gains `13` and it acknowledges the request"),
         ("cursor-overshoots", "`pull{start: 4}` from n3"),
         ("error-without-return", "`cas_ok` arrives before `error"),
-        ("queue-cleared-after-await", "if not batch:  # the value is []"),
+        ("queue-cleared-after-await", "if not batch:  # [] counts as false"),
     ] {
         let story = tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))));
         let mut texts =

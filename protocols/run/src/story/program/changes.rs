@@ -111,7 +111,7 @@ impl Change {
             }
             None => {
                 earlier.path.starts_with(&self.path)
-                    && self.is_regression()
+                    && (self.is_regression() || self.now == 0 && self.was == earlier.now)
                     && (self.now == earlier.was
                         || self.now == 0 && earlier.was.is_null()
                         || !self.now.is_number() && !self.now.is_array())

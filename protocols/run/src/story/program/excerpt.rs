@@ -76,7 +76,12 @@ impl Inquiry<'_> {
             *weight += total([
                 (others.iter().any(|it| it.contains(&line)), -1),
                 (unusual.contains(&line), 3),
-                (source.calls(line, &functions) && !source.is_condition(line), -3),
+                (
+                    source.calls(line, &functions)
+                        && !source.is_condition(line)
+                        && (source.target(line).is_empty() || !changes.is_empty()),
+                    -3,
+                ),
                 (source.line(line).starts_with("return ") && words(source.line(line)).count() == 2, -3),
                 // A request that has an effect has passed the check for duplicates, which matters only if it is one.
                 (

@@ -301,6 +301,18 @@ impl<'a> Inquiry<'a> {
         }
         let stuck = failure.descendants_of_stuck_request().into_iter().filter_map(|it| self.calls.at(it));
         self.anchor(stuck.rev().find(|it| !matches!(self.call(*it).input, Input::Synced)), CLOSEST);
+        if let Some(first) = self.requests.first().filter(|_| failure.harm.is_about_progress()) {
+            // The client's last request shows why it is still not served.
+            let last =
+                self.select(|it| it.message().is_some_and(|it| it.arrow.from == first.client)).next_back();
+            self.anchor(last.map(|it| it.0), CLOSEST - 2);
+        }
+        // An unexpected response is often the answer to a retransmission.
+        let error = self.calls.at(failure.harm.event).map(|it| self.call(it)).filter(|it| self.fails(it));
+        self.anchor(
+            error.map(|it| it.root).filter(|it| matches!(self.call(*it).input, Input::Timer)),
+            CLOSEST - 2,
+        );
         for subject in failure.subjects_of_harm() {
             let Subject::Actor(node) = *subject else { continue };
             // A textbook algorithm is judged by what its nodes log.
@@ -334,7 +346,8 @@ impl<'a> Inquiry<'a> {
             let mut causes = std::iter::successors(call.cause, |it| self.call(*it).cause);
             let decision =
                 causes.find(|it| !self.call(*it).changes.is_empty() && self.call(*it).cause.is_some());
-            decision.into_iter().for_each(|it| _ = self.flag(it, 1, None));
+            let points = if call.changes.iter().any(|it| self.moves_data(it)) { 6 } else { 1 };
+            decision.into_iter().for_each(|it| _ = self.flag(it, points, None));
         }
         let text = match call.message() {
             Some(it) => format!("{} {}", it.arrow.from, it.body),

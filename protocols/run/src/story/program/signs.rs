@@ -231,6 +231,17 @@ impl<'a> Inquiry<'a> {
         {
             self.anchor(Some(index), CLOSEST - 1);
             self.flag(index, 0, Some(format!("it does not send “{}” to {reader}", write.label)));
+            // What it sends instead may be a digest that the reader accepts, or a copy that a relay ignores.
+            let is_ignored =
+                |it: &Call| it.cause == Some(index) && it.node != call.node && it.changes.is_empty();
+            let is_telling = |it: &Call| match it.message().is_some_and(carries) {
+                true => !is_sum && !holds(&it.state, write),
+                false => it.node == reader && !it.tests.iter().all(|test| test.is_of_text),
+            };
+            self.anchor(
+                self.select(|it| is_ignored(it) && is_telling(it)).next().map(|it| it.0),
+                CLOSEST - 2,
+            );
         }
     }
 
@@ -334,8 +345,35 @@ impl<'a> Inquiry<'a> {
                     .for_each(|it| _ = self.flag(it, 4, None));
             }
             Input::Timeout(_) => _ = self.flag(index, 2, self.fate_of_request(call)),
+            _ if self.handles_refused_update(call) => {
+                let waits = call.lines.iter().filter(|it| self.source.line(**it).contains("await "));
+                let waits = Vec::from_iter(waits.copied());
+                self.flag(index, 5, None).lines.extend(waits);
+            }
             _ if call.is_resumed() => _ = self.check_resumption(index),
-            _ => {}
+            _ => self.check_skipped_wakeup(index),
+        }
+    }
+
+    /// Whether `call` learns that a compare-and-set for one of the witnesses has failed.
+    fn handles_refused_update(&self, call: &Call) -> bool {
+        let has_type = |call: &Call, kind: &str| call.message().is_some_and(|it| it.body["type"] == kind);
+        has_type(call, "error")
+            && call.cause.is_some_and(|it| has_type(self.call(it), "cas"))
+            && self.requests.last().is_some_and(|it| self.receiver(it) == Some(call.root))
+    }
+
+    /// Quotes the condition that keeps a request's handler from setting a timer or starting a task.
+    fn check_skipped_wakeup(&mut self, index: usize) {
+        let (call, source) = (self.call(index), self.source);
+        let guards_wakeup = |line: &u32| {
+            source.is_skipped(*line, &call.lines)
+                && !source.is_boilerplate(*line)
+                && !call.dispatches(*line)
+                && source.block(*line).any(|it| source.calls(it, &["set_timer", "spawn"]))
+        };
+        if call.root == index && call.message().is_some() && self.reader != Some(index) {
+            self.notes[index].lines.extend(call.lines.iter().copied().filter(guards_wakeup));
         }
     }
 

@@ -117,7 +117,7 @@ impl<'a> Source<'a> {
         let has_any = |parts: &[&str]| parts.iter().any(|it| line.contains(it));
         let is_dispatch = has_any(&["\"type\"] ==", "'type'] ==", ".type ==", "kind ==", "name == \""]);
         let is_alias = line.split_once(" = ").is_some_and(|(target, value)| {
-            !target.contains(['.', '[']) && !value.contains(['(', '.', '+', '-'])
+            !target.contains(['.', '[']) && !value.contains(['(', '.', '+', '-']) && !value.contains("msg_id")
         });
         let is_plain_call = line.ends_with("(r)") || line.ends_with("(m)");
         has_any(&["def ", "fn ", "match ", "case "])
@@ -132,10 +132,15 @@ impl<'a> Source<'a> {
         ["if ", "elif ", "while ", "} else if "].iter().any(|it| self.line(number).starts_with(it))
     }
 
+    /// The lines of the block that line `number` opens.
+    pub fn block(&self, number: u32) -> impl Iterator<Item = u32> {
+        let is_inside = move |it: &u32| self.line(*it).is_empty() || self.indent(*it) > self.indent(number);
+        (number + 1..=self.line_count()).take_while(is_inside)
+    }
+
     /// Whether line `number` is a condition whose block is not among the `executed` lines.
     pub fn is_skipped(&self, number: u32, executed: &[u32]) -> bool {
-        let is_inside = |it: &u32| self.line(*it).is_empty() || self.indent(*it) > self.indent(number);
-        let mut block = (number + 1..=self.line_count()).take_while(is_inside).peekable();
+        let mut block = self.block(number).peekable();
         self.is_condition(number) && block.peek().is_some() && block.all(|it| !executed.contains(&it))
     }
 
@@ -154,7 +159,9 @@ impl<'a> Source<'a> {
                 })
             };
             all.extend(opener.filter(|it| is_after_decision(*it) || self.line(*it).starts_with("except")));
+            // A condition that waits gets no comment to say that its block was skipped.
             let is_guard = self.is_condition(number)
+                && (executed.contains(&(number + 1)) || !self.line(number).contains("await "))
                 && ["return", "continue", "break"]
                     .iter()
                     .any(|it| self.line(number + 1).split([' ', ';']).next() == Some(it));
@@ -178,7 +185,7 @@ pub(super) fn describe_test(ProgramTest { left, right, holds, .. }: &ProgramTest
             format!("{left} {operator} {right} → {}", if *holds { "True" } else { "False" })
         }
         // An arrow would suggest the outcome of the whole condition, which may have a `not`.
-        None => format!("the value is {left}"),
+        None => format!("{left} counts as false"),
     }
 }
 
