@@ -12,7 +12,7 @@ use sim::ProgramSource;
 use sim::ordered::SortedMap;
 use std::cmp::Reverse;
 
-/// A line needs this many points to be named.
+/// A line needs this many points to be named, unless an edit of it prevents the learner's failure and breaks nothing.
 const MIN_POINTS: i32 = 20;
 const CONFIRMED_POINTS: i32 = 50;
 
@@ -29,7 +29,6 @@ fn points_of(trial: &Trial, suite: &Suite) -> i32 {
     let tidiness = (16 * trial.unchanged / suite.passing.len().max(1)) as i32 - 6 * trial.edit.rarity as i32;
     match trial.verdict {
         Verdict::BreaksPassingRun => 4,
-        // The program may have a second bug.
         Verdict::Partial(_) | Verdict::Refuted => (8 + tidiness).max(4),
         Verdict::Plausible => 24 + tidiness,
         Verdict::Confirmed => CONFIRMED_POINTS + tidiness,
@@ -140,7 +139,9 @@ pub(super) async fn rank(
         };
         (signs.iter().map(|it| it.0).sum::<i32>(), suspect)
     };
-    let mut suspects = Vec::from_iter(candidates.into_iter().map(judge).filter(|it| it.0 >= MIN_POINTS));
+    // A program with several bugs has no edit that prevents all of its failures.
+    let stands_out = |(points, it): &(i32, Suspect)| *points >= MIN_POINTS || it.edited_program.is_some();
+    let mut suspects = Vec::from_iter(candidates.into_iter().map(judge).filter(stands_out));
     suspects.order_by(|(points, _)| Reverse(*points));
     suspects.into_iter().map(|(_, suspect)| suspect).collect()
 }
