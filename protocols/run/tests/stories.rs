@@ -576,6 +576,12 @@ fn a_listing_of_three_logs_is_not_taken_for_a_write() {
 }
 
 #[test]
+fn the_faults_that_lose_one_value_are_not_told_with_another() {
+    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/two-values-lost.txt")));
+    assert!(story.smaller_run.is_some() && !says(&story, "broadcast{message: 0}"), "{story:#?}");
+}
+
+#[test]
 fn a_service_changes_when_a_message_arrives_and_not_when_it_is_sent() {
     let story = tell(&parse(&read("protocols/run/tests/learner_bugs/late-write-to-service.txt")));
     let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);

@@ -131,7 +131,9 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         // The same request is stuck, whenever its deadline passes.
         let is_same_wait =
             failure.is_gradual() && !harm.witnesses.is_empty() && minimal.harm.witnesses == harm.witnesses;
-        !minimal.harm.is_simultaneous_with(&harm) && !is_same_wait
+        // With fewer faults, the same read may miss another value.
+        let has_other_victim = failure.runs_program() && !minimal.harm.is_about_same_thing(&harm);
+        has_other_victim || !minimal.harm.is_simultaneous_with(&harm) && !is_same_wait
     };
     if faults_left < total_faults && has_moved {
         let smaller = Reruns { until: minimal.until, ..reruns.clone() };
