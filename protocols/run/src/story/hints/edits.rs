@@ -82,7 +82,7 @@ const NEARBY_LINES: u32 = 2;
 /// How rarely an edit is the right one, from 0. Rare edits are numerous and often mask a bug, so they are tried last and count for less.
 pub(super) type Rarity = usize;
 const COMMON: Rarity = 0;
-const OCCASIONAL: Rarity = 1;
+pub(super) const OCCASIONAL: Rarity = 1;
 const UNCOMMON: Rarity = 2;
 const RARE: Rarity = 3;
 

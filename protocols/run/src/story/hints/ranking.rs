@@ -4,7 +4,7 @@
 use super::super::program::Involvement;
 use super::super::program::source::Source;
 use super::super::reruns::Meter;
-use super::edits::Editor;
+use super::edits::{Editor, OCCASIONAL};
 use super::suite::{Case, Suite};
 use super::trials::{Trial, Verdict, try_edits};
 use crate::sorting::SharedSort;
@@ -12,7 +12,7 @@ use sim::ProgramSource;
 use sim::ordered::SortedMap;
 use std::cmp::Reverse;
 
-/// A line needs this many points to be named, unless an edit of it prevents the learner's failure and breaks nothing.
+/// A line needs this many points to be named, unless a likely edit of it prevents the learner's failure and breaks nothing.
 const MIN_POINTS: i32 = 20;
 const CONFIRMED_POINTS: i32 = 50;
 
@@ -137,11 +137,13 @@ pub(super) async fn rank(
                 .filter(|it| it.verdict > Verdict::BreaksPassingRun)
                 .map(|it| it.edit.apply(suite.program())),
         };
-        (signs.iter().map(|it| it.0).sum::<i32>(), suspect)
+        let points: i32 = signs.iter().map(|it| it.0).sum();
+        // A program with several bugs has no edit that prevents all of its failures.
+        let is_partial_fix =
+            trial.is_some_and(|it| it.verdict > Verdict::BreaksPassingRun && it.edit.rarity <= OCCASIONAL);
+        (points >= MIN_POINTS || is_partial_fix).then_some((points, suspect))
     };
-    // A program with several bugs has no edit that prevents all of its failures.
-    let stands_out = |(points, it): &(i32, Suspect)| *points >= MIN_POINTS || it.edited_program.is_some();
-    let mut suspects = Vec::from_iter(candidates.into_iter().map(judge).filter(stands_out));
+    let mut suspects = Vec::from_iter(candidates.into_iter().filter_map(judge));
     suspects.order_by(|(points, _)| Reverse(*points));
     suspects.into_iter().map(|(_, suspect)| suspect).collect()
 }
