@@ -16,7 +16,7 @@ impl Chunk {
         (len > 0).then(|| Self { size: len.div_ceil(2), start: 0 })
     }
 
-    /// The first item alone, which skips the larger chunks.
+    /// Starts with single items instead of large chunks.
     pub fn first_item(len: usize) -> Option<Self> {
         Self::first_half(len.min(1))
     }

@@ -25,7 +25,7 @@ pub(super) enum Verdict {
     BreaksPassingRun,
     /// It prevents this many of the failures. The others may have another cause.
     Partial(usize),
-    /// It passes the suite, but not a search.
+    /// The edited program passes the suite, but fails a run that a search found.
     Refuted,
     /// It passes the suite, and failures are too rare for a search to mean anything.
     Plausible,

@@ -135,7 +135,7 @@ pub(super) async fn add_handlers(
     beats.extend(inquiry.logged_exception());
 }
 
-/// How a line takes part in the calls that a story would tell.
+/// The evidence against a line that comes from the failure's story.
 #[derive(Clone, Default)]
 pub(super) struct Involvement {
     pub points: i32,

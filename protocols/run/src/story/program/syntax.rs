@@ -96,7 +96,7 @@ impl<'a> Statement<'a> {
         self.text(self.all())
     }
 
-    /// Whether it is neither part of a block's syntax nor a docstring.
+    /// Whether this is a simple statement, as opposed to a block header, a closing brace, a decorator or a docstring.
     pub fn is_simple(&self) -> bool {
         !matches!(self.word(self.tokens.len() - 1), ":" | "{")
             && !matches!(self.word(0), "}" | "@")
