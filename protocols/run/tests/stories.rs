@@ -562,7 +562,7 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("error-without-return", "`cas_ok` arrives before `error"),
         ("queue-cleared-after-await", "if not batch:  # [] counts as false"),
     ] {
-        let story = tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))));
+        let story = story_of_learner_bug(name);
         let mut texts =
             story.steps.iter().flat_map(|step| step.code.iter().map(|(_, line)| line).chain([&step.text]));
         assert!(texts.any(|text| text.contains(expected)), "{name}: {story:#?}");
@@ -571,19 +571,19 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
 
 #[test]
 fn a_listing_of_three_logs_is_not_taken_for_a_write() {
-    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/poll-numbered-from-zero.txt")));
+    let story = story_of_learner_bug("poll-numbered-from-zero");
     assert!(says(&story, "send 0 2") && !says(&story, "list_committed_offsets"), "{story:#?}");
 }
 
 #[test]
 fn the_faults_that_lose_one_value_are_not_told_with_another() {
-    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/two-values-lost.txt")));
+    let story = story_of_learner_bug("two-values-lost");
     assert!(story.smaller_run.is_some() && !says(&story, "broadcast{message: 0}"), "{story:#?}");
 }
 
 #[test]
 fn a_service_changes_when_a_message_arrives_and_not_when_it_is_sent() {
-    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/late-write-to-service.txt")));
+    let story = story_of_learner_bug("late-write-to-service");
     let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
     assert!(position("`set-n1` gains `10`") < position("`set-n1` loses `10`"), "{story:#?}");
 }
@@ -597,7 +597,7 @@ fn a_busy_run_is_not_replaced_by_another_busy_one() {
 
 #[test]
 fn a_condition_that_is_still_waiting_has_no_outcome() {
-    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/timeout-taken-for-success.txt")));
+    let story = story_of_learner_bug("timeout-taken-for-success");
     assert!(quotes(&story, "== hi:  # 4 == 4 → True") && !quotes(&story, "== hi:  # False"), "{story:#?}");
 }
 
@@ -641,7 +641,7 @@ fn a_skipped_record_is_blamed_on_the_consumer_that_committed_it() {
 
 #[test]
 fn a_request_that_is_applied_twice_is_not_said_to_be_undone() {
-    let story = tell(&parse(&read("protocols/run/tests/learner_bugs/log-replayed-over-snapshot.txt")));
+    let story = story_of_learner_bug("log-replayed-over-snapshot");
     let restart = story.steps.iter().find(|step| step.text.contains("from `5` to `10`")).unwrap();
     assert!(!restart.text.contains("undoes"), "{restart:#?}");
 }
@@ -653,4 +653,42 @@ fn a_lost_write_is_blamed_on_a_strike_that_concerns_it() {
         let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
         assert!(strike.text.contains(subject), "{story:#?}");
     }
+}
+
+fn story_of_learner_bug(name: &str) -> Story {
+    tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))))
+}
+
+#[test]
+fn a_lost_message_is_not_said_to_carry_a_write_that_its_receiver_has() {
+    let story = story_of_learner_bug("read-from-own-state");
+    assert!(!says(&story, "carries") && quotes(&story, "self.kv.get("), "{story:#?}");
+}
+
+#[test]
+fn a_response_that_is_wrong_by_itself_is_quoted_with_its_computation() {
+    assert!(quotes(&story_of_learner_bug("write-buffer-ignored"), "self.snapshot.get(key)"));
+    assert!(quotes(&story_of_learner_bug("list-not-copied"), "results.append([f, k, items])"));
+}
+
+#[test]
+fn rival_leaders_are_told_with_their_votes() {
+    let story = story_of_learner_bug("vote-counted-twice");
+    assert!(says(&story, "[n2, n1, n1]") && says(&story, "[n3, n4, n4]"), "{story:#?}");
+}
+
+#[test]
+fn of_several_outboxes_the_one_for_the_reader_is_told() {
+    assert!(says(&story_of_learner_bug("outbox-cleared"), "`outbox[n3]` loses"));
+}
+
+#[test]
+fn identical_requests_are_only_counted() {
+    assert!(says(&story_of_learner_bug("id-without-separator"), "7 requests"));
+}
+
+#[test]
+fn a_restart_is_told_with_the_nodes_own_entry() {
+    let story = story_of_problem("bug-stock-count");
+    assert!(says(&story, "`versions[n3]` goes from `4` to `0`"), "{story:#?}");
 }

@@ -221,7 +221,9 @@ impl Conclusion<'_> {
                 || !untested.is_empty()
             {
                 true => format!("Without {any}, this failure does not happen."),
-                false => format!("A rerun with no other fault or request fails too, but not without {any}."),
+                false => format!(
+                    "A rerun without the other scripted commands still fails. Removing {any} from that rerun prevents the failure."
+                ),
             };
             sentences.push(format!("Necessary: {}. {proof}", parts.join("; ")));
         }

@@ -152,9 +152,7 @@ pub(super) async fn add_faults(
     let (mut counterfactuals, reruns) = (Vec::new(), reruns.until_soon_after(harm));
     for fault in &faults {
         let mut beat = fault.beat(&reruns, narrator, faults.len()).await;
-        let request = |beat: &Beat| {
-            beat.messages.iter().find_map(|id| narrator.request_in(narrator.evidence.message(*id)?))
-        };
+        let request = |beat: &Beat| beat.messages.iter().find_map(|id| narrator.news_in(*id));
         let news = request(&beat).filter(|it| beats.iter().all(|other| request(other) != Some(it)));
         beat.clause.extend(news.map(|it| format!("; that message carries “{it}”")));
         beat.faults.retain(|it| minimal.run.commands.contains(it) && !minimal.untested.contains(it));
@@ -259,7 +257,7 @@ impl<'a> Fault<'a> {
         let has_data = |id: MessageId| {
             let message = narrator.evidence.message(id);
             message.is_some_and(|it| match it.body {
-                Some(_) => narrator.request_in(it).is_some(),
+                Some(_) => narrator.news_in(id).is_some(),
                 None => narrator.topic.is_central(&it.subjects),
             })
         };

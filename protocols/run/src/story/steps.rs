@@ -244,8 +244,14 @@ impl<'a> Narrator<'a> {
         if self.failure.is_busy() && others.clone().count() > 2 {
             return;
         }
+        // Requests that are all the same only advance a counter.
+        let is_uniform = self.failure.runs_program()
+            && self
+                .told_requests()
+                .zip(self.told_requests().skip(1))
+                .all(|(one, next)| one.label == next.label);
         if let [(_, first, _), .., (_, last, _)] = self.requests[..]
-            && others.clone().count() > MAX_REQUESTS_TOLD
+            && others.clone().count() > if is_uniform { 2 } else { MAX_REQUESTS_TOLD }
         {
             let (count, until) = (self.requests.len(), last.at);
             let clause =

@@ -12,6 +12,7 @@ use sim::ordered::SortedMap;
 const FULL_WEIGHT: i32 = 10;
 const MIN_WEIGHT: i32 = 6;
 const MAX_FLAGGED_LINES: usize = 4;
+const MAX_SLICE_LINES: usize = 7;
 const OUTPUTS: [&str; 4] = ["reply", "fail", "send", "rpc"];
 
 impl Inquiry<'_> {
@@ -35,6 +36,32 @@ impl Inquiry<'_> {
         call.lines.iter().filter_map(|line| fit(*line)).max().map(|(_, line)| line)
     }
 
+    /// If a response is wrong without any fault or other request, notes the lines that compute it. They may run before the handler
+    /// waits, or on the node that it asks.
+    pub(super) fn slice_response(&mut self) -> Option<()> {
+        let ([request], calls, source) = (&self.requests[..], self.calls, self.source) else { return None };
+        if self.victim.is_some() || request.output.is_empty() || self.narrator.failure.fault_count() > 0 {
+            return None;
+        }
+        let (last, mut slice) = (self.responder(request)?, Vec::new());
+        let causes = std::iter::successors(Some(last), |it| calls.all[*it].cause);
+        for index in causes.filter(|it| calls.all[*it].node.is_node()).take(2) {
+            let call = self.call(index);
+            slice.extend(call.sends.iter().filter(|it| !it.arrow.asks).find_map(|it| it.line));
+            let known = slice.len();
+            let mut next = 0;
+            while let Some(&line) = slice.get(next) {
+                let inputs = self.data_inputs(call, line).filter(|it| !slice.contains(it));
+                slice.extend(Vec::from_iter(inputs));
+                next += 1;
+            }
+            let own = slice[known..].iter().copied().filter(|it| !source.is_boilerplate(*it));
+            self.notes[index].slice =
+                own.filter(|it| !source.returns_variable(*it)).take(MAX_SLICE_LINES).collect();
+        }
+        Some(())
+    }
+
     /// At most `count` lines for the step of the call at `index`, which is one of the `told` calls.
     pub(super) fn excerpt(&self, index: usize, told: &[usize], count: usize) -> Vec<u32> {
         let (call, note, source) = (self.call(index), &self.notes[index], self.source);
@@ -52,10 +79,10 @@ impl Inquiry<'_> {
                 source.calls(line, &OUTPUTS) && (changes.is_empty() || note.is_anchor && note.points == 0);
             pending.push((line, if is_decision || is_output { FULL_WEIGHT - 1 } else { FULL_WEIGHT / 2 }));
         }
+        let is_dull =
+            |line| source.is_boilerplate(line) || call.dispatches(line) && source.target(line).is_empty();
         // Otherwise the step would quote nothing at all.
-        if pending.iter().all(|(line, weight)| {
-            *weight < MIN_WEIGHT || source.is_boilerplate(*line) || call.dispatches(*line)
-        }) {
+        if pending.iter().all(|(line, weight)| *weight < MIN_WEIGHT || is_dull(*line)) {
             pending.iter_mut().for_each(|(_, weight)| *weight = FULL_WEIGHT - 1);
         }
         let mut weights = SortedMap::new();
@@ -82,7 +109,7 @@ impl Inquiry<'_> {
                         && (source.target(line).is_empty() || !changes.is_empty()),
                     -3,
                 ),
-                (source.line(line).starts_with("return ") && words(source.line(line)).count() == 2, -3),
+                (source.returns_variable(line), -3),
                 // A request that has an effect has passed the check for duplicates, which matters only if it is one.
                 (
                     source.line(line).contains("msg_id") && !changes.is_empty(),
@@ -90,12 +117,15 @@ impl Inquiry<'_> {
                 ),
             ]);
         }
-        let mut lines = Vec::from_iter(weights.iter().filter(|(line, weight)| {
-            !source.is_boilerplate(**line) && !call.dispatches(**line) && **weight >= MIN_WEIGHT
-        }));
+        let mut lines = Vec::from_iter(
+            weights.iter().filter(|(line, weight)| !is_dull(**line) && **weight >= MIN_WEIGHT),
+        );
         lines.order_by(|(line, weight)| std::cmp::Reverse((**weight, **line)));
+        lines.retain(|(line, _)| !note.slice.contains(line));
+        let count = if note.slice.is_empty() { count } else { count.min(2) };
         lines.truncate(count.max(note.lines.len().min(MAX_FLAGGED_LINES)));
-        source.with_structure(&Vec::from_iter(lines.iter().map(|(line, _)| **line)), &call.lines)
+        let lines = lines.iter().map(|(line, _)| *line).chain(&note.slice);
+        source.with_structure(&Vec::from_iter(lines.copied()), &call.lines)
     }
 
     /// For a call whose lines another step has quoted, the condition that decides its first change or, without one, its last condition.
@@ -106,25 +136,30 @@ impl Inquiry<'_> {
         Vec::from_iter(conditions.rfind(|it| writer.is_none_or(|writer| *it < writer)))
     }
 
-    /// The lines of `call` on which `line` depends: the last condition before it, those that compute its variables or the results of
-    /// the functions that it calls, and the one that calls its own function.
+    /// The lines of `call` that compute the variables of `line`, or the results of the functions that it calls.
+    fn data_inputs(&self, call: &Call, line: u32) -> impl Iterator<Item = u32> {
+        let source = self.source;
+        let (start, _) = source.function_of(line).unwrap_or_default();
+        let is_used = move |word: &str| {
+            word != source.language.state_variable() && word != "let" && source.reads(line, word)
+        };
+        call.lines.iter().copied().filter(move |other| {
+            (start..line).contains(other) && words(source.target(*other)).take(2).any(is_used)
+                || source.line(*other).starts_with("return ") && source.calls_function_of(line, *other)
+        })
+    }
+
+    /// The lines of `call` on which `line` depends: its data, the last condition before it, the conditions and effects of the
+    /// functions that it calls, and the line that calls its own function.
     fn inputs_of(&self, call: &Call, line: u32) -> impl Iterator<Item = u32> {
         let source = self.source;
-        let (start, name) = source.function_of(line).unwrap_or_default();
-        let is_before = move |other: &u32| (start..line).contains(other);
-        let condition = call.lines.iter().copied().filter(is_before).rfind(|it| source.is_condition(*it));
-        call.lines.iter().copied().filter(move |other| {
-            let is_used = |word: &str| {
-                word != source.language.state_variable() && word != "let" && source.reads(line, word)
-            };
-            let is_result = source.line(*other).starts_with("return ")
-                || source.is_condition(*other)
-                || source.target(*other).contains('.');
-            Some(*other) == condition
-                || is_before(other) && words(source.target(*other)).take(2).any(is_used)
-                || is_result
-                    && source.function_of(*other).is_some_and(|(_, callee)| source.calls(line, &[callee]))
-                || source.calls(*other, &[name])
-        })
+        let (start, _) = source.function_of(line).unwrap_or_default();
+        let lines = call.lines.iter().copied();
+        let condition = lines.clone().rfind(|it| (start..line).contains(it) && source.is_condition(*it));
+        let others = lines.filter(move |&other| {
+            let is_decisive = source.is_condition(other) || source.target(other).contains('.');
+            is_decisive && source.calls_function_of(line, other) || source.calls_function_of(other, line)
+        });
+        self.data_inputs(call, line).chain(condition).chain(others)
     }
 }

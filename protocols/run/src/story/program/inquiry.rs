@@ -41,6 +41,8 @@ pub(super) struct Note {
     pub paths: Vec<Vec<String>>,
     /// The lines that a sign of trouble points to.
     pub lines: Vec<u32>,
+    /// The lines that compute the response which shows the harm.
+    pub slice: Vec<u32>,
 }
 
 pub(super) struct Inquiry<'a> {
@@ -189,6 +191,20 @@ impl<'a> Inquiry<'a> {
         (is_frequent || change.was.is_null() && change.now == 0) && !self.moves_data(change)
     }
 
+    /// Whether a later response to a witness repeats the field that the call at `index` sets with `change`.
+    pub fn is_reported(&self, index: usize, change: &Change) -> bool {
+        let responders = self.requests.iter().filter_map(|it| self.responder(it)).filter(|it| *it > index);
+        let own = responders.map(|it| self.call(it)).filter(|it| it.node == self.call(index).node);
+        own.filter_map(Call::response).any(|it| it.body.get(change.field()) == Some(&change.now))
+    }
+
+    /// Whether `change` is in the entry of a peer that has served none of the witnesses.
+    pub fn concerns_bystander(&self, change: &Change) -> bool {
+        let peer = change.path.get(1).and_then(|it| it.parse::<ActorId>().ok()).filter(|it| it.is_node());
+        let requests = self.requests.iter().chain(&self.victim);
+        peer.is_some() && self.reader.is_some() && requests.into_iter().all(|it| it.answered_by != peer)
+    }
+
     /// Whether `change` only keeps track of a request in progress.
     pub fn is_transient(&self, change: &Change) -> bool {
         self.transient_fields.contains(change.field())
@@ -228,6 +244,7 @@ impl<'a> Inquiry<'a> {
         strikes.iter().for_each(|it| self.anchor(self.calls.at(*it), CLOSEST));
         strikes.iter().filter_map(|it| self.calls.at(*it)).for_each(|it| _ = self.flag(it, CLOSEST, None));
         self.follow_lost_effect();
+        self.slice_response();
         self.check_raft();
         for index in (0..self.notes.len()).rev() {
             self.check_call(index);
@@ -246,6 +263,12 @@ impl<'a> Inquiry<'a> {
             told.push(best);
             scores.retain(|(_, index)| *index != best);
             scores.iter_mut().for_each(|(score, index)| *score -= self.overlap(best, *index));
+        }
+        // A stale read cannot be understood without knowing that the node answered it from its own state.
+        let local_read = self.reader.filter(|it| self.call(*it).response().is_some() && !told.contains(it));
+        if let Some(read) = local_read.filter(|_| strikes.is_empty() && self.victim.is_none()) {
+            told.truncate(MAX_CALLS_TOLD - 1);
+            told.push(read);
         }
         told
     }
@@ -439,6 +462,7 @@ impl<'a> Inquiry<'a> {
         let is_ordinary = !note.is_anchor && note.points == 0 && !has_data;
         let signs = [
             (has_data, 3),
+            (has_data && lasting().all(|it| self.concerns_bystander(it)), -3),
             (self.loses(index), 4),
             (is_unusual && note.points == 0, 4),
             (self.narrator.failure.oddity_of(call.event).is_some() && !call.changes.is_empty(), 4),

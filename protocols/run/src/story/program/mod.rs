@@ -24,7 +24,7 @@ use changes::{Change, MAX_VALUE_CHARS, Printer};
 use data::Datum;
 use inquiry::{CLOSEST, Inquiry};
 use serde_json::Value as Json;
-use sim::ids::EventId;
+use sim::ids::{EventId, MessageId};
 use sim::kit::join_as_prose_list;
 use sim::ordered::{SortedMap, SortedSet};
 use sim::rules::RuleFiring;
@@ -36,6 +36,8 @@ const MAX_CHANGES_PER_CALL: usize = 2;
 /// How many lines are quoted for each step, from the most telling one down.
 const LINES_QUOTED: [usize; inquiry::MAX_CALLS_TOLD] = [5, 4, 3, 2, 2, 2];
 const MAX_WITNESS_CHARS: usize = 160;
+/// How many of the messages that follow a request are searched for its value.
+const MAX_EARLIER_MESSAGES: usize = 400;
 const MAX_LOG_CHARS: usize = 72;
 /// How Python, Java, Go and Rust begin to report an exception.
 const EXCEPTION_MARKERS: [&str; 4] =
@@ -46,10 +48,21 @@ fn body_of(message: &MessageContents) -> Option<Json> {
 }
 
 impl Narrator<'_> {
-    /// The witness whose value a program's message carries.
-    pub fn request_in(&self, message: &MessageContents) -> Option<&str> {
-        let body = body_of(message)?;
-        Some(&self.witnesses.iter().find(|it| Datum::of(it).iter().any(|datum| datum.is_in(&body)))?.label)
+    /// The witness whose value a program's message carries, unless its receiver has already seen that value.
+    pub fn news_in(&self, id: MessageId) -> Option<&str> {
+        let carries = |id: MessageId, data: &[Datum]| {
+            let body = self.evidence.message(id).and_then(body_of);
+            body.is_some_and(|body| data.iter().any(|datum| datum.is_in(&body)))
+        };
+        let arrow = self.failure.trace.story.arrow(id)?;
+        let is_news = |witness: &&&OperationRecord| {
+            let data = Datum::of(witness);
+            let earlier = self.failure.sent_between(witness.invoked, arrow.ended).take(MAX_EARLIER_MESSAGES);
+            let mut received = earlier
+                .filter(|(_, it)| it.to == arrow.to && !it.end.is_lost() && it.end_event < arrow.end_event);
+            carries(id, &data) && !received.any(|(other, _)| carries(other, &data))
+        };
+        Some(&self.witnesses.iter().find(is_news)?.label)
     }
 }
 
@@ -225,6 +238,10 @@ impl<'a> Inquiry<'a> {
                 ),
                 (self.moves_data(it), 3),
                 (it.is_regression(), 1),
+                (self.is_reported(index, it), 6),
+                (self.concerns_bystander(it), -1),
+                // Its peers can tell a restarted node their entries again, but nobody else keeps its own up to date.
+                (matches!(call.input, Input::Restart) && it.path.get(1) == Some(&call.node.to_string()), 5),
                 (self.is_transient(it) && note.points < 5, -11),
                 (self.is_routine(call, it), -3),
                 // Most programs keep each client's last request, to detect duplicates.
@@ -287,8 +304,9 @@ impl<'a> Inquiry<'a> {
                     (false, _) => " receives",
                 };
                 // Any field of a decisive message may matter.
-                let room =
-                    MAX_VALUE_CHARS * if (5..CLOSEST).contains(&self.notes[index].points) { 2 } else { 1 };
+                let is_ignored = call.changes.is_empty() && call.sends.is_empty();
+                let is_decisive = is_ignored || (5..CLOSEST).contains(&self.notes[index].points);
+                let room = MAX_VALUE_CHARS * if is_decisive { 2 } else { 1 };
                 let body = self.print(|it| Printer { room, ..*it }.show(&message.body));
                 let oddity = match self.narrator.failure.oddity_of(call.event) {
                     Some(Oddity::Duplicate) => format!(" a second time (sent at {})", arrow.sent),
@@ -297,7 +315,8 @@ impl<'a> Inquiry<'a> {
                     Some(Oddity::Byzantine) | None => String::new(),
                 };
                 let body = if message.body.is_null() { "a long message" } else { &body };
-                format!("{node}{verb} {body} from {from}{oddity}")
+                let article = if node.is_client() { "the service " } else { "" };
+                format!("{article}{node}{verb} {body} from {from}{oddity}")
             }
             _ if let Some(request) = self.timed_out_request(call) => {
                 format!("{node} times out waiting for {} to answer {}", request.arrow.to, self.show(request))

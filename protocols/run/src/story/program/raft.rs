@@ -67,9 +67,20 @@ impl<'a> Inquiry<'a> {
                 && term(first.0) > 0
                 && self.call(first.0).node != self.call(second.0).node
         })?;
-        let remark = format!("{} has won the same term, {}", self.call(first.0).node, term(first.0));
-        self.flag_change(first, 6, None);
-        self.flag_change(second, 8, Some(remark));
+        let winners = [first.0, second.0].map(|it| self.call(it));
+        let voters = winners.map(|it| it.message().map(|vote| vote.arrow.from));
+        let votes = winners.into_iter().find_map(field_of_votes);
+        let [one, other] = winners.map(|it| {
+            let all = it.state.get(votes?)?;
+            Some(format!("its `{}` is {}", votes?, self.print(|it| it.show(all))))
+        });
+        let rival = format!("{} has won the same term, {}", winners[0].node, term(first.0));
+        self.flag_change(first, 6, one);
+        self.flag_change(second, 8, Some(other.map_or(rival.clone(), |it| format!("{it}, but {rival}"))));
+        // The second winner's deciding vote may come from a node that has already voted.
+        if [voters[0], Some(winners[0].node)].contains(&voters[1]) {
+            winners[1].cause.into_iter().for_each(|vote| _ = self.flag(vote, 7, None));
+        }
         Some(())
     }
 
@@ -207,6 +218,12 @@ impl<'a> Inquiry<'a> {
         self.flag(rival, 6, Some(remark).filter(|_| node != committer));
         Some(rival)
     }
+}
+
+/// The list or set to which `call` adds the sender of its message.
+fn field_of_votes(call: &Call) -> Option<&str> {
+    let voter = Json::from(call.message()?.arrow.from.to_string());
+    call.changes.iter().find(|it| it.path.len() == 1 && items(&it.now).contains(&voter)).map(Change::field)
 }
 
 /// Whether `name` is `plain` or a common synonym, once its case and underscores are ignored.

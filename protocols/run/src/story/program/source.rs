@@ -98,6 +98,15 @@ impl<'a> Source<'a> {
         !line.contains("def ") && !line.starts_with("fn ") && line.match_indices('(').any(is_called)
     }
 
+    /// Whether line `number` appears to call the function around line `callee`.
+    pub fn calls_function_of(&self, number: u32, callee: u32) -> bool {
+        self.function_of(callee).is_some_and(|(_, name)| self.calls(number, &[name]))
+    }
+
+    pub fn returns_variable(&self, number: u32) -> bool {
+        self.line(number).starts_with("return ") && words(self.line(number)).count() == 2
+    }
+
     /// The part of line `number` that names what it assigns to or changes in place, such as `self.log[index]`.
     pub fn target(&self, number: u32) -> &'a str {
         self.targets.get(&number).copied().unwrap_or_default()
@@ -128,6 +137,10 @@ impl<'a> Source<'a> {
             || is_dispatch && line.ends_with([':', '{']) && !has_any(&[" and ", " or ", "&&", "||"])
     }
 
+    fn is_jump(&self, number: u32) -> bool {
+        matches!(self.line(number).split([' ', ';']).next(), Some("return" | "continue" | "break"))
+    }
+
     pub fn is_condition(&self, number: u32) -> bool {
         ["if ", "elif ", "while ", "} else if "].iter().any(|it| self.line(number).starts_with(it))
     }
@@ -145,7 +158,7 @@ impl<'a> Source<'a> {
     }
 
     /// Sorts `numbers`, and adds the lines without which an excerpt would mislead: the `else` or `except` that a line is under,
-    /// the `return` of a guard, and an `executed` `flush()` between two of them.
+    /// the `return` of a guard or of an `except`, and an `executed` `flush()` between two of them.
     pub fn with_structure(&self, numbers: &[u32], executed: &[u32]) -> Vec<u32> {
         let mut all = SortedSet::from_iter(numbers.iter().copied());
         for &number in numbers {
@@ -162,10 +175,15 @@ impl<'a> Source<'a> {
             // A condition that waits gets no comment to say that its block was skipped.
             let is_guard = self.is_condition(number)
                 && (executed.contains(&(number + 1)) || !self.line(number).contains("await "))
-                && ["return", "continue", "break"]
-                    .iter()
-                    .any(|it| self.line(number + 1).split([' ', ';']).next() == Some(it));
+                && self.is_jump(number + 1);
             all.extend(is_guard.then_some(number + 1));
+            let handlers =
+                opener.into_iter().chain([number]).filter(|it| self.line(*it).starts_with("except"));
+            all.extend(
+                handlers
+                    .flat_map(|it| self.block(it))
+                    .filter(|it| self.is_jump(*it) && executed.contains(it)),
+            );
             let next = numbers
                 .iter()
                 .filter(|it| **it > number && self.function_of(**it) == self.function_of(number))
