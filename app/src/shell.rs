@@ -41,8 +41,8 @@ use crate::panels::failures::{comparison, run_summary};
 use crate::panels::learning::{lesson, shopping_lists};
 use crate::panels::pages::home::HomePage;
 use crate::panels::pages::{self, history, welcome};
-use crate::panels::problems::assignment;
 use crate::panels::problems::problem::{ProblemInputs, ProblemPage};
+use crate::panels::problems::{assignment, puzzle};
 use crate::panels::workbench::branches::BranchMenu;
 use crate::panels::workbench::client::ClientRequestForm;
 use crate::panels::workbench::commands::CommandListPanel;
@@ -105,6 +105,8 @@ struct PanelStates {
     settings_panel: SettingsPanel,
     request_form: ClientRequestForm,
     card_request_form: ClientRequestForm,
+    /// Whether this frame shows the selection's card in a column, instead of beside the selection.
+    is_card_docked: bool,
     code_editor: ProgramPanel,
     language_reference: LanguageReferencePage,
     /// The value of [`State::run_navigation_index`] when the Rhai language reference was opened, or `None` while it is closed.
@@ -140,6 +142,7 @@ impl PanelStates {
         self.language_reference_opened_in_run.take_if(|opened_over| *opened_over != run_index);
         if std::mem::replace(&mut self.last_painted_navigation_index, run_index) != run_index {
             self.has_second_chip_row = false;
+            self.card_request_form = ClientRequestForm::default();
             self.problem_page = ProblemPage::default();
             self.canvas.reset_view();
             self.comparison_canvas.reset_view();
@@ -169,6 +172,8 @@ const MAX_CLICK_HOLD_SECONDS: f64 = 0.8;
 
 /// The width of the side column on a laptop or a larger screen, in points.
 const WIDE_COLUMN_WIDTH: f32 = 320.0;
+/// A puzzle's column also has room for the selection's card.
+const PUZZLE_COLUMN_WIDTH: f32 = 356.0;
 /// The height of the top bar in the phone layout, in points.
 const PHONE_TOP_BAR_HEIGHT: f32 = 52.0;
 /// The height of the playback bar at the bottom of the phone layout, in points.
@@ -427,6 +432,7 @@ impl App {
         self.panel_states
             .lower_panes
             .sync_time_range_with_url(&mut self.panel_states.comparison_lower_panes, &mut self.state);
+        self.panel_states.is_card_docked = false;
         let width_class = WidthClass::from_width(ui.available_width());
         let size = ui.available_size();
         // Only a phone in landscape is this short and wide.
@@ -586,6 +592,18 @@ impl App {
         if wants_column {
             let panel = if has_lesson { Panel::right("details") } else { Panel::left("details") };
             column(panel).show(ui, |ui| self.side_panel_ui(ui, width, actions));
+        }
+        let is_column_free =
+            !(has_lesson || wants_column || has_editor && is_open) && self.state.beside.is_none();
+        if is_column_free && self.state.wide && self.state.unsolved_puzzle().is_some() {
+            let Self { state, panel_states, .. } = self;
+            panel_states.is_card_docked = true;
+            column(Panel::left("puzzle")).frame(frame.inner_margin(12)).exact_size(PUZZLE_COLUMN_WIDTH).show(
+                ui,
+                |ui| {
+                    puzzle::show_column(ui, state, &mut panel_states.card_request_form, actions);
+                },
+            );
         }
         let bar = if has_editor && is_open {
             self.editor_layout_ui(ui, has_lesson && !lesson_fits, actions)

@@ -24,5 +24,7 @@ pub(crate) enum ProblemAction {
         run: Box<Run>,
         shown: RunPosition,
         caption: String,
+        /// The index of the lab's measure whose limit it misses.
+        measure: Option<usize>,
     },
 }

@@ -73,13 +73,6 @@ impl Canvas {
                     self.open_menu(FaultMenuTarget::Link(a, b), middle);
                 }
             }
-            if selected {
-                let line = link.route.in_screen_space(to_screen).polyline_points();
-                painter.shapes.push(Shape::line(
-                    line,
-                    Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, painter.palette.act),
-                ));
-            }
         }
     }
 

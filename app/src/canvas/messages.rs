@@ -30,12 +30,12 @@ impl CanvasPainter<'_> {
         self.to_screen * pos_in_scene
     }
 
-    /// Paints a link. `is_crossed_by_drag` highlights it, to show that the partition line that the user is drawing crosses it.
-    pub fn paint_link(&mut self, link: &DrawnLink, is_crossed_by_drag: bool) {
+    /// Paints a link. It is highlighted while it is selected, or crossed by a partition line that the user is drawing.
+    pub fn paint_link(&mut self, link: &DrawnLink, is_highlighted: bool) {
         let route = link.route.in_screen_space(self.to_screen);
         let line = route.polyline_points();
         let palette = self.palette;
-        let (width, colour) = match (is_crossed_by_drag, link.selected) {
+        let (width, colour) = match (is_highlighted, link.selected) {
             (true, _) => (spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
             _ if link.cut == [true, true] => (spacing::HAIRLINE_WIDTH, palette.faded_colour(palette.link)),
             (_, true) => {
@@ -168,6 +168,11 @@ impl CanvasPainter<'_> {
         for (message, flight, pill) in written {
             self.paint_message_pill(labels, message, flight, pill, selected == Some(flight.id));
         }
+        // Icons are painted last, so they would cover the labels.
+        self.icons.retain(|(icon, at, size, _)| {
+            *icon != Icon::Hand
+                || texts.pills.iter().all(|pill| !pill.rect.expand(size / 2.0 - 1.0).contains(*at))
+        });
         found
     }
 
@@ -215,7 +220,7 @@ impl CanvasPainter<'_> {
         self.paint_message_tail(
             message,
             at - heading * (back * 0.6),
-            MESSAGE_TAIL_LENGTH,
+            if message.place == DeliveryState::Held { 0.0 } else { MESSAGE_TAIL_LENGTH },
             3.0,
             crate::theme::blend_colours(colour, palette.canvas, 100),
         );
@@ -239,9 +244,6 @@ impl CanvasPainter<'_> {
         };
         let corner = rect.center() - pill.galley.size() / 2.0;
         self.shapes.push(labels.galley_shape(corner, pill.galley.clone(), ink_colour));
-        // Icons are painted last, so a link's icon would cover the label.
-        self.icons
-            .retain(|(icon, at, size, _)| *icon != Icon::Hand || !rect.expand(size / 2.0).contains(*at));
         if message.place == DeliveryState::Held {
             self.icons.push((
                 Icon::Hand,

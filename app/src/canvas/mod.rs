@@ -283,8 +283,11 @@ impl Canvas {
         let crossed = self.links_crossed_by_drag(&geometry, to_screen);
         // The links of a large cluster would hide its actors. They all appear while the user draws a line across them.
         let matters = crowd::link_filter(&inputs);
-        for link in geometry.links.iter().filter(|link| self.drag.is_some() || matters(link)) {
-            brush.paint_link(link, crossed.contains(&link.pair));
+        for link in &geometry.links {
+            let is_selected = *inputs.selection == Selection::Link(link.pair.0, link.pair.1);
+            if is_selected || self.drag.is_some() || matters(link) {
+                brush.paint_link(link, is_selected || crossed.contains(&link.pair));
+            }
         }
         brush.flush_shapes();
         for frontier in &self.partition_boundaries {

@@ -6,7 +6,6 @@
 //! it is omitted and appears only in the tooltip. A message pill travels from ring to ring, shifts slightly to avoid
 //! obstacles, and becomes a dot while its label does not fit.
 
-use run::sorting::SharedSort;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
@@ -145,15 +144,10 @@ impl PlacedCanvasTexts {
                 .get(message.flight)
                 .is_some_and(|flight| Some(flight.id) == inputs.message)
         };
-        if inputs.message.is_some() {
-            writer.place_message_pills(chosen, true);
-        }
         writer.place_captions();
-        if !inputs.placed.dots {
-            writer.place_message_pills(|message| !chosen(message), false);
-        }
+        // The selected message keeps its turn, so that labels do not swap places under the pointer.
+        writer.place_message_pills(chosen);
         writer.place_broadcast_labels();
-        writer.placed_texts.pills.order_by(|pill| pill.courier);
         writer.placed_texts
     }
 }
@@ -676,12 +670,13 @@ impl TextPlacer<'_> {
             || flight.asks && written.any(|word| flight.label.contains(word.to_string().trim()))
     }
 
-    /// Places a label for each in-flight message that `should_place` accepts, unless it is queued at its receiver. Background
-    /// traffic such as heartbeats is skipped, as are labels with no free space. `must_show` places those too.
-    fn place_message_pills(&mut self, should_place: impl Fn(&DrawnMessage) -> bool, must_show: bool) {
+    /// Places a label for each in-flight message, unless it is queued at its receiver. Background traffic such as heartbeats is
+    /// skipped, as are labels with no free space, but the selected message always gets one.
+    fn place_message_pills(&mut self, is_selected: impl Fn(&DrawnMessage) -> bool) {
         let inputs = self.inputs;
         for (message, place) in inputs.placed.couriers.iter().zip(0usize..) {
-            if matches!(message.place, DeliveryState::Waiting(_)) || !should_place(message) {
+            let must_show = is_selected(message);
+            if matches!(message.place, DeliveryState::Waiting(_)) || inputs.placed.dots && !must_show {
                 continue;
             }
             let Some(flight) = inputs.scene.view.flights.get(message.flight) else { continue };

@@ -265,7 +265,8 @@ impl Chart<'_> {
             taken.push(at);
             Some(pos2(
                 at.x.within(plot_area.left(), plot_area.right()),
-                at.y.within(plot_area.top(), plot_area.bottom()),
+                // The labels of the x-axis are just below.
+                at.y.within(plot_area.top(), plot_area.bottom() - CURVE_NUMBER_BADGE_RADIUS / 2.0),
             ))
         };
         self.series.iter().zip(curves).map(disc).collect()

@@ -465,7 +465,11 @@ fn paint_title_and_legend(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &Pl
     let words = LabelStyle::proportional(TextSize::Label, FontWeight::Regular);
     let mut left = title.right() + 6.0;
     // Omit the unit if the title already includes it.
-    if !plot.unit.is_empty() && plot.unit != "1/s" && !plot.title.ends_with(&format!(" {}", plot.unit)) {
+    if !plot.unit.is_empty()
+        && plot.unit != "1/s"
+        && !plot.title.split(' ').any(|it| it.eq_ignore_ascii_case(&plot.unit))
+        && !plot.title.ends_with(&format!(" {}", plot.unit))
+    {
         left =
             paint.draw_text(pos2(left, middle), Align2::LEFT_CENTER, words, &plot.unit, palette.soft).right()
                 + 6.0;
@@ -477,16 +481,15 @@ fn paint_title_and_legend(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &Pl
         let now = drawn.current_value.map_or_else(|| "–".to_owned(), format_number);
         let name = paint.text_width(words, &drawn.name);
         let width = line_style::LEGEND_SAMPLE_LENGTH + 6.0 + name + 6.0 + paint.text_width(values, &now);
-        if left + width > layout.plot_area.right() {
-            let rest = format!("… {} more", last - at);
-            paint.draw_truncated_text(
-                pos2(left, middle),
-                Align2::LEFT_CENTER,
-                words,
-                &rest,
-                palette.soft,
-                layout.plot_area.right() - left,
-            );
+        let rest = format!("+{}", last - at);
+        let reserved = if at + 1 < last { 16.0 + paint.text_width(words, &rest) } else { 0.0 };
+        if left + width + reserved > layout.plot_area.right() {
+            let fits = [format!("{rest} more"), rest]
+                .into_iter()
+                .find(|it| left + paint.text_width(words, it) <= layout.plot_area.right());
+            if let Some(text) = fits {
+                paint.draw_text(pos2(left, middle), Align2::LEFT_CENTER, words, &text, palette.soft);
+            }
             break;
         }
         line_style::push_legend_sample(&mut paint.shapes, pos2(left, middle), drawn.line_style);

@@ -39,7 +39,7 @@ impl App {
         actions: &mut Vec<UiAction>,
     ) {
         let Self { state, panel_states, .. } = self;
-        if !state.is_selection_card_shown() || panel_states.hides_spoilers {
+        if !state.is_selection_card_shown() || panel_states.hides_spoilers || panel_states.is_card_docked {
             return;
         }
         let outline = |actor| {

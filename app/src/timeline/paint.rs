@@ -688,8 +688,16 @@ fn flag_target(command: &Command) -> Option<String> {
     const MAX_ACTORS: usize = 3;
     let actors = match command {
         Command::Mend(partition) => return flag_target(partition.as_deref()?),
-        Command::Cut { groups, .. } if groups.iter().map(Vec::len).eq([1, 1]) => {
-            return Some(join_with(groups.iter().flatten(), " | "));
+        Command::Cut { groups, .. }
+            if groups.len() == 2
+                && groups
+                    .iter()
+                    .flatten()
+                    .filter(|it| !it.actor().is_some_and(sim::ActorId::is_client))
+                    .count()
+                    <= 2 =>
+        {
+            return Some(join_with(groups.iter().map(|side| join_with(side, " ")), " | "));
         }
         Command::Release(LinkSelector::All) => return None,
         Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => {

@@ -243,6 +243,10 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
     /// is set.
     pub fn draw_cell(&mut self, rect: Rect, item: &'a DiagramItem, has_caption: bool) {
         self.draw_box(rect, item.style);
+        self.draw_cell_label(rect, item, has_caption);
+    }
+
+    pub fn draw_cell_label(&mut self, rect: Rect, item: &DiagramItem, has_caption: bool) {
         let height = if has_caption { rect.height() } else { LABEL_LINE_HEIGHT };
         let inside = Rect::from_center_size(rect.center(), vec2(rect.width() - 4.0, height));
         self.draw_item_label(

@@ -82,7 +82,11 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
     // Each label is placed after all shapes are drawn, at the first of its places that is free.
     let mut labels: Vec<(Vec<(Pos2, Align2)>, &DiagramItem)> = Vec::new();
     let mut anchors = Vec::new();
-    for lane in &lanes.lanes {
+    for (index, lane) in lanes.lanes.iter().enumerate() {
+        let crossings = Vec::from_iter(lanes.arrows.iter().filter_map(|it| {
+            let share = (index as f32 - it.from.0 as f32) / (it.to.0 as f32 - it.from.0 as f32);
+            (0.0..=1.0).contains(&share).then(|| x(it.from.1) + share * (x(it.to.1) - x(it.from.1)))
+        }));
         let bars = stack_visible_bars(lane, lanes);
         let band =
             Rect::from_x_y_ranges(rect.x_range(), y..=y + lane_height(pen, lane, &bars, heading) + spare);
@@ -95,7 +99,9 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
                 pos2(left, upper),
                 pos2(x(bar.to).max(left + 3.0), upper + BAR_HEIGHT - 2.0),
             );
-            labels.extend(draw_interval_bar(pen, bar_rect, &bar.item).map(|places| (places, &bar.item)));
+            labels.extend(
+                draw_interval_bar(pen, bar_rect, &bar.item, &crossings).map(|places| (places, &bar.item)),
+            );
         }
         let line = if bars.is_empty() {
             band.center().y
@@ -142,17 +148,26 @@ fn label_positions_beside(rect: Rect) -> [(Pos2, Align2); 2] {
     [(rect.right_center() + gap, Align2::LEFT_CENTER), (rect.left_center() - gap, Align2::RIGHT_CENTER)]
 }
 
-/// Draws an interval as a bar. If its label does not fit inside, returns the candidate positions for the label.
+/// Draws an interval as a bar, which arrows cross at the x coordinates `crossings`. If its label
+/// does not fit inside, returns the candidate positions for the label.
 fn draw_interval_bar<'a>(
     pen: &mut DiagramPainter<'_, 'a>,
     bar_rect: Rect,
     item: &'a DiagramItem,
+    crossings: &[f32],
 ) -> Option<Vec<(Pos2, Align2)>> {
     let is_covered = pen.text_rects.iter().any(|text| text.intersects(bar_rect.shrink(1.0)));
-    let fits = !is_covered && pen.item_width(diagram_painter::label_font(), item) + 4.0 <= bar_rect.width();
+    let width = pen.item_width(diagram_painter::label_font(), item) + 4.0;
+    let fits = !is_covered && width <= bar_rect.width();
     pen.label_obstacles.push(bar_rect);
     if fits {
-        pen.draw_labelled_box(bar_rect, item);
+        let centres = [0.5, 0.35, 0.65, 0.2, 0.8, 0.05, 0.95]
+            .map(|it| bar_rect.left() + width / 2.0 + it * (bar_rect.width() - width));
+        let is_clear = |centre: &f32| crossings.iter().all(|it| (it - centre).abs() > width / 2.0 + 3.0);
+        let shift = centres.into_iter().find(is_clear).map_or(0.0, |it| it - centres[0]);
+        pen.draw_box(bar_rect, item.style);
+        pen.draw_cell_label(bar_rect.translate(vec2(shift, 0.0)), item, true);
+        pen.interactive_item_rects.push((bar_rect, item));
         return None;
     }
     if !is_covered {

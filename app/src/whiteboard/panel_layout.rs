@@ -106,12 +106,7 @@ fn captions_above_and_below(
     omitted: OmittedCaptions,
 ) -> [Vec<Caption>; 2] {
     let wrap = |text: &str, size, weight| {
-        // A number stays on the same line as its unit.
-        let text = text
-            .replace(" s,", "\u{a0}s,")
-            .replace(" s.", "\u{a0}s.")
-            .replace(" s ", "\u{a0}s ")
-            .replace(" ms", "\u{a0}ms");
+        let text = crate::text_format::bind_units(text);
         ui.painter().layout(text, theme::text_font(size, weight), Color32::PLACEHOLDER, width)
     };
     let (mut above, mut below) = (Vec::new(), Vec::new());

@@ -104,7 +104,10 @@ fn layout_wrapped(
     width: f32,
 ) -> Arc<Galley> {
     let font = theme::text_font(size, weight);
-    let text = RichText::new(text).font(font.clone()).line_height(Some(size.line_height())).color(colour);
+    let text = RichText::new(crate::text_format::bind_units(text))
+        .font(font.clone())
+        .line_height(Some(size.line_height()))
+        .color(colour);
     WidgetText::from(text).into_galley(ui, Some(TextWrapMode::Wrap), width, font)
 }
 

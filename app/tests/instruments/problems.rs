@@ -254,6 +254,32 @@ fn clicking_the_test_button_tests_the_value_that_is_being_typed() {
 }
 
 #[test]
+fn a_puzzles_card_and_task_are_beside_the_run() {
+    let mut window = harness(DESK, opened(include_str!("../../practice/paid-for-nothing.md")));
+    window.run_steps(2);
+    press(&mut window, Role::Button, "Start");
+    let cluster = window.get_by_label("Cluster").rect();
+    press(&mut window, Role::Button, "Link n1-n2");
+    assert_eq!(window.get_by_label("Cluster").rect(), cluster);
+    for label in ["Hold messages", "Task: Paid for nothing"] {
+        assert!(window.get_by_label(label).rect().right() <= cluster.left(), "{label}");
+    }
+}
+
+#[test]
+fn a_missed_limit_opens_with_its_chart_and_no_green_badge() {
+    let mut window = harness(DESK, opened(BRIEF));
+    window.run_steps(2);
+    finish_test(&mut window, "Test the design");
+    window.query_all_by_label_contains("Open this run").next().unwrap().click_accesskit();
+    window.run_steps(3);
+    let state = window.state_mut().state_mut();
+    state.run_frames_until_idle();
+    assert_eq!(state.verdict_headline().words, "Requirement missed");
+    assert!(state.selected_chart_ids()[0].starts_with("measure "));
+}
+
+#[test]
 fn matches_the_snapshots() {
     snapshot("incident", DESK, Theme::Dark, opened(INCIDENT));
     snapshot("design-brief", PHONE, Theme::Light, opened(BRIEF));

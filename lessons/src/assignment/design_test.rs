@@ -28,6 +28,9 @@ pub struct RequirementResult {
     /// The run that `detail` describes, if it missed, and the moment at which to show it.
     #[serde(skip)]
     pub miss: Option<(Run, RunPosition)>,
+    /// The index of the lab's measure that the requirement limits.
+    #[serde(skip)]
+    pub measure: Option<usize>,
     /// By how much the worst run so far missed. It is zero or negative if none did.
     #[serde(skip)]
     worst_excess: f64,
@@ -58,6 +61,11 @@ impl DesignTest {
             missed_runs: 0,
             detail: String::new(),
             miss: None,
+            measure: if let RequirementTest::Limit(limit) = requirement.test {
+                Some(limit.index)
+            } else {
+                None
+            },
             worst_excess: f64::NEG_INFINITY,
         };
         let results = scenarios.all().iter().map(|scenario| ScenarioResult {
@@ -274,6 +282,16 @@ mod tests {
         assert_eq!(["A", "B"].map(result), [(2, "In the worst run: 1"), (0, "In the worst run: 1")]);
     }
 
+    #[test]
+    fn a_setting_is_relevant_only_with_its_choice() {
+        let brief =
+            Assignment::parse("b.md", &BRIEF.replace("seeds: 2", "only: placement=zones | clients")).unwrap();
+        let (scenarios, start) = (brief.scheme().scenarios, &brief.given.as_ref().unwrap().run.parameters);
+        let zones = with_settings(start, "placement=zones").unwrap();
+        assert_eq!([start, &zones].map(|it| scenarios.is_relevant("clients", it)), [false, true]);
+        assert!(scenarios.is_relevant("placement", start));
+    }
+
     fn missed(test: &DesignTest) -> Vec<&str> {
         test.misses().map(|(_, requirement)| requirement.text.as_str()).collect()
     }
@@ -349,6 +367,8 @@ mod tests {
             (" | Two clients", "", 7, "describe the condition"),
             ("3s crash n1", "13s crash n1", 10, "after the end"),
             ("3s crash n1", "3s crash n99", 10, "n99"),
+            ("seeds: 2", "only: clients", 6, "needs a choice"),
+            ("seeds: 2", "only: placement=zones | clientz", 6, "clientz"),
             ("seeds: 2", "seeds: 2000", 6, "from 1 to 20"),
             ("solution: placement=zones", "solution: placement=zonez", 14, "zonez"),
             ("trap: placement=regions", "trap: placement", 15, "placement"),

@@ -47,7 +47,7 @@ use std::ops::Range;
 
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: &[&str] = &[
-    "at", "solution", "vary", "partial", "exercise", "answer", "clue", "scenario", "require", "trap",
+    "at", "solution", "vary", "partial", "exercise", "answer", "clue", "scenario", "require", "only", "trap",
     "rival", "remedy", "debrief",
 ];
 /// The header keys whose lines students never receive.

@@ -417,7 +417,10 @@ impl Assignment {
     pub fn describe_shortfalls(&self, playback: &Playback) -> Vec<String> {
         let is_unmet =
             self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));
-        let goal = is_unmet.then(|| "the goal is not met".to_owned());
+        let goal = is_unmet.then(|| match self.goal.as_ref().and_then(|goal| goal.progress(playback)) {
+            Some((number, target)) => format!("the goal is not met: you have reached {number} of {target}"),
+            None => "the goal is not met".to_owned(),
+        });
         let intact = self.breaks.iter().filter(|id| playback.violation_time_and_event(id).is_none());
         let intact = intact.map(|id| format!("“{}” has not been violated", self.guarantee_title(id)));
         self.broken_rules(playback.run()).into_iter().chain(goal).chain(intact).collect()

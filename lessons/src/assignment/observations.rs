@@ -252,7 +252,7 @@ fn history_line(operation: &OperationRecord) -> LogLine {
 }
 
 fn charts(playback: &Playback, hidden: &[String]) -> Vec<ObservedChart> {
-    let (plots, mut cache) = (plot::default_plots(playback.lab()), PlotDataCache::default());
+    let (plots, mut cache) = (plot::distinct_plots(playback.lab()), PlotDataCache::default());
     while cache.update_incrementally(playback, &plots, MAX_EVENTS) {}
     let chart = |plot: &plot::Plot| {
         let curve = |line: plot::PlotLine<'_>| {

@@ -6,6 +6,7 @@
 //! scenario: A normal day
 //! require: latency_p99 <= 200                      a limit on one of the lab's measures
 //! scenario: A node fails | 5s crash n1; 9s heal    commands that are added to the starting run
+//! only: detector=phi | acceptable_pause            settings that the form offers only with another setting
 //! seeds: 5                                         the number of runs of each scenario
 //! ```
 
@@ -26,6 +27,8 @@ pub struct Scenarios {
     all: Vec<Scenario>,
     shared_requirements: Vec<Requirement>,
     seeds: Option<u64>,
+    /// The IDs of settings, each with the assignments without which it has no effect.
+    prerequisites: Vec<(&'static str, String)>,
 }
 
 /// A situation that a design must cope with.
@@ -82,6 +85,13 @@ impl Scenarios {
         self.seeds.unwrap_or(DEFAULT_SEEDS)
     }
 
+    /// Whether the setting `id` can affect a design with these settings, according to the `only:` lines.
+    pub fn is_relevant(&self, id: &str, design: &Parameters) -> bool {
+        let mut own = self.prerequisites.iter().filter(|(setting, _)| *setting == id).peekable();
+        own.peek().is_none()
+            || own.any(|(_, needed)| with_settings(design, needed).is_ok_and(|it| it == *design))
+    }
+
     /// Reads one header line, and ignores it unless it is about scenarios. `start` is the assignment's starting run.
     pub(super) fn read(&mut self, key: &str, value: &str, start: &Run) -> Result<(), String> {
         match key {
@@ -92,6 +102,16 @@ impl Scenarios {
             "require" => {
                 let latest = self.all.last_mut().map(|scenario| &mut scenario.requirements);
                 latest.unwrap_or(&mut self.shared_requirements).push(Requirement::parse(value, start)?);
+            }
+            "only" => {
+                let (needed, settings) = value.split_once('|').ok_or(
+                    "“only:” needs a choice and its settings, as in “only: detector=phi | acceptable_pause”",
+                )?;
+                with_settings(&start.parameters, needed)?;
+                for name in settings.split(',').map(str::trim) {
+                    let (_, setting) = start.parameters.find(name).map_err(|error| error.to_string())?;
+                    self.prerequisites.push((setting.id, needed.to_owned()));
+                }
             }
             "seeds" => {
                 let seeds = value.parse().ok().filter(|seeds| (1..=MAX_SEEDS).contains(seeds));

@@ -106,6 +106,21 @@ impl Condition {
         eval::evaluate_expression(&self.root, playback, scope).is_truthy()
     }
 
+    /// If the condition begins with `NUMBER >= TARGET`, and that is false, returns both numbers.
+    pub(crate) fn progress(&self, playback: &Playback) -> Option<(i64, i64)> {
+        let mut first = &self.root;
+        while let Expression::And(left, _) = first {
+            first = left;
+        }
+        let Expression::Compare(Comparison::AtLeast, number, target) = first else { return None };
+        match (eval::evaluate_expression(number, playback, ConditionEventWindow::default()), &**target) {
+            (ConditionValue::Number(number), Expression::Number(target)) if number < *target => {
+                Some((number, *target))
+            }
+            _ => None,
+        }
+    }
+
     /// If the condition has the form `COUNT <= LIMIT`, returns both numbers.
     pub(crate) fn count_and_limit(&self, playback: &Playback) -> Option<(i64, i64)> {
         let Expression::Compare(Comparison::AtMost, count, limit) = &self.root else { return None };

@@ -692,3 +692,32 @@ fn a_restart_is_told_with_the_nodes_own_entry() {
     let story = story_of_problem("bug-stock-count");
     assert!(says(&story, "`versions[n3]` goes from `4` to `0`"), "{story:#?}");
 }
+
+#[test]
+fn a_fault_that_is_healed_early_says_so() {
+    let story = story_of("jobs", "set key_per_try=on; seed 50662; chaos high; for 15s");
+    assert!(says(&story, "for 5.979 s (cut short at"), "{story:#?}");
+}
+
+#[test]
+fn an_early_unlock_is_blamed_where_another_transaction_takes_the_lock() {
+    let story = story_of(
+        "2pc",
+        "set shards=1; set load=off; set unlock_at_vote=on; seed 442878; for 355ms; at 62ms transfer c1 fuel→rent 1; \
+         at 119ms transfer c2 books→fuel 36",
+    );
+    let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
+    assert!(strike.text.contains("n1.1") && strike.text.contains("n2.1"), "{story:#?}");
+}
+
+#[test]
+fn a_write_that_was_overwritten_is_not_the_one_that_is_lost() {
+    let story = story_of("dynamo", "set no_tombstones=on; seed 7301; chaos high; for 15s");
+    assert!(!story.headline.contains("c1:2") && !says(&story, "beans"), "{story:#?}");
+}
+
+#[test]
+fn a_partition_is_told_with_its_loss_on_the_link_where_the_bug_strikes() {
+    let story = story_of("snapshot", "set unordered=on; seed 88086; chaos high; for 15s");
+    assert!(says(&story, "n2's transfer"), "{story:#?}");
+}

@@ -141,6 +141,10 @@ impl<'a> SequenceDiagram<'a> {
         }
         (self.lanes.start_time, self.lanes.end_time) = padded_time_axis(from, to);
         for (lane, actor) in self.lanes.lanes.iter_mut().zip(self.lane_actors) {
+            // A final state may run on into the margin, where its label has room.
+            for bar in lane.bars.iter_mut().filter(|_| is_transaction_running) {
+                bar.to = bar.to.min(now);
+            }
             for outage in past.lane_with_downtime("", actor, (from, to)).bars {
                 // A state that a restart replaces ended with the crash.
                 if let Some(bar) =

@@ -53,12 +53,17 @@ pub fn show_run_summary_panel(
     }
     // The caption has taken the headline's place.
     let sentence = &summary.generated_summary().sentence;
-    if !sentence.is_empty() && !summary.headline().contains(sentence) {
+    if !sentence.is_empty()
+        && !summary.headline().contains(sentence)
+        && summary.caption_lines().all(|it| it != sentence)
+    {
         ui.label(theme::heading_text(sentence));
     }
     // The steps often fill the column, so what to do next comes before them.
     if !summary.writes {
+        // A design is changed on its problem's page.
         if !state.is_comparing_with_fix()
+            && !state.is_showing_missed_requirement()
             && Button::primary("Try it yourself").full_width().show(ui).clicked()
         {
             actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));

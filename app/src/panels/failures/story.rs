@@ -62,7 +62,7 @@ pub(super) fn show_steps(
 /// Shows the cause, the necessary conditions, the fix and what is still unknown.
 pub(super) fn show_conclusions(ui: &mut Ui, builder: &StoryBuilder) {
     for paragraph in builder.story().conclusions() {
-        ui.label(theme::body_text(plain(paragraph)));
+        ui.label(theme::body_text(crate::text_format::bind_units(&plain(paragraph))));
         ui.add_space(spacing::TIGHT_GAP);
     }
     ui.add_space(spacing::TIGHT_GAP);
@@ -75,6 +75,9 @@ pub(super) fn show_fix_button(
     builder: &StoryBuilder,
     actions: &mut Vec<UiAction>,
 ) {
+    if state.is_showing_missed_requirement() {
+        return;
+    }
     let Some((fix, variation)) = builder.story().fix.as_ref().zip(state.fix_variation()) else { return };
     if state.beside.is_none() && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
     {

@@ -254,9 +254,10 @@ pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut 
     if !above.starts_with(headline) && !prefix_actor_ids_with_roles(state, above).starts_with(headline) {
         ui.label(theme::body_text(headline));
     }
+    // The steps often fill the pane.
+    super::hints::show_hints(ui, state, actions);
     story::show_steps(ui, &state.playback, builder, actions);
     story::show_conclusions(ui, builder);
-    super::hints::show_hints(ui, state, actions);
     story::show_fix_button(ui, state, builder, actions);
     story::show_copy_button(ui, builder, actions);
 }

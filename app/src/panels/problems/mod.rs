@@ -3,4 +3,5 @@
 pub mod assignment;
 pub(super) mod practice;
 pub(crate) mod problem;
+pub(crate) mod puzzle;
 pub mod submission;

@@ -156,7 +156,7 @@ pub(super) fn show_debrief(
     let heading = widgets::verdict_heading(ui, Verdict::Holds, &describe_score(open, score));
     ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(accesskit::Live::Polite));
     for paragraph in practice.debrief.lines() {
-        ui.label(theme::body_text(paragraph));
+        ui.label(theme::body_text(crate::text_format::bind_units(paragraph)));
         ui.add_space(spacing::TIGHT_GAP);
     }
     if !practice.source.is_empty() {

@@ -30,21 +30,7 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
         ));
     }
     show_task_text(ui, open, &state.playback);
-    ui.add_space(spacing::TIGHT_GAP);
-    let requirements = [open.definition().describe_requirements(), open.scheme.describe()].concat();
-    if !requirements.is_empty() {
-        widgets::heading(ui, 3, theme::heading_text("Requirements"));
-    }
-    for asked in requirements {
-        ui.label(theme::body_text(asked));
-    }
-    if let Some(par) = open.scheme.practice.par {
-        let end = sim::Span(state.playback.run().end.0).seconds();
-        ui.label(theme::body_text(format!("Finish before the run ends, at {end} s")));
-        ui.label(theme::body_text(format!(
-            "Par is {par}. Every fault, repair and request counts as one command."
-        )));
-    }
+    show_requirements(ui, open, state.playback.run());
     super::practice::show_controls_help(ui, state, open);
     if state.is_puzzle_out_of_time()
         || state.unsolved_puzzle().is_some() && open.command_count(state.playback.run()) > 0
@@ -67,6 +53,24 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     show_exercises(ui, open, actions);
     if is_run_done && Button::primary("Submit").show(ui).clicked() {
         actions.push(UiAction::Open(Some(AppPage::SubmitAssignment)));
+    }
+}
+
+pub(super) fn show_requirements(ui: &mut Ui, open: &ActiveAssignment, run: &run::Run) {
+    ui.add_space(spacing::TIGHT_GAP);
+    let requirements = [open.definition().describe_requirements(), open.scheme.describe()].concat();
+    if !requirements.is_empty() {
+        widgets::heading(ui, 3, theme::heading_text("Requirements"));
+    }
+    for asked in requirements {
+        ui.label(theme::body_text(asked));
+    }
+    if let Some(par) = open.scheme.practice.par {
+        let end = sim::Span(run.end.0).seconds();
+        ui.label(theme::body_text(format!("Finish before the run ends, at {end} s")));
+        ui.label(theme::body_text(format!(
+            "Par is {par}. Every fault, repair and request counts as one command."
+        )));
     }
 }
 

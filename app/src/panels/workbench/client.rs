@@ -111,7 +111,7 @@ impl ClientRequestForm {
         let Some(mut verb) = known.or(verbs.first()).copied() else { return };
         widgets::full_width_separator(ui);
         let title = |name| capitalized(&playback.lab().names().title(NameKind::LabCommand, name));
-        ui.horizontal(|ui| {
+        ui.horizontal_wrapped(|ui| {
             ui.label(theme::secondary_text(ui, "Send a request"));
             Popup::menu(&widgets::dropdown_button(ui, &title(verb.name), "")).show(|ui| {
                 for other in &verbs {
@@ -127,18 +127,29 @@ impl ClientRequestForm {
         ui.horizontal(|ui| {
             let field = ui.scope(|ui| {
                 ui.set_max_width(ui.available_width() - SEND_BUTTON_WIDTH);
-                let hint = if example(verb.usage).is_some_and(|it| it.is_empty()) {
-                    "Needs no arguments"
-                } else {
-                    ""
+                let hint = match verb.usage.splitn(3, ' ').nth(2) {
+                    None => "Needs no arguments".to_owned(),
+                    Some(rest) if rest.starts_with('[') => {
+                        format!("Optional: {}", rest.replace(['[', ']'], ""))
+                    }
+                    Some(_) => String::new(),
                 };
-                widgets::text_field(ui, &mut self.arguments, hint, "Request arguments")
+                widgets::text_field(ui, &mut self.arguments, &hint, "Request arguments")
             });
             let entered = field.inner.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
             if Button::secondary("Send").show(ui).clicked() || entered {
                 // A busy client would hold the request back.
                 let clients = playback.view().actors.iter().filter(|it| it.id.is_client());
-                let sender = clients.min_by_key(|it| (it.id != actor, it.waiting.is_some()));
+                let is_cut_off = |client| {
+                    let partitions =
+                        playback.view().broken.iter().filter(|it| matches!(it.mend, sim::Command::Mend(_)));
+                    let mut sides = partitions.map(|it| {
+                        [client, actor].map(|end| it.sides.iter().position(|side| side.contains(&end)))
+                    });
+                    sides.any(|it| matches!(it, [Some(one), Some(other)] if one != other))
+                };
+                let sender =
+                    clients.min_by_key(|it| (it.id != actor, is_cut_off(it.id), it.waiting.is_some()));
                 let sender = sender.map_or(ActorId::client(1), |it| it.id);
                 self.error = send_request(playback, (verb.name, sender, &self.arguments), actions).err();
             }

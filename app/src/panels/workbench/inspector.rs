@@ -646,6 +646,12 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
         show_message_type(ui, &state.playback, flight.kind);
         ui.add_space(spacing::STANDARD_GAP);
         show_command_buttons(ui, state, faults::message_fault_menu(flight, state.lab()), actions);
+        if flight.from != flight.to && widgets::text_link(ui, "Select its link").clicked() {
+            actions.push(UiAction::Select(Selection::Link(
+                flight.from.min(flight.to),
+                flight.from.max(flight.to),
+            )));
+        }
         show_fault_preview(ui, state);
         return;
     }

@@ -107,6 +107,8 @@ impl VerdictHeadline {
         }
         match playback.harm().filter(|harm| harm.guarantee().is_some()) {
             Some(_) if self.verdict == Verdict::Violated => self,
+            // A puzzle's network may be slow on purpose.
+            Some(harm) if harm.guarantee() == Some("progress") => Self::no_violation_yet(),
             Some(harm) => Self::new(Verdict::NotGuaranteed, &harm.name, "", self.about),
             None if quorum_loss_headline(playback).is_some() => self,
             // A goal that is not a violation may be an outage.
@@ -187,11 +189,21 @@ impl State {
         }
         match self.assignment.as_ref().filter(|open| open.scheme.practice.is_problem()) {
             Some(open) if open.kind() == ProblemKind::Puzzle => {
-                headline.in_puzzle(&self.playback, &open.definition().breaks)
+                let headline = headline.in_puzzle(&self.playback, &open.definition().breaks);
+                // Not every goal is a violation.
+                let is_won =
+                    open.is_passed() && open.definition().describe_shortfalls(&self.playback).is_empty();
+                if is_won && headline.verdict != Verdict::Violated {
+                    return VerdictHeadline::new(Verdict::NotGuaranteed, "Goal reached", "", headline.about);
+                }
+                headline
             }
             // A green tick would look like a win, but only the tests can show that a repair works.
             Some(open) if open.is_repair() && !open.is_passed() && headline.verdict == Verdict::Holds => {
                 VerdictHeadline::no_violation_yet()
+            }
+            _ if headline.verdict != Verdict::Violated && self.is_showing_missed_requirement() => {
+                VerdictHeadline::new(Verdict::Violated, "Requirement missed", "", headline.about)
             }
             _ => headline,
         }

@@ -1,13 +1,10 @@
 //! The summary that a shared link opens with: the `Story` of its failure, the caption that its author wrote, and the changes
 //! that a reader can try.
 
-use run::sorting::SharedSort;
+mod outline;
+
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
 use run::{Playback, PlaybackProgress, Run};
-use sim::command::Command;
-use sim::kit::capitalized;
-use sim::names::NameKind;
-use sim::timeline_data::{RoleCategory, TimelineActorState};
 use sim::{Lab, RunPosition, Span, Time, TimedCommand};
 
 use super::headline::VerdictHeadline;
@@ -20,8 +17,6 @@ use crate::theme::Verdict;
 
 /// The maximum length, in characters, of the caption that a user can attach to a shared link.
 pub const MAX_CAPTION_CHARS: usize = 600;
-/// The maximum number of faults listed in the summary of a run that did not fail.
-const MAX_FAULTS_LISTED: usize = 3;
 /// The number of events that are replayed when a link opens. For most runs, this is enough to have the headline in the first
 /// frame.
 const EVENTS_REPLAYED_ON_LINK_OPEN: u64 = 120_000;
@@ -133,6 +128,8 @@ pub struct RunSummaryState {
     /// A second playback of the run, which is advanced in the background to find the harm. `None` once it has arrived.
     background_replay: Option<Box<Playback>>,
     harm: Option<Harm>,
+    /// The index of the lab's measure whose limit the run misses, if a design's test opened it.
+    missed_measure: Option<usize>,
     story: Option<StoryBuilder>,
     /// The position to which the user rewound in order to try to avert the failure, or `None` if they have not rewound.
     pub tries: Option<RunPosition>,
@@ -156,6 +153,7 @@ impl RunSummaryState {
             summarized_until,
             background_replay,
             harm: None,
+            missed_measure: None,
             story: None,
             tries: None,
             writes: false,
@@ -287,7 +285,7 @@ impl RunSummaryState {
                     ..RunSummary::default()
                 }
             }
-            None => summary_without_failure(replay, self.summarized_until),
+            None => outline::outline(replay, self.summarized_until, self.missed_measure),
         };
         self.background_replay = None;
         false
@@ -309,48 +307,22 @@ impl RunSummaryState {
     }
 }
 
-/// Summarises a run that did not fail by listing its first few faults and failovers up to `until`. Such a summary has no
-/// headline, so it is shown only if the link has a caption.
-fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummary {
-    let (lab, mut summary) = (playback.lab(), RunSummary::default());
-    let commands = playback.run().commands.iter().filter(|timed| !timed.disabled);
-    let executed = commands.zip(playback.timeline().marks.iter().filter(|mark| !mark.by_chaos));
-    let faults = executed.filter(|(timed, mark)| {
-        let is_fault = timed.command.is_fault() || matches!(timed.command, Command::Verb { .. });
-        is_fault && mark.at <= until.at && !mark.nothing_to_do && !mark.is_client_request()
-    });
-    for (timed, mark) in faults.take(MAX_FAULTS_LISTED) {
-        let Some(moment) = playback.position_after_event(mark.event) else { continue };
-        let told = playback.actor_roles().label_ids_with_actor_kinds(&mark.describe(lab.names()));
-        summary.chapters.push(SummaryStep { moment, told: capitalized(&told), by_hand: true });
-        summary.faults.push((moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
-    }
-    // A failover explains most outages and slow requests.
-    let since = summary.chapters.first().map_or(until.at, |first| first.moment.at);
-    let mut failovers = Vec::new();
-    for lane in &playback.timeline().lanes {
-        for band in lane.bands.iter().filter(|band| since < band.from && band.from <= until.at) {
-            if let TimelineActorState::Role(role) = band.state
-                && role.rank == RoleCategory::Leader
-                && let Some(moment) = playback.position_after_event(band.event)
-            {
-                let role = lab.names().title(NameKind::Role, role.label).to_lowercase();
-                let told = format!("{} becomes {role} at {}", lane.actor, band.from);
-                failovers.push(SummaryStep { moment, told, by_hand: false });
-            }
-        }
-    }
-    failovers.order_by(|step| step.moment);
-    summary.chapters.extend(failovers.into_iter().take(MAX_FAULTS_LISTED));
-    summary.chapters.order_by(|step| step.moment);
-    summary
-}
-
 impl State {
     /// Starts summarising the run that a link has just opened, up to the moment `until`. `caption` is the text that the link's
     /// author wrote, and may be empty.
     pub(in crate::state) fn start_summarizing_opened_run(&mut self, until: RunPosition, caption: &str) {
+        self.start_summarizing_miss(until, caption, None);
+    }
+
+    /// Does the same for a run that may miss a limit on the lab's measure at the index `measure`.
+    pub(in crate::state) fn start_summarizing_miss(
+        &mut self,
+        until: RunPosition,
+        caption: &str,
+        measure: Option<usize>,
+    ) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
+        summary.missed_measure = measure;
         summary.start_building_summary();
         if summary.should_be_shown() {
             // The story is the only open panel.
@@ -471,6 +443,7 @@ mod tests {
     use crate::action::UiAction;
     use crate::state::storage::saved_state::SavedState;
     use sim::ActorId;
+    use sim::kit::capitalized;
 
     fn opened(text: &str, words: &str) -> State {
         let opened = Run::parse(text, catalog::LABS).unwrap();
@@ -592,7 +565,9 @@ mod tests {
 
     #[test]
     fn opening_a_search_result_closes_the_summary() {
-        let mut state = opened(FORGOTTEN, "");
+        let mut state =
+            opened("potholes 1\nlab lock\nset trust_the_network=on\nfor 2s\nshown 2s\n", "&say=Look");
+        assert!(state.visible_summary().is_some());
         state.apply_action(UiAction::Window(crate::command::Command::SearchForViolation));
         state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         while state.search.is_running() {

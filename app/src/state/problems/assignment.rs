@@ -254,10 +254,17 @@ impl State {
         Some((open, open.attempt.as_ref().filter(|attempt| !attempt.is_run_shown)?))
     }
 
+    /// Whether the workbench shows, unchanged, a run that failed the test of a design or a remedy.
+    pub(crate) fn is_showing_missed_requirement(&self) -> bool {
+        self.assignment.as_ref().is_some_and(|open| open.attempt.is_some() && !open.is_passed())
+            && self.visible_summary().is_some_and(|it| it.is_summary_of(self.playback.run()))
+    }
+
     pub(crate) fn apply_problem_action(&mut self, action: ProblemAction) {
         let Some(mut open) = self.assignment.take() else { return };
         if let Some(attempt) = &mut open.attempt {
-            if let ProblemAction::OpenRun { run, shown, caption } = action {
+            if let ProblemAction::OpenRun { run, shown, caption, measure } = action {
+                attempt.missed_measure = measure;
                 attempt.is_run_shown = true;
                 // The run is part of the problem, so Back does not stop at it.
                 self.playback = Playback::new(*run);
@@ -265,7 +272,7 @@ impl State {
                 self.reset_for_new_run();
                 self.saved.layout.reveal_all_panels();
                 self.bring_overview_to_front();
-                self.start_summarizing_opened_run(shown, &caption);
+                self.start_summarizing_miss(shown, &caption, measure);
                 // A run that misses a limit on a measure has no violation to picture.
                 if shown.at == self.playback.run().end {
                     self.saved.layout.logs = true;

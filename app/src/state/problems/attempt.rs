@@ -25,6 +25,8 @@ pub(crate) struct Attempt {
     pub failures: usize,
     /// Whether the workbench shows one of the problem's runs in place of the problem page.
     pub is_run_shown: bool,
+    /// The index of the lab's measure whose limit that run misses.
+    pub missed_measure: Option<usize>,
     /// Why the learner's last input was refused.
     pub input_error: Option<String>,
     /// Whether that input was made in this frame.
@@ -42,6 +44,7 @@ impl Attempt {
             investigation,
             failures: 0,
             is_run_shown: false,
+            missed_measure: None,
             input_error: None,
             is_error_new: false,
         })

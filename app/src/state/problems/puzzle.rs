@@ -128,6 +128,16 @@ mod tests {
     }
 
     #[test]
+    fn a_goal_reports_its_progress_and_an_active_fault_is_not_offered_again() {
+        let mut state = started("musical-chairs");
+        let shortfalls = state.unsolved_puzzle().unwrap().definition().describe_shortfalls(&state.playback);
+        assert!(shortfalls[0].ends_with("1 of 10"), "{shortfalls:?}");
+        issue(&mut state, "partition n1->n3");
+        let is_offered = |text| state.offers_command(&sim::command::parse_command(text).unwrap());
+        assert_eq!(["partition n1->n3", "partition n3->n1"].map(is_offered), [false, true]);
+    }
+
+    #[test]
     fn one_fault_too_many_is_reported_at_once() {
         let mut state = started("two-bullies");
         let warnings = ["crash n1", "crash n2"].map(|command| {

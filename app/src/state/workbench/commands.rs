@@ -46,7 +46,8 @@ impl State {
             Ok(acted) => {
                 self.saved.layout.first = false;
                 self.rearm_alerts_after_run_edit();
-                if past {
+                // Trying again is the normal way to play a puzzle.
+                if past && self.unsolved_puzzle().is_none() {
                     self.toasts.show_message(
                         "Started a new branch. The previous run is still available as another branch",
                     );

@@ -188,6 +188,13 @@ impl crate::state::State {
             {
                 false
             }
+            Command::Cut { .. } | Command::CutOneWay { .. }
+                if faults
+                    .clone()
+                    .any(|fault| matches!(&fault.mend, Command::Mend(Some(cut)) if **cut == *command)) =>
+            {
+                false
+            }
             Command::Heal(_) => faults.next().is_some(),
             Command::Verb { .. } => self.playback.validate_command(command).is_ok(),
             _ => !self.is_forbidden_by_puzzle(command),

@@ -135,7 +135,11 @@ impl State {
     pub fn selected_chart_ids(&self) -> Vec<String> {
         match self.saved.layout.chosen_tab_for_lab(self.lab()).and_then(|shelf| shelf.plots.clone()) {
             Some(chosen) => chosen,
-            None => plot::default_plots(self.lab()).into_iter().map(|plot| plot.id).collect(),
+            None => {
+                let missed = self.assignment.as_ref().and_then(|open| open.attempt.as_ref()?.missed_measure);
+                let first = missed.and_then(|index| Plot::for_measure(self.lab(), index));
+                first.into_iter().chain(plot::distinct_plots(self.lab())).map(|plot| plot.id).collect()
+            }
         }
     }
 

@@ -104,7 +104,9 @@ fn node_ring_shares(ring: &HashRingView) -> Vec<NodeRingShare> {
         owner.owned_fraction += arc;
     }
     for key in &ring.keys {
-        for actor in key.owners.iter().chain(key.strays.iter().filter(|stray| !key.owners.contains(stray))) {
+        // An owner that is also a stray lacks the key.
+        let stores = |it: &&ActorId| key.owners.contains(it) != key.strays.contains(it);
+        for actor in key.owners.iter().chain(&key.strays).filter(stores) {
             if let Some(owner) = owners.get_mut(actor) {
                 owner.key_count += 1;
             }

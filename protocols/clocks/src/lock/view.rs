@@ -31,7 +31,7 @@ fn describe_store(store: &StoreState, view: &mut ActorView) {
     view.set_heading(Role::new(RoleCategory::Follower, "store", 0), "Stores the shopping list");
     view.subline = store.list.format_entries();
     view.add_field("list", "shopping list", store.list.format_entries(), "took");
-    // A store that checks no tokens has none to show.
+    view.badge = "no fence".to_owned();
     if store.newest > 0 {
         view.badge = format!("token ≥ {}", store.newest);
         view.add_field("newest", "highest fencing token seen", store.newest, "shown");

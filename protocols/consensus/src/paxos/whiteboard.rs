@@ -89,6 +89,14 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
     let acceptors = settings.node_ids().map(|id| id.to_string());
     let mut grid = Grid::with_columns("", ["result".to_owned()].into_iter().chain(acceptors));
     let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
+    // A ballot can still succeed while a majority has accepted it or has promised nothing higher.
+    let is_preempted = |index: usize| {
+        let has_moved_on = |id: &ActorId| {
+            rounds[index + 1..].iter().any(|it| it.promised_by.contains(id) || it.accepted_by.contains(id))
+        };
+        settings.node_ids().filter(|id| rounds[index].accepted_by.contains(id) || !has_moved_on(id)).count()
+            < settings.majority()
+    };
     for (index, round) in rounds.iter().enumerate() {
         let proposer = round.ballot.owner(settings.nodes);
         let heading = format!("ballot {}\nproposer {proposer}", round.ballot);
@@ -100,7 +108,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
                 let style = if conflicts { ItemStyle::Violation } else { ItemStyle::Leader };
                 DiagramItem::new(&format!("{}\nchosen", value.short_label()), style)
             }
-            _ if index + 1 < rounds.len() => DiagramItem::new("preempted", ItemStyle::Down),
+            _ if is_preempted(index) => DiagramItem::new("preempted", ItemStyle::Down),
             Some(_) => DiagramItem::new(&format!("{votes} of {majority}\nvotes"), ItemStyle::Pending),
             None => DiagramItem::new("phase 1", ItemStyle::Pending),
         };

@@ -25,7 +25,7 @@ pub struct Settings {
     /// The number of clients of the key-value store.
     #[count(2, 0..=12, "clients")]
     pub clients: u16,
-    /// The shortest election timeout. With prevote or leader_stickiness, a node also denies votes for this long after it
+    /// The shortest election timeout. With pre-vote or leader stickiness, a node also denies votes for this long after it
     /// hears from a leader.
     #[span(300ms, 5ms..=60s)]
     pub election_min: Span,

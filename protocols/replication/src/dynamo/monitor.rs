@@ -509,8 +509,12 @@ impl Monitor {
         let times = &history.attempt_time_range_by_write;
         let stored = history.currently_stored_dots().filter_map(|dot| times.get(dot));
         let newest = stored.map(|(_, last)| *last).fold(history.latest_purged_deletion_at, Time::max);
-        let missing = history.acked_writes.dots_missing_from(&held);
-        for dot in missing.filter(|dot| !history.purged_writes.contains(*dot)) {
+        // The writes that a lost one had superseded are missing too, but nobody misses those.
+        let mut missing = Vec::from_iter(history.acked_writes.dots_missing_from(&held));
+        let latest = (0..missing.len())
+            .max_by_key(|at| (history.latest_ack_of(missing[*at]).is_some(), times.get(&missing[*at])));
+        missing.rotate_left(latest.unwrap_or(0));
+        for dot in missing.into_iter().filter(|dot| !history.purged_writes.contains(*dot)) {
             let replaced = by_timestamp && times.get(&dot).is_some_and(|(first, _)| newest >= *first);
             report.violation_if(!replaced, AckedWriteSurvives, || {
                 let write = match history.latest_ack_of(dot) {
@@ -519,7 +523,7 @@ impl Monitor {
                 };
                 format!("{write} was acknowledged, but no node has it any more")
             });
-            report.concerns(&(dot, history.latest_ack_of(dot)));
+            report.concerns(&(key, dot, history.latest_ack_of(dot)));
         }
         if by_timestamp {
             // Stop tracking the writes that were legitimately superseded, whatever happens to their successors.

@@ -22,7 +22,7 @@ fn fill_node_view(node: &Node, view: &mut ActorView) {
     let headline = match node.tier() {
         Tier::FrontEnd => "Front end: forwards each call to a service",
         Tier::Service => "Service: serves requests from its cache",
-        Tier::Store => "Store: holds all the data, but is slow",
+        Tier::Store => "Store: holds all the data, behind the caches",
     };
     view.set_heading(display_role(node.tier()), headline);
     let (waiting, held) = (node.request_processor().queue_len(), node.requests_awaiting_callee_count());

@@ -35,7 +35,11 @@ impl Playback {
     /// Returns the violation to show in the lab's diagrams, which is the one that the verdict and the story lead with.
     fn violation_to_draw(&self) -> Option<Violation<'_>> {
         let harm = self.harm()?;
-        let id = harm.guarantee()?;
+        // Settings such as a slow network exceed the usual time limit, and the picture should not stop for that.
+        let id = harm.guarantee().filter(|id| {
+            *id != "progress"
+                || !matches!(harm.promised, crate::guarantee_status::GuaranteeOfferStatus::No(_))
+        })?;
         let proof = self.guarantee_statuses().iter().find(|status| status.guarantee == id);
         let operations = proof.and_then(|status| status.broken.as_ref()).map_or(&[][..], |it| &it.operations);
         Some(Violation { id, at: harm.at, operations })

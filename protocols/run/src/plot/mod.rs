@@ -180,6 +180,18 @@ pub fn default_plots(lab: &dyn Lab) -> Vec<Plot> {
     plots
 }
 
+/// Returns the [`default_plots`], without any that only repeats the curves of an earlier one.
+pub fn distinct_plots(lab: &dyn Lab) -> Vec<Plot> {
+    let mut plots: Vec<Plot> = Vec::new();
+    for plot in default_plots(lab) {
+        let covers = |other: &Plot| plot.lines.iter().all(|own| other.lines.iter().any(|it| it.1 == own.1));
+        if !plots.iter().any(covers) {
+            plots.push(plot);
+        }
+    }
+    plots
+}
+
 /// Returns every plot that the user can choose. These are the [`default_plots`], one for each of the lab's metrics, and one for
 /// each integer field of the recent records in `trace.facts`.
 pub fn available_plots(lab: &dyn Lab, trace: &Trace) -> Vec<Plot> {

@@ -182,20 +182,24 @@ fn is_repair(command: &Command) -> bool {
     )
 }
 
-/// When a later command ends `fault`, which was recorded as `mark`.
-fn time_of_repair(failure: &Failure, fault: &Command, mark: &ExecutedCommand) -> Option<Time> {
-    let mut later = failure.commands().filter(|(.., other)| other.event > mark.event);
+/// When a later command ends the fault `timed`, which was recorded as `mark`, before it would end by itself.
+fn time_of_repair(failure: &Failure, timed: &TimedCommand, mark: &ExecutedCommand) -> Option<Time> {
+    let (fault, end) = (&timed.command, end_of_fault(timed));
+    let mut later = failure
+        .commands()
+        .filter(|(.., other)| other.event > mark.event && end.is_none_or(|end| other.at < end));
     let repair = later.find(|(_, other, _)| match (fault, &other.command) {
-        (Command::Cut { span: None, .. } | Command::CutOneWay { span: None, .. }, Command::Mend(which)) => {
+        (Command::Cut { .. } | Command::CutOneWay { .. }, Command::Mend(which)) => {
             which.as_deref().is_none_or(|it| it == fault)
         }
         (Command::Hold(held), Command::Release(links)) => links == held || *links == LinkSelector::All,
-        (Command::Pause { who, span: None }, Command::Resume(resumed)) => who == resumed,
+        (Command::Pause { who, .. }, Command::Resume(resumed)) => who == resumed,
         (
-            Command::Cut { span: None, .. }
-            | Command::CutOneWay { span: None, .. }
+            Command::Cut { .. }
+            | Command::CutOneWay { .. }
             | Command::Hold(_)
-            | Command::Pause { span: None, .. },
+            | Command::Pause { .. }
+            | Command::Slow { .. },
             Command::Heal(only),
         ) => only.is_empty(),
         _ => false,
@@ -261,12 +265,18 @@ impl<'a> Fault<'a> {
                 None => narrator.topic.is_central(&it.subjects),
             })
         };
+        let strikes = beats.iter().filter(|it| it.purpose == Purpose::Misfire && it.event > mark.event);
+        let struck_links = Vec::from_iter(
+            strikes.filter_map(|it| failure.delivered(it.event)).map(|(_, it)| (it.from, it.to)),
+        );
         let rank = |(id, arrow): &&(MessageId, MessageArrow)| {
             // Nodes that stop hearing from their leader replace it, which explains more than the votes that are lost afterwards.
             let is_from_leader = arrow.rank == RoleCategory::Leader && arrow.to.is_node();
             (
                 is_misfired(arrow),
                 has_data(*id) && arrow.from.is_node(),
+                // The bug may be a reaction to the gap that this loss leaves on its link.
+                !arrow.routine && struck_links.contains(&(arrow.from, arrow.to)),
                 is_from_leader,
                 !arrow.routine,
                 narrator.topic.actors.contains(&arrow.to),
@@ -285,7 +295,7 @@ impl<'a> Fault<'a> {
             mark,
             companions: Vec::new(),
             actors,
-            repaired_at: time_of_repair(failure, &timed.command, mark),
+            repaired_at: time_of_repair(failure, timed, mark),
             lost: lost.into_iter().filter(is_copy).collect(),
             loss_weight,
         }
@@ -415,6 +425,7 @@ impl<'a> Fault<'a> {
             (_, None) => String::new(),
             (Command::Crash { .. }, Some(at)) if at == self.mark.at => ", and restarts at once".to_owned(),
             (Command::Crash { .. }, Some(at)) => format!(", and is down until {at}"),
+            (_, Some(at)) if end_of_fault(self.timed).is_some() => format!(" (cut short at {at})"),
             (Command::CutOneWay { .. }, Some(at)) => format!(" (until {at})"),
             (_, Some(at)) => format!(" until {at}"),
         };

@@ -129,7 +129,9 @@ pub(super) async fn find(
             |it: &Strike| fixed.iter().all(|other| other.source_location != it.firing.source_location);
         candidates.iter_mut().for_each(|it| it.score += 4 * i32::from(is_new(it)));
         strikes = Vec::from_iter(candidates.iter().filter(|it| !occurs_in(&it.firing, &fixed)).cloned());
-        strikes.retain(|it| change.pothole.is_some() || is_new(it));
+        // Unless random faults may have caused it, a decision that the fixed run never takes is the bug's.
+        let is_marked = change.pothole.is_none() || !failure.is_busy() && strikes.iter().any(is_new);
+        strikes.retain(|it| !is_marked || is_new(it));
         strikes = if strikes.is_empty() && change.pothole.is_some() { candidates } else { strikes };
     }
     keep_own_strikes(narrator, &mut strikes);

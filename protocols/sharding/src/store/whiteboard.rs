@@ -111,9 +111,10 @@ impl WhiteboardInputs<'_> {
         let (mut rows, mut notes) = (Vec::new(), Vec::new());
         self.add_shard_map_rows(&mut rows, &mut notes);
         if let Some(Actor::Keeper(keeper)) = self.cluster.actor_state(Settings::METADATA_SERVICE) {
-            let total = keeper.requests_by_key_position().values().sum::<u32>().max(1);
+            let total = keeper.requests_by_key_position().values().sum::<u32>();
             let mut cell = |(index, shard): (usize, &Shard)| {
-                let share = keeper.shard_load(shard) * 100 / total;
+                let share = (keeper.shard_load(shard) * 100).checked_div(total);
+                let Some(share) = share else { return Some(DiagramItem::new("–", Faint)) };
                 let mut style = if share > settings.hot { Leader } else { Faint };
                 if index == focused_index && self.is_violated(Invariant::HotRangeEventuallySplit) {
                     style = Violation;
@@ -276,7 +277,14 @@ impl WhiteboardInputs<'_> {
             for operation in answered.filter(|_| !self.violated_guarantee.is_empty()) {
                 let mark = DiagramItem::new(&operation.result_label(), Violation);
                 lane.points.push((operation.invoked, mark));
-                note = Some(format!("No single copy of {} could have given these responses.", operation.key));
+                // The first of them may be too early for the timeline.
+                let all = join_as_prose_list(
+                    proof.iter().rev().take(3).rev().map(|it| format!("“{}”", it.result_label())),
+                );
+                note = Some(format!(
+                    "No single copy of {} could have given the responses {all}.",
+                    operation.key
+                ));
             }
             if !tenures.is_empty() || !lane.points.is_empty() || server == shard.wanted {
                 servers.push(server);

@@ -1,8 +1,8 @@
 //! Shows network partitions in a diagram of lanes.
 
 use super::{ClickAction, DiagramItem, ItemStyle, Swimlanes, TraceSoFar};
-use crate::command::Command;
-use crate::english::{join_as_prose_list, pluralize};
+use crate::command::{ActorSelector, Command};
+use crate::english::join_as_prose_list;
 use crate::ids::ActorId;
 use crate::time::Time;
 use crate::timeline_data::{ExecutedCommand, MessageArrow, MessageOutcome};
@@ -44,7 +44,7 @@ impl TraceSoFar<'_> {
                                     .map_or(first.sent, |cut| cut.at)
                                     .max(lanes.start_time),
                                 self.partition_end_time(last, limit),
-                                partition_bar_label(actor, &blocked),
+                                partition_bar_label(actor, &blocked, self.last_cut_at(first.ended)),
                             );
                         }
                         blocked.clear();
@@ -74,12 +74,23 @@ impl TraceSoFar<'_> {
     }
 }
 
-fn partition_bar_label(actor: ActorId, blocked: &[&MessageArrow]) -> DiagramItem {
+/// Names the nodes that `actor` cannot reach, if there are few. It may not have exchanged a message with all that `cut` separates it from.
+fn partition_bar_label(
+    actor: ActorId,
+    blocked: &[&MessageArrow],
+    cut: Option<&ExecutedCommand>,
+) -> DiagramItem {
     let mut peers: Vec<ActorId> =
         blocked.iter().map(|it| if it.from == actor { it.to } else { it.from }).collect();
+    let is_own = |group: &Vec<ActorSelector>| group.contains(&ActorSelector::Actor(actor));
+    if let Some(Command::Cut { groups, .. }) = cut.and_then(ExecutedCommand::command)
+        && groups.iter().any(is_own)
+    {
+        let others = groups.iter().filter(|it| !is_own(it)).flatten();
+        peers.extend(others.filter_map(ActorSelector::actor).filter(|it| it.is_node()));
+    }
     peers.sort_unstable();
     peers.dedup();
-    let peers =
-        if peers.len() > 2 { pluralize(peers.len() as u64, "node") } else { join_as_prose_list(&peers) };
-    DiagramItem::new(&format!("partitioned from {peers}"), ItemStyle::Down)
+    let from = if peers.len() > 2 { String::new() } else { format!(" from {}", join_as_prose_list(&peers)) };
+    DiagramItem::new(&format!("partitioned{from}"), ItemStyle::Down)
 }

@@ -76,7 +76,7 @@ impl OrderProgress {
             let (noun, times) = (key.descriptive_action_name(), done.max(undone));
             let text = match self.outcome {
                 _ if times > 1 && step == ChargeBuyer => format!(
-                    "Duplicate {noun}: a retry applied it again, so account “{account}” got {times} {noun}s of {price} for one seat."
+                    "Duplicate {noun}: a retry applied it again, so account “{account}” got {times} {noun}s of {price} coins for one seat."
                 ),
                 _ if times > 1 => format!("Duplicate {noun}: a retry applied it again for order {id}."),
                 Some(OrderOutcome::Undone(_)) if done > undone => {

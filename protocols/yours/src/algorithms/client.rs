@@ -37,7 +37,7 @@ impl Configured {
         }
         let takes_rest = form.fields.last().is_some_and(|field| field.ends_with("..."));
         if words.len() < form.fields.len() || words.len() > form.fields.len() && !takes_rest {
-            return Err(format!("wrong number of arguments. The command has the form “{}”", form.spec.usage));
+            return Err(format!("wrong number of arguments. Each is one word, as in “{}”", form.spec.usage));
         }
         let value = |word: &&str| word.parse::<i64>().map_or_else(|_| Json::from(*word), Json::from);
         let (input, mut body) = (Vec::from_iter(words.iter().map(value)), json!({ "type": verb }));

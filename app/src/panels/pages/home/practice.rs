@@ -62,7 +62,14 @@ pub(super) fn show_problems(
     }
     ui.scope(|ui| {
         ui.set_max_width(ui.available_width().min(MAX_FILTER_WIDTH));
-        widgets::text_field(ui, filter, "Find a problem", "Find a problem");
+        let field = widgets::text_field(ui, filter, "Find a problem", "Find a problem");
+        if field.lost_focus()
+            && ui.input(|input| input.key_pressed(eframe::egui::Key::Enter))
+            && let [kind] = &matching(filter)[..]
+            && let [only] = &kind.stops[..]
+        {
+            actions.push(only.open_action());
+        }
     });
     ui.add_space(spacing::STANDARD_GAP);
     let (description, topics) = match section {

@@ -117,7 +117,11 @@ impl Console {
 
     /// Shows the field for going to a time. Returns the time that the learner chose.
     fn show_time_controls(&mut self, ui: &mut Ui, investigation: &Investigation) -> Option<Time> {
-        let (now, end) = (investigation.moment.seconds(), investigation.observations().end().seconds());
+        // The lines show their times rounded down.
+        let (now, end) = (
+            Time::millis(investigation.moment.0 / 1_000_000).seconds(),
+            investigation.observations().end().seconds(),
+        );
         let mut chosen = None;
         ui.horizontal(|ui| {
             ui.label(theme::secondary_text(ui, "Time (s)"));
@@ -191,8 +195,11 @@ impl Console {
     ) {
         show_step_heading(ui, "Experiment");
         let request = attempt.design.lab().verbs().iter().find(|verb| verb.client);
-        let request =
-            request.map(|verb| format!(", or a request such as “{}”", verb.usage)).unwrap_or_default();
+        let request = request
+            .map(|verb| {
+                format!(", or a request such as “{}”", verb.usage.split(" [").next().unwrap_or_default())
+            })
+            .unwrap_or_default();
         let help = format!(
             "Replay the incident with a command of your own at {}: “crash n1”, “restart n1”{request}.",
             investigation.moment

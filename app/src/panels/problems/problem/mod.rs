@@ -24,6 +24,7 @@ use crate::state::problems::assignment::ActiveAssignment;
 use crate::state::problems::attempt::Attempt;
 use crate::state::problems::investigation::Investigation;
 use crate::state::storage::saved_state::SavedState;
+use crate::text_format::bind_units;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 use console::{Console, ConsoleTab};
@@ -41,6 +42,15 @@ pub(crate) struct ProblemInputs<'a> {
     pub saved: &'a SavedState,
     /// The run from which the task's text takes any values that it quotes.
     pub quoted_run: &'a Playback,
+}
+
+impl ProblemInputs<'_> {
+    /// The settings that the learner may change, and that apply to their design.
+    fn settings(self) -> Vec<&'static Parameter> {
+        let mut all = self.open.definition().changeable_settings();
+        all.retain(|it| self.open.scheme.scenarios.is_relevant(it.id, &self.attempt.design.parameters));
+        all
+    }
 }
 
 /// What the learner asked for in this frame.
@@ -173,7 +183,7 @@ impl ProblemPage {
     fn show_design_form(&mut self, ui: &mut Ui, inputs: ProblemInputs<'_>, actions: &mut Vec<ProblemAction>) {
         let design = &inputs.attempt.design;
         show_step_heading(ui, "Your design");
-        for setting in inputs.open.definition().changeable_settings() {
+        for setting in inputs.settings() {
             let value = design.parameters.get(setting.id).unwrap_or(setting.default);
             let chosen = self.settings.show_control(ui, design.lab(), setting, value);
             actions.extend(chosen.map(|value| ProblemAction::Set(setting.id, value)));
@@ -305,7 +315,7 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
     if attempt.investigation.is_none() {
         show_step_heading(ui, "Your design");
         let (names, chosen) = (attempt.design.lab().names(), &attempt.design.parameters);
-        for setting in open.definition().changeable_settings() {
+        for setting in inputs.settings() {
             let value = setting.format_value(chosen.get(setting.id).unwrap_or(setting.default));
             ui.label(theme::body_text(names.setting_heading(setting.id, &value)));
         }
@@ -323,6 +333,7 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
                 run: Box::new(run),
                 shown: end,
                 caption: String::new(),
+                measure: None,
             });
         }
     }
@@ -334,7 +345,7 @@ fn show_requirements(ui: &mut Ui, scenarios: &[Scenario]) {
         ui.add_space(spacing::TIGHT_GAP);
         ui.label(theme::secondary_text(ui, scenario.title.as_str()));
         for requirement in &scenario.requirements {
-            widgets::indented_label(ui, spacing::WIDE_GAP, theme::body_text(requirement.text.as_str()));
+            widgets::indented_label(ui, spacing::WIDE_GAP, theme::body_text(bind_units(&requirement.text)));
         }
     }
 }

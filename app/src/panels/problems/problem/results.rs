@@ -4,6 +4,7 @@ use eframe::egui::{Ui, accesskit};
 use lessons::assignment::design_test::RequirementResult;
 use lessons::assignment::scenarios::Scenarios;
 use run::sorting::SharedSort;
+use sim::names::NameKind;
 
 use super::show_step_heading;
 use crate::action::ProblemAction;
@@ -56,7 +57,7 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
 }
 
 fn show_result(ui: &mut Ui, result: &RequirementResult, runs: u64, actions: &mut Vec<ProblemAction>) {
-    let RequirementResult { text, missed_runs, detail, miss, .. } = result;
+    let RequirementResult { text, missed_runs, detail, miss, measure, .. } = result;
     widgets::guarantee_status_row(
         ui,
         if *missed_runs == 0 { Verdict::Holds } else { Verdict::Violated },
@@ -77,8 +78,20 @@ fn show_result(ui: &mut Ui, result: &RequirementResult, runs: u64, actions: &mut
                 .accessible_name(format!("Open this run: {text}"))
                 .clicked()
             {
-                let caption = format!("This run misses “{text}”. {}", result.detail);
-                actions.push(ProblemAction::OpenRun { run: Box::new(run.clone()), shown: *shown, caption });
+                let definition = measure.and_then(|it| run.lab().measures().get(it)).map(|it| {
+                    format!(
+                        "The measure is “{}”. {}",
+                        run.lab().names().title(NameKind::Measure, it.id),
+                        it.doc
+                    )
+                });
+                let caption = format!(
+                    "This run misses “{text}”\n{}\n{}",
+                    result.detail,
+                    definition.unwrap_or_default()
+                );
+                let (run, shown, measure) = (Box::new(run.clone()), *shown, *measure);
+                actions.push(ProblemAction::OpenRun { run, shown, caption, measure });
             }
         });
     }

@@ -67,6 +67,16 @@ impl WhiteboardScene<'_> {
         on_disk.map(|log| (log.records.clone(), log.watermark)).unwrap_or_default()
     }
 
+    /// The recent facts, after some earlier ones, so that the rows of an idle log do not empty with time.
+    fn latest_facts(&self) -> impl Iterator<Item = (Time, ActorId, &Fact)> {
+        const MAX_EARLIER_FACTS: usize = 200;
+        let earlier = self.trace_so_far.facts((Time::ZERO, anomaly_search_period(self.trace_so_far).0));
+        Vec::from_iter(earlier.rev().take(MAX_EARLIER_FACTS))
+            .into_iter()
+            .rev()
+            .chain(self.recent_facts.iter().copied())
+    }
+
     fn leader_of(&self, partition: u16) -> Option<ActorId> {
         self.metadata.partitions.get(&partition)?.leader
     }
@@ -117,7 +127,7 @@ impl WhiteboardScene<'_> {
     /// each recently acknowledged record, highlighted if the record was lost.
     fn acked_records_row(&self, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
         let mut row = empty_row(DiagramItem::new("acked to producer", Faint), shown_offsets);
-        for (_, client, fact) in &self.recent_facts {
+        for (_, client, fact) in self.latest_facts() {
             if let Fact::Answered { text, learned: Some(learned), .. } = fact
                 && learned.is_produce_ack
                 && learned.partition == partition
@@ -180,7 +190,7 @@ impl WhiteboardScene<'_> {
                 *cell = Some(DiagramItem::new("working", Pending));
             }
         }
-        for (_, _, fact) in self.recent_facts.iter().filter(|(_, actor, _)| *actor == id) {
+        for (_, _, fact) in self.latest_facts().filter(|(_, actor, _)| *actor == id) {
             if let Fact::Done { partition: of, offset, .. } = fact
                 && *of == partition
                 && let Some(cell) = cell_at(&mut row, shown_offsets, *offset)

@@ -141,14 +141,14 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// Flags the first call that takes back a vote within its term, and the call that had cast it.
+    /// Flags the last call that takes back a vote within its term, and the call that had cast it.
     fn find_double_vote(&mut self) -> Option<()> {
         let is_retracted = |(index, change): &(usize, &Change)| {
             let call = self.call(*index);
             change.was.is_string()
                 && self.state_before(call.node, *index).is_some_and(|it| term(it) == term(&call.state))
         };
-        let second = self.changes_of("votedfor").find(is_retracted)?;
+        let second = self.changes_of("votedfor").rfind(is_retracted)?;
         let is_earlier =
             |it: &(usize, _)| it.0 < second.0 && self.call(it.0).node == self.call(second.0).node;
         self.changes_of("votedfor")
