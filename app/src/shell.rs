@@ -597,7 +597,8 @@ impl App {
             !(has_lesson || wants_column || has_editor && is_open) && self.state.beside.is_none();
         if is_column_free && self.state.wide && self.state.unsolved_puzzle().is_some() {
             let Self { state, panel_states, .. } = self;
-            panel_states.is_card_docked = true;
+            // The cluster must not move when a second fault needs another row of chips.
+            (panel_states.is_card_docked, panel_states.has_second_chip_row) = (true, true);
             column(Panel::left("puzzle")).frame(frame.inner_margin(12)).exact_size(PUZZLE_COLUMN_WIDTH).show(
                 ui,
                 |ui| {
@@ -608,7 +609,7 @@ impl App {
         let bar = if has_editor && is_open {
             self.editor_layout_ui(ui, has_lesson && !lesson_fits, actions)
         } else {
-            if has_editor {
+            if has_editor && !self.panel_states.is_card_docked {
                 Self::collapsed_editor_ui(ui, actions);
             }
             let bar = self.reserve_time_bar(ui);

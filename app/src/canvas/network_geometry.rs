@@ -529,6 +529,13 @@ impl NetworkGeometryInputs<'_> {
             if links.keys().any(|pair| pair.1 == client.actor) {
                 continue;
             }
+            // On a slow network, a client waits for longer than its link lingers.
+            if self.view.actor(client.actor).is_some_and(|it| it.waiting.is_some())
+                && let Some(node) = self.last_receiver(client.actor)
+            {
+                links.insert(ordered_pair(node, client.actor), ());
+                continue;
+            }
             let serves = |position: &&ActorPosition| {
                 position.actor.is_node()
                     && self.arrangement.actor_descriptions.are_connected(position.actor, client.actor)
@@ -540,6 +547,13 @@ impl NetworkGeometryInputs<'_> {
             }
         }
         links
+    }
+
+    /// The receiver of the last message that `sender` sent, unless many others have been sent since.
+    fn last_receiver(&self, sender: ActorId) -> Option<ActorId> {
+        const MAX_MESSAGES_SEARCHED: usize = 500;
+        let sent = self.story.arrows.range(self.story.arrow_indices_between(sim::Time::ZERO, self.now()));
+        sent.rev().take(MAX_MESSAGES_SEARCHED).find(|it| it.from == sender).map(|it| it.to)
     }
 
     fn link_fault(&self, pair: ActorPair) -> Option<LinkFault> {

@@ -196,7 +196,7 @@ impl Observations {
         if let Some(site) = &node.site {
             add("site", site.name.to_string());
         }
-        add("clock reads", format!("{:.3} s", now.seconds() + node.clock_offset as f64 / 1e9));
+        add("clock reads", Time(now.0.wrapping_add_signed(node.clock_offset)).to_string());
         add("writes awaiting fsync", node.unsynced.to_string());
         add("queued events", node.queue.to_string());
         for (from, at) in self.last_heard_by(node.id, now) {

@@ -345,7 +345,8 @@ fn story_of_problem(id: &str) -> Story {
     let file = read(&format!("app/practice/{id}.md"));
     let values = |key| file.lines().filter_map(move |line| line.strip_prefix(key));
     let script = String::from_iter(values("at: ").map(|command| format!("at {command}\n")));
-    let mut run = parse(&format!("potholes 1\nlab yours 5\nfor 3s\n{script}"));
+    let mut run =
+        parse(&format!("potholes 1\nlab yours 5\nfor {}\n{script}", values("for: ").next().unwrap()));
     for (setting, value) in
         values("lab: ").flat_map(|line| line.split(' ')).filter_map(|it| it.split_once('='))
     {
@@ -694,9 +695,9 @@ fn a_restart_is_told_with_the_nodes_own_entry() {
 }
 
 #[test]
-fn a_fault_that_is_healed_early_says_so() {
+fn a_fault_that_is_healed_early_is_not_told_as_if_it_lasted() {
     let story = story_of("jobs", "set key_per_try=on; seed 50662; chaos high; for 15s");
-    assert!(says(&story, "for 5.979 s (cut short at"), "{story:#?}");
+    assert!(says(&story, "paid for twice") && !says(&story, "for 5.979 s."), "{story:#?}");
 }
 
 #[test]
@@ -720,4 +721,10 @@ fn a_write_that_was_overwritten_is_not_the_one_that_is_lost() {
 fn a_partition_is_told_with_its_loss_on_the_link_where_the_bug_strikes() {
     let story = story_of("snapshot", "set unordered=on; seed 88086; chaos high; for 15s");
     assert!(says(&story, "n2's transfer"), "{story:#?}");
+}
+
+#[test]
+fn a_sum_that_is_too_high_is_told_with_the_duplicate_that_was_added() {
+    let story = story_of_problem("bug-high-count");
+    assert!(says(&story, "`total` goes from `500` to `1000`"), "{story:#?}");
 }

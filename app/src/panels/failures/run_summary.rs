@@ -57,6 +57,9 @@ pub fn show_run_summary_panel(
         && !summary.headline().contains(sentence)
         && summary.caption_lines().all(|it| it != sentence)
     {
+        if state.is_showing_missed_requirement() {
+            ui.label(theme::secondary_text(ui, "The steps explain the run's first failure:"));
+        }
         ui.label(theme::heading_text(sentence));
     }
     // The steps often fill the column, so what to do next comes before them.

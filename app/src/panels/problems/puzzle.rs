@@ -1,13 +1,14 @@
 //! The column beside a puzzle's cluster: the selection's card, which would otherwise cover the run, and the task.
 
-use eframe::egui::{Frame, ScrollArea, Ui};
+use eframe::egui::{ScrollArea, Ui};
 
 use super::{practice, submission};
-use crate::action::{Selection, UiAction};
+use crate::action::{Selection, SidePanelTab, UiAction};
 use crate::panels::workbench::client::ClientRequestForm;
 use crate::panels::workbench::selection_card;
 use crate::state::State;
-use crate::theme::{self, spacing};
+use crate::state::problems::practice::start_action;
+use crate::theme;
 use crate::widgets;
 
 pub(crate) fn show_column(
@@ -26,9 +27,8 @@ pub(crate) fn show_column(
     // A new card starts in view, however far the task has been scrolled.
     ScrollArea::vertical().id_salt(format!("{:?}", state.selection)).auto_shrink(false).show(ui, |ui| {
         if has_card {
-            let frame = Frame::new().stroke(theme::divider_stroke(ui)).corner_radius(8).inner_margin(10);
-            frame.show(ui, |ui| selection_card::show(ui, state, form, actions));
-            ui.add_space(spacing::STANDARD_GAP);
+            selection_card::show(ui, state, form, actions);
+            widgets::full_width_separator(ui);
         }
         widgets::heading(ui, 2, theme::heading_text(format!("Task: {}", open.definition().title)));
         submission::show_task_text(ui, open, &state.playback);
@@ -37,8 +37,14 @@ pub(crate) fn show_column(
             for shortfall in open.definition().describe_shortfalls(&state.playback) {
                 ui.label(theme::muted_text(ui, format!("So far, {shortfall}.")));
             }
+            if widgets::text_link(ui, "Start again").clicked() {
+                actions.extend([start_action(open.definition()), UiAction::Open(None)]);
+            }
         } else if !has_card {
             practice::show_controls_help(ui, state, open);
+        }
+        if state.has_editor() && widgets::text_link(ui, "Show the program").clicked() {
+            actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
         }
         practice::show_clues(ui, &open.scheme.practice);
     });

@@ -269,7 +269,12 @@ impl RunSummaryState {
         if replay.advance_seek_and_checks(REPLAY_EVENTS_PER_FRAME) != PlaybackProgress::Done {
             return true;
         }
-        self.harm = replay.harm().cloned();
+        // A violation may be what a count counts, but it would not explain a latency or a rate.
+        let is_count = self
+            .missed_measure
+            .and_then(|it| replay.lab().measures().get(it))
+            .is_none_or(|it| it.unit.is_empty());
+        self.harm = replay.harm().filter(|it| is_count || it.guarantee().is_none()).cloned();
         self.generated_summary = match &self.harm {
             Some(harm) => {
                 let event = harm.guarantee().map(|_| harm.event);

@@ -19,7 +19,8 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, vie
             view.set_heading(Role::new(RoleCategory::Follower, "lock node", 0), "One of five Redlock nodes");
             let holder = voter.held_lock().map_or_else(|| "free".to_owned(), |key| key.client.to_string());
             // A node notices that a lease has expired only when the next request arrives.
-            view.badge = if voter.held_lock().is_some() { format!("last: {holder}") } else { holder.clone() };
+            view.badge =
+                if voter.held_lock().is_some() { format!("last: {holder}") } else { "no key".to_owned() };
             view.add_field("holder", "lock holder", holder, "votes");
         }
         Some(Actor::Client(client)) => describe_client(client, view),

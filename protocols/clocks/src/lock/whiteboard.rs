@@ -121,6 +121,10 @@ impl<'a> LeaseTimeline<'a> {
             Fact::LockReleased | Fact::GaveUp { .. } | Fact::LeaseExpiryNoticed => {
                 self.switch_lane_lease(lane, at, None)
             }
+            Fact::Shut { span } => {
+                self.switch_lane_lease(lane, at, None);
+                self.diagram.lanes[lane].add_bar(at, at + *span, DiagramItem::new("grants nothing", Pending));
+            }
             Fact::Sends { .. } => self.lease_activity_by_lane[lane].2 = at,
             _ => self.add_store_fact(at, lane, fact),
         }

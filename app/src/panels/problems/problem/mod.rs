@@ -343,7 +343,7 @@ fn show_requirements(ui: &mut Ui, scenarios: &[Scenario]) {
     show_step_heading(ui, "Requirements");
     for scenario in scenarios {
         ui.add_space(spacing::TIGHT_GAP);
-        ui.label(theme::secondary_text(ui, scenario.title.as_str()));
+        ui.label(theme::secondary_text(ui, format!("Scenario: {}", scenario.title)));
         for requirement in &scenario.requirements {
             widgets::indented_label(ui, spacing::WIDE_GAP, theme::body_text(bind_units(&requirement.text)));
         }

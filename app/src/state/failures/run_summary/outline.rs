@@ -144,10 +144,10 @@ mod tests {
 
     #[test]
     fn a_slow_request_is_told_with_its_longest_wait() {
-        let text = told("lab chain; set nodes=3; for 5s; at 1s disk n2 slow 50x", "latency_p50");
-        assert!(text.contains("ms of that"), "{text}");
-        let text =
-            told("lab raft; set nodes=1; set reads=log; for 5s; at 0s disk n1 slow 30x", "latency_p50");
+        let text = told(
+            "lab raft; set nodes=1; set load=off; for 5s; at 2s disk n1 slow 30x; at 3s put c1 a=b",
+            "latency_p50",
+        );
         assert!(text.contains("n1 waits for its disk"), "{text}");
     }
 

@@ -245,6 +245,7 @@ impl<'a> Inquiry<'a> {
         strikes.iter().filter_map(|it| self.calls.at(*it)).for_each(|it| _ = self.flag(it, CLOSEST, None));
         self.follow_lost_effect();
         self.slice_response();
+        self.find_repeated_addition();
         self.check_raft();
         for index in (0..self.notes.len()).rev() {
             self.check_call(index);

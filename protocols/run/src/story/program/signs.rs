@@ -62,6 +62,16 @@ impl<'a> Inquiry<'a> {
         nodes.into_iter().filter(|_| is_stuck).for_each(|node| _ = self.find_stopped_timer(node));
     }
 
+    /// Flags the first duplicate of a client's addition to a counter that changes a number. A wrong sum names no request.
+    pub(super) fn find_repeated_addition(&mut self) -> Option<()> {
+        let is_addition = |it: &Message| it.arrow.from.is_client() && it.body["delta"].is_number();
+        let (index, change) = self
+            .select(|it| it.message().is_some_and(is_addition) && self.handles_duplicate(it))
+            .find_map(|(index, call)| Some((index, call.changes.iter().find(|it| it.was.is_number())?)))?;
+        self.flag(index, 8, None).paths.push(change.path.clone());
+        Some(())
+    }
+
     /// What `write` changes at the node that receives it, in the fields that `answer` reads.
     fn effects(&self, write: &OperationRecord, answer: Option<usize>) -> Vec<(usize, &'a Change)> {
         let Some(root) = self.receiver(write) else { return Vec::new() };
