@@ -596,15 +596,7 @@ impl App {
         let is_column_free =
             !(has_lesson || wants_column || has_editor && is_open) && self.state.beside.is_none();
         if is_column_free && self.state.wide && self.state.unsolved_puzzle().is_some() {
-            let Self { state, panel_states, .. } = self;
-            // The cluster must not move when a second fault needs another row of chips.
-            (panel_states.is_card_docked, panel_states.has_second_chip_row) = (true, true);
-            column(Panel::left("puzzle")).frame(frame.inner_margin(12)).exact_size(PUZZLE_COLUMN_WIDTH).show(
-                ui,
-                |ui| {
-                    puzzle::show_column(ui, state, &mut panel_states.card_request_form, actions);
-                },
-            );
+            self.puzzle_column_ui(ui, actions);
         }
         let bar = if has_editor && is_open {
             self.editor_layout_ui(ui, has_lesson && !lesson_fits, actions)
@@ -618,6 +610,17 @@ impl App {
         };
         self.time_bar_ui(ui, bar, actions);
         bar.height()
+    }
+
+    fn puzzle_column_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let Self { state, panel_states, .. } = self;
+        panel_states.is_card_docked = true;
+        // The cluster must not move when a second fault needs another row of chips.
+        panel_states.has_second_chip_row = true;
+        let column = Panel::left("puzzle").exact_size(PUZZLE_COLUMN_WIDTH).resizable(false);
+        column.frame(theme::panel_frame(ui).inner_margin(12)).show(ui, |ui| {
+            puzzle::show_column(ui, state, &mut panel_states.card_request_form, actions);
+        });
     }
 
     fn central_stage_ui(&mut self, ui: &mut Ui, has_details: bool, actions: &mut Vec<UiAction>) {

@@ -145,7 +145,7 @@ impl PlacedCanvasTexts {
                 .is_some_and(|flight| Some(flight.id) == inputs.message)
         };
         writer.place_captions();
-        // The selected message keeps its turn, so that labels do not swap places under the pointer.
+        // The selected message is placed in its usual order, so that labels do not swap places under the pointer.
         writer.place_message_pills(chosen);
         writer.place_broadcast_labels();
         writer.placed_texts

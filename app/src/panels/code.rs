@@ -195,7 +195,12 @@ impl ProgramPanel {
                     buffer.text.clone().into_bytes(),
                 ));
             }
-            Some(EditorButtonAction::RunProgram | EditorButtonAction::TestProgram) | None => {}
+            Some(EditorButtonAction::TestProgram) => {
+                actions.push(UiAction::Say(
+                    "Nothing was tested. Fix the error below the program first".to_owned(),
+                ));
+            }
+            Some(EditorButtonAction::RunProgram) | None => {}
         }
         self.buffer = Some(buffer);
     }
@@ -377,7 +382,8 @@ impl EditorBuffer {
 
 fn show_program_run_buttons(ui: &mut Ui, buffer: &EditorBuffer) -> Option<EditorButtonAction> {
     let test = Button::primary("Test").tooltip("Search for a run in which this program fails.");
-    let tests = ui.add_enabled_ui(buffer.syntax_error.is_none(), |ui| test.show(ui)).inner.clicked();
+    // If it were disabled, a click right after the keystroke that ends a syntax error could be lost.
+    let tests = test.show(ui).clicked();
     let tip =
         "Replay the same run with this program (Ctrl+Enter). The first difference is marked on the timeline.";
     let run = Button::secondary("Run it").tooltip(tip);

@@ -686,16 +686,14 @@ impl RunScrubber<'_> {
 /// What a command's flag names after its first word. A partition is known by its smaller side, and a single link by both ends.
 fn flag_target(command: &Command) -> Option<String> {
     const MAX_ACTORS: usize = 3;
+    let node_count = |side: &[sim::command::ActorSelector]| {
+        side.iter().filter_map(|it| it.actor()).filter(|it| it.is_node()).count()
+    };
     let actors = match command {
         Command::Mend(partition) => return flag_target(partition.as_deref()?),
         Command::Cut { groups, .. }
-            if groups.len() == 2
-                && groups
-                    .iter()
-                    .flatten()
-                    .filter(|it| !it.actor().is_some_and(sim::ActorId::is_client))
-                    .count()
-                    <= 2 =>
+            if groups.iter().map(|side| node_count(side)).eq([1, 1])
+                || groups.iter().map(Vec::len).eq([1, 1]) =>
         {
             return Some(join_with(groups.iter().map(|side| join_with(side, " ")), " | "));
         }

@@ -138,19 +138,7 @@ impl ClientRequestForm {
             });
             let entered = field.inner.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
             if Button::secondary("Send").show(ui).clicked() || entered {
-                // A busy client would hold the request back.
-                let clients = playback.view().actors.iter().filter(|it| it.id.is_client());
-                let is_cut_off = |client| {
-                    let partitions =
-                        playback.view().broken.iter().filter(|it| matches!(it.mend, sim::Command::Mend(_)));
-                    let mut sides = partitions.map(|it| {
-                        [client, actor].map(|end| it.sides.iter().position(|side| side.contains(&end)))
-                    });
-                    sides.any(|it| matches!(it, [Some(one), Some(other)] if one != other))
-                };
-                let sender =
-                    clients.min_by_key(|it| (it.id != actor, is_cut_off(it.id), it.waiting.is_some()));
-                let sender = sender.map_or(ActorId::client(1), |it| it.id);
+                let sender = choose_sender(playback.view(), actor);
                 self.error = send_request(playback, (verb.name, sender, &self.arguments), actions).err();
             }
         });
@@ -158,6 +146,19 @@ impl ClientRequestForm {
             ui.label(theme::body_text(error.as_str()));
         }
     }
+}
+
+/// The client that sends a request from the card of `actor`: itself, or else preferably an idle client that can reach it.
+fn choose_sender(view: &sim::view::ClusterView, actor: ActorId) -> ActorId {
+    let is_cut_off = |client: ActorId| {
+        view.broken.iter().filter(|it| matches!(it.mend, sim::Command::Mend(_))).any(|partition| {
+            let side_of = |end| partition.sides.iter().position(|side| side.contains(&end));
+            side_of(client).zip(side_of(actor)).is_some_and(|(one, other)| one != other)
+        })
+    };
+    let clients = view.actors.iter().filter(|it| it.id.is_client());
+    let best = clients.min_by_key(|it| (it.id != actor, is_cut_off(it.id), it.waiting.is_some()));
+    best.map_or(ActorId::client(1), |it| it.id)
 }
 
 /// The width that a card's form leaves for its button, in points.
@@ -186,6 +187,14 @@ crate::deprecated::aliases!(panels::client);
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_request_to_a_node_comes_from_a_client_that_can_reach_it() {
+        let text = "potholes 1\nlab dynamo\nset load=off\nat 1s partition n1 c1 | n3\n";
+        let mut playback = Playback::new(run::Run::parse(text, catalog::LABS).unwrap().run);
+        playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(1_000)));
+        assert_eq!([1, 3].map(|it| choose_sender(playback.view(), ActorId::node(it)).number()), [1, 2]);
+    }
 
     #[test]
     fn an_example_is_sent_to_the_selected_node_if_it_can_name_one() {

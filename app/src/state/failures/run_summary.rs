@@ -599,7 +599,7 @@ mod tests {
         let text = "potholes 1\nlab raft\nfor 4s\nat 1s crash @leader\nshown 3s\n";
         let state = opened(text, "&say=Slow");
         let steps = told(&state);
-        assert!(steps.len() == 2 && steps[1].contains("becomes leader"), "{steps:?}");
+        assert!(steps.len() == 2 && steps[1].contains("becomes the leader"), "{steps:?}");
     }
 
     #[test]

@@ -129,7 +129,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::reworded("lock", "holder"),
     Name::reworded("left", "time left"),
     Name::reworded("does", "status"),
-    Name::reworded("given", "granted"),
+    Name::reworded("given", "granted by"),
     Name::reworded("refused or given up", "rejected or abandoned"),
     Name::reworded("taken by the store", "accepted by the store"),
     Name::reworded("orders that lose something", "interleavings that lose a write"),

@@ -167,6 +167,10 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     let text = format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}.");
     panel.add_note(&text, Faint);
     whiteboard_helpers::add_violation_note(&mut panel, past);
+    if past.shown_violation().is_some_and(|it| it.id == super::Invariant::NewViewKeepsExecutedRequests.name())
+    {
+        panel.add_note("An executed request stays in this table, even if the new view omits it.", Faint);
+    }
     panel
 }
 

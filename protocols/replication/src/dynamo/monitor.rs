@@ -509,7 +509,7 @@ impl Monitor {
         let times = &history.attempt_time_range_by_write;
         let stored = history.currently_stored_dots().filter_map(|dot| times.get(dot));
         let newest = stored.map(|(_, last)| *last).fold(history.latest_purged_deletion_at, Time::max);
-        // The writes that a lost one had superseded are missing too, but nobody misses those.
+        // The writes that a lost one had superseded are missing too, so report the latest first.
         let mut missing = Vec::from_iter(history.acked_writes.dots_missing_from(&held));
         let latest = (0..missing.len())
             .max_by_key(|at| (history.latest_ack_of(missing[*at]).is_some(), times.get(&missing[*at])));

@@ -181,6 +181,7 @@ pub fn default_plots(lab: &dyn Lab) -> Vec<Plot> {
 }
 
 /// Returns the [`default_plots`], without any that only repeats the curves of an earlier one.
+#[doc(hidden)]
 pub fn distinct_plots(lab: &dyn Lab) -> Vec<Plot> {
     let mut plots: Vec<Plot> = Vec::new();
     for plot in default_plots(lab) {

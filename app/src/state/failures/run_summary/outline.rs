@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use run::Playback;
 use run::sorting::SharedSort;
 use sim::command::Command;
-use sim::kit::capitalized;
+use sim::kit::{capitalized, pluralize};
 use sim::names::NameKind;
 use sim::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState};
 use sim::trace::{EventKind, EventRecord};
@@ -66,7 +66,7 @@ fn failovers(playback: &Playback, since: Time, until: Time) -> Vec<Told> {
                 && role.rank == RoleCategory::Leader
             {
                 let role = playback.lab().names().title(NameKind::Role, role.label).to_lowercase();
-                all.push((band.event, format!("{} becomes {role} at {}", lane.actor, band.from)));
+                all.push((band.event, format!("{} becomes the {role} at {}", lane.actor, band.from)));
             }
         }
     }
@@ -99,15 +99,23 @@ fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
     let request = request.filter(|it| error(it) < millis * LATENCY_TOLERANCE)?;
     let (wait, event) = longest_wait(playback, request)?;
     let actor = event.actor?;
-    let reason = match event.kind {
-        EventKind::Deliver(id) => {
-            let from = playback.timeline().arrow(id)?.from;
-            format!("a message from {from} is in transit or queued at {actor}")
-        }
-        EventKind::Timer(_) => format!("{actor} waits for a timer"),
-        EventKind::DiskSynced => format!("{actor} waits for its disk"),
+    // The trace does not say how much of the wait was spent in the actor's queue, so the sentence must not either.
+    let awaited = match event.kind {
+        EventKind::Deliver(id) => format!("a message from {}", playback.timeline().arrow(id)?.from),
+        EventKind::Timer(_) => "a timer".to_owned(),
+        EventKind::DiskSynced => "a disk sync".to_owned(),
         _ => return None,
     };
+    let earlier = (event.trigger.max(request.invoked_by).0 + 1..=event.previous.0)
+        .filter_map(|id| playback.trace().event(EventId(id)));
+    let busy = match earlier
+        .filter(|it| it.actor == event.actor && matches!(it.kind, EventKind::Deliver(_)))
+        .count()
+    {
+        0 => String::new(),
+        count => format!(", which handles {} first", pluralize(count as u64, "other message")),
+    };
+    let reason = format!("{awaited} is pending or queued at {actor}{busy}");
     let OperationRecord { client, label, .. } = request;
     let (all, part) = (latency(request), wait.milliseconds());
     Some((
@@ -148,7 +156,7 @@ mod tests {
             "lab raft; set nodes=1; set load=off; for 5s; at 2s disk n1 slow 30x; at 3s put c1 a=b",
             "latency_p50",
         );
-        assert!(text.contains("n1 waits for its disk"), "{text}");
+        assert!(text.contains("a disk sync is pending"), "{text}");
     }
 
     #[test]
