@@ -172,7 +172,7 @@ const MAX_CLICK_HOLD_SECONDS: f64 = 0.8;
 
 /// The width of the side column on a laptop or a larger screen, in points.
 const WIDE_COLUMN_WIDTH: f32 = 320.0;
-/// A puzzle's column also has room for the selection's card.
+/// The width of a puzzle's side column, in points. It must fit the selection card.
 const PUZZLE_COLUMN_WIDTH: f32 = 356.0;
 /// The height of the top bar in the phone layout, in points.
 const PHONE_TOP_BAR_HEIGHT: f32 = 52.0;

@@ -1,4 +1,4 @@
-//! The column beside a puzzle's cluster: the selection's card, which would otherwise cover the run, and the task.
+//! A puzzle's side column. It shows the task, and docks the selection card so that it does not cover the run.
 
 use eframe::egui::{ScrollArea, Ui};
 

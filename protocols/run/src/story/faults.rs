@@ -182,7 +182,7 @@ fn is_repair(command: &Command) -> bool {
     )
 }
 
-/// When a later command ends the fault `timed`, which was recorded as `mark`, before it would end by itself.
+/// The time at which a later command repairs this fault, unless the fault expires first.
 fn time_of_repair(failure: &Failure, timed: &TimedCommand, mark: &ExecutedCommand) -> Option<Time> {
     let (fault, end) = (&timed.command, end_of_fault(timed));
     let mut later = failure

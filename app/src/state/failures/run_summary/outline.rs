@@ -15,10 +15,10 @@ use super::{RunSummary, SummaryStep};
 
 /// The most faults, failovers or effects that are listed.
 const MAX_STEPS_OF_A_KIND: usize = 3;
-/// A request stands for a latency measure if it takes the same time, to within this fraction.
+/// The example request's latency may differ from the measured value by this fraction.
 const LATENCY_TOLERANCE: f64 = 0.02;
 
-/// An event, and a clause about it.
+/// An event and its description.
 type Told = (EventId, String);
 
 /// Lists the first few faults and failovers up to `until`. If the run misses a limit on the lab's measure at the index `measure`,

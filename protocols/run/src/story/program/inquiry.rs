@@ -191,7 +191,7 @@ impl<'a> Inquiry<'a> {
         (is_frequent || change.was.is_null() && change.now == 0) && !self.moves_data(change)
     }
 
-    /// Whether a later response to a witness repeats the field that the call at `index` sets with `change`.
+    /// Whether the node later returns the value that `change` sets, in a response that shows the failure.
     pub fn is_reported(&self, index: usize, change: &Change) -> bool {
         let responders = self.requests.iter().filter_map(|it| self.responder(it)).filter(|it| *it > index);
         let own = responders.map(|it| self.call(it)).filter(|it| it.node == self.call(index).node);
