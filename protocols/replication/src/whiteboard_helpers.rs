@@ -2,6 +2,7 @@
 
 use sim::kit::capitalized;
 use sim::prelude::*;
+use sim::subject::Subject;
 use sim::timeline_data::TimelineActorState;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes, TraceSoFar};
 
@@ -15,6 +16,22 @@ const MAX_WHITEBOARD_OPERATIONS: usize = 120;
 /// none, that long before the end.
 pub(crate) fn anomaly_search_period(past: &TraceSoFar<'_>) -> (Time, Time) {
     (Time(past.time_in_view().0.saturating_sub(ANOMALY_SEARCH_DURATION.0)), past.now())
+}
+
+/// Moves the `facts` about the write that the violation names to the front. If several writes are lost, the picture then shows
+/// the same one as the verdict. `request_of` returns the text of the request that a fact acknowledges.
+pub(crate) fn victim_first<'a, F: 'a>(
+    past: &TraceSoFar<'_>,
+    facts: impl Iterator<Item = (Time, ActorId, &'a F)>,
+    request_of: fn(&F) -> Option<&str>,
+) -> impl Iterator<Item = (Time, ActorId, &'a F)> {
+    let (trace, at) = (past.trace(), past.violation().map(|it| it.at));
+    let named = trace.violations.iter().filter(|it| Some(it.at) == at).flat_map(|it| trace.subjects_of(it));
+    let is_named =
+        |request: &str| named.clone().any(|it| matches!(it, Subject::Text(text) if **text == *request));
+    let (victims, others): (Vec<_>, Vec<_>) =
+        facts.partition(|(.., fact)| request_of(fact).is_some_and(is_named));
+    victims.into_iter().chain(others)
 }
 
 /// Returns true if the run's first violation is of the guarantee `guarantee_id` and is recent enough for the lab's diagram to

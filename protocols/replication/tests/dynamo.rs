@@ -132,6 +132,20 @@ fn a_value_that_returns_after_its_tombstone_is_purged_is_reported_with_the_cause
 }
 
 #[test]
+fn a_value_that_is_deleted_without_a_tombstone_is_not_a_lost_write() {
+    let commands = ["1s put c1 list=milk", "2s get c1 list", "3s del c1 list"];
+    assert_eq!(broken(&scripted(&LAB, 4, "n=1 r=1 w=1 no_tombstones=on", &commands)), [""; 0]);
+}
+
+#[test]
+fn of_two_lost_writes_the_picture_shows_the_one_that_is_reported() {
+    let commands = ["1s put c1 a=milk", "2s put c2 b=tea", "3s disk n1 wipe", "3.5s restart n1"];
+    let played = scripted(&LAB, 4, "nodes=1 n=1 r=1 w=1", &commands);
+    assert!(played.violations()[0].1.contains("milk"));
+    assert!(shown_as_wrong(&played).concat().contains("milk"));
+}
+
+#[test]
 fn replicas_that_never_converge_are_reported_when_nothing_else_happens() {
     let commands = ["0.5s crash n3", "1s put c1 list=milk to n1", "2s restart n3"];
     assert_eq!(

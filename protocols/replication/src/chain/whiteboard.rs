@@ -3,7 +3,7 @@
 
 use super::view::{log_and_commit_position, newest_config};
 use super::{Actor, ChainConfig, ChainLab, Fact, ReplicaRole, StandbyAckPolicy, Topology, WriteId, WriteLog};
-use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, draw_leadership_lane};
+use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, draw_leadership_lane, victim_first};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
@@ -36,7 +36,10 @@ fn mark_lost_write_on_timeline<'a>(
 ) -> LostAckedWrite<'a> {
     let first = config.head_or_primary()?;
     let (history, _) = log_and_commit_position(cluster, first)?;
-    past.facts::<Fact>(anomaly_search_period(past)).find_map(|(at, client, fact)| {
+    let mut facts = victim_first(past, past.facts::<Fact>(anomaly_search_period(past)), |fact| {
+        if let Fact::Answered { text, .. } = fact { Some(text) } else { None }
+    });
+    facts.find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, .. } = fact else { return None };
         if history.write_id_at(wrote.place) == Some(*wrote) {
         return None;

@@ -340,6 +340,10 @@ impl Monitor {
                 }
             }
             Fact::Made { .. } => self.on_version_created(at, fact, report),
+            // `node` is the state after the event. If the entry has gone already, a later fact of this event says why.
+            Fact::Stored { key, .. } if node.is_some_and(|it| !it.durable().entries.contains_key(key)) => {}
+            Fact::Hinted { key, owner, .. }
+                if node.is_some_and(|it| it.durable().hints_for_key(key).all(|(of, _)| of != *owner)) => {}
             Fact::Stored { key, .. } | Fact::Hinted { key, .. } => {
                 self.on_stored_versions_changed(at, key, node, report)
             }

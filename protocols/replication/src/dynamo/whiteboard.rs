@@ -4,7 +4,9 @@ use super::ring::key_ring_position;
 use super::store::DEFAULT_KEY;
 use super::version::TOMBSTONE_TEXT;
 use super::{ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersionInfo, VersionSet, view};
-use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, is_showing_violation_of};
+use crate::whiteboard_helpers::{
+    RequestTimeline, anomaly_search_period, is_showing_violation_of, victim_first,
+};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 
@@ -63,8 +65,8 @@ fn focus_on_resurrected_key(past: &TraceSoFar<'_>, requests: &mut RequestTimelin
     })
 }
 
-/// Marks a lost write in `requests` and returns its key, if the diagram is showing a durability violation. The lost write is the
-/// latest one acknowledged before the violation that no node now stores or has superseded.
+/// Marks a lost write in `requests` and returns its key, if the diagram is showing a durability violation. A lost write is
+/// one acknowledged before the violation that no node now stores or has superseded.
 fn mark_lost_write(
     cluster: &Cluster<'_, DynamoLab>,
     past: &TraceSoFar<'_>,
@@ -72,7 +74,11 @@ fn mark_lost_write(
 ) -> Option<Key> {
     let until = violated_at(past, Invariant::AckedWriteSurvives)?;
     let conflicts = cluster.settings.conflicts;
-    past.facts::<Fact>((anomaly_search_period(past).0, until)).rev().find_map(|(at, client, fact)| {
+    let mut facts =
+        victim_first(past, past.facts::<Fact>((anomaly_search_period(past).0, until)).rev(), |fact| {
+            if let Fact::Answered { text, .. } = fact { Some(text) } else { None }
+        });
+    facts.find_map(|(at, client, fact)| {
         let Fact::Answered { text, key, learned, .. } = fact else { return None };
         let ResponseVersionInfo::Wrote(dot) = *learned else { return None };
         let stores = view::node_storage_views(cluster);

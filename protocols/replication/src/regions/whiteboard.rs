@@ -4,7 +4,7 @@ use super::view::{
     ClusterState, all_node_ids, live_replica, log_and_commit_position, newest_leader, replica_staleness,
 };
 use super::{Actor, Fact, RangeId, Region, Replica, ReplicaRole};
-use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, draw_leadership_lane};
+use crate::whiteboard_helpers::{RequestTimeline, anomaly_search_period, draw_leadership_lane, victim_first};
 use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
@@ -51,7 +51,10 @@ fn blame_leader_for_lost_write(
     timeline_to_mark: &mut RequestTimeline,
 ) -> Option<ViolatingReplica> {
     let leaders = RangeId::ALL.map(|range| newest_leader(cluster, range));
-    past.facts::<Fact>(anomaly_search_period(past)).find_map(|(at, client, fact)| {
+    let mut facts = victim_first(past, past.facts::<Fact>(anomaly_search_period(past)), |fact| {
+        if let Fact::Answered { text, .. } = fact { Some(text) } else { None }
+    });
+    facts.find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, eu_only_write, .. } = fact else { return None };
         let (range, id) = super::fact::pick_nonzero_write_id(*wrote, *eu_only_write);
         let (leader, current) = leaders[range as usize]?;
