@@ -712,9 +712,19 @@ fn an_early_unlock_is_blamed_where_another_transaction_takes_the_lock() {
 }
 
 #[test]
+fn a_default_setting_does_not_stand_in_for_the_users_fault() {
+    let settings = "set queue=sqs; set batch_size=1; set batch_window=0s; set instances=10";
+    let story = story_of("functions", &format!("{settings}; for 20s; at 5s pause n2 for 12s"));
+    assert!(story.smaller_run.is_none() && says(&story, "n2 pauses"), "{story:#?}");
+}
+
+#[test]
 fn a_write_that_was_overwritten_is_not_the_one_that_is_lost() {
-    let story = story_of("dynamo", "set no_tombstones=on; seed 7301; chaos high; for 15s");
-    assert!(!story.headline.contains("c1:2") && !says(&story, "beans"), "{story:#?}");
+    let story = story_of(
+        "dynamo",
+        "set n=1; set r=1; set w=1; set nodes=1; set load=off; for 6s; at 1s put c1 list=milk; at 2s get c1 list; at 3s put c1 list=tea; at 4s disk n1 wipe; at 5s restart n1",
+    );
+    assert!(story.headline.contains("tea"), "{story:#?}");
 }
 
 #[test]

@@ -183,6 +183,14 @@ pub(super) fn request_label(request: &WorkloadRequest) -> String {
     join_with(std::iter::once(request.function.to_owned()).chain(key).chain(input), " ")
 }
 
+/// The wording that users see for `label`, which the trace records for `request`. The trace calls a broadcast an addition.
+pub(super) fn displayed_label(label: &str, request: &WorkloadRequest) -> String {
+    match (request.function, request_type(request), &request.input[..]) {
+        ("add", "broadcast", [message]) => format!("broadcast {}", summarize_json_for_trace(message)),
+        _ => super::names::trace_text_for_display(label).into_owned(),
+    }
+}
+
 /// Formats one step of a transaction, such as `append 1 7`, `r 1` or `r 1 [7]`.
 fn format_txn_step(step: &Json) -> String {
     let parts = step.as_array().into_iter().flatten().filter(|part| !part.is_null());
@@ -319,7 +327,7 @@ impl Requests for WorkloadClient {
         // An exported history needs a poll's offsets to tell a seek from a consumer that goes backwards.
         let offsets = question.body.get("offsets").filter(|_| question.function == "poll");
         let input: Vec<Value> = question.input.iter().chain(offsets).map(json_to_value).collect();
-        let shown = super::names::trace_text_for_display(&request_label(&question)).into_owned();
+        let shown = displayed_label(&request_label(&question), &question);
         let id = context.invoke_operation(question.function, &question.key, input, shown);
         self.must_list_commits =
             question.function == "commit_offsets" && context.settings().more().list_commits;

@@ -5,6 +5,7 @@ use super::{
     errors,
     value_conversion::{fits_in_label, summarize_json_for_display},
 };
+use crate::client::displayed_label;
 use serde_json::Value as Json;
 use sim::kit::ordinal;
 use sim::prelude::*;
@@ -56,13 +57,13 @@ pub enum Fact {
     #[matters]
     Fails { line: u32, text: Arc<str> },
     /// A client sent the request `question` to `node`. `text` is the request's short label.
-    #[says("{me} sends the request “{}” to {node}", trace_text_for_display(text))]
+    #[says("{me} sends the request “{}” to {node}", displayed_label(text, question))]
     #[values(text, node)]
     Asked { text: Arc<str>, node: ActorId, question: SharedRequest },
     /// A request succeeded. `text` and `answer` are short labels for the request and its result, and `output` is the result.
     #[says(
         "{node} responds to {me}'s request “{}” with {}",
-        trace_text_for_display(text),
+        displayed_label(text, question),
         describe_result(answer, question, output)
     )]
     #[values(text, answer, node)]

@@ -244,7 +244,7 @@ fn workload_name(workload: WorkloadKind) -> &'static str {
         WorkloadKind::Lock => "distributed lock",
         WorkloadKind::Election => "leader election",
         WorkloadKind::GSet => "replicated set",
-        WorkloadKind::Kafka => "replicated log",
+        WorkloadKind::Kafka => "Kafka-style log",
         WorkloadKind::TxnListAppend | WorkloadKind::TxnRwRegister => "transactions",
     }
 }

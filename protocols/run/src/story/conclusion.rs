@@ -221,9 +221,9 @@ impl Conclusion<'_> {
                 || !untested.is_empty()
             {
                 true => format!("Without {any}, this failure does not happen."),
-                false => format!(
-                    "A rerun without the other scripted commands still fails. Removing {any} from that rerun prevents the failure."
-                ),
+                false => {
+                    format!("With the other commands left out, the run still fails, but not without {any}.")
+                }
             };
             sentences.push(format!("Necessary: {}. {proof}", parts.join("; ")));
         }

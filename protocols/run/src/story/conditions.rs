@@ -229,9 +229,13 @@ impl Minimizer {
             }
             let id = run.parameters.specs()[index].id;
             let is_scenario = SCENARIO_SETTINGS.contains(&id) || TIMING_SETTINGS.contains(&id);
-            if !is_scenario && self.is_still_fixable(&run).await {
-                has_shrunk |= self.adopt_if_failing(run).await;
-            } else if self.same_harm_in(&run).await.is_some() {
+            let Some((harm, cause)) = self.same_harm_in(&run).await else { continue };
+            // A default may cause a failure of the same kind by itself, and the user's faults would then seem unnecessary.
+            if !is_scenario && self.smallest.harm.is_same_incident(&harm) && self.is_still_fixable(&run).await
+            {
+                self.adopt(run, harm, cause).await;
+                has_shrunk = true;
+            } else {
                 self.smallest.incidental.push(index);
             }
         }
@@ -274,6 +278,11 @@ impl Minimizer {
             return false;
         }
         let Some((harm, cause)) = self.same_harm_in(&run).await else { return false };
+        self.adopt(run, harm, cause).await;
+        true
+    }
+
+    async fn adopt(&mut self, run: Run, harm: Harm, cause: ViolationCause) {
         // A checker may need much later operations to prove an early harm.
         let shorter = Reruns { until: harm.at + self.margin, ..self.reruns.clone() };
         if shorter.until < self.reruns.until && shorter.test(&run).await.is_some_and(|it| it.harm.is_some()) {
@@ -281,6 +290,5 @@ impl Minimizer {
         }
         (self.smallest.run, self.smallest.harm, self.smallest.until) = (run, harm, self.reruns.until);
         self.smallest.cause = cause;
-        true
     }
 }

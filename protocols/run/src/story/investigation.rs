@@ -140,12 +140,12 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         // Without the mode that the pothole implies, its fix would be compared with another system.
         let told = keep.map_or_else(|| minimal.run.clone(), |mode| mode.applied_to(&minimal.run));
         if let Some(found) = smaller.examine(&told).await.and_then(|it| Failure::new(told, it)) {
-            let mut sentence = format!(
-                "The steps describe a rerun with {} of its {}, which fails at {}.",
-                found.fault_count(),
-                pluralize(total_faults as u64, "fault"),
-                found.harm.at,
-            );
+            let faults = match found.fault_count() {
+                0 => "no faults".to_owned(),
+                count => format!("{count} of its {total_faults} faults and repairs"),
+            };
+            let mut sentence =
+                format!("The steps describe a rerun with {faults}, which fails at {}.", found.harm.at);
             sentence.extend(
                 (found.harm.sentence != failure.harm.sentence).then(|| format!(" {}", found.harm.sentence)),
             );

@@ -4,7 +4,7 @@ use super::super::failure::Failure;
 use super::super::replay::Replay;
 use super::super::reruns::Meter;
 use super::super::steps::Narrator;
-use super::changes::{Change, State, changes};
+use super::changes::{Change, State, changes, items};
 use super::source::Source;
 use serde_json::Value as Json;
 use sim::ids::{ActorId, EventId, MessageId};
@@ -106,6 +106,13 @@ impl Call {
     pub fn sent_to(&self, receiver: &Self) -> Option<&Message> {
         let arrow = receiver.message()?.arrow;
         self.sends.iter().find(|it| it.arrow == arrow)
+    }
+
+    /// Whether `json` contains a client's request to which this call responds.
+    pub fn answers(&self, json: &Json) -> bool {
+        let is_answered =
+            |it: &Message| json["src"] == it.arrow.to.to_string() && json["msg_id"] == it.body["in_reply_to"];
+        self.response().is_some_and(is_answered) || items(json).iter().any(|it| self.answers(it))
     }
 
     pub fn response(&self) -> Option<&Message> {

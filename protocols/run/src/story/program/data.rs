@@ -3,7 +3,9 @@
 use super::super::topic::written_steps;
 use super::changes::{Change, is_scalar, items};
 use serde_json::Value as Json;
+use sim::ordered::SortedSet;
 use sim::timeline_data::{OperationRecord, Value};
+use sim::trace::Trace;
 
 /// The fields in which Maelstrom's requests carry a client's value.
 const ARGUMENTS: [&str; 6] = ["value", "to", "element", "message", "msg", "delta"];
@@ -79,6 +81,20 @@ impl Datum {
         };
         [&change.was, &change.now].map(holds)
     }
+}
+
+/// The transaction that appended an element which `read` finds twice in a list.
+pub(super) fn source_of_duplicate<'a>(
+    trace: &'a Trace,
+    read: &OperationRecord,
+) -> Option<&'a OperationRecord> {
+    let duplicate = read.output.iter().find_map(|step| {
+        let Value::List(step) = step else { return None };
+        let [_, key, Value::List(list)] = &step[..] else { return None };
+        let mut seen = SortedSet::new();
+        Some([key, list.iter().find(|it| !seen.insert(it.to_string()))?])
+    })?;
+    trace.story.operations.iter().find(|it| written_steps(it).iter().any(|step| step[1..] == duplicate))
 }
 
 fn is(json: &Json, text: &str) -> bool {

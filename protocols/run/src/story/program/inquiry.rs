@@ -8,7 +8,7 @@ use super::super::links::total;
 use super::super::steps::Narrator;
 use super::calls::{Call, Calls, Input, Message};
 use super::changes::Change;
-use super::data::Datum;
+use super::data::{Datum, source_of_duplicate};
 use super::source::{Source, words};
 use serde_json::Value as Json;
 use sim::ids::{ActorId, EventId};
@@ -70,6 +70,8 @@ pub(super) struct Inquiry<'a> {
 impl<'a> Inquiry<'a> {
     pub fn new(narrator: &'a Narrator<'a>, source: &'a Source<'a>, calls: &'a Calls) -> Self {
         let (failure, mut requests) = (narrator.failure, narrator.witnesses.clone());
+        let repeated = requests.last().and_then(|read| source_of_duplicate(&failure.trace, read));
+        requests.splice(..0, repeated.filter(|write| narrator.witnesses.iter().all(|it| it.id != write.id)));
         let mut data = Vec::from_iter(requests.iter().flat_map(|it| Datum::of(it)));
         for subject in failure.subjects_of_harm() {
             match subject {
@@ -97,10 +99,9 @@ impl<'a> Inquiry<'a> {
                 std::iter::successors(call.cause, |it| calls.all[*it].cause).take(MAX_CALLS_SEARCHED);
             let added =
                 causes.map(|it| &calls.all[it]).filter(|it| it.node == call.node).flat_map(|it| &it.changes);
-            let removals = call
-                .changes
-                .iter()
-                .filter(|it| it.is_regression() && added.clone().any(|own| it.removes(own)));
+            let removals = call.changes.iter().filter(|it| {
+                it.is_regression() && (added.clone().any(|own| it.removes(own)) || call.answers(&it.was))
+            });
             transient_fields.extend(removals.map(Change::field));
         }
         let notes = vec![Note::default(); calls.all.len()];
@@ -246,6 +247,7 @@ impl<'a> Inquiry<'a> {
         self.follow_lost_effect();
         self.slice_response();
         self.find_repeated_addition();
+        self.follow_repeated_write();
         self.check_raft();
         for index in (0..self.notes.len()).rev() {
             self.check_call(index);
@@ -407,7 +409,8 @@ impl<'a> Inquiry<'a> {
                 && is_party(call.node)
                 && closeness >= MIN_SCORE
             {
-                self.flag(cause, 4, None);
+                let consent = call.message().map(|it| format!("it answers with {}", self.show(it)));
+                self.flag(cause, 4, consent.filter(|_| !sender.changes.is_empty()));
             }
         }
         let earlier = self.changes_before(call.node, index);
@@ -494,6 +497,14 @@ impl<'a> Inquiry<'a> {
         let remark = &self.notes[other].remark;
         match remark {
             _ if is_anchor => 0,
+            // Each of two nodes answers the other.
+            Some(_)
+                if [[one, next], [next, one]]
+                    .iter()
+                    .all(|[it, peer]| it.message().is_some_and(|it| it.arrow.from == peer.node)) =>
+            {
+                0
+            }
             Some(_) => 4 * penalty * i32::from(*remark == self.notes[told].remark),
             None => penalty,
         }

@@ -4,8 +4,8 @@
 use super::super::anomaly::find_missed_operation;
 use super::calls::{Call, Input, Message};
 use super::changes::{Change, State, entry_at, items};
-use super::data::Datum;
-use super::inquiry::{CLOSEST, Inquiry};
+use super::data::{Datum, source_of_duplicate};
+use super::inquiry::{CLOSEST, Inquiry, Note};
 use sim::ids::ActorId;
 use sim::kit::join_as_prose_list;
 use sim::ordered::SortedMap;
@@ -59,7 +59,29 @@ impl<'a> Inquiry<'a> {
             }
         }
         let is_stuck = failure.is_deadline() || failure.harm.guarantee() == Some("majority-progress");
-        nodes.into_iter().filter(|_| is_stuck).for_each(|node| _ = self.find_stopped_timer(node));
+        for node in nodes {
+            is_stuck.then(|| self.find_stopped_timer(node));
+            answer.is_none().then(|| self.find_last_scan(node));
+        }
+    }
+
+    /// Follows the append that a read finds twice, instead of that read.
+    pub(super) fn follow_repeated_write(&mut self) -> Option<()> {
+        let read = *self.requests.last()?;
+        let root = self.receiver(source_of_duplicate(&self.narrator.failure.trace, read)?)?;
+        let (reader, answer) = (self.receiver(read).filter(|it| *it != root)?, self.responder(read)?);
+        self.select(|it| it.root == reader).for_each(|(index, _)| self.notes[index] = Note::default());
+        // The response is told, but is too far from the cause to be traced back.
+        self.anchor(Some(answer), 1);
+        self.notes[answer].points = CLOSEST;
+        for (index, call) in self.select(|_| true) {
+            let appends = call.changes.iter().any(|it| self.moves_data(it) && !self.is_transient(it));
+            if appends || call.root == root && matches!(call.input, Input::Timeout(_)) {
+                self.anchor(Some(index), CLOSEST - 1);
+                self.anchor(call.cause.filter(|_| call.changes.iter().any(|it| it.index.is_some())), CLOSEST);
+            }
+        }
+        Some(())
     }
 
     /// Flags the first duplicate of a client's addition to a counter that changes a number. A wrong sum names no request.
@@ -231,6 +253,26 @@ impl<'a> Inquiry<'a> {
         if self.find_stopped_timer(node).is_some() {
             return;
         }
+        // A cursor for the reader that moves on explains every later message that lacks the write.
+        let moves_on = |it: &&Change| {
+            it.path[1..] == [reader.to_string()]
+                && it.was.is_number()
+                && !it.is_regression()
+                && chance.is_some_and(|(_, call)| self.reads(call, it.field()))
+        };
+        if let Some((index, cursor)) =
+            own().find_map(|(index, it)| Some((index, it.changes.iter().find(moves_on)?)))
+            && self.first_arrival(origin, reader, carries).is_none()
+            && !is_sum
+        {
+            let remark = format!("no message from {node} brings “{}” to {reader}", write.label);
+            self.flag(index, 8, Some(remark)).paths.push(cursor.path.clone());
+            self.anchor(Some(index), CLOSEST - 1);
+            self.anchor(self.call(index).cause.filter(|_| self.call(index).message().is_some()), CLOSEST - 2);
+            // What else the reader has seen hardly matters.
+            self.notes.get_mut(until).into_iter().for_each(|it| it.closeness -= 4);
+            return;
+        }
         // If the first node is done, another may have been meant to pass the write on.
         let relay = || {
             self.select(|it| it.node != node && it.message().is_some_and(carries) && !it.changes.is_empty())
@@ -253,6 +295,18 @@ impl<'a> Inquiry<'a> {
                 CLOSEST - 2,
             );
         }
+    }
+
+    /// Flags the last call in which `node` goes through a queue of messages, and leaves the one with the failure's data in it.
+    fn find_last_scan(&mut self, node: ActorId) -> Option<()> {
+        let (index, queued) = self.changes_before(node, usize::MAX).find(|(_, it)| self.moves_data(it))?;
+        let field = items(&queued.now).first()?.get("src").map(|_| queued.field())?;
+        let is_scan = |it: &Call| it.node == node && !it.changes.is_empty() && self.reads(it, field);
+        let (last, call) = self.select(is_scan).next_back().filter(|(last, _)| *last > index)?;
+        let item = items(entry_at(&call.state, &queued.path)).iter().find(|it| self.has_data(it))?;
+        self.anchor(Some(last), CLOSEST);
+        self.flag(last, 4, Some(format!("{} stays in `{field}`", self.print(|it| it.show(item)))));
+        Some(())
     }
 
     /// Flags the last call in which `node` wakes up or cancels a timer, if it then stays asleep for a long time.
@@ -402,7 +456,11 @@ impl<'a> Inquiry<'a> {
             let lines = Vec::from_iter(read.filter_map(|(_, it)| self.writer(restart, it)));
             self.flag(index, i32::from(!lines.is_empty()), None).lines.extend(lines);
         }
-        for lost in restart.changes.iter().filter(|it| paths.contains(&it.path)) {
+        let losses = restart.changes.iter().filter(|it| paths.contains(&it.path));
+        // Its peers can tell it their entries again.
+        let is_own = |it: &Change| it.path.get(1) == Some(&restart.node.to_string());
+        let loses_own = losses.clone().any(is_own);
+        for lost in losses.filter(|it| !loses_own || is_own(it) || it.path.len() == 1) {
             self.flag(index, 3, None);
             let Some((last, _)) =
                 self.changes_before(restart.node, index).find(|(_, it)| it.path.starts_with(&lost.path))
