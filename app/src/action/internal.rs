@@ -6,6 +6,8 @@ pub(crate) enum InternalAction {
     Study(StudyAction),
     /// Shows the next stage of the hints about a failing program.
     NextHint,
+    /// Opens the smaller rerun that the story describes, at this moment.
+    OpenRerun(sim::RunPosition),
 }
 
 /// An action on the open lesson's exercise or notes.

@@ -387,7 +387,11 @@ fn show_program_run_buttons(ui: &mut Ui, buffer: &EditorBuffer) -> Option<Editor
     let tip =
         "Replay the same run with this program (Ctrl+Enter). The first difference is marked on the timeline.";
     let run = Button::secondary("Run it").tooltip(tip);
-    let runs = ui.add_enabled_ui(buffer.can_run(), |ui| run.show(ui)).inner.clicked();
+    let runs = ui
+        .add_enabled_ui(buffer.can_run(), |ui| run.show(ui))
+        .inner
+        .on_disabled_hover_text("Edit the program, and fix any syntax error, to replay this run with it.")
+        .clicked();
     tests.then_some(EditorButtonAction::TestProgram).or(runs.then_some(EditorButtonAction::RunProgram))
 }
 

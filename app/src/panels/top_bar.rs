@@ -4,7 +4,6 @@ use eframe::egui::text::LayoutJob;
 use eframe::egui::{
     Align, Layout, OpenUrl, Popup, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText, vec2,
 };
-use run::Playback;
 
 use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
 use crate::command::Command as Key;
@@ -65,7 +64,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             });
             return;
         }
-        show_lab_picker(ui, &state.playback, bar_width, actions);
+        show_lab_picker(ui, bar_title(state), bar_width, actions);
         let assignment = state.assignment.as_ref().filter(|_| has_room_for_assignment(ui, state));
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
@@ -98,7 +97,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             match &state.lesson {
                 Some(open) => super::learning::lesson::show_title_and_step(ui, open),
                 None => drop(ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-                    show_two_line_title(ui, compact_title(state));
+                    show_two_line_title(ui, bar_title(state));
                 })),
             }
         });
@@ -112,8 +111,8 @@ pub(super) fn show_two_line_title(ui: &mut Ui, title: &str) {
     ui.label(ui.painter().layout_job(job));
 }
 
-/// On a phone, the assignment bar has no room for a title, so the top bar shows it in place of the lab's.
-fn compact_title(state: &State) -> &str {
+/// The title of the open practice problem, or else of the lab.
+fn bar_title(state: &State) -> &str {
     let problem = state.assignment.as_ref().filter(|open| open.scheme.practice.is_problem());
     problem.map_or(state.lab().about().title, |open| &open.definition().title)
 }
@@ -133,7 +132,7 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     let headline = state.verdict_headline();
     let (title, beside) = match &state.lesson {
         Some(course) => (course.lesson().title.as_str(), STEP_COUNTER_WIDTH),
-        None => (compact_title(state), 0.0),
+        None => (bar_title(state), 0.0),
     };
     let title = WidgetText::from(theme::subtitle_text(title));
     let title = title.into_galley(ui, Some(TextWrapMode::Extend), f32::INFINITY, TextStyle::Body).size().x;
@@ -158,7 +157,7 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     let words = fitting.copied().unwrap_or(headline.status_badge_text());
     let badge = widgets::width_limited_verdict_badge(ui, headline.verdict, words, room);
     if badge.on_hover_text(headline.words.as_str()).on_hover_text("Show details").clicked() {
-        actions.push(UiAction::ShowTab(SidePanelTab::Verdict));
+        actions.push(details_action(state, headline.verdict));
     }
 }
 
@@ -167,7 +166,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
     ui.horizontal_centered(|ui| {
         show_logo(ui, false, actions);
         if ui.available_width() > 560.0 && state.lesson.is_none() {
-            ui.label(theme::subtitle_text(state.lab().about().title));
+            ui.label(theme::subtitle_text(bar_title(state)));
         }
         let controls = [Key::StepBack, Key::PlayOrPause, Key::StepForward];
         for key in controls.into_iter().filter(|_| !state.is_beginner_mode()) {
@@ -285,14 +284,13 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>)
     ui.add_space(spacing::STANDARD_GAP);
 }
 
-/// Shows the button that opens the lab menu, labelled with the lab's title.
-fn show_lab_picker(ui: &mut Ui, playback: &Playback, bar_width: f32, actions: &mut Vec<UiAction>) {
-    let about = playback.lab().about();
+/// Shows the button that opens the lab menu.
+fn show_lab_picker(ui: &mut Ui, title: &str, bar_width: f32, actions: &mut Vec<UiAction>) {
     let max_width = (ui.available_width() - WIDTH_RIGHT_OF_TITLE).max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {
             ui.set_max_width(max_width);
-            widgets::dropdown_button(ui, about.title, "")
+            widgets::dropdown_button(ui, title, "")
         })
         .inner;
     Popup::menu(&picker).show(|ui| {
@@ -463,7 +461,15 @@ pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &m
     let room = if headline.verdict == Verdict::Holds && !fits(words) { 0.0 } else { room };
     let badge = widgets::width_limited_verdict_badge(ui, headline.verdict, words, room);
     if badge.on_hover_text(headline.words.as_str()).on_hover_text("Show details").clicked() {
-        actions.push(UiAction::ShowTab(SidePanelTab::Verdict));
+        actions.push(details_action(state, headline.verdict));
+    }
+}
+
+/// Opens what the verdict badge reports. A failure that violates no guarantee is one that the open problem defines.
+fn details_action(state: &State, verdict: Verdict) -> UiAction {
+    match verdict == Verdict::Violated && state.assignment.is_some() && state.playback.harm().is_none() {
+        true => UiAction::Open(Some(AppPage::AssignmentInstructions)),
+        false => UiAction::ShowTab(SidePanelTab::Verdict),
     }
 }
 

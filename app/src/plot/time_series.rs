@@ -129,7 +129,13 @@ fn value_at(line: &PlotLine<'_>, seconds: f64) -> Option<f64> {
                 line.series.value_at(seconds)
             }
         }
-        _ => line.series.value_at(seconds),
+        _ => {
+            let (points, value) = (line.series.points(), line.series.value_at(seconds)?);
+            let next = points.partition_point(|it| it.0 <= seconds);
+            // A count is a whole number between its samples too.
+            let is_count = points[next - 1..].iter().take(2).all(|it| it.1.fract() == 0.0);
+            Some(if is_count { value.ceil() } else { value })
+        }
     }
 }
 
@@ -420,7 +426,8 @@ fn paint_plot(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &PlotLayout) {
     let palette = paint.palette;
     let outer = paint.painter.clone();
     let small = LabelStyle::monospace(TextSize::Small);
-    for value in layout.y_scale.tick_values(Y_TICK_SPACING) {
+    for value in layout.y_scale.tick_values(Y_TICK_SPACING).into_iter().filter(|_| !layout.curves.is_empty())
+    {
         let y = layout.y_scale.value_to_y(value);
         paint.shapes.push(Shape::hline(
             layout.plot_area.x_range(),
@@ -477,12 +484,26 @@ fn paint_title_and_legend(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &Pl
     left += 10.0;
     let values = LabelStyle::monospace(TextSize::Label);
     let last = layout.curves.len();
-    for (at, drawn) in layout.curves.iter().enumerate() {
-        let now = drawn.current_value.map_or_else(|| "–".to_owned(), format_number);
+    let mut current = Vec::from_iter(
+        layout.curves.iter().map(|it| it.current_value.map_or_else(|| "–".to_owned(), format_number)),
+    );
+    let entry_widths = layout.curves.iter().zip(&current).map(|(drawn, now)| {
+        line_style::LEGEND_SAMPLE_LENGTH
+            + 28.0
+            + paint.text_width(words, &drawn.name)
+            + paint.text_width(values, now)
+    });
+    // Naming every curve matters more than its current value, which the tooltip has too.
+    let is_crowded = last > 1 && left + entry_widths.sum::<f32>() - 16.0 > layout.plot_area.right();
+    if is_crowded {
+        current.fill(String::new());
+    }
+    let gap = if is_crowded { 2.0 } else { 16.0 };
+    for (at, (drawn, now)) in layout.curves.iter().zip(current).enumerate() {
         let name = paint.text_width(words, &drawn.name);
         let width = line_style::LEGEND_SAMPLE_LENGTH + 6.0 + name + 6.0 + paint.text_width(values, &now);
         let rest = format!("+{}", last - at);
-        let reserved = if at + 1 < last { 16.0 + paint.text_width(words, &rest) } else { 0.0 };
+        let reserved = if at + 1 < last { gap + paint.text_width(words, &rest) } else { 0.0 };
         if left + width + reserved > layout.plot_area.right() {
             let fits = [format!("{rest} more"), rest]
                 .into_iter()
@@ -501,7 +522,7 @@ fn paint_title_and_legend(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &Pl
                 + 6.0;
         }
         left = paint.draw_text(pos2(left, middle), Align2::LEFT_CENTER, values, &now, palette.text).right()
-            + 16.0;
+            + gap;
     }
 }
 

@@ -114,7 +114,13 @@ impl App {
             let font = theme::text_font(TextSize::Label, FontWeight::Regular);
             let mut job = egui::text::LayoutJob::simple(message, font, theme::palette(ui).soft, text_width);
             job.wrap.max_rows = lines as usize;
-            let galley = ui.painter().layout_job(job);
+            let mut galley = ui.painter().layout_job(job.clone());
+            if galley.elided {
+                job.sections.iter_mut().for_each(|it| {
+                    it.format.font_id = theme::text_font(TextSize::Small, FontWeight::Regular)
+                });
+                galley = ui.painter().layout_job(job);
+            }
             let height = galley.size().y;
             ui.add_space((below - height.midpoint(height.max(checklist.y)) - 5.0).max(0.0));
             let label = ui.label(galley);

@@ -232,6 +232,8 @@ fn timeline_inputs_for<'a>(
         _ => &[],
     };
     let broken_at = match playback.first_checked_guarantee_verdict() {
+        // The checker's anomaly may be one that the problem allows.
+        _ if state.is_showing_missed_requirement() => state.story().map(|it| it.harm().at),
         LiveVerdict::Broken { at, .. } => Some(*at),
         _ => None,
     };

@@ -25,6 +25,7 @@ impl State {
             match action {
                 InternalAction::Study(action) => self.apply_study_action(action),
                 InternalAction::NextHint => self.give_next_hint(),
+                InternalAction::OpenRerun(moment) => self.open_rerun_of_story(moment),
             }
         }
         self.recovery_link_refresh_timer.force_refresh_next_frame();

@@ -138,6 +138,8 @@ pub struct State {
     pub stage: WindowLayoutMode,
     /// The open assignment.
     pub assignment: Option<ActiveAssignment>,
+    /// The latest design for each unsolved brief, by its title, from which the brief resumes if it is opened again.
+    unfinished_designs: sim::ordered::SortedMap<String, run::Run>,
     /// The progress of downloading the lesson, assignment or course files that a link refers to.
     linked_file_download: LinkedFileDownload,
     /// A user action that has been postponed until the lessons' text has been downloaded.
@@ -221,6 +223,7 @@ impl State {
             requests: vec![AppShellRequest::ApplyPreferences],
             queued_actions: ActionQueue::default(),
             wide: false,
+            unfinished_designs: Default::default(),
             are_lanes_open: saved.layout.sheet == SidePanelTab::Timeline,
             is_selected_by_user: false,
             isolated_leader: None,

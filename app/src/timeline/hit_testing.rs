@@ -159,7 +159,7 @@ fn show_command_tooltip(ui: &mut Ui, names: DisplayNames, executed: &ExecutedCom
 /// The body of a command flag's tooltip: the command as it would be typed, when it ran, and whether the user or chaos mode issued
 /// it.
 fn command_tooltip_details(names: DisplayNames, executed: &ExecutedCommand) -> String {
-    let by = if executed.by_chaos { "Injected by chaos mode" } else { "Issued manually" };
+    let by = if executed.by_chaos { "Injected by chaos mode" } else { "Issued" };
     let nothing = if executed.nothing_to_do { ", but had no effect" } else { "" };
     format!("{}\n{by} at {}{nothing}", names.reformat_with_aliases(&executed.text), executed.at)
 }

@@ -438,25 +438,44 @@ impl<'a> TimelinePainter<'a> {
         let mut flags: Vec<(Rect, &ExecutedCommand)> = Vec::new();
         let mut pole_after = f32::MIN;
         let shown = marks.get(start..end).unwrap_or_default();
-        for mark in shown.iter().filter(|mark| !mark.is_client_request()) {
-            let highlight =
-                self.sight.lens.map_or(CausalVisibility::Normal, |lens| lens.event_visibility(mark.event));
-            if highlight == CausalVisibility::Hidden {
-                continue;
-            }
+        let lens = self.sight.lens;
+        let visibility = |mark: &ExecutedCommand| {
+            lens.map_or(CausalVisibility::Normal, |it| it.event_visibility(mark.event))
+        };
+        let flagged = Vec::from_iter(
+            shown.iter().filter(|it| !it.is_client_request() && visibility(it) != CausalVisibility::Hidden),
+        );
+        // Simultaneous commands share a flag.
+        for together in flagged.chunk_by(|one, next| one.at == next.at) {
+            let (mark, highlight) = (together[0], visibility(together[0]));
             let x = self.sight.axis.time_to_x(mark.at);
             let quiet = mark.by_chaos || mark.nothing_to_do;
             let line = self.faded_if_future(if quiet { palette.faint } else { palette.soft }, mark.at);
             let line = self.dim_for_causal_visibility(line, highlight);
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
-            let word = self.lab_display_names.command_display_name(&mark.word);
             // A flag names its target too, unless there are so many that it would crowd out others.
             let has_room = (shown.len() as f32) < self.room.width() / MIN_WIDTH_PER_FLAG_WITH_TARGET;
-            let target = has_room.then(|| flag_target(&mark.command()?)).flatten();
-            let word = &target.map_or_else(|| word.to_owned(), |target| format!("{word} {target}"));
+            let label = |mark: &ExecutedCommand| {
+                let word = self.lab_display_names.command_display_name(&mark.word);
+                let target = has_room
+                    .then(|| {
+                        if mark.nothing_to_do {
+                            Some("(no effect)".to_owned())
+                        } else {
+                            flag_target(&mark.command()?)
+                        }
+                    })
+                    .flatten();
+                target.map_or_else(|| word.to_owned(), |target| format!("{word} {target}"))
+            };
+            let word = &match together {
+                [_] => label(mark),
+                [_, second] if has_room => format!("{}, {}", label(mark), label(second)),
+                _ => format!("{} +{}", label(mark), together.len() - 1),
+            };
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
-            let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;
+            let beside = PLAYHEAD_HANDLE_EXTENTS[0] + MIN_GAP_BETWEEN_LABELS + 1.0;
             let places = [x - size.x / 2.0, x + beside, x - beside - size.x].map(|left| {
                 let left = left.within(self.room.left(), self.room.right() + 8.0 - size.x);
                 Rect::from_min_size(pos2(left, y - size.y / 2.0), size)
@@ -487,7 +506,16 @@ impl<'a> TimelinePainter<'a> {
             let colour = self.dim_for_causal_visibility(colour, highlight);
             self.paint_text(rect.center(), Align2::CENTER_CENTER, style, word, colour);
             self.things.push(PaintedElement::from_rect(PaintedElementKind::CommandFlag, rect));
-            flags.push((rect, mark));
+            let share = rect.width() / together.len() as f32;
+            flags.extend(together.iter().enumerate().map(|(index, mark)| {
+                (
+                    Rect::from_min_size(
+                        rect.min + vec2(share * index as f32, 0.0),
+                        vec2(share, rect.height()),
+                    ),
+                    *mark,
+                )
+            }));
         }
         flags
     }
@@ -698,6 +726,10 @@ fn flag_target(command: &Command) -> Option<String> {
             return Some(join_with(groups.iter().map(|side| join_with(side, " ")), " | "));
         }
         Command::Release(LinkSelector::All) => return None,
+        Command::Link { links, quality: Some(quality), .. } => {
+            let kinds = [(quality.loss.is_some(), " loss"), (quality.delay.is_some(), " delay")];
+            return Some(format!("{links}{}", kinds.into_iter().find(|it| it.0).map_or("", |it| it.1)));
+        }
         Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => {
             return Some(links.to_string());
         }

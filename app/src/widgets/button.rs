@@ -91,6 +91,8 @@ impl<'a> Button<'a> {
     pub fn show(self, ui: &mut Ui) -> Response {
         let palette = theme::palette(ui);
         let (rest, ink) = match (self.kind, self.toggle_state) {
+            // A label is unreadable on the faded accent colour.
+            (ButtonKind::Primary, _) if !ui.is_enabled() => (palette.raised, palette.text),
             (ButtonKind::Primary, _) | (ButtonKind::Secondary, Some(true)) => (palette.act, palette.on_act),
             (ButtonKind::Secondary, _) => (palette.raised, palette.text),
         };

@@ -74,7 +74,10 @@ fn row_with_check_mark(
     } else {
         spacing::ROW_HEIGHT - spacing::TIGHT_GAP
     };
-    let size = vec2(width, min_height.max(galley.size().y + 2.0));
+    let size = vec2(
+        width,
+        min_height.max(galley.size().y + if theme::is_touch_mode(ui) { spacing::WIDE_GAP } else { 2.0 }),
+    );
     let (rect, response) = ui.allocate_exact_size(size, Sense::click());
     set_accessible_selection(ui, &response, role, is_selected, text);
     if ui.is_rect_visible(rect) {

@@ -25,7 +25,7 @@ pub struct RequirementResult {
     pub missed_runs: u64,
     /// A measure's worst value, or what went wrong in the first run that missed. It may be empty.
     pub detail: String,
-    /// The run that `detail` describes, if it missed, and the moment at which to show it.
+    /// The run that `detail` describes, if it shows a miss, and the moment at which to show it.
     #[serde(skip)]
     pub miss: Option<(Run, RunPosition)>,
     /// The index of the lab's measure that the requirement limits.
@@ -50,7 +50,8 @@ struct Outcome {
     /// Positive if the run missed.
     excess: f64,
     detail: String,
-    shown: RunPosition,
+    /// The moment that shows the miss, unless the settings alone decide it.
+    shown: Option<RunPosition>,
 }
 
 impl DesignTest {
@@ -163,7 +164,7 @@ impl DesignTest {
             result.missed_runs += u64::from(excess > 0.0);
             if excess > result.worst_excess {
                 (result.worst_excess, result.detail) = (excess, detail);
-                result.miss = (excess > 0.0).then(|| (playback.run().clone(), shown));
+                result.miss = shown.filter(|_| excess > 0.0).map(|shown| (playback.run().clone(), shown));
             }
         }
         false
@@ -181,8 +182,11 @@ fn start(run: Run) -> Box<Playback> {
 /// Judges a finished run.
 fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
     let end = playback.shown_moment();
-    let verdict =
-        |is_met: bool, detail: String| Outcome { excess: f64::from(u8::from(!is_met)), detail, shown: end };
+    let verdict = |is_met: bool, detail: String| Outcome {
+        excess: f64::from(u8::from(!is_met)),
+        detail,
+        shown: Some(end),
+    };
     if let Some(reason) = playback.stop_reason() {
         return Outcome { excess: f64::INFINITY, ..verdict(false, sim::kit::capitalized(reason)) };
     }
@@ -195,16 +199,23 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
             Outcome {
                 excess: count.saturating_sub(limit) as f64,
                 detail: format!("In the worst run: {count}"),
-                shown: end,
+                shown: Some(end),
             }
         }
         RequirementTest::Condition(condition) => {
-            verdict(condition.holds(playback, ConditionEventWindow::default()), String::new())
+            let shown = (!condition.calls_function("param")).then_some(end);
+            Outcome {
+                shown,
+                ..verdict(condition.holds(playback, ConditionEventWindow::default()), String::new())
+            }
         }
         RequirementTest::Limit(limit) => {
             let (measure, value) = playback.measure_values()[limit.index];
             let detail = if !value.is_finite() {
                 "This could not be measured, because what it measures never completed".to_owned()
+            } else if measure.unit.is_empty() {
+                let title = playback.lab().names().title(sim::names::NameKind::Measure, measure.id);
+                format!("{title} in the worst run: {}", round_for_display(value))
             } else {
                 let (value, unit) = match measure.unit {
                     "ms" if value >= 1_000.0 => (value.round() / 1_000.0, "s"),
@@ -212,16 +223,20 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
                 };
                 format!("In the worst run: {}", super::scenarios::with_unit(&value, unit))
             };
-            Outcome { excess: limit.excess(value), detail, shown: end }
+            Outcome { excess: limit.excess(value), detail, shown: Some(end) }
         }
         RequirementTest::Guarantee(id) => match guarantee_holds(playback, id) {
             Ok(Some(true)) => verdict(true, String::new()),
             Ok(Some(false)) => {
                 let shown =
                     playback.violation_time_and_event(id).map_or(end, |(at, _)| RunPosition::end_of(at));
-                Outcome { shown, ..verdict(false, describe_violation(playback, id).unwrap_or_default()) }
+                Outcome {
+                    shown: Some(shown),
+                    ..verdict(false, describe_violation(playback, id).unwrap_or_default())
+                }
             }
-            Ok(None) => verdict(false, explain_undecided(playback, id)),
+            // A run with a violation is the better example.
+            Ok(None) => Outcome { excess: 0.5, detail: explain_undecided(playback, id), shown: None },
             Err(reason) => verdict(false, format!("This cannot be checked, because {reason}")),
         },
     }
@@ -325,6 +340,12 @@ mod tests {
         playback.jump_to(shown);
         let (_, value) = playback.measure_values().into_iter().find(|(it, _)| it.id == "write_east").unwrap();
         assert_eq!(requirement.detail, format!("In the worst run: {} ms", round_for_display(value)));
+    }
+
+    #[test]
+    fn a_miss_that_the_settings_decide_has_no_run_to_open() {
+        let failed = test(BRIEF, "placement=zones clients=1");
+        assert!(failed.misses().next().unwrap().1.miss.is_none());
     }
 
     #[test]

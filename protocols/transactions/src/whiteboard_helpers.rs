@@ -10,7 +10,7 @@ use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes,
 const MAX_DIAGRAM_LOOKBACK: Span = Span::secs(30);
 /// The maximum number of arrows with the same sender, receiver, label and style in a sequence diagram. For lost messages, the
 /// limit is one.
-const MAX_REPEATED_ARROWS: usize = 4;
+const MAX_REPEATED_ARROWS: usize = 12;
 
 /// The `(start, end)` of the part of the trace that a whiteboard diagram is drawn from. It ends shortly after a recent violation,
 /// or at the present if there is none.

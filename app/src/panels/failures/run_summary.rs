@@ -2,7 +2,6 @@
 //! prevent it.
 
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
-use run::Playback;
 
 use super::story;
 use crate::action::{RunSummaryAction, UiAction};
@@ -45,7 +44,7 @@ pub fn show_run_summary_panel(
     }
     ui.add_space(spacing::STANDARD_GAP);
     if summary.tries.is_some() || !summary.is_summary_of(state.playback.run()) {
-        return show_prevent_failure_challenge(ui, &state.playback, summary, actions);
+        return show_prevent_failure_challenge(ui, state, summary, actions);
     }
     for line in summary.caption_lines() {
         ui.label(theme::secondary_text(ui, line));
@@ -58,7 +57,7 @@ pub fn show_run_summary_panel(
         && summary.caption_lines().all(|it| it != sentence)
     {
         if state.is_showing_missed_requirement() {
-            ui.label(theme::secondary_text(ui, "The steps explain the run's first failure:"));
+            ui.label(theme::secondary_text(ui, "The steps explain the run's most serious failure:"));
         }
         ui.label(theme::heading_text(sentence));
     }
@@ -67,6 +66,7 @@ pub fn show_run_summary_panel(
         // A design is changed on its problem's page.
         if !state.is_comparing_with_fix()
             && !state.is_showing_missed_requirement()
+            && (state.assignment.is_none() || summary.story().is_some())
             && Button::primary("Try it yourself").full_width().show(ui).clicked()
         {
             actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
@@ -74,8 +74,9 @@ pub fn show_run_summary_panel(
         summary.story().inspect(|builder| story::show_fix_button(ui, state, builder, actions));
         ui.add_space(spacing::STANDARD_GAP);
     }
-    show_steps_to_failure(ui, &state.playback, summary, actions);
-    let Some(builder) = summary.story() else { return };
+    show_steps_to_failure(ui, state, summary, actions);
+    // The conclusions would name the setting that the learner is meant to find.
+    let Some(builder) = summary.story().filter(|_| !state.is_showing_missed_requirement()) else { return };
     story::show_conclusions(ui, builder);
     super::hints::show_hints(ui, state, actions);
     if !summary.writes {
@@ -85,18 +86,12 @@ pub fn show_run_summary_panel(
 
 /// Shows the run summary's list of what led to the failure, numbered as on the timeline. Highlights the latest entry that
 /// playback has reached. Clicking an entry seeks to it.
-fn show_steps_to_failure(
-    ui: &mut Ui,
-    playback: &Playback,
-    summary: &RunSummaryState,
-    actions: &mut Vec<UiAction>,
-) {
+fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
     if let Some(builder) = summary.story() {
-        return story::show_steps(ui, playback, builder, actions);
+        return story::show_steps(ui, state, builder, actions);
     }
     let chapters = &summary.generated_summary().chapters;
-    let shown = playback.shown_moment();
-    let current = chapters.iter().rposition(|chapter| chapter.moment <= shown);
+    let current = story::current_step(&state.playback, chapters.iter().map(|it| it.moment));
     for (index, chapter) in chapters.iter().enumerate() {
         let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &chapter.told);
         let mut tooltip = format!("Jump to {}", chapter.moment.at);
@@ -114,12 +109,13 @@ fn show_steps_to_failure(
 /// the run, shows whether the failure still happens.
 fn show_prevent_failure_challenge(
     ui: &mut Ui,
-    playback: &Playback,
+    state: &State,
     summary: &RunSummaryState,
     actions: &mut Vec<UiAction>,
 ) {
+    let playback = &state.playback;
     if summary.is_summary_of(playback.run()) {
-        show_steps_to_failure(ui, playback, summary, actions);
+        show_steps_to_failure(ui, state, summary, actions);
         widgets::heading(ui, 3, theme::heading_text("Your turn: what would have prevented this?"));
         for (index, other) in summary.what_if_alternatives().into_iter().enumerate() {
             if Button::secondary(&other.words).full_width().show(ui).clicked() {

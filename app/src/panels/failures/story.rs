@@ -3,8 +3,9 @@
 use eframe::egui::{Label, Ui};
 use run::Playback;
 use run::story::StoryBuilder;
+use sim::{RunPosition, Span};
 
-use crate::action::{ComparisonAction, UiAction};
+use crate::action::{ComparisonAction, InternalAction, UiAction};
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
@@ -18,25 +19,27 @@ pub(in crate::panels) fn plain(text: &str) -> String {
         .collect()
 }
 
+/// The index of the latest of the steps at `moments` that playback has reached, unless the run has ended long after it.
+pub(super) fn current_step(playback: &Playback, moments: impl Iterator<Item = RunPosition>) -> Option<usize> {
+    let shown = playback.shown_moment();
+    let (index, moment) = moments.enumerate().filter(|(_, it)| *it <= shown).last()?;
+    (shown.at < playback.run().end || shown.at < moment.at + Span::secs(1)).then_some(index)
+}
+
 /// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step seeks to it.
-pub(super) fn show_steps(
-    ui: &mut Ui,
-    playback: &Playback,
-    builder: &StoryBuilder,
-    actions: &mut Vec<UiAction>,
-) {
-    let story = builder.story();
+pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+    let (story, playback) = (builder.story(), &state.playback);
     if !builder.is_done() {
         ui.label(theme::muted_text(ui, "Rerunning it to find the causes…"));
     }
-    if let Some(settings) = &story.settings {
+    if let Some(settings) = story.settings.as_ref().filter(|_| !state.is_showing_missed_requirement()) {
         ui.label(theme::secondary_text(ui, plain(settings)));
     }
     if let Some(smaller) = &story.smaller_run {
         ui.label(theme::secondary_text(ui, format!("{} Select a step to open that run.", smaller.sentence)));
     }
-    let shown = playback.shown_moment();
-    let current = story.steps.iter().rposition(|step| step.moment <= shown && story.smaller_run.is_none());
+    let current = current_step(playback, story.steps.iter().map(|it| it.moment))
+        .filter(|_| story.smaller_run.is_none());
     for (index, step) in story.steps.iter().enumerate() {
         let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
         let names = playback.lab().names();
@@ -46,8 +49,10 @@ pub(super) fn show_steps(
             .map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
         if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked()
         {
-            actions.extend(story.smaller_run.as_ref().map(|smaller| UiAction::OpenText(smaller.run.clone())));
-            actions.push(UiAction::Seek(step.moment));
+            match story.smaller_run {
+                Some(_) => state.queued_actions.push(InternalAction::OpenRerun(step.moment)),
+                None => actions.push(UiAction::Seek(step.moment)),
+            }
         }
         for (line, text) in step.code.iter().filter(|_| current == Some(index)) {
             ui.horizontal_top(|ui| {

@@ -256,7 +256,7 @@ pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut 
     }
     // The steps often fill the pane.
     super::hints::show_hints(ui, state, actions);
-    story::show_steps(ui, &state.playback, builder, actions);
+    story::show_steps(ui, state, builder, actions);
     story::show_conclusions(ui, builder);
     story::show_fix_button(ui, state, builder, actions);
     story::show_copy_button(ui, builder, actions);

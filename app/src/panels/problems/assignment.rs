@@ -51,7 +51,10 @@ pub fn show_assignment_bar(
             }
             show_counters(ui, active_assignment, state.playback.run());
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-                if let Some(title) = label_if_it_fits(ui, theme::body_text(assignment.title.as_str())) {
+                // The top bar already has a practice problem's title.
+                if !active_assignment.scheme.practice.is_problem()
+                    && let Some(title) = label_if_it_fits(ui, theme::body_text(assignment.title.as_str()))
+                {
                     title.on_hover_text(assignment.describe_requirements().join("\n"));
                 }
             });
@@ -73,9 +76,10 @@ fn show_counters(ui: &mut Ui, open: &ActiveAssignment, run: &run::Run) {
     if let Some(limit) = open.definition().faults.filter(|count| *count > 0) {
         let given = open.definition().given.as_ref().map_or(0, |given| fault_count(&given.run));
         show(format!(
-            "{} of {} used",
+            "{} of {} used{}",
             fault_count(run).saturating_sub(given),
-            pluralize(limit.into(), "fault")
+            pluralize(limit.into(), "fault"),
+            if open.scheme.practice.par.is_some() { "  ·" } else { "" }
         ));
     }
 }

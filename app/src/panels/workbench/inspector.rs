@@ -599,7 +599,12 @@ pub(super) fn show_link_details(
     };
     ui.label(theme::secondary_text(ui, told));
     ui.add_space(spacing::STANDARD_GAP);
-    show_command_buttons(ui, state, faults::link_fault_menu(from, to), actions);
+    let partitions = state.playback.view().broken.iter().filter(|it| faults::separates(it, from, to));
+    let repairs = partitions.map(|it| faults::FaultMenuItem {
+        label: format!("Reconnect {}", it.text),
+        command: it.mend.clone(),
+    });
+    show_command_buttons(ui, state, repairs.chain(faults::link_fault_menu(from, to)).collect(), actions);
     show_fault_preview(ui, state);
     for flight in flights {
         let row = widgets::timed_event_row(

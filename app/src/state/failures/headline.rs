@@ -7,10 +7,11 @@ use run::story::Harm;
 use run::{LiveVerdict, Playback, guarantees};
 use sim::lab::{Invariant, InvariantMode, Quorum};
 use sim::view::{ActorStatus, ClusterView};
-use sim::{ActorId, Command, EventId, Time};
+use sim::{ActorId, EventId, Time};
 
 use crate::state::State;
 use crate::state::problems::practice::ProblemKind;
+use crate::state::workbench::faults::separates;
 use crate::theme::Verdict;
 
 /// A short statement of the run's most serious problem, or that there is none.
@@ -111,8 +112,13 @@ impl VerdictHeadline {
             Some(harm) if harm.guarantee() == Some("progress") => Self::no_violation_yet(),
             Some(harm) => Self::new(Verdict::NotGuaranteed, &harm.name, "", self.about),
             None if quorum_loss_headline(playback).is_some() => self,
-            // A goal that is not a violation may be an outage.
-            None if targets.is_empty() && self.about == HeadlineSubject::Unavailability => self,
+            // A goal that is not a violation may be an outage, once there is a fault to cause one.
+            None if targets.is_empty()
+                && self.about == HeadlineSubject::Unavailability
+                && lessons::assignment::fault_count(playback.run()) > 0 =>
+            {
+                self
+            }
             None => Self::no_violation_yet(),
         }
     }
@@ -165,14 +171,8 @@ fn is_quorum_reachable(quorum: &Quorum, view: &ClusterView) -> bool {
     let running = || voters().filter(|voter| voter.status == ActorStatus::Up);
     let majority = || voters().filter(|voter| voter.status != ActorStatus::NotStarted).count() / 2 + 1;
     let needed = quorum.required_size.map_or_else(majority, usize::from);
-    let is_partitioned = |a: ActorId, b: ActorId| {
-        a != b
-            && view.broken.iter().filter(|fault| matches!(fault.mend, Command::Mend(_))).any(|fault| {
-                let sides_of =
-                    |id| (0..fault.sides.len()).filter(move |side| fault.sides[*side].contains(&id));
-                sides_of(a).any(|one| sides_of(b).any(|other| one != other))
-            })
-    };
+    let is_partitioned =
+        |a: ActorId, b: ActorId| a != b && view.broken.iter().any(|fault| separates(fault, a, b));
     // Before the nodes have started, nothing is known.
     voters().all(|voter| voter.status == ActorStatus::NotStarted)
         || running().any(|one| running().filter(|other| !is_partitioned(one.id, other.id)).count() >= needed)

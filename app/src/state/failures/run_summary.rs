@@ -128,8 +128,8 @@ pub struct RunSummaryState {
     /// A second playback of the run, which is advanced in the background to find the harm. `None` once it has arrived.
     background_replay: Option<Box<Playback>>,
     harm: Option<Harm>,
-    /// The index of the lab's measure whose limit the run misses, if a design's test opened it.
-    missed_measure: Option<usize>,
+    /// The measure whose limit the run misses, if a design's test opened it.
+    missed_measure: Option<outline::MissedMeasure>,
     story: Option<StoryBuilder>,
     /// The position to which the user rewound in order to try to avert the failure, or `None` if they have not rewound.
     pub tries: Option<RunPosition>,
@@ -266,15 +266,16 @@ impl RunSummaryState {
     /// Advances the background replay, and takes the headline from it once it has arrived. Returns true if more work remains.
     fn continue_replay(&mut self) -> bool {
         let Some(replay) = self.background_replay.as_deref_mut() else { return false };
-        if replay.advance_seek_and_checks(REPLAY_EVENTS_PER_FRAME) != PlaybackProgress::Done {
+        if replay.advance_seek_and_checks(REPLAY_EVENTS_PER_FRAME) != PlaybackProgress::Done
+            || self.missed_measure.as_mut().is_some_and(|it| it.sample(replay, REPLAY_EVENTS_PER_FRAME))
+        {
             return true;
         }
         // A violation may be what a count counts, but it would not explain a latency or a rate.
-        let is_count = self
-            .missed_measure
-            .and_then(|it| replay.lab().measures().get(it))
-            .is_none_or(|it| it.unit.is_empty());
-        self.harm = replay.harm().filter(|it| is_count || it.guarantee().is_none()).cloned();
+        let measure = self.missed_measure.as_ref().and_then(|it| replay.lab().measures().get(it.index));
+        let explains =
+            |harm: &&Harm| measure.is_none_or(|it| it.unit.is_empty() && harm.guarantee().is_some());
+        self.harm = replay.harm().filter(explains).cloned();
         self.generated_summary = match &self.harm {
             Some(harm) => {
                 let event = harm.guarantee().map(|_| harm.event);
@@ -290,7 +291,7 @@ impl RunSummaryState {
                     ..RunSummary::default()
                 }
             }
-            None => outline::outline(replay, self.summarized_until, self.missed_measure),
+            None => outline::outline(replay, self.summarized_until, self.missed_measure.as_ref()),
         };
         self.background_replay = None;
         false
@@ -327,7 +328,7 @@ impl State {
         measure: Option<usize>,
     ) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
-        summary.missed_measure = measure;
+        summary.missed_measure = measure.and_then(|index| outline::MissedMeasure::new(self.lab(), index));
         summary.start_building_summary();
         if summary.should_be_shown() {
             // The story is the only open panel.
@@ -589,7 +590,8 @@ mod tests {
         assert!(opened(text, "").visible_summary().is_none());
         let state = opened(text, "&say=Two%20go%20on%0AThat%20is%20a%20majority");
         let tale = state.visible_summary().unwrap();
-        let crash = capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds("n2 crashes"));
+        let crash =
+            capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds("at 1.000 s, n2 crashes"));
         assert_eq!((tale.headline(), told(&state)), ("Two go on", vec![crash.as_str()]));
         assert_eq!(tale.cause_sentences().collect::<Vec<_>>(), ["That is a majority"]);
     }
@@ -599,7 +601,10 @@ mod tests {
         let text = "potholes 1\nlab raft\nfor 4s\nat 1s crash @leader\nshown 3s\n";
         let state = opened(text, "&say=Slow");
         let steps = told(&state);
-        assert!(steps.len() == 2 && steps[1].contains("becomes the leader"), "{steps:?}");
+        assert!(
+            steps[0].contains("crashes") && steps.last().unwrap().contains("becomes the leader"),
+            "{steps:?}"
+        );
     }
 
     #[test]

@@ -33,6 +33,16 @@ impl State {
         all.into_iter().flatten().find(is_current).filter(|_| !self.is_prediction_pending())
     }
 
+    /// Opens the smaller rerun that the story describes on a branch, so that a lesson or a problem stays open and Undo returns.
+    pub(in crate::state) fn open_rerun_of_story(&mut self, moment: sim::RunPosition) {
+        let smaller = self.story().and_then(|it| it.story().smaller_run.as_ref());
+        let Some(Ok(rerun)) = smaller.map(|it| Run::parse(&it.run, &[self.lab()])) else { return };
+        self.playback.open_on_new_branch(rerun.run, moment, "smaller rerun");
+        self.rearm_alerts_after_run_edit();
+        // The run is shown before its failure, so only a summary can find that failure and tell it.
+        self.start_summarizing_opened_run(rerun.shown, "");
+    }
+
     /// The change of settings that prevents the open run's failure.
     pub(crate) fn fix_variation(&self) -> Option<ComparisonVariation> {
         let fix = self.story()?.story().fix.as_ref()?;
@@ -133,6 +143,21 @@ mod tests {
     use super::*;
     use crate::action::{ComparisonAction, UiAction};
     use crate::state::storage::saved_state::SavedState;
+
+    #[test]
+    fn a_problem_stays_open_when_the_rerun_of_its_story_is_opened() {
+        let problem = &crate::state::problems::practice::find("bug-two-leaders").unwrap().assignment;
+        let text = problem.text.replace("at: 650ms", "at: 650ms fire n1 own\nat: 650ms");
+        let mut state = State::at_welcome_screen(SavedState::default());
+        state.open_assignment(lessons::Assignment::parse("p.md", &text).unwrap());
+        state.playback.advance_to(sim::Time::millis(3_000));
+        state.finish_story();
+        let moment = state.story().unwrap().story().steps[1].moment;
+        state.open_rerun_of_story(moment);
+        state.run_frames_until_idle();
+        assert!(state.assignment.is_some() && state.playback.run().commands.len() == 4);
+        assert!(state.story_step_at(state.playback.shown_moment()).is_some());
+    }
 
     #[test]
     fn no_story_is_built_while_a_prediction_hides_it() {

@@ -218,11 +218,17 @@ impl ActiveAssignment {
 impl State {
     /// Starts an assignment, opens its starting run if it has one, and shows its instructions.
     pub fn open_assignment(&mut self, assignment: Assignment) {
-        let open = ActiveAssignment::new(assignment);
+        let open = match self.unfinished_designs.get(&assignment.title) {
+            Some(design) => ActiveAssignment::resumed(assignment, design),
+            None => ActiveAssignment::new(assignment),
+        };
         if let Some(given) = &open.definition.given {
             // An incident's settings are part of its answer.
-            let run =
-                if open.scheme.incident.is_defined() { Run::new(given.run.lab()) } else { given.run.clone() };
+            let run = match &open.attempt {
+                _ if open.scheme.incident.is_defined() => Run::new(given.run.lab()),
+                Some(attempt) => attempt.design.clone(),
+                None => given.run.clone(),
+            };
             // By the end of time zero the nodes have started, so they can be crashed.
             let shown = RunPosition::end_of(open.scheme.practice.opens_at.min(run.end));
             self.show_opened_run(run::ParsedRun { run, shown, digest: None, warning: None });
@@ -288,6 +294,7 @@ impl State {
                 {
                     self.playback = Playback::new(attempt.design.clone());
                 }
+                self.unfinished_designs.insert(open.definition.title.clone(), attempt.design.clone());
             }
         }
         self.assignment = Some(open);
@@ -301,6 +308,7 @@ impl State {
         let (done, working) = open.poll_assignment_grading(&self.playback, has_survived);
         if let Some(score) = open.winning_score().filter(|_| done) {
             self.saved.record_win(&open.definition, score);
+            self.unfinished_designs.remove(&open.definition.title);
             self.is_selected_by_user = false;
             self.show_assignment_task();
         } else if done {
@@ -350,6 +358,17 @@ mod tests {
 
     fn done(state: &State) -> bool {
         state.assignment.as_ref().unwrap().is_passed()
+    }
+
+    #[test]
+    fn a_brief_that_is_opened_again_keeps_its_design() {
+        let (mut state, brief) = (lab(), super::super::practice::find("design-config-store").unwrap());
+        state.apply_action(brief.open_action());
+        state.apply_problem_action(ProblemAction::Set("heartbeat", "70ms".to_owned()));
+        let design = state.shown_problem().unwrap().1.design.clone();
+        state.apply_action(UiAction::Assign(None));
+        state.apply_action(brief.open_action());
+        assert_eq!(state.shown_problem().unwrap().1.design, design);
     }
 
     #[test]

@@ -322,6 +322,26 @@ mod tests {
     }
 
     #[test]
+    fn the_story_of_a_buggy_program_has_the_decisive_step() {
+        for (id, parts) in [
+            ("bug-critical-section", ["from n1: `clock`", "it answers with `reply`"]),
+            ("bug-double-append", ["has applied the “cas” that timed out", "[77, 77]"]),
+            ("bug-incomplete-replica", ["replicate{elements: [0]}", "`acked[n1]` goes from `0` to `2`"]),
+            ("bug-missing-message", ["“broadcast 59”", "`unacked[n1]` loses `59`"]),
+            ("bug-reused-offset", ["`logs[0]` becomes `[77]`", "n1 restarts: `logs[0]`"]),
+            ("bug-undelivered", ["deliver n1.1 milk", "stays in `held`"]),
+        ] {
+            let run = &find(id).unwrap().assignment.given.as_ref().unwrap().run;
+            let mut execution = run::report::RunExecution::new(run);
+            execution.poll_run_ended(u64::MAX);
+            while !execution.poll_checkers_done(1_000_000) {}
+            let story = run::story::Story::tell(run, execution.harm().unwrap());
+            let steps = Vec::from_iter(story.steps.iter().map(|it| &*it.text)).join("\n");
+            assert!(parts.iter().all(|it| steps.contains(it)), "{id}:\n{steps}");
+        }
+    }
+
+    #[test]
     fn every_brief_has_two_passing_designs_and_a_trap_and_every_incident_has_one_remedy_that_works() {
         let files =
             FILES.iter().filter(|file| Assignment::parse("problem.md", file.text()).unwrap().has_scenarios());

@@ -128,13 +128,42 @@ mod tests {
     }
 
     #[test]
+    fn a_redlock_key_is_drawn_until_the_clock_step_that_expires_it() {
+        let mut state = started("redlock");
+        for command in ["put c1 tue=tea", "clock n2 step +30s", "put c2 wed=jam"] {
+            issue(&mut state, command);
+            wait(&mut state, 2);
+        }
+        let picture = state.playback.overview_diagrams().unwrap();
+        let sim::whiteboard::Diagram::Lanes(leases) = &picture.panels[0].diagram else {
+            panic!("{picture:?}")
+        };
+        let first = leases.lanes[0].bars.iter().min_by_key(|it| it.from).unwrap();
+        assert_eq!(first.to, state.playback.run().commands[1].at.at);
+    }
+
+    #[test]
+    fn a_slow_network_is_not_reported_as_an_outage() {
+        let mut state = started("frozen-accounts");
+        issue(&mut state, "transfer c1 rent→food 20");
+        for _ in 0..8 {
+            wait(&mut state, 1);
+            assert_eq!(state.verdict_headline().words, "No violation yet");
+        }
+    }
+
+    #[test]
     fn a_goal_reports_its_progress_and_an_active_fault_is_not_offered_again() {
         let mut state = started("musical-chairs");
         let shortfalls = state.unsolved_puzzle().unwrap().definition().describe_shortfalls(&state.playback);
         assert!(shortfalls[0].ends_with("1 of 10"), "{shortfalls:?}");
         issue(&mut state, "partition n1->n3");
+        issue(&mut state, "partition n2 | n3");
         let is_offered = |text| state.offers_command(&sim::command::parse_command(text).unwrap());
-        assert_eq!(["partition n1->n3", "partition n3->n1"].map(is_offered), [false, true]);
+        assert_eq!(
+            ["partition n1->n3", "partition n3->n1", "partition n2->n3"].map(is_offered),
+            [false, true, false]
+        );
     }
 
     #[test]

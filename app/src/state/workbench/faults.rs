@@ -195,11 +195,23 @@ impl crate::state::State {
             {
                 false
             }
+            Command::CutOneWay { from, to, .. }
+                if let ([ActorSelector::Actor(from)], [ActorSelector::Actor(to)]) = (&from[..], &to[..])
+                    && faults.clone().any(|fault| !fault.one_way && separates(fault, *from, *to)) =>
+            {
+                false
+            }
             Command::Heal(_) => faults.next().is_some(),
             Command::Verb { .. } => self.playback.validate_command(command).is_ok(),
             _ => !self.is_forbidden_by_puzzle(command),
         }
     }
+}
+
+/// Whether `fault` is a partition with `a` and `b` on different sides.
+pub(crate) fn separates(fault: &sim::view::ActiveFault, a: ActorId, b: ActorId) -> bool {
+    let sides_of = |id| (0..fault.sides.len()).filter(move |side| fault.sides[*side].contains(&id));
+    matches!(fault.mend, Command::Mend(_)) && sides_of(a).any(|one| sides_of(b).any(|other| one != other))
 }
 
 /// The menu of faults for a link.

@@ -68,7 +68,18 @@ fn describe_wait_queue(service: &LockService) -> String {
 
 fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
     client.fill_view(view, |wish| super::names::DISPLAY_NAMES.reword(&wish.to_string()).into_owned());
-    let Some(lease) = &client.memory.lease else { return };
+    let Some(lease) = &client.memory.lease else {
+        // A Redlock client asks all the lock nodes at once.
+        if let Some((_, status)) = view
+            .waiting
+            .as_mut()
+            .filter(|_| client.outstanding_request().is_some_and(|it| it.node != super::Settings::STORE_NODE))
+        {
+            *status = "wants the lock".to_owned();
+            view.subline = "Waiting for the lock".to_owned();
+        }
+        return;
+    };
     if let Some((_, status)) = view.waiting.as_mut().filter(|_| client.memory.step == EditingList) {
         // The request is still open, but the client is not waiting for any node.
         *status = phase_label(EditingList).to_owned();

@@ -6,6 +6,7 @@ use super::{
     Actor, DistributedLock, Fact, Invariant, LockAlgorithm, RejectionReason, SHOPPING_LIST_DAYS, Settings,
     StoreTokenCheck,
 };
+use sim::command::{ClockChange, Command};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Pending, Plain, Violation};
 
@@ -27,15 +28,16 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>
     for (at, actor, fact) in past.facts::<Fact>((earlier, period.1)) {
         sketch.add_fact(at, actor, fact);
     }
-    // A Redlock key expires by its node's clock, which may have jumped since the grant.
+    // The node's clock may also drift, so it knows best when a key that is still valid will expire.
     for (id, node) in cluster.running(Actor::voter) {
         let lane = sketch.lease_activity_by_lane.iter_mut().find(|(actor, ..)| *actor == id);
         if let (Some((_, Some(lease), _)), Some(key), Some((_, wall))) =
             (lane, node.held_lock(), cluster.clock_readings(id))
         {
-            let wall = wall.on_wall_clock();
-            lease.expires_at =
-                Time((past.now().0 + key.until.0).saturating_sub(wall.0)).max(lease.started_at);
+            lease.expires_at = match key.until.0.checked_sub(wall.on_wall_clock().0) {
+                Some(left) => past.now() + Span(left),
+                None => lease.expires_at.min(past.now()),
+            };
         }
     }
     let store = store_panel(cluster, sketch.entries_lost_to_stale_write);
@@ -87,6 +89,23 @@ impl<'a> LeaseTimeline<'a> {
         self.lease_activity_by_lane.iter().position(|(id, ..)| *id == actor).unwrap_or(0)
     }
 
+    /// How long the Redlock key that `node` grants at `start` lasts, given the steps of its clock so far.
+    fn key_lifetime(&self, node: ActorId, start: Time) -> Span {
+        let (past, mut end) = (self.trace_so_far, start + self.settings.ttl);
+        let marks = &past.trace().story.marks;
+        for mark in &marks[marks.partition_point(|it| it.at < start)..] {
+            if mark.at >= end || mark.event >= past.next_event_id() {
+                break;
+            }
+            if let Some(Command::Clock { who, change: ClockChange::Step(by), .. }) = mark.command()
+                && who.actor() == Some(node)
+            {
+                end = Time(end.0.saturating_sub_signed(by)).max(mark.at);
+            }
+        }
+        end.since(start)
+    }
+
     fn add_fact(&mut self, at: Time, actor: ActorId, fact: &'a Fact) {
         let (lane, ttl) = (self.lane_index(actor), self.settings.ttl);
         let lease = |client: &ActorId, token: u64, length: Span| {
@@ -100,7 +119,9 @@ impl<'a> LeaseTimeline<'a> {
                 );
                 self.mark_violation(NoExpiredLeaseGranted, lane, at, "expired grant", &note);
             }
-            Fact::Votes { client } => self.switch_lane_lease(lane, at, lease(client, 0, ttl)),
+            Fact::Votes { client } => {
+                self.switch_lane_lease(lane, at, lease(client, 0, self.key_lifetime(actor, at)))
+            }
             Fact::Holds { lock, left } => {
                 self.switch_lane_lease(lane, at, lease(&actor, *lock, *left));
                 let note = format!(

@@ -60,7 +60,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::coverage("a client gives up", "A client gives up"),
     Name::measure("unanswered", "Failed probes").with_alias("failed_probes"),
     Name::measure("suspicions", "Suspicions raised"),
-    Name::measure("burials", "Members declared dead").with_alias("declared_dead"),
+    Name::measure("burials", "Declarations of death").with_alias("declared_dead"),
     Name::measure("refuted", "Refutations"),
     Name::fact("begins", "Member started"),
     Name::fact("looks", "Protocol period started").with_alias("period-starts"),

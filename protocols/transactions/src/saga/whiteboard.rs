@@ -174,7 +174,17 @@ fn sequence_panel(
     let title = order.map_or("Saga for an order".to_owned(), |OrderProgress { id, purchase, .. }| {
         format!("Saga for order {id}: one “{}” seat for {} coins", purchase.show, purchase.price)
     });
-    Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(is_open, sequence_diagram_message_label)))
+    let panel = Panel::new(
+        &title,
+        Diagram::Lanes(sequence.into_lane_diagram(is_open, sequence_diagram_message_label)),
+    );
+    // The diagram stays near a violation, while the counts beside it go on.
+    let end = whiteboard_helpers::diagram_time_range(past).1;
+    let mut later = past.facts::<Fact>((end, past.now()));
+    match later.any(|(at, _, fact)| at > end && id.is_some() && order_id_mentioned_by(fact) == id) {
+        true => panel.with_note(&format!("This order's events after {end} are not drawn."), Faint),
+        false => panel,
+    }
 }
 
 /// The sequence diagram's label for a message of this `kind`, or `None` for a kind that is not drawn. Messages for steps are

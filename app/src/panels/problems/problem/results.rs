@@ -5,8 +5,9 @@ use lessons::assignment::design_test::RequirementResult;
 use lessons::assignment::scenarios::Scenarios;
 use run::sorting::SharedSort;
 use sim::names::NameKind;
+use sim::{Lab, RunPosition};
 
-use super::show_step_heading;
+use super::{show_step_heading, with_setting_titles};
 use crate::action::ProblemAction;
 use crate::state::problems::attempt::Attempt;
 use crate::theme::{self, Verdict, spacing};
@@ -26,6 +27,9 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
         }
         Some(_) if attempt.is_testing() => "Testing …".to_owned(),
         Some(test) if test.is_passed() => format!("All {} runs meet the requirements.", test.progress().1),
+        Some(test) if test.misses().all(|(_, it)| it.miss.is_none()) => {
+            "These settings miss a requirement.".to_owned()
+        }
         Some(_) => "Some runs miss a requirement. Open one to see what happened.".to_owned(),
     };
     ui.add_space(spacing::STANDARD_GAP);
@@ -45,18 +49,37 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
             .map(|test| &test.results()[index])
             .filter(|it| it.runs == scenarios.seeds())
         {
-            Some(result) => {
-                result.requirements.iter().for_each(|it| show_result(ui, it, result.runs, actions))
-            }
+            Some(result) => result
+                .requirements
+                .iter()
+                .for_each(|it| show_result(ui, attempt.design.lab(), it, result.runs, actions)),
             None => scenario
                 .requirements
                 .iter()
                 .for_each(|it| drop(widgets::guarantee_status_row(ui, Verdict::Undecided, &it.text))),
         }
+        if let Some(test) = attempt.test.as_ref().filter(|test| test.is_passed())
+            && widgets::text_link(ui, "Watch a run")
+                .accessible_name(format!("Watch a run: {}", scenario.title))
+                .clicked()
+            && let Ok(run) = scenario.run(test.design(), 0)
+        {
+            let (shown, caption) = (
+                RunPosition::end_of(run.end),
+                format!("This run meets the requirements\n{}", scenario.title),
+            );
+            actions.push(ProblemAction::OpenRun { run: Box::new(run), shown, caption, measure: None });
+        }
     }
 }
 
-fn show_result(ui: &mut Ui, result: &RequirementResult, runs: u64, actions: &mut Vec<ProblemAction>) {
+fn show_result(
+    ui: &mut Ui,
+    lab: &dyn Lab,
+    result: &RequirementResult,
+    runs: u64,
+    actions: &mut Vec<ProblemAction>,
+) {
     let RequirementResult { text, missed_runs, detail, miss, measure, .. } = result;
     widgets::guarantee_status_row(
         ui,
@@ -65,6 +88,7 @@ fn show_result(ui: &mut Ui, result: &RequirementResult, runs: u64, actions: &mut
     );
     let detail = match missed_runs {
         0 => detail.clone(),
+        _ if miss.is_none() => with_setting_titles(lab, detail),
         _ => format!("Missed in {missed_runs} of {runs} runs. {detail}"),
     };
     if !detail.is_empty() {
