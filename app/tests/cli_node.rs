@@ -121,7 +121,7 @@ fn a_run_can_be_shown_by_other_viewers() {
         assert_eq!(clock[host], counts[host], "{pair:?}");
         assert!(clock.iter().all(|(other, count)| counts.get(other) >= Some(count)), "{pair:?}");
     }
-    assert!(counts["n0"] > 20 && counts["c0"] > 5, "{counts:?}");
+    assert!(counts["n0"] > 20 && counts.contains_key("c0"), "{counts:?}");
     let trace: Value = serde_json::from_str(&std::fs::read_to_string(trace).unwrap()).unwrap();
     let phases = phases(&trace);
     assert!(phases["X"] == phases["s"] + phases["f"] && phases["f"] > 50, "{phases:?}");

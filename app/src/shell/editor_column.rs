@@ -186,11 +186,14 @@ impl App {
         actions: &mut Vec<UiAction>,
     ) {
         let state = &self.state;
+        // A tab for tests that are already open beside the editor would do nothing.
+        let can_open_tests = state.search.latest_search().is_some()
+            && (has_lesson_tab || state.saved.layout.tab != SidePanelTab::ViolationSearch);
         let mut tabs = vec![
             (SidePanelTab::Lesson, if state.lesson.is_some() { "Lesson" } else { "Story" }, has_lesson_tab),
             (SidePanelTab::CodeEditor, "Log", true),
             (SidePanelTab::Inspector, "Inspector", state.lesson_allows_ui_element("inspector")),
-            (SidePanelTab::ViolationSearch, "Tests", state.search.latest_search().is_some()),
+            (SidePanelTab::ViolationSearch, "Tests", can_open_tests),
             (SidePanelTab::Verdict, "Verdict", false),
             (SidePanelTab::Commands, "Commands", false),
             (SidePanelTab::Settings, "Settings", false),

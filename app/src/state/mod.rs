@@ -138,8 +138,8 @@ pub struct State {
     pub stage: WindowLayoutMode,
     /// The open assignment.
     pub assignment: Option<ActiveAssignment>,
-    /// The latest design for each unsolved brief, by its title, from which the brief resumes if it is opened again.
-    unfinished_designs: sim::ordered::SortedMap<String, run::Run>,
+    /// How far the learner has got with each unsolved brief or incident, by the text of its file.
+    unfinished_attempts: sim::ordered::SortedMap<String, problems::attempt::Checkpoint>,
     /// The progress of downloading the lesson, assignment or course files that a link refers to.
     linked_file_download: LinkedFileDownload,
     /// A user action that has been postponed until the lessons' text has been downloaded.
@@ -223,7 +223,7 @@ impl State {
             requests: vec![AppShellRequest::ApplyPreferences],
             queued_actions: ActionQueue::default(),
             wide: false,
-            unfinished_designs: Default::default(),
+            unfinished_attempts: Default::default(),
             are_lanes_open: saved.layout.sheet == SidePanelTab::Timeline,
             is_selected_by_user: false,
             isolated_leader: None,

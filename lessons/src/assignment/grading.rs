@@ -419,6 +419,9 @@ impl Assignment {
             self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));
         let goal = is_unmet.then(|| match self.goal.as_ref().and_then(|goal| goal.progress(playback)) {
             Some((number, target)) => format!("the goal is not met: you have reached {number} of {target}"),
+            None if let Some(text) = self.goal_text().filter(|_| !self.breaks.is_empty()) => {
+                format!("it is not true that {text}")
+            }
             None => "the goal is not met".to_owned(),
         });
         let intact = self.breaks.iter().filter(|id| playback.violation_time_and_event(id).is_none());

@@ -713,8 +713,13 @@ fn an_early_unlock_is_blamed_where_another_transaction_takes_the_lock() {
 
 #[test]
 fn a_default_setting_does_not_stand_in_for_the_users_fault() {
-    let settings = "set queue=sqs; set batch_size=1; set batch_window=0s; set instances=10";
-    let story = story_of("functions", &format!("{settings}; for 20s; at 5s pause n2 for 12s"));
+    let text = "potholes 1; lab functions; set queue=sqs; set batch_size=1; set batch_window=0s; set instances=10; for 25s; \
+        at 5s pause n2 for 12s";
+    let run = parse(&text.replace("; ", "\n"));
+    // With the default batches, a valid order is dead-lettered a little later without any fault.
+    let mut playback = run::Playback::new(run.clone());
+    playback.advance_to(Time::millis(13_300));
+    let story = Story::tell(&run, playback.harm().unwrap().clone());
     assert!(story.smaller_run.is_none() && says(&story, "n2 pauses"), "{story:#?}");
 }
 

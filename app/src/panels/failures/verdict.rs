@@ -249,7 +249,7 @@ fn show_consistency_violation(
 pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut Vec<UiAction>) {
     let Some(builder) = state.story() else { return };
     let is_ahead = state.playback.shown_moment().at < builder.harm().at;
-    ui.label(theme::heading_text(if is_ahead { "Later in this run" } else { "How did this happen?" }));
+    ui.label(theme::heading_text(if is_ahead { "How this run will fail" } else { "How did this happen?" }));
     let headline = &builder.story().headline;
     if !above.starts_with(headline) && !prefix_actor_ids_with_roles(state, above).starts_with(headline) {
         ui.label(theme::body_text(headline));

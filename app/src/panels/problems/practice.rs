@@ -104,6 +104,9 @@ pub(super) fn show_puzzle_attempt(
 
 /// Shows the clues that the learner has asked for, and a link to the next one.
 pub(super) fn show_clues(ui: &mut Ui, practice: &Practice) {
+    /// Marks that a clue has just been asked for, and should be scrolled into view.
+    #[derive(Clone, Default)]
+    struct NewClue;
     let id = Id::unique(("clues", &practice.clues));
     let shown: usize = ui.data(|data| data.get_temp(id)).unwrap_or_default();
     for clue in practice.clues.iter().take(shown) {
@@ -111,10 +114,16 @@ pub(super) fn show_clues(ui: &mut Ui, practice: &Practice) {
         let label = ui.label(theme::body_text(format!("Clue: {clue}")));
         ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(accesskit::Live::Polite));
     }
+    if ui.data_mut(|data| data.remove_temp::<NewClue>(id)).is_some() {
+        ui.scroll_to_cursor(Some(eframe::egui::Align::Max));
+    }
     if shown < practice.clues.len() {
         ui.add_space(spacing::STANDARD_GAP);
         if widgets::text_link(ui, if shown == 0 { "Show a clue" } else { "Show another clue" }).clicked() {
-            ui.data_mut(|data| data.insert_temp(id, shown + 1));
+            ui.data_mut(|data| {
+                data.insert_temp(id, shown + 1);
+                data.insert_temp(id, NewClue);
+            });
         }
     }
 }

@@ -122,7 +122,13 @@ impl ClientRequestForm {
             });
         });
         if self.example_of.replace((actor, verb.name)) != Some((actor, verb.name)) {
-            (self.arguments, self.error) = (example(verb.usage).unwrap_or_default(), None);
+            // Writes of the same value could not be told apart.
+            let sent = playback.run().commands.iter().filter(
+                |it| matches!(&it.command, sim::Command::Verb { verb: own, .. } if **own == *verb.name),
+            );
+            let value = EXAMPLE_VALUES[sent.count() % EXAMPLE_VALUES.len()];
+            (self.arguments, self.error) =
+                (example(verb.usage).unwrap_or_default().replace(EXAMPLE_VALUES[0], value), None);
         }
         ui.horizontal(|ui| {
             let field = ui.scope(|ui| {
@@ -150,16 +156,15 @@ impl ClientRequestForm {
 
 /// The client that sends a request from the card of `actor`: itself, or else preferably an idle client that can reach it.
 fn choose_sender(view: &sim::view::ClusterView, actor: ActorId) -> ActorId {
-    let is_cut_off = |client: ActorId| {
-        view.broken.iter().filter(|it| matches!(it.mend, sim::Command::Mend(_))).any(|partition| {
-            let side_of = |end| partition.sides.iter().position(|side| side.contains(&end));
-            side_of(client).zip(side_of(actor)).is_some_and(|(one, other)| one != other)
-        })
-    };
+    let is_cut_off =
+        |client| view.broken.iter().any(|it| crate::state::workbench::faults::separates(it, client, actor));
     let clients = view.actors.iter().filter(|it| it.id.is_client());
     let best = clients.min_by_key(|it| (it.id != actor, is_cut_off(it.id), it.waiting.is_some()));
     best.map_or(ActorId::client(1), |it| it.id)
 }
+
+/// The value in the labs' examples of a write, and those that a card suggests for later writes.
+const EXAMPLE_VALUES: [&str; 4] = ["=milk", "=tea", "=rice", "=jam"];
 
 /// The width that a card's form leaves for its button, in points.
 const SEND_BUTTON_WIDTH: f32 = 84.0;

@@ -218,10 +218,12 @@ impl ActiveAssignment {
 impl State {
     /// Starts an assignment, opens its starting run if it has one, and shows its instructions.
     pub fn open_assignment(&mut self, assignment: Assignment) {
-        let open = match self.unfinished_designs.get(&assignment.title) {
-            Some(design) => ActiveAssignment::resumed(assignment, design),
-            None => ActiveAssignment::new(assignment),
-        };
+        let mut open = ActiveAssignment::new(assignment);
+        if let Some((attempt, checkpoint)) =
+            open.attempt.as_mut().zip(self.unfinished_attempts.get(&open.definition.text))
+        {
+            attempt.restore(checkpoint);
+        }
         if let Some(given) = &open.definition.given {
             // An incident's settings are part of its answer.
             let run = match &open.attempt {
@@ -294,21 +296,31 @@ impl State {
                 {
                     self.playback = Playback::new(attempt.design.clone());
                 }
-                self.unfinished_designs.insert(open.definition.title.clone(), attempt.design.clone());
             }
         }
         self.assignment = Some(open);
+        self.update_checkpoint();
+    }
+
+    fn update_checkpoint(&mut self) {
+        let Some(open) = &self.assignment else { return };
+        match open.attempt.as_ref().filter(|_| !open.is_passed()) {
+            Some(attempt) => {
+                self.unfinished_attempts.insert(open.definition.text.clone(), attempt.checkpoint())
+            }
+            None => self.unfinished_attempts.remove(&open.definition.text),
+        };
     }
 
     /// Continues grading, and announces a pass once. Returns whether more work remains.
     pub(in crate::state) fn poll_assignment_grading(&mut self) -> bool {
         let has_survived = self.assignment.is_some() && self.has_passed_conclusively();
         let Some(open) = &mut self.assignment else { return false };
+        let was_testing = open.attempt.as_ref().is_some_and(Attempt::is_testing);
         let was_being_graded = open.is_being_graded();
         let (done, working) = open.poll_assignment_grading(&self.playback, has_survived);
         if let Some(score) = open.winning_score().filter(|_| done) {
             self.saved.record_win(&open.definition, score);
-            self.unfinished_designs.remove(&open.definition.title);
             self.is_selected_by_user = false;
             self.show_assignment_task();
         } else if done {
@@ -323,6 +335,9 @@ impl State {
             && let Some(reason) = open.unmet_requirements.first()
         {
             self.toasts.show_message(format!("Not solved yet: {reason}"));
+        }
+        if was_testing {
+            self.update_checkpoint();
         }
         working
     }
@@ -369,6 +384,25 @@ mod tests {
         state.apply_action(UiAction::Assign(None));
         state.apply_action(brief.open_action());
         assert_eq!(state.shown_problem().unwrap().1.design, design);
+    }
+
+    #[test]
+    fn an_incident_that_is_opened_again_keeps_its_diagnosis_and_its_failures() {
+        let (mut state, problem) = (lab(), super::super::practice::find("incident-old-menu").unwrap());
+        state.apply_action(problem.open_action());
+        let investigation = state.shown_problem().unwrap().1.investigation.iter().flatten().next().unwrap();
+        let line =
+            investigation.observations().log().iter().find(|it| it.at > sim::Time::millis(4_100)).cloned();
+        state.apply_problem_action(ProblemAction::ChooseEvidence(line.unwrap()));
+        let causes = problem.assignment.scheme().incident.causes;
+        for is_right in [false, true] {
+            let cause = causes.iter().position(|it| it.rebuttal.is_none() == is_right).unwrap();
+            state.apply_problem_action(ProblemAction::ChooseCause(cause));
+            state.apply_problem_action(ProblemAction::SubmitDiagnosis);
+        }
+        state.apply_action(problem.open_action());
+        let attempt = state.shown_problem().unwrap().1;
+        assert!(attempt.failures == 1 && attempt.investigation.iter().flatten().any(|it| it.is_diagnosed()));
     }
 
     #[test]

@@ -33,6 +33,14 @@ pub(crate) struct Attempt {
     is_error_new: bool,
 }
 
+/// What an attempt keeps when the learner leaves the problem and opens it again.
+pub(in crate::state) struct Checkpoint {
+    design: Run,
+    failures: usize,
+    /// The index of an incident's cause, once the diagnosis has been accepted.
+    diagnosis: Option<usize>,
+}
+
 impl Attempt {
     /// Returns `None` unless the assignment has scenarios.
     pub(in crate::state) fn new(assignment: &Assignment, scheme: &Scheme) -> Option<Self> {
@@ -48,6 +56,22 @@ impl Attempt {
             input_error: None,
             is_error_new: false,
         })
+    }
+
+    pub(super) fn checkpoint(&self) -> Checkpoint {
+        let diagnosed = self.investigation.iter().flatten().find(|it| it.is_diagnosed());
+        Checkpoint {
+            design: self.design.clone(),
+            failures: self.failures,
+            diagnosis: diagnosed.and_then(|it| it.cause),
+        }
+    }
+
+    pub(super) fn restore(&mut self, checkpoint: &Checkpoint) {
+        (self.design, self.failures) = (checkpoint.design.clone(), checkpoint.failures);
+        if let (Some(Ok(investigation)), Some(cause)) = (&mut self.investigation, checkpoint.diagnosis) {
+            (investigation.cause, investigation.verdict) = (Some(cause), Some(DiagnosisVerdict::Correct));
+        }
     }
 
     /// Whether the latest test is of the current design.

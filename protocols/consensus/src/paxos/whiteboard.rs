@@ -108,7 +108,10 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
                 let style = if conflicts { ItemStyle::Violation } else { ItemStyle::Leader };
                 DiagramItem::new(&format!("{}\nchosen", value.short_label()), style)
             }
-            _ if is_preempted(index) => DiagramItem::new("preempted", ItemStyle::Down),
+            // A promise that can be forgotten settles nothing.
+            _ if is_preempted(index) && !settings.potholes.forget_promise => {
+                DiagramItem::new("preempted", ItemStyle::Down)
+            }
             Some(_) => DiagramItem::new(&format!("{votes} of {majority}\nvotes"), ItemStyle::Pending),
             None => DiagramItem::new("phase 1", ItemStyle::Pending),
         };

@@ -6,9 +6,9 @@ use sim::names::{Name, Reword};
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
-    Name::setting("copies", "Replica placement")
-        .with_alias("placement")
-        .with_real_world_equivalent("CockroachDB: SURVIVE ZONE FAILURE or SURVIVE REGION FAILURE"),
+    Name::setting("copies", "Replica placement").with_alias("placement").with_real_world_equivalent(
+        "CockroachDB: SURVIVE ZONE FAILURE for zones, SURVIVE REGION FAILURE for regions",
+    ),
     Name::choice("copies=regions", "across regions"),
     Name::choice("copies=zones", "across zones"),
     Name::choice("copies=standby", "asynchronous standbys"),

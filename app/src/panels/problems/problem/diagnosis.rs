@@ -44,7 +44,7 @@ pub(super) fn show_submission(ui: &mut Ui, investigation: &Investigation, action
             ui,
             Verdict::Violated,
             "That line does not show the cause",
-            "Look for a line in which the trouble happens, and which the other causes would not produce. Your choice of \
+            "Look for the line in which things go wrong, which may come well before anyone notices. Your choice of \
              cause is checked once the line is right.",
         ),
         Some(DiagnosisVerdict::WrongCause(rebuttal)) => {

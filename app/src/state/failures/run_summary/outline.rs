@@ -159,6 +159,9 @@ fn last_heard(playback: &Playback, node: ActorId, peer: ActorId, now: Time) -> O
 
 /// The first fact of each of the kinds that begin between `since` and `until`, for those that matter most.
 fn new_kinds_of_fact(playback: &Playback, since: Time, until: Time) -> Vec<Told> {
+    // If no request had succeeded by then, the lab's ordinary work would look new too.
+    let first_success = playback.timeline().operations.iter().find(|it| it.outcome == OperationOutcome::Ok);
+    let since = since.max(first_success.and_then(|it| it.completed).unwrap_or(since));
     let mut kinds = BTreeMap::new();
     for fact in playback.trace().facts.iter().filter(|it| !it.is_from_kernel()) {
         kinds.entry(fact.name).or_insert((fact, 0_usize)).1 += 1;
@@ -189,7 +192,7 @@ fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
         .filter(|it| it.actor == event.actor && matches!(it.kind, EventKind::Deliver(_)))
         .count()
     {
-        0 => String::new(),
+        0 | 1 => String::new(),
         count => format!(", which handles {} first", pluralize(count as u64, "other message")),
     };
     // The trace does not say how much of the wait was spent in the actor's queue, so the sentence must not either.
