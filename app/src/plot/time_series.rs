@@ -62,6 +62,8 @@ const MAX_REPLAYED_EVENTS_PER_FRAME: u64 = 5_000;
 const PLOT_HEIGHT_RANGE: [f32; 2] = [78.0, 150.0];
 /// The panel asks for enough height to show at most this many charts. Any further charts may need scrolling.
 const MAX_PLOTS_WITHOUT_SCROLLING: usize = 2;
+/// The width of a legend entry that has only a node's name, in points.
+const NODE_ENTRY_WIDTH: f32 = 30.0;
 /// The height of the row that holds a chart's title and legend, in points.
 const TITLE_HEIGHT: f32 = 22.0;
 /// The height of the time axis labels below the charts, in points. They are drawn only if the timeline's own labels are not
@@ -89,6 +91,7 @@ pub fn preferred_height(plot_count: usize) -> f32 {
 /// One curve of a chart, converted to screen coordinates, with its name and line style.
 struct LaidOutCurve {
     name: String,
+    actor: Option<sim::ActorId>,
     line_style: LineStyle,
     /// The curve's screen positions up to the current playback time. Later ones are in `future_points`.
     points_up_to_playhead: Vec<Pos2>,
@@ -164,6 +167,7 @@ impl SharedPlotContext<'_> {
                 self.past_and_future_points(line, &y_scale, plot_area);
             LaidOutCurve {
                 name: line.name.clone(),
+                actor: line.actor,
                 line_style,
                 points_up_to_playhead,
                 future_points,
@@ -497,6 +501,24 @@ fn paint_title_and_legend(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &Pl
     let is_crowded = last > 1 && left + entry_widths.sum::<f32>() - 16.0 > layout.plot_area.right();
     if is_crowded {
         current.fill(String::new());
+    }
+    let actors = Option::<Vec<_>>::from_iter(layout.curves.iter().map(|it| it.actor));
+    // The curves of one value on many nodes need only the nodes' names, each underlined in its style.
+    if let Some(actors) = actors.filter(|_| is_crowded && plot.lines.len() == 1)
+        && left + last as f32 * NODE_ENTRY_WIDTH <= layout.plot_area.right()
+    {
+        for (drawn, actor) in layout.curves.iter().zip(actors) {
+            paint.draw_text(
+                pos2(left + 2.0, middle - 1.0),
+                Align2::LEFT_CENTER,
+                words,
+                &actor.to_string(),
+                palette.soft,
+            );
+            line_style::push_legend_sample(&mut paint.shapes, pos2(left, middle + 7.0), drawn.line_style);
+            left += NODE_ENTRY_WIDTH;
+        }
+        return;
     }
     let gap = if is_crowded { 2.0 } else { 16.0 };
     for (at, (drawn, now)) in layout.curves.iter().zip(current).enumerate() {

@@ -233,7 +233,12 @@ impl Palette {
 
     /// The colour of the series or node with this zero-based index.
     pub const fn series_colour(&self, index: usize) -> Color32 {
-        self.series[index % self.series.len()]
+        // Clusters of eight are common, and have two more nodes than there are hues.
+        match index {
+            6 => self.faint,
+            7 => self.text,
+            _ => self.series[index % self.series.len()],
+        }
     }
 
     /// A control's colour while hovered, given its resting colour.

@@ -29,6 +29,7 @@ const PLAYHEAD_HANDLE_EXTENTS: [f32; 3] = [6.5, 4.0, 10.0];
 const MIN_LEADER_ICON_SPACING: f32 = 15.0;
 /// The minimum horizontal gap between labels.
 const MIN_GAP_BETWEEN_LABELS: f32 = 5.0;
+const MAX_GAP_WITHIN_FLAG: sim::Span = sim::Span::millis(20);
 /// The minimum distance, in points, between the vertical lines that mark executed commands. A line that would be closer to the
 /// previous one is omitted, unless there is space for its label.
 const MIN_COMMAND_MARKER_SPACING: f32 = 5.0;
@@ -445,8 +446,13 @@ impl<'a> TimelinePainter<'a> {
         let flagged = Vec::from_iter(
             shown.iter().filter(|it| !it.is_client_request() && visibility(it) != CausalVisibility::Hidden),
         );
-        // Simultaneous commands share a flag.
-        for together in flagged.chunk_by(|one, next| one.at == next.at) {
+        // Commands that are given without a wait between them share a flag.
+        let axis = self.sight.axis;
+        let are_together = |one: &&ExecutedCommand, next: &&ExecutedCommand| {
+            next.at.since(one.at) <= MAX_GAP_WITHIN_FLAG
+                && axis.time_to_x(next.at) - axis.time_to_x(one.at) < MIN_COMMAND_MARKER_SPACING
+        };
+        for together in flagged.chunk_by(are_together) {
             let (mark, highlight) = (together[0], visibility(together[0]));
             let x = self.sight.axis.time_to_x(mark.at);
             let quiet = mark.by_chaos || mark.nothing_to_do;
@@ -726,9 +732,9 @@ fn flag_target(command: &Command) -> Option<String> {
             return Some(join_with(groups.iter().map(|side| join_with(side, " ")), " | "));
         }
         Command::Release(LinkSelector::All) => return None,
-        Command::Link { links, quality: Some(quality), .. } => {
-            let kinds = [(quality.loss.is_some(), " loss"), (quality.delay.is_some(), " delay")];
-            return Some(format!("{links}{}", kinds.into_iter().find(|it| it.0).map_or("", |it| it.1)));
+        Command::Link { links: LinkSelector::All, quality: Some(quality), .. } => {
+            let loss = quality.loss.map(|it| format!("loss {}%", f64::from(it) / 100.0));
+            return loss.or(quality.delay.map(|it| format!("delay {it}")));
         }
         Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => {
             return Some(links.to_string());

@@ -190,8 +190,8 @@ impl Observations {
             }
         };
         let own = node.fields.iter().filter(|field| !self.is_hidden(NameKind::Field, field.id));
-        let mut fields: Vec<(String, String)> =
-            own.map(|field| (field.name.to_owned(), field.value.clone())).collect();
+        // The fields that every node has come first, so that they line up.
+        let mut fields = Vec::new();
         let mut add = |label: &str, value: String| fields.push((label.to_owned(), value));
         if let Some(site) = &node.site {
             add("site", site.name.to_string());
@@ -199,6 +199,7 @@ impl Observations {
         add("clock reads", Time(now.0.wrapping_add_signed(node.clock_offset)).to_string());
         add("writes awaiting fsync", node.unsynced.to_string());
         add("queued events", node.queue.to_string());
+        own.for_each(|field| add(field.name, field.value.clone()));
         for (from, at) in self.last_heard_by(node.id, now) {
             add(&format!("last message from {from}"), format!("{:.2} s ago", now.since(at).seconds()));
         }
@@ -233,7 +234,8 @@ fn is_open_to_operator(command: &Command, lab: &dyn sim::Lab) -> bool {
 
 fn history_line(operation: &OperationRecord) -> LogLine {
     let at = operation.completed.unwrap_or(operation.invoked);
-    let took = Span(at.0 - operation.invoked.0).milliseconds();
+    // The lines show their times rounded down, and this must be their difference.
+    let took = Span(at.0).milliseconds().floor() - Span(operation.invoked.0).milliseconds().floor();
     let from = operation.answered_by.map(|node| format!(" from {node}")).unwrap_or_default();
     let outcome = match operation.outcome {
         OperationOutcome::Ok => format!("ok{from} after {took:.0} ms"),

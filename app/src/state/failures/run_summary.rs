@@ -352,6 +352,15 @@ impl State {
             return false;
         };
         let more = summary.continue_building_summary();
+        // By the end of the run, there is usually nothing left to see of a miss.
+        let rise = summary
+            .missed_measure
+            .take_if(|_| !more)
+            .and_then(|it| it.first_rise(&summary.generated_summary.chapters));
+        if let Some(moment) = rise.filter(|_| self.playback.shown_moment() == summary.summarized_until) {
+            self.seek(moment);
+            return true;
+        }
         if !more && !summary.should_be_shown() {
             self.narration.summary_of_linked_run = None;
         }
@@ -594,6 +603,16 @@ mod tests {
             capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds("at 1.000 s, n2 crashes"));
         assert_eq!((tale.headline(), told(&state)), ("Two go on", vec![crash.as_str()]));
         assert_eq!(tale.cause_sentences().collect::<Vec<_>>(), ["That is a majority"]);
+    }
+
+    #[test]
+    fn a_count_that_misses_its_limit_is_shown_where_it_rises() {
+        let mut state = opened("potholes 1\nlab raft\nfor 6s\nat 2s crash @leader\nshown 6s\n", "");
+        let measure = state.lab().measures().iter().position(|it| it.id == "elections");
+        state.start_summarizing_miss(state.playback.shown_moment(), "Too many leaders", measure);
+        state.run_frames_until_idle();
+        assert!(state.narration_line().contains("leader"), "{}", state.narration_line());
+        assert!(state.playback.shown_moment().at < Time::millis(4_000));
     }
 
     #[test]

@@ -105,8 +105,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::timer("edit", "edit"),
     Name::timer("lease", "lease"),
     Name::byzantine_behaviour("intruder", "token forgery").with_alias("forge-token"),
-    Name::command("put", "Write", "{who} writes {1}"),
-    Name::command("get", "Read", "{who} reads the key “{1}”"),
+    Name::command("put", "Write", "{who} asks to write {1}"),
+    Name::command("get", "Read", "{who} asks to read the key “{1}”"),
     // Released wording that is hashed, is an ID or can be matched by goals
     Name::reworded("lock {} is newer", "its fencing token is older than token {}"),
     Name::reworded("the token is not genuine", "its token has no valid signature"),

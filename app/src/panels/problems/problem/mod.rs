@@ -182,8 +182,13 @@ impl ProblemPage {
 
     fn show_design_form(&mut self, ui: &mut Ui, inputs: ProblemInputs<'_>, actions: &mut Vec<ProblemAction>) {
         let design = &inputs.attempt.design;
-        show_step_heading(ui, "Your design");
-        for setting in inputs.settings() {
+        let settings = inputs.settings();
+        // The last of them is often below the fold.
+        show_step_heading(
+            ui,
+            &format!("Your design: {}", sim::kit::pluralize(settings.len() as u64, "setting")),
+        );
+        for setting in settings {
             let value = design.parameters.get(setting.id).unwrap_or(setting.default);
             let chosen = self.settings.show_control(ui, design.lab(), setting, value);
             actions.extend(chosen.map(|value| ProblemAction::Set(setting.id, value)));

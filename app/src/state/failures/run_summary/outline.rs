@@ -44,12 +44,21 @@ impl MissedMeasure {
         self.samples.update_incrementally(playback, std::slice::from_ref(&self.plot), events)
     }
 
-    /// When it reaches its final value. Nothing later can explain the miss.
-    fn settled_at(&self) -> Option<Time> {
+    /// The times of the samples at which it has changed.
+    fn changes(&self) -> Vec<Time> {
         let lines = self.samples.lines(&self.plot);
-        let points = lines.first()?.series.points();
-        let change = points.windows(2).rfind(|pair| pair[0].1 != pair[1].1)?;
-        Some(Time::millis((change[1].0 * 1_000.0).ceil() as u64))
+        let pairs = lines.iter().flat_map(|it| it.series.points().windows(2));
+        pairs
+            .filter(|pair| pair[0].1 != pair[1].1)
+            .map(|pair| Time::millis((pair[1].0 * 1_000.0).ceil() as u64))
+            .collect()
+    }
+
+    /// If it is a count, the moment of the step in which it first rises after the first of `steps`.
+    pub fn first_rise(&self, steps: &[SummaryStep]) -> Option<RunPosition> {
+        let (first, rest) = steps.split_first().filter(|_| self.plot.unit.is_empty())?;
+        let rise = self.changes().into_iter().find(|at| *at > first.moment.at)?;
+        Some(rest.iter().rfind(|it| it.moment.at <= rise && !it.by_hand)?.moment)
     }
 }
 
@@ -60,7 +69,8 @@ pub(super) fn outline(
     until: RunPosition,
     measure: Option<&MissedMeasure>,
 ) -> RunSummary {
-    let until = measure.and_then(MissedMeasure::settled_at).unwrap_or(until.at);
+    // Nothing that follows the last change of the measure can explain it.
+    let until = measure.and_then(|it| it.changes().pop()).unwrap_or(until.at);
     let (lab, mut summary) = (playback.lab(), RunSummary::default());
     let step = |(event, clause): Told, by_hand| {
         let told = capitalized(&playback.actor_roles().label_ids_with_actor_kinds(&clause));
@@ -170,7 +180,7 @@ fn new_kinds_of_fact(playback: &Playback, since: Time, until: Time) -> Vec<Told>
         Vec::from_iter(kinds.into_values().filter(|(first, _)| since < first.at && first.at <= until));
     new.order_by(|(first, count)| (!first.matters, std::cmp::Reverse(*count)));
     let told = new.into_iter().take(MAX_STEPS_OF_A_KIND).map(|(first, count)| {
-        let others = if count > 1 { format!(" (the first of {count} such events)") } else { String::new() };
+        let others = if count > 1 { " (similar events follow)" } else { "" };
         (first.event, format!("at {}, {}{others}", first.at, first.sentence))
     });
     told.collect()
@@ -274,8 +284,8 @@ mod tests {
     }
 
     #[test]
-    fn errors_that_begin_with_a_surge_are_counted() {
+    fn errors_that_begin_with_a_surge_are_told() {
         let text = told("lab functions; set instances=10; for 8s; at 4s surge c1 20x 3s", "turned_away");
-        assert!(text.contains("429") && text.contains("such events"), "{text}");
+        assert!(text.contains("429") && text.contains("similar events"), "{text}");
     }
 }
