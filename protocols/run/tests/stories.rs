@@ -724,6 +724,13 @@ fn a_default_setting_does_not_stand_in_for_the_users_fault() {
 }
 
 #[test]
+fn the_write_that_overwrites_is_blamed_and_not_its_victim() {
+    let story = story_of("dynamo", "set no_dots=on; seed 28965; chaos high; for 15s");
+    let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
+    assert!(strike.text.contains("ID n3:4"), "{story:#?}");
+}
+
+#[test]
 fn a_write_that_was_overwritten_is_not_the_one_that_is_lost() {
     let story = story_of(
         "dynamo",

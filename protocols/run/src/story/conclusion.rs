@@ -188,7 +188,13 @@ impl Conclusion<'_> {
             let is_repeated =
                 failure.run.commands.iter().filter(|other| other.command == timed.command).count() > 1;
             let when = if is_repeated { format!(" at {}", timed.at.at) } else { String::new() };
-            format!("`{}`{when}", names.format_with_aliases(&timed.command))
+            match &timed.command {
+                // The command does not have the name that the program gives its timer.
+                sim::Command::Fire { who, .. } if failure.runs_program() => {
+                    format!("{who}'s timer firing early{when}")
+                }
+                command => format!("`{}`{when}", names.format_with_aliases(command)),
+            }
         };
         let mut parts: Vec<String> = Vec::new();
         let steps = self.step_numbers(|beat| !beat.faults.is_empty());

@@ -214,7 +214,7 @@ fn keep_own_strikes(narrator: &Narrator<'_>, strikes: &mut Vec<Strike>) {
     strikes.retain(|it| {
         agreement(narrator, &it.firing) >= least
             || Some(it.score) == top
-            || !is_busy && it.firing.event == narrator.failure.harm.event
+            || !(is_busy && narrator.failure.is_deadline()) && it.firing.event == narrator.failure.harm.event
     });
     if narrator.failure.is_deadline() && !narrator.failure.is_gradual() && narrator.failure.is_busy() {
         // Work that never finishes has stopped at its last strike.
@@ -372,6 +372,11 @@ impl Inquiry<'_> {
         }
         if blamed.iter().any(|it| !it.is_hidden) {
             blamed.retain(|it| !it.is_hidden);
+        }
+        // If a decision is itself the loss of a write, fixing the same decision for that write only moves it out of the way.
+        if let Some(last) = blamed.iter().find(|it| is_violation(it) && harm.lost_value.is_some()) {
+            let decision = last.firing.source_location;
+            blamed.retain(|it| is_violation(it) || it.firing.source_location != decision);
         }
         blamed
     }

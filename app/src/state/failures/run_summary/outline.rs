@@ -212,7 +212,8 @@ fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
             playback.timeline().arrow(id)?.from
         ),
         EventKind::Timer(_) => format!("it waits for a timer at {actor}"),
-        EventKind::DiskSynced => format!("a disk sync is pending or queued at {actor}{busy}"),
+        EventKind::DiskSynced if busy.is_empty() => format!("a disk sync is pending or queued at {actor}"),
+        EventKind::DiskSynced => format!("it waits at {actor}{busy}"),
         _ => return None,
     };
     let OperationRecord { client, label, .. } = request;
