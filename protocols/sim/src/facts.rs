@@ -77,8 +77,17 @@ pub struct LazyFactValues<'a> {
 pub struct LazyFactDescription<'a> {
     fact_storage: FactContentsRef<'a>,
     actor: ActorId,
-    rewording: Option<fn(String) -> String>,
+    event: EventId,
+    log: &'a FactLog,
     cache: OnceCell<String>,
+}
+
+/// An [annotation](crate::Context::annotate) that replaces the sentence of its event's facts of one kind. It is for a released fact
+/// whose fields do not say enough.
+#[doc(hidden)]
+pub struct FactSentence {
+    pub fact_name: &'static str,
+    pub sentence: String,
 }
 
 /// A reference to a fact's contents. For a fact from the protocol, this is its list and its index in that list. For a fact from
@@ -103,10 +112,13 @@ impl Deref for LazyFactDescription<'_> {
     type Target = str;
     fn deref(&self) -> &str {
         match self.fact_storage {
-            FactContentsRef::ProtocolFact(column, at) => {
-                let reword = self.rewording.unwrap_or(std::convert::identity);
-                self.cache.get_or_init(|| reword(column.fact_sentence_at(at, self.actor)))
-            }
+            FactContentsRef::ProtocolFact(column, at) => self.cache.get_or_init(|| {
+                let sentence = match self.log.annotation::<FactSentence>(self.event) {
+                    Some(given) if given.fact_name == column.fact_name_at(at) => given.sentence.clone(),
+                    _ => column.fact_sentence_at(at, self.actor),
+                };
+                self.log.rewording.unwrap_or(std::convert::identity)(sentence)
+            }),
             FactContentsRef::KernelSentence(text) => text,
         }
     }
@@ -206,21 +218,15 @@ impl FactLog {
             (column.fact_name_at(storage_index), FactContentsRef::ProtocolFact(column, storage_index))
         };
         let values = LazyFactValues { storage, cache: OnceCell::new() };
-        let sentence = LazyFactDescription {
-            fact_storage: storage,
-            actor,
-            rewording: self.rewording,
-            cache: OnceCell::new(),
-        };
-        Some(FactRecord {
-            at,
-            event: EventId(event_index.into()),
-            actor,
-            name,
-            values,
-            sentence,
-            matters: is_significant,
-        })
+        let event = EventId(event_index.into());
+        let sentence =
+            LazyFactDescription { fact_storage: storage, actor, event, log: self, cache: OnceCell::new() };
+        Some(FactRecord { at, event, actor, name, values, sentence, matters: is_significant })
+    }
+
+    pub(crate) fn annotation<T: 'static>(&self, event: EventId) -> Option<&T> {
+        let from_event = &self.annotations[self.annotations.partition_point(|(other, _)| *other < event)..];
+        from_event.iter().take_while(|(other, _)| *other == event).find_map(|(_, value)| value.downcast_ref())
     }
 
     /// Passes every sentence of the protocol's through `rewording` from now on. Tests use it to show that nothing depends on them.

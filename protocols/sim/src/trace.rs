@@ -403,9 +403,7 @@ impl Trace {
     /// The value of type `T` that the handler of `event` passed to [`Context::annotate`](crate::Context::annotate).
     #[doc(hidden)]
     pub fn annotation<T: 'static>(&self, event: EventId) -> Option<&T> {
-        let all = &self.facts.annotations;
-        let from_event = &all[all.partition_point(|(other, _)| *other < event)..];
-        from_event.iter().take_while(|(other, _)| *other == event).find_map(|(_, value)| value.downcast_ref())
+        self.facts.annotation(event)
     }
 
     /// The approximate memory use, in bytes.

@@ -151,10 +151,6 @@ impl WorkloadClient {
         self.pending_request = Some(Arc::new(request));
         Some((id, node))
     }
-
-    fn pending_request_label(&self) -> Arc<str> {
-        self.pending_request.as_ref().map_or_else(|| "".into(), |question| request_label(question).into())
-    }
 }
 
 /// The node to which `client` sends its requests. Clients are spread across the nodes.
@@ -343,23 +339,23 @@ impl Requests for WorkloadClient {
     ) -> Option<Span> {
         let question = self.pending_request.clone()?;
         let message = Message::client_request(question.function, &question.body, open.number);
-        context.report_fact(Fact::Asked { text: self.pending_request_label(), node: open.node, question });
+        context.report_fact(Fact::Asked { text: request_label(&question).into(), node: open.node, question });
         context.rule("client", || format!("sends its request {} to {}", open.number, open.node));
         context.send(open.node, message);
         None
     }
 
     fn gave_up(&mut self, _: &OutstandingRequest<PlannedRequest>, context: &mut Context<'_>) {
-        if let (Some(timed), Some(request)) = (&mut self.timed, &self.pending_request) {
+        let Some(request) = &self.pending_request else { return };
+        if let Some(timed) = &mut self.timed {
             timed.complete(request, &request.timeout_outcome());
         }
-        context.report_fact(Fact::GaveUp { text: self.pending_request_label() });
+        report_failure(request, |text| Fact::GaveUp { text }, context);
     }
 
     fn on_message(client: &mut Client<Self>, node: ActorId, message: Message, context: &mut Context<'_>) {
         let Some(number) = message.in_reply_to() else { return };
         let Some(open) = client.take_request_for_response(number, context) else { return };
-        let text = client.memory.pending_request_label();
         let Some(question) = client.memory.pending_request.take() else { return };
         let body = Json::Object((*message.body).clone());
         let answer = match context.settings().algorithm().and_then(|it| it.interpret_response(&message.body))
@@ -374,7 +370,8 @@ impl Requests for WorkloadClient {
         client.memory.last_reply = Some(ReceivedReply { body: message.body, is_indefinite });
         let (outcome, output) = match answer {
             Ok(RequestOutcome::Ok(output)) => {
-                let answer = response_label(&question, &output).into();
+                let (text, answer) =
+                    (request_label(&question).into(), response_label(&question, &output).into());
                 let values: Vec<Value> = output.iter().map(json_to_value).collect();
                 context.report_fact(Fact::Answered { text, answer, node, question, output: output.into() });
                 (OperationOutcome::Ok, values)
@@ -383,15 +380,23 @@ impl Requests for WorkloadClient {
                 let why = error_text(code, &why);
                 // "The lock is taken" is a meaningful result. A failed compare-and-set does not reveal the value that it saw.
                 let output = (question.function != "cas").then(|| Value::Text(Arc::clone(&why)));
-                context.report_fact(Fact::Refused { text, why, node });
+                report_failure(&question, |text| Fact::Refused { text, why: why.clone(), node }, context);
                 (OperationOutcome::Failed, output.into_iter().collect())
             }
             Ok(RequestOutcome::Unknown(code, why)) => {
-                context.report_fact(Fact::Refused { text, why: error_text(code, &why), node });
+                report_failure(
+                    &question,
+                    |text| Fact::Refused { text, why: error_text(code, &why), node },
+                    context,
+                );
                 (OperationOutcome::Unknown, Vec::new())
             }
             Err(why) => {
-                context.report_fact(Fact::Nonsense { text, why: why.into(), node });
+                report_failure(
+                    &question,
+                    |text| Fact::Nonsense { text, why: why.as_str().into(), node },
+                    context,
+                );
                 (OperationOutcome::Unknown, Vec::new())
             }
         };
@@ -402,6 +407,22 @@ impl Requests for WorkloadClient {
     }
 }
 
+/// Reports the fact that `with_label` makes from the label of `request`. These facts do not carry the request, so they cannot tell a
+/// broadcast from an addition.
+fn report_failure(
+    request: &WorkloadRequest,
+    with_label: impl Fn(Arc<str>) -> Fact,
+    context: &mut Context<'_>,
+) {
+    let label = request_label(request);
+    if request_type(request) == "broadcast" {
+        let shown = with_label(displayed_label(&label, request).into());
+        let (fact_name, sentence) = (sim::Fact::name(&shown), sim::Fact::sentence(&shown, context.me()));
+        context.annotate(sim::facts::FactSentence { fact_name, sentence });
+    }
+    context.report_fact(with_label(label.into()));
+}
+
 fn error_text(code: u32, message: &str) -> Arc<str> {
     if message.is_empty() { format!("error {code}").into() } else { message.into() }
 }
@@ -409,12 +430,14 @@ fn error_text(code: u32, message: &str) -> Arc<str> {
 /// Returns the command that a user could type to repeat `operation`, such as `broadcast c1 7`, or `None` if there is no such
 /// command.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
-    let verb = USER_COMMANDS.iter().find(|verb| verb.name == operation.function)?.name;
+    let mut verb = USER_COMMANDS.iter().find(|verb| verb.name == operation.function)?.name;
     let mut words = Vec::from_iter(Some(operation.key.to_string()).filter(|key| !key.is_empty()));
     operation.input.iter().for_each(|value| push_command_arguments(value, &mut words));
     match verb {
         // A poll of many logs has more arguments than a command allows.
         "poll" => return None,
+        // The history records a broadcast as an addition. Its label keeps the command's name.
+        "add" if operation.label.starts_with("broadcast") => verb = "broadcast",
         "send" => drop(words.remove(0)),
         _ => {}
     }

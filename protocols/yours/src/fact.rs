@@ -90,12 +90,19 @@ pub enum Fact {
 /// Describes the result of a successful request for display, such as "offset 3" or "10 items". `summary` is the result's short
 /// label from [`Fact::Answered`].
 fn describe_result(summary: &str, request: &WorkloadRequest, output: &[Json]) -> String {
+    const MAX_LISTED_ENTRIES: usize = 4;
     match (request.function, output.first()) {
         ("assign", _) => "the committed offsets".to_owned(),
         ("send", Some(step)) => format!("offset {}", step[0][2][0]),
         ("poll", Some(_)) => summary.to_owned(),
         ("txn", _) | (_, None | Some(Json::String(_))) => format!("“{summary}”"),
         (_, Some(Json::Array(items))) if !fits_in_label(items) => pluralize(items.len() as u64, "item"),
+        (_, Some(Json::Object(map)))
+            if (1..=MAX_LISTED_ENTRIES).contains(&map.len()) && map.values().all(Json::is_number) =>
+        {
+            let entries = map.iter().map(|(key, value)| format!("{}: {value}", sim::client::excerpt(key)));
+            format!("{{{}}}", join_with(entries, ", "))
+        }
         (_, Some(Json::Object(map))) => pluralize(map.len() as u64, "entry"),
         (_, Some(value)) => summarize_json_for_display(value),
     }

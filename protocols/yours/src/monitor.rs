@@ -9,7 +9,7 @@ use super::own_invariants::OwnInvariants;
 use super::registers::KnownRegisters;
 use super::requirements::Requirement;
 use super::settings::{Settings, WorkloadKind};
-use super::{Actor, UserProgramProtocol, errors, names};
+use super::{Actor, UserProgramProtocol, errors};
 use check::consistency::CounterAdditions;
 use serde_json::Value as Json;
 use sim::kit::monitor::ClusterHealth;
@@ -389,9 +389,11 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                 self.on_request_failed(at, actor, is_indefinite, report);
             }
             Fact::Nonsense { text, why, node } => {
-                self.pending_requests.remove(&actor);
-                let (text, why) =
-                    (names::trace_text_for_display(text), workload::stable_error_to_display_text(why));
+                let text = match self.pending_requests.remove(&actor) {
+                    Some((request, _)) => super::client::displayed_label(text, &request),
+                    None => text.to_string(),
+                };
+                let why = workload::stable_error_to_display_text(why);
                 let sentence =
                     format!("{node} sent an invalid response to {actor}'s request “{text}”: {why}");
                 report.violation(Invariant::ValidResponses, sentence);

@@ -1,9 +1,9 @@
 //! Shows each node's state in the inspector and the strip, using the program's own field names.
 
-use super::client::{PlannedRequest, request_label};
+use super::client::{PlannedRequest, displayed_label, request_label};
 use super::node::Node;
 use super::value_conversion::{describe_value, summarize_json_for_display};
-use super::{Actor, ServiceActor, Storage, UserProgramProtocol, names::trace_text_for_display};
+use super::{Actor, ServiceActor, Storage, UserProgramProtocol};
 use sim::code::Language;
 use sim::prelude::*;
 use sim::view::{StatePanel, TableEntry, TableRow};
@@ -23,7 +23,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &Storage, 
     match state {
         Some(Actor::Node(node)) => describe_node(node, disk, view),
         Some(Actor::Client(workload_client)) => workload_client.fill_view(view, |planned| match planned {
-            PlannedRequest::Own(request) => trace_text_for_display(&request_label(request)).into_owned(),
+            PlannedRequest::Own(request) => displayed_label(&request_label(request), request),
             PlannedRequest::Words { verb, words } => {
                 format!("{verb} {}", words.join(" ")).trim_end().to_owned()
             }
@@ -74,7 +74,7 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
         };
     }
     view.headline = match (role.label, role.version) {
-        ("node", _) => "Runs your program".to_owned(),
+        ("node", _) => "Runs the program".to_owned(),
         (label, 0) => format!("Reports its role as {label}"),
         (label, term) => format!("Reports its role as {label} in term {term}"),
     };

@@ -88,7 +88,10 @@ fn own_panel(spec: &Spec, nodes: &[DrawnNode], violation: Option<&str>) -> Panel
     let is_missing = |name: &&str| nodes.iter().all(|node| node.field(name).is_none());
     let note = match spec.text("note") {
         _ if subjects.iter().all(is_missing) => {
-            format!("No running node has a value for “{}”.", subjects.join("|").replace('|', "” or “"))
+            format!(
+                "No running node has a value for “{}” at this point.",
+                subjects.join("|").replace('|', "” or “")
+            )
         }
         "" => key,
         // A table's key says what is left out, which the program's own note cannot.

@@ -127,3 +127,13 @@ fn the_sets_traffic_does_not_grow_with_the_run() {
     let (short, long) = (allocations(10), allocations(100));
     assert!(long < 12 * short, "{short} allocations in 10 s, {long} in 100 s");
 }
+
+#[test]
+fn a_broadcast_is_never_called_an_addition() {
+    let text = "potholes 1\nlab yours\nset workload=broadcast\nset load=off\nfor 3s\nat 1s crash n1\nat 1s broadcast c1 7";
+    let mut execution = run::report::RunExecution::new(&run::Run::parse(text, &[&LAB]).unwrap().run);
+    execution.poll_run_ended(u64::MAX);
+    let trace = execution.trace();
+    assert!(trace.facts.iter().any(|it| it.sentence.contains("“broadcast 7” times out")));
+    assert_eq!(sim::Lab::by_hand(&LAB, &trace.story.operations[0]).as_deref(), Some("broadcast c1 7"));
+}
