@@ -12,7 +12,7 @@ use eframe::egui::{
     pos2, vec2,
 };
 use run::Playback;
-use run::plot::{self, Plot, PlotDataCache, PlotLine};
+use run::plot::{self, Plot, PlotDataCache, PlotLine, PlotLineSource};
 use sim::{RunPosition, Time};
 
 use super::line_style::{self, DashPattern, LineStyle};
@@ -52,6 +52,10 @@ pub struct TimeSeriesPanel {
     displayed_plots: Vec<Plot>,
     displayed_plots_cache_key: (&'static str, Vec<String>),
     scroll_offset: f32,
+    /// The run and the position of the previous frame.
+    previous_position: Option<(run::Run, RunPosition)>,
+    /// The lab's measures at that position, once the playhead has come to rest. Their curves are only sampled.
+    exact_measures: Option<Vec<f64>>,
     label_cache: LabelCache,
 }
 
@@ -285,6 +289,7 @@ impl TimeSeriesPanel {
         ) {
             ui.ctx().request_repaint();
         }
+        self.refresh_exact_measures(ui, inputs.playback);
         self.label_cache.begin_frame(ui.ctx());
         let height = view_tabs::header_height(ui, inputs.tabs.len());
         let header = Rect::from_min_size(rect.min, vec2(rect.width(), height));
@@ -335,7 +340,13 @@ impl TimeSeriesPanel {
             if !row.intersects(body) {
                 continue;
             }
-            let layout = viewport.lay_out_plot(row, &self.plot_data_cache.lines(plot));
+            let mut layout = viewport.lay_out_plot(row, &self.plot_data_cache.lines(plot));
+            if let ([(_, PlotLineSource::Measure(index))], [curve]) =
+                (&plot.lines[..], &mut layout.curves[..])
+                && let Some(exact) = self.exact_measures.as_ref().and_then(|all| all.get(*index))
+            {
+                curve.current_value = exact.is_finite().then_some(*exact);
+            }
             paint.painter = outer.clone();
             paint.clip_to(body);
             paint_plot(&mut paint, plot, &layout);
@@ -371,6 +382,19 @@ impl TimeSeriesPanel {
             }
         }
         actions
+    }
+
+    fn refresh_exact_measures(&mut self, ui: &Ui, playback: &Playback) {
+        let mut lines = self.displayed_plots.iter().flat_map(|plot| &plot.lines);
+        let is_needed = lines.any(|(_, source)| matches!(source, PlotLineSource::Measure(_)));
+        let position = is_needed.then(|| (playback.run().clone(), playback.shown_moment()));
+        if self.previous_position != position {
+            (self.previous_position, self.exact_measures) = (position, None);
+            ui.ctx().request_repaint();
+        } else if is_needed && self.exact_measures.is_none() {
+            self.exact_measures =
+                playback.measure_values_before(playback.view().events, playback.shown_moment().at);
+        }
     }
 
     /// Updates `displayed_plots` to hold the charts whose IDs are in `inputs.chosen`. A chart of a value that actors record in

@@ -138,7 +138,7 @@ pub struct State {
     pub stage: WindowLayoutMode,
     /// The open assignment.
     pub assignment: Option<ActiveAssignment>,
-    /// How far the learner has got with each unsolved brief or incident, by the text of its file.
+    /// The learner's progress on unsolved briefs and incidents, keyed by the problem file's text.
     unfinished_attempts: sim::ordered::SortedMap<String, problems::attempt::Checkpoint>,
     /// The progress of downloading the lesson, assignment or course files that a link refers to.
     linked_file_download: LinkedFileDownload,

@@ -96,7 +96,7 @@ impl Timeline {
         }
         // The playhead's line must not run through a step's number, but may cross anything else.
         let (line, index) = (axis.time_to_x(playhead), brush.things.len());
-        let line = Rect::from_x_y_ranges(line..=line, track.y_range());
+        let line = Rect::from_x_y_ranges(line - 1.0..=line + 1.0, track.y_range());
         brush.things.push(PaintedElement::from_rect(PaintedElementKind::TimeMarker, line));
         brush.paint_time_marker_captions(&steps, track.bottom() + 1.0);
         brush.things.remove(index);
@@ -106,8 +106,9 @@ impl Timeline {
             let inside = band.shrink2(vec2(8.0, 0.0));
             let places = [Align2::LEFT_CENTER, Align2::CENTER_CENTER, Align2::RIGHT_CENTER]
                 .map(|at| at.align_size_within_rect(size, inside));
+            let lines = steps.iter().map(|it| it.0).chain(flags.iter().map(|it| it.1.at));
             let is_crossed =
-                |place: &Rect| steps.iter().any(|(at, _)| place.x_range().contains(axis.time_to_x(*at)));
+                |place: &Rect| lines.clone().any(|at| place.x_range().contains(axis.time_to_x(at)));
             if let Some(place) =
                 places.into_iter().find(|place| brush.is_clear_of_labels(*place) && !is_crossed(place))
             {

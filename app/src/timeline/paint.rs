@@ -492,7 +492,9 @@ impl<'a> TimelinePainter<'a> {
                 continue;
             }
             pole_after = x + MIN_COMMAND_MARKER_SPACING;
-            let pole = [pos2(x, y + size.y / 2.0), pos2(x, bottom)];
+            // A pole without a flag stops short, so that it does not seem to carry its neighbour's.
+            let gap = if free.is_some() { 0.0 } else { spacing::STANDARD_GAP };
+            let pole = [pos2(x, y + size.y / 2.0 + gap), pos2(x, bottom)];
             Shape::dashed_line_many(
                 &pole,
                 Stroke::new(spacing::HAIRLINE_WIDTH, line),
@@ -505,6 +507,9 @@ impl<'a> TimelinePainter<'a> {
                 continue;
             };
             let outline = Stroke::new(spacing::HAIRLINE_WIDTH, line);
+            if !rect.x_range().contains(x) {
+                self.shapes.push(Shape::line_segment([pole[0], pos2(rect.x_range().clamp(x), y)], outline));
+            }
             let flag =
                 RectShape::new(rect, CornerRadius::same(4), palette.canvas, outline, StrokeKind::Inside);
             self.shapes.push(flag.into());
@@ -605,7 +610,9 @@ impl<'a> TimelinePainter<'a> {
             }
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);
             let wide = self.labels.cached_galley(self.painter, style, word).size().x + 10.0;
-            let sides = [(x + 4.0).min(self.room.right() - wide), (x - 4.0 - wide).max(self.room.left())];
+            // The wider gap clears a playhead that is on the line.
+            let sides = [x + 4.0, x + 8.0, x - 4.0 - wide, x - 8.0 - wide]
+                .map(|left| left.within(self.room.left(), self.room.right() - wide));
             let places = (1..=6).flat_map(|line| sides.map(|left| pos2(left, bottom - 17.0 * line as f32)));
             let mut places = places.map(|corner| Rect::from_min_size(corner, vec2(wide, 16.0)));
             let top = self.painter.clip_rect().top();

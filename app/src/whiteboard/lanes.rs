@@ -99,9 +99,14 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
                 pos2(left, upper),
                 pos2(x(bar.to).max(left + 3.0), upper + BAR_HEIGHT - 2.0),
             );
-            labels.extend(
-                draw_interval_bar(pen, bar_rect, &bar.item, &crossings).map(|places| (places, &bar.item)),
-            );
+            if let Some(mut places) = draw_interval_bar(pen, bar_rect, &bar.item, &crossings) {
+                // In another lane, a label would seem to belong to that lane's actor. Only a violation's colour prevents that.
+                places.retain(|(at, anchor)| {
+                    let middle = anchor.anchor_size(*at, vec2(0.0, LABEL_LINE_HEIGHT)).center().y;
+                    bar.item.style == ItemStyle::Violation || band.y_range().contains(middle)
+                });
+                labels.push((places, &bar.item));
+            }
         }
         let line = if bars.is_empty() {
             band.center().y

@@ -25,7 +25,7 @@ pub struct RequirementResult {
     pub missed_runs: u64,
     /// A measure's worst value, or what went wrong in the first run that missed. It may be empty.
     pub detail: String,
-    /// The run that `detail` describes, if it shows a miss, and the moment at which to show it.
+    /// The failing run that `detail` describes, and the position at which to open it.
     #[serde(skip)]
     pub miss: Option<(Run, RunPosition)>,
     /// The index of the lab's measure that the requirement limits.

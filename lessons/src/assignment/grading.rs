@@ -420,7 +420,7 @@ impl Assignment {
         let goal = is_unmet.then(|| match self.goal.as_ref().and_then(|goal| goal.progress(playback)) {
             Some((number, target)) => format!("the goal is not met: you have reached {number} of {target}"),
             None if let Some(text) = self.goal_text().filter(|_| !self.breaks.is_empty()) => {
-                format!("it is not true that {text}")
+                format!("this goal is not met: “{text}”")
             }
             None => "the goal is not met".to_owned(),
         });

@@ -198,7 +198,7 @@ impl Observations {
         }
         add("clock reads", Time(now.0.wrapping_add_signed(node.clock_offset)).to_string());
         add("writes awaiting fsync", node.unsynced.to_string());
-        add("queued events", node.queue.to_string());
+        add("queued messages and timers", node.queue.to_string());
         own.for_each(|field| add(field.name, field.value.clone()));
         for (from, at) in self.last_heard_by(node.id, now) {
             add(&format!("last message from {from}"), format!("{:.2} s ago", now.since(at).seconds()));

@@ -380,7 +380,13 @@ fn a_duplicate_is_told_with_the_check_that_it_passed() {
 #[test]
 fn a_timer_that_fires_early_is_named() {
     let story = story_of_problem("bug-two-leaders");
-    assert!(story.steps.iter().any(|step| step.text.contains("timer(“election”) early")), "{story:#?}");
+    assert!(
+        story
+            .steps
+            .iter()
+            .any(|step| step.text.contains("fires early") && step.text.contains("timer(“election”)")),
+        "{story:#?}"
+    );
 }
 
 #[test]

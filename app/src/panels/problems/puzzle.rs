@@ -35,7 +35,10 @@ pub(crate) fn show_column(
         submission::show_requirements(ui, open, state.playback.run());
         if open.command_count(state.playback.run()) > 0 {
             for shortfall in open.definition().describe_shortfalls(&state.playback) {
-                ui.label(theme::muted_text(ui, format!("So far, {shortfall}.")));
+                ui.label(theme::muted_text(
+                    ui,
+                    crate::text_format::bind_units(&format!("So far, {shortfall}.")),
+                ));
             }
             if widgets::text_link(ui, "Start again").clicked() {
                 actions.extend([start_action(open.definition()), UiAction::Open(None)]);

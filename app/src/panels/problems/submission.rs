@@ -63,7 +63,7 @@ pub(super) fn show_requirements(ui: &mut Ui, open: &ActiveAssignment, run: &run:
         widgets::heading(ui, 3, theme::heading_text("Requirements"));
     }
     for asked in requirements {
-        ui.label(theme::body_text(asked));
+        ui.label(theme::body_text(crate::text_format::bind_units(&asked)));
     }
     if let Some(par) = open.scheme.practice.par {
         let end = sim::Span(run.end.0).seconds();

@@ -198,3 +198,30 @@ fn pictures() {
         assert_matches_snapshot(name, &painted);
     }
 }
+
+#[test]
+fn a_ratio_that_starts_without_a_denominator_has_an_axis() {
+    let playback = playback(5_000);
+    let plot = [plot::find_plot_by_id(playback.lab(), playback.trace(), "measure messages").unwrap()];
+    let mut plots = PlotDataCache::default();
+    while plots.update_incrementally(&playback, &plot, 100_000) {}
+    let series = plots.lines(&plot[0])[0].series;
+    assert!(series.points()[0].1.is_nan() && series.value_range(0.0, 5.0).unwrap().1.is_finite());
+}
+
+#[test]
+fn a_count_is_exact_between_its_samples() {
+    let mut state = Window::new(5_000, &["measure elections"]);
+    let election = state.playback.trace().facts.iter().find(|it| it.name == "leader").unwrap().event;
+    let [before, after] =
+        [election.0 - 1, election.0].map(|it| state.playback.position_after_event(sim::EventId(it)).unwrap());
+    state.playback.jump_to(before);
+    let mut h = window(state, [703.0, 240.0]);
+    let shown = |h: &Harness<'_, Window>| {
+        format!("{:?}", h.get_by_label(&title_of("measure elections")).accesskit_node().data())
+    };
+    assert!(shown(&h).contains("currently 0"), "{}", shown(&h));
+    h.state_mut().playback.jump_to(after);
+    h.run();
+    assert!(shown(&h).contains("currently 1"), "{}", shown(&h));
+}

@@ -1,6 +1,7 @@
 //! The summary that a shared link opens with: the `Story` of its failure, the caption that its author wrote, and the changes
 //! that a reader can try.
 
+mod measures;
 mod outline;
 
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
@@ -128,8 +129,10 @@ pub struct RunSummaryState {
     /// A second playback of the run, which is advanced in the background to find the harm. `None` once it has arrived.
     background_replay: Option<Box<Playback>>,
     harm: Option<Harm>,
-    /// The measure whose limit the run misses, if a design's test opened it.
-    missed_measure: Option<outline::MissedMeasure>,
+    /// The index of the lab's measure whose limit the run misses, if a design's test opened it.
+    missed_measure: Option<usize>,
+    /// The outline's decisive step, until the playhead has been moved there.
+    opening_step: Option<RunPosition>,
     story: Option<StoryBuilder>,
     /// The position to which the user rewound in order to try to avert the failure, or `None` if they have not rewound.
     pub tries: Option<RunPosition>,
@@ -154,6 +157,7 @@ impl RunSummaryState {
             background_replay,
             harm: None,
             missed_measure: None,
+            opening_step: None,
             story: None,
             tries: None,
             writes: false,
@@ -266,13 +270,11 @@ impl RunSummaryState {
     /// Advances the background replay, and takes the headline from it once it has arrived. Returns true if more work remains.
     fn continue_replay(&mut self) -> bool {
         let Some(replay) = self.background_replay.as_deref_mut() else { return false };
-        if replay.advance_seek_and_checks(REPLAY_EVENTS_PER_FRAME) != PlaybackProgress::Done
-            || self.missed_measure.as_mut().is_some_and(|it| it.sample(replay, REPLAY_EVENTS_PER_FRAME))
-        {
+        if replay.advance_seek_and_checks(REPLAY_EVENTS_PER_FRAME) != PlaybackProgress::Done {
             return true;
         }
         // A violation may be what a count counts, but it would not explain a latency or a rate.
-        let measure = self.missed_measure.as_ref().and_then(|it| replay.lab().measures().get(it.index));
+        let measure = self.missed_measure.and_then(|it| replay.lab().measures().get(it));
         let explains =
             |harm: &&Harm| measure.is_none_or(|it| it.unit.is_empty() && harm.guarantee().is_some());
         self.harm = replay.harm().filter(explains).cloned();
@@ -291,7 +293,11 @@ impl RunSummaryState {
                     ..RunSummary::default()
                 }
             }
-            None => outline::outline(replay, self.summarized_until, self.missed_measure.as_ref()),
+            None => {
+                let outline = outline::outline(replay, self.summarized_until, self.missed_measure);
+                self.opening_step = outline.decisive_step;
+                outline.summary
+            }
         };
         self.background_replay = None;
         false
@@ -328,7 +334,7 @@ impl State {
         measure: Option<usize>,
     ) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
-        summary.missed_measure = measure.and_then(|index| outline::MissedMeasure::new(self.lab(), index));
+        summary.missed_measure = measure;
         summary.start_building_summary();
         if summary.should_be_shown() {
             // The story is the only open panel.
@@ -353,10 +359,7 @@ impl State {
         };
         let more = summary.continue_building_summary();
         // By the end of the run, there is usually nothing left to see of a miss.
-        let rise = summary
-            .missed_measure
-            .take_if(|_| !more)
-            .and_then(|it| it.first_rise(&summary.generated_summary.chapters));
+        let rise = summary.opening_step.take();
         if let Some(moment) = rise.filter(|_| self.playback.shown_moment() == summary.summarized_until) {
             self.seek(moment);
             return true;

@@ -105,9 +105,11 @@ impl Attempt {
         match (action, investigation) {
             (ProblemAction::Set(id, value), None) => {
                 let title = self.design.lab().names().title(NameKind::Setting, id);
+                let unit = self.design.parameters.find(id).map_or("", |(_, setting)| setting.unit);
+                let unit = if unit.is_empty() { String::new() } else { format!(" ({unit})") };
                 result = self.design.parameters.set(id, &value).map_err(|error| match error {
                     ParameterError::Value { given, range, .. } => {
-                        format!("“{title}” cannot be “{given}”. Allowed: {range}.")
+                        format!("“{title}” cannot be “{given}”. Allowed: {range}{unit}.")
                     }
                     other => other.to_string(),
                 });

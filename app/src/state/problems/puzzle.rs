@@ -12,9 +12,11 @@ impl State {
         self.assignment.as_ref().filter(|open| open.scheme.practice.par.is_some() && !open.is_passed())
     }
 
-    /// Whether the open puzzle's rules forbid this kind of fault.
+    /// Whether the open puzzle's rules, or its algorithm's assumptions, forbid this fault.
     pub(crate) fn is_forbidden_by_puzzle(&self, command: &Command) -> bool {
-        self.unsolved_puzzle().is_some_and(|open| open.definition().forbids(self.playback.run(), command))
+        self.unsolved_puzzle().is_some_and(|open| {
+            open.definition().forbids(self.playback.run(), command) || self.playback.refuses(command)
+        })
     }
 
     /// Whether the run has ended without solving the open puzzle.
@@ -164,6 +166,16 @@ mod tests {
             ["partition n1->n3", "partition n3->n1", "partition n2->n3"].map(is_offered),
             [false, true, false]
         );
+    }
+
+    #[test]
+    fn a_fault_that_the_algorithm_rules_out_costs_nothing() {
+        let mut state = started("miscount");
+        let counts = ["pause n1", "pause n2"].map(|command| {
+            issue(&mut state, command);
+            state.playback.run().commands.len()
+        });
+        assert_eq!(counts, [0, 1]);
     }
 
     #[test]

@@ -80,7 +80,11 @@ impl State {
             Some(_) if self.is_prediction_pending() => None,
             Some(command) if self.preview.as_ref().is_some_and(|(shown, _)| *shown == command) => return,
             Some(command) => {
-                let message = self.playback.describe_command_effect(&command);
+                let mut message = self.playback.describe_command_effect(&command);
+                // “Reconnect” appears under the pointer that has just clicked “Partition”.
+                if matches!(command, Command::Mend(_)) {
+                    message.insert_str(0, "If you reconnect: ");
+                }
                 Some((command, message))
             }
             None => None,

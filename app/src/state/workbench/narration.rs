@@ -32,7 +32,8 @@ fn describe_latest_event(playback: &Playback) -> String {
     let fact = trace.facts.previous_significant_fact_index(trace.facts.first_fact_index_from_event(events));
     let fact = fact.and_then(|index| trace.facts.get(index));
     let marks = &trace.story.marks;
-    let mark = marks[..marks.partition_point(|mark| mark.event < events)].last();
+    let mark =
+        marks[..marks.partition_point(|mark| mark.event < events)].iter().rfind(|it| !it.nothing_to_do);
     let describe = |mark: &ExecutedCommand| format!("{}: {}", mark.at, mark.describe(playback.lab().names()));
     match (fact, mark) {
         (Some(fact), Some(mark)) if mark.event > fact.event => describe(mark),

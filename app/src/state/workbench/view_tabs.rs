@@ -136,9 +136,17 @@ impl State {
         match self.saved.layout.chosen_tab_for_lab(self.lab()).and_then(|shelf| shelf.plots.clone()) {
             Some(chosen) => chosen,
             None => {
-                let missed = self.assignment.as_ref().and_then(|open| open.attempt.as_ref()?.missed_measure);
-                let first = missed.and_then(|index| Plot::for_measure(self.lab(), index));
-                first.into_iter().chain(plot::distinct_plots(self.lab())).map(|plot| plot.id).collect()
+                let mut plots = plot::distinct_plots(self.lab());
+                let attempt = self.assignment.as_ref().and_then(|open| open.attempt.as_ref());
+                if attempt.is_some_and(|it| it.investigation.is_none()) {
+                    // The lab's later charts are often about mechanisms that the design does not use.
+                    let has_load =
+                        self.playback.parameters().get("load") != Some(sim::ParameterValue::Switch(false));
+                    let later = plots.split_off(1).into_iter();
+                    plots.extend(later.filter(|it| has_load && matches!(&*it.id, "operations" | "latency")));
+                }
+                let missed = attempt.and_then(|it| Plot::for_measure(self.lab(), it.missed_measure?));
+                missed.into_iter().chain(plots).map(|plot| plot.id).collect()
             }
         }
     }

@@ -97,7 +97,11 @@ fn describe_snapshot(me: ActorId, from: ActorId, copied_writes: u64, discarded_w
 fn describe_promotion(me: ActorId, node: ActorId, predecessor: ActorId, lag: u64) -> String {
     let promotes = format!("{me} promotes {node} to replace {predecessor}");
     let writes = format_write_count(lag);
-    if lag == 0 { promotes } else { format!("{promotes}, although {node} is {writes} behind") }
+    if lag == 0 {
+        promotes
+    } else {
+        format!("{promotes}, although {node} was {writes} behind at their last heartbeats")
+    }
 }
 
 fn describe_append(id: WriteId, text: &str, from: Option<ActorId>) -> String {

@@ -344,6 +344,18 @@ impl Playback {
         self.lab().measures().iter().zip(values).collect()
     }
 
+    /// Returns the values of the lab's measures over the first `event_count` events, up to the time `end`. This copies the trace, so
+    /// it returns `None` for a very long one.
+    #[doc(hidden)]
+    pub fn measure_values_before(&self, event_count: EventId, end: Time) -> Option<Vec<f64>> {
+        const MAX_EVENTS_COPIED: usize = 300_000;
+        let mut trace = (self.trace.events.len() <= MAX_EVENTS_COPIED).then(|| Trace::clone(&self.trace))?;
+        let sent =
+            trace.story.arrows.iter().take_while(|it| it.sent <= end && it.sent_by < event_count).count();
+        trace.truncate(event_count, sim::MessageId(sent as u64), end);
+        Some(crate::measures::compute_measures(self.lab(), &trace, end))
+    }
+
     /// Estimates the memory used by the trace and the keyframes.
     pub fn memory_usage(&self) -> MemoryUsage {
         MemoryUsage {
@@ -693,6 +705,12 @@ impl Playback {
             &mut TraceRecorder::for_decision_notes(&mut notes),
         );
         notes
+    }
+
+    /// Whether the lab's assumptions would make `command` have no effect at the moment shown.
+    #[doc(hidden)]
+    pub fn refuses(&self, command: &Command) -> bool {
+        self.shown_simulation().refuses(command)
     }
 
     /// Describes in one sentence what a command would do at the moment shown.

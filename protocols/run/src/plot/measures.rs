@@ -76,7 +76,8 @@ impl MeasureSampler {
                 StopReason::EventLimitReached | StopReason::Stuck(_) => self.has_simulation_stopped = true,
                 StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                     for (series, value) in self.series.iter_mut().zip(run.lab().measure(&self.trace, at)) {
-                        series.push(at.seconds(), value);
+                        // A ratio is infinite until the first request succeeds, which no axis can show.
+                        series.push(at.seconds(), if value.is_finite() { value } else { f64::NAN });
                     }
                     self.next_sample_number += 1;
                     let records = self.trace.facts.len() + self.trace.story.operations.len();

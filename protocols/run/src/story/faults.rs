@@ -20,7 +20,9 @@ use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::NameKind;
 use sim::ordered::SortedSet;
 use sim::time::{Span, Time};
-use sim::timeline_data::{ExecutedCommand, MessageArrow, Role, RoleCategory, TimelineActorState};
+use sim::timeline_data::{
+    ActorStatePeriod, ExecutedCommand, MessageArrow, Role, RoleCategory, TimelineActorState,
+};
 use sim::trace::{FactRecord, Trace};
 
 /// How many of a busy run's faults are told.
@@ -46,7 +48,7 @@ struct Fault<'a> {
     mark: &'a ExecutedCommand,
     /// The commands that repair it, or that drop other copies of the message that it drops.
     companions: Vec<&'a TimedCommand>,
-    /// The actors that it names, or that it crashes.
+    /// The actors that it names, crashes or pauses.
     actors: Vec<ActorId>,
     /// The most telling message that it cost, with that message's other copies.
     lost: Vec<(MessageId, MessageArrow)>,
@@ -249,6 +251,10 @@ impl<'a> Fault<'a> {
         let mut actors = Vec::from_iter(
             trace.facts.iter_for_event(mark.event).filter(FactRecord::is_crash).map(|it| it.actor),
         );
+        let is_paused =
+            |band: &ActorStatePeriod| band.event == mark.event && band.state == TimelineActorState::Paused;
+        actors
+            .extend(trace.story.lanes.iter().filter(|it| it.bands.iter().any(is_paused)).map(|it| it.actor));
         if actors.is_empty() {
             actors.extend(timed.command.actors().iter().filter_map(ActorSelector::actor));
         }
@@ -382,10 +388,12 @@ impl<'a> Fault<'a> {
         let (failure, command) = (narrator.failure, &self.timed.command);
         let trace = &failure.trace;
         let mut clause = match (command, &self.actors[..]) {
-            (Command::Crash { torn: false, .. }, &[node]) => {
+            (Command::Crash { torn: false, keep, .. }, &[node]) => {
                 let mut replay = Replay::new(&reruns.quickened(&failure.run), &reruns.meter);
                 replay.skip_to(self.mark.event).await;
-                let unsynced = replay.simulation.unsynced_writes(node).into();
+                // A write that the crash keeps has reached the disk.
+                let unsynced = u64::from(replay.simulation.unsynced_writes(node))
+                    .saturating_sub(keep.unwrap_or(0).into());
                 let writes = if unsynced > 0 {
                     format!(" with {} not yet synced", pluralize(unsynced, "write"))
                 } else {
@@ -405,7 +413,7 @@ impl<'a> Fault<'a> {
                         .event(rule.event)
                         .is_some_and(|it| matches!(it.kind, sim::trace::EventKind::Timer(_))) =>
             {
-                format!("{node} {} early", rule.explanation)
+                format!("a timer fires early, so {node} {}", rule.explanation)
             }
             (Command::Pause { span: Some(span), .. }, &[node]) => {
                 format!("{} pauses for {span}", self.name_with_role(trace, node))

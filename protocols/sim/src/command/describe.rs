@@ -334,6 +334,7 @@ fn describe_clock_change(change: &ClockChange) -> String {
         ClockChange::Drift(ppb) => {
             let pace = if *ppb < 0 { "slow" } else { "fast" };
             match ppb.unsigned_abs() {
+                ppb if ppb % 10_000_000 == 0 => format!("runs {}% {pace}", ppb / 10_000_000),
                 ppb if ppb % 1_000 == 0 => format!("runs {} ppm {pace}", ppb / 1_000),
                 ppb => format!("runs {ppb} ppb {pace}"),
             }
@@ -356,7 +357,7 @@ fn describe_link_quality(quality: &LinkQualityOverrides) -> String {
     let LinkQualityOverrides { delay, loss, duplicate, reorder, bandwidth } = quality;
     let share = |verb: &str, basis_points: &Option<u32>| {
         let percent = basis_points.map(|points| format!("{}.{:02}", points / 100, points % 100))?;
-        Some(format!("{verb} {} % of messages", percent.trim_end_matches('0').trim_end_matches('.')))
+        Some(format!("{verb} {}% of messages", percent.trim_end_matches('0').trim_end_matches('.')))
     };
     let effects = [
         share("drops", loss),
@@ -395,10 +396,10 @@ mod tests {
             ("clock n1 step -200ms", "n1's clock jumps back by 200 ms"),
             ("clock n1 drift 50ppm for 2s", "n1's clock runs 50 ppm fast for 2 s"),
             ("disk n1 wipe", "n1's disk is wiped"),
-            ("link all loss 10%", "every link drops 10 % of messages"),
+            ("link all loss 10%", "every link drops 10% of messages"),
             (
                 "link n1-n2 loss 0.5% delay 50ms",
-                "the link between n1 and n2 drops 0.5 % of messages and adds 50 ms of latency",
+                "the link between n1 and n2 drops 0.5% of messages and adds 50 ms of latency",
             ),
             ("link n1 ok", "every link to and from n1 returns to normal"),
             ("drop n1->n3 append", "the “append” message from n1 to n3 is lost"),

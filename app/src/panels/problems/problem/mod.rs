@@ -31,7 +31,9 @@ use console::{Console, ConsoleTab};
 
 /// In a window at least this wide, the task goes beside the evidence or the results. Otherwise they are tabs.
 const MIN_WIDTH_FOR_TWO_COLUMNS: f32 = 820.0;
-const TASK_COLUMN_WIDTH: f32 = 420.0;
+/// In a window at least this wide, a brief's settings have a column of their own.
+const MIN_WIDTH_FOR_THREE_COLUMNS: f32 = 1_200.0;
+const COLUMN_WIDTH: f32 = 420.0;
 const MAX_PANE_WIDTH: f32 = 900.0;
 
 /// What the page shows.
@@ -51,6 +53,16 @@ impl ProblemInputs<'_> {
         all.retain(|it| self.open.scheme.scenarios.is_relevant(it.id, &self.attempt.design.parameters));
         all
     }
+
+    /// The part of the page that has the form and the button that submits it.
+    fn form_tab(self, ui: &Ui) -> Tab {
+        let is_designing = self.attempt.investigation.is_none() && !self.open.is_passed();
+        if is_designing && ui.ctx().content_rect().width() >= MIN_WIDTH_FOR_THREE_COLUMNS {
+            Tab::Design
+        } else {
+            Tab::Task
+        }
+    }
 }
 
 /// What the learner asked for in this frame.
@@ -63,6 +75,7 @@ struct Requests<'a> {
 enum Tab {
     #[default]
     Task,
+    Design,
     Console(ConsoleTab),
     Results,
 }
@@ -85,10 +98,12 @@ impl ProblemPage {
         show_header(ui, inputs, requests.window);
         let margin = Margin { left: 16, right: 8, top: 8, bottom: 0 };
         let is_wide = ui.available_width() >= MIN_WIDTH_FOR_TWO_COLUMNS;
-        if is_wide {
-            let column = Panel::left("task").exact_size(TASK_COLUMN_WIDTH).resizable(false);
+        let columns =
+            [("task", Tab::Task, is_wide), ("design", Tab::Design, inputs.form_tab(ui) == Tab::Design)];
+        for (id, tab, _) in columns.into_iter().filter(|(.., is_shown)| *is_shown) {
+            let column = Panel::left(id).exact_size(COLUMN_WIDTH).resizable(false);
             column.frame(theme::panel_frame(ui).inner_margin(margin)).show(ui, |ui| {
-                self.show_tab(ui, Tab::Task, inputs, &mut requests);
+                self.show_tab(ui, tab, inputs, &mut requests);
             });
         }
         let frame = if is_wide { theme::canvas_background_frame(ui) } else { theme::panel_frame(ui) };
@@ -121,7 +136,7 @@ impl ProblemPage {
             (tab == Tab::Task).then_some(stage),
             self.console.page_key().filter(|_| tab != Tab::Task),
         );
-        if tab == Tab::Task && !inputs.open.is_passed() {
+        if tab == inputs.form_tab(ui) && !inputs.open.is_passed() {
             // The button and the reply to it stay in view, however long the task is.
             let frame = Frame::new().inner_margin(Margin { right: 8, bottom: 8, ..Margin::ZERO });
             Panel::bottom("submit").resizable(false).frame(frame).show(ui, |ui| match investigation {
@@ -137,6 +152,7 @@ impl ProblemPage {
             ui.set_max_width((ui.available_width() - spacing::WIDE_GAP).min(MAX_PANE_WIDTH));
             match (tab, investigation) {
                 (Tab::Task, _) => self.show_task(ui, inputs, requests),
+                (Tab::Design, _) => self.show_design_form(ui, inputs, &mut requests.problem),
                 (Tab::Console(tab), Some(investigation)) => {
                     self.console.show(ui, tab, inputs.attempt, investigation, &mut requests.problem);
                 }
@@ -172,7 +188,9 @@ impl ProblemPage {
                 if ui.ctx().content_rect().width() < MIN_WIDTH_FOR_TWO_COLUMNS {
                     show_requirements(ui, open.scheme.scenarios.all());
                 }
-                self.show_design_form(ui, inputs, &mut requests.problem);
+                if inputs.form_tab(ui) == Tab::Task {
+                    self.show_design_form(ui, inputs, &mut requests.problem);
+                }
             }
         }
         if attempt.investigation.is_none() {

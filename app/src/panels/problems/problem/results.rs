@@ -1,10 +1,9 @@
 //! A problem's scenarios and requirements, with the results of the latest test.
 
 use eframe::egui::{Ui, accesskit};
-use lessons::assignment::design_test::RequirementResult;
+use lessons::assignment::design_test::{RequirementResult, ScenarioResult};
 use lessons::assignment::scenarios::Scenarios;
 use run::sorting::SharedSort;
-use sim::names::NameKind;
 use sim::{Lab, RunPosition};
 
 use super::{show_step_heading, with_setting_titles};
@@ -30,7 +29,7 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
         Some(test) if test.misses().all(|(_, it)| it.miss.is_none()) => {
             "These settings miss a requirement.".to_owned()
         }
-        Some(_) => "Some runs miss a requirement. Open one to see what happened.".to_owned(),
+        Some(_) => "The scenarios that failed are listed first. Open a run to see what happened.".to_owned(),
     };
     ui.add_space(spacing::STANDARD_GAP);
     let status = ui.label(theme::muted_text(ui, status));
@@ -52,7 +51,7 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
             Some(result) => result
                 .requirements
                 .iter()
-                .for_each(|it| show_result(ui, attempt.design.lab(), it, result.runs, actions)),
+                .for_each(|it| show_result(ui, attempt.design.lab(), result, it, actions)),
             None => scenario
                 .requirements
                 .iter()
@@ -76,8 +75,8 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
 fn show_result(
     ui: &mut Ui,
     lab: &dyn Lab,
+    ScenarioResult { title, runs, .. }: &ScenarioResult,
     result: &RequirementResult,
-    runs: u64,
     actions: &mut Vec<ProblemAction>,
 ) {
     let RequirementResult { text, missed_runs, detail, miss, measure, .. } = result;
@@ -102,17 +101,12 @@ fn show_result(
                 .accessible_name(format!("Open this run: {text}"))
                 .clicked()
             {
-                let definition = measure.and_then(|it| run.lab().measures().get(it)).map(|it| {
-                    format!(
-                        "The measure is “{}”. {}",
-                        run.lab().names().title(NameKind::Measure, it.id),
-                        it.doc
-                    )
-                });
+                let definition =
+                    measure.and_then(|it| lab.measures().get(it)).map(|it| format!("Measured: {}", it.doc));
                 let caption = format!(
-                    "This run misses “{text}”\n{}\n{}",
-                    result.detail,
-                    definition.unwrap_or_default()
+                    "This run misses “{text}”\nScenario: {title}\n{}\n{}",
+                    definition.unwrap_or_default(),
+                    result.detail
                 );
                 let (run, shown, measure) = (Box::new(run.clone()), *shown, *measure);
                 actions.push(ProblemAction::OpenRun { run, shown, caption, measure });

@@ -3,74 +3,33 @@
 use std::collections::BTreeMap;
 
 use run::Playback;
-use run::plot::{Plot, PlotDataCache};
 use run::sorting::SharedSort;
 use sim::command::Command;
-use sim::kit::{capitalized, pluralize};
+use sim::kit::{capitalized, join_with, pluralize};
 use sim::names::NameKind;
-use sim::timeline_data::{
-    MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineActorState,
-};
-use sim::trace::{EventKind, EventRecord};
-use sim::{ActorId, EventId, Lab, RunPosition, Span, Time};
+use sim::subject::Subject;
+use sim::timeline_data::{MessageOutcome, OperationOutcome, RoleCategory, TimelineActorState};
+use sim::trace::EventKind;
+use sim::{ActorId, EventId, RunPosition, Time};
 
-use super::{RunSummary, SummaryStep};
+use super::{RunSummary, SummaryStep, measures};
 
 /// The most faults, failovers or effects that are listed.
 const MAX_STEPS_OF_A_KIND: usize = 3;
-/// The example request's latency may differ from the measured value by this fraction.
-const LATENCY_TOLERANCE: f64 = 0.02;
-/// A wait explains a latency only if it is at least this fraction of it.
-const MIN_SHARE_OF_WAIT: f64 = 0.25;
 
 /// An event and its description.
-type Told = (EventId, String);
+pub(super) type Told = (EventId, String);
 
-/// A measure whose limit a run misses, and its course through that run.
-pub(super) struct MissedMeasure {
-    /// Its index among the lab's measures.
-    pub index: usize,
-    plot: Plot,
-    samples: PlotDataCache,
+pub(super) struct Outline {
+    /// It has no headline, so it is shown only with a caption.
+    pub summary: RunSummary,
+    /// The step in which the missed count first rises.
+    pub decisive_step: Option<RunPosition>,
 }
 
-impl MissedMeasure {
-    pub fn new(lab: &dyn Lab, index: usize) -> Option<Self> {
-        Some(Self { index, plot: Plot::for_measure(lab, index)?, samples: PlotDataCache::default() })
-    }
-
-    /// Samples about `events` more events of the run. Returns true if more work remains.
-    pub fn sample(&mut self, playback: &Playback, events: u64) -> bool {
-        self.samples.update_incrementally(playback, std::slice::from_ref(&self.plot), events)
-    }
-
-    /// The times of the samples at which it has changed.
-    fn changes(&self) -> Vec<Time> {
-        let lines = self.samples.lines(&self.plot);
-        let pairs = lines.iter().flat_map(|it| it.series.points().windows(2));
-        pairs
-            .filter(|pair| pair[0].1 != pair[1].1)
-            .map(|pair| Time::millis((pair[1].0 * 1_000.0).ceil() as u64))
-            .collect()
-    }
-
-    /// If it is a count, the moment of the step in which it first rises after the first of `steps`.
-    pub fn first_rise(&self, steps: &[SummaryStep]) -> Option<RunPosition> {
-        let (first, rest) = steps.split_first().filter(|_| self.plot.unit.is_empty())?;
-        let rise = self.changes().into_iter().find(|at| *at > first.moment.at)?;
-        Some(rest.iter().rfind(|it| it.moment.at <= rise && !it.by_hand)?.moment)
-    }
-}
-
-/// Lists the first few faults, failovers and other effects up to `until`. If the run misses a limit on `measure`,
-/// it adds what may explain that. The summary has no headline, so it is shown only with a caption.
-pub(super) fn outline(
-    playback: &Playback,
-    until: RunPosition,
-    measure: Option<&MissedMeasure>,
-) -> RunSummary {
-    // Nothing that follows the last change of the measure can explain it.
-    let until = measure.and_then(|it| it.changes().pop()).unwrap_or(until.at);
+/// Lists the first few faults, failovers and other effects up to `until`. If the run misses a limit on the lab's measure at the
+/// index `measure`, it adds what may explain that.
+pub(super) fn outline(playback: &Playback, until: RunPosition, measure: Option<usize>) -> Outline {
     let (lab, mut summary) = (playback.lab(), RunSummary::default());
     let step = |(event, clause): Told, by_hand| {
         let told = capitalized(&playback.actor_roles().label_ids_with_actor_kinds(&clause));
@@ -80,95 +39,135 @@ pub(super) fn outline(
     let executed = commands.zip(playback.timeline().marks.iter().filter(|mark| !mark.by_chaos));
     let mut faults = Vec::from_iter(executed.filter(|(timed, mark)| {
         let is_fault = timed.command.is_fault() || matches!(timed.command, Command::Verb { .. });
-        is_fault && mark.at <= until && !mark.nothing_to_do
+        is_fault && mark.at <= until.at && !mark.nothing_to_do
     }));
     // Without a fault, the trouble comes from the scenario's requests, such as a surge.
     if measure.is_none() || faults.iter().any(|(_, mark)| !mark.is_client_request()) {
         faults.retain(|(_, mark)| !mark.is_client_request());
     }
-    for (timed, mark) in faults.into_iter().take(MAX_STEPS_OF_A_KIND) {
+    let start = faults.first().map_or(EventId(0), |(_, mark)| mark.event);
+    let rises = measure.and_then(|index| measures::rises(playback, index, start));
+    let time_of = |event| playback.trace().event(event).map_or(until.at, |it| it.at);
+    // Nothing that follows the last rise of a count can explain it.
+    let until = rises.map_or(until.at, |[_, last]| time_of(last));
+    for (timed, mark) in faults.into_iter().filter(|(_, mark)| mark.at <= until).take(MAX_STEPS_OF_A_KIND) {
         let clause = format!("at {}, {}", mark.at, mark.describe(lab.names()));
         let Some(step) = step((mark.event, clause), true) else { continue };
         summary.faults.push((step.moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
         summary.chapters.push(step);
     }
-    let since = summary.chapters.first().map_or(until, |first| first.moment.at);
-    let mut others = failovers(playback, since, until);
-    let last_failover = others.iter().filter_map(|(event, _)| Some(playback.trace().event(*event)?.at)).max();
-    if let Some((measure, value)) = measure.and_then(|it| playback.measure_values().get(it.index).copied()) {
-        others.extend((measure.unit == "ms").then(|| request_that_took(playback, value)).flatten());
-    }
-    others.extend(new_kinds_of_fact(playback, since, last_failover.unwrap_or(until)));
+    let since = if summary.chapters.is_empty() && rises.is_none() { until } else { time_of(start) };
+    let (candidacies, victories) = failovers(playback, since, until);
+    let first_rise = rises.map(|[first, _]| first);
+    let outcome = first_rise.or(victories.first().map(|it| it.0)).map_or(until, time_of);
+    // An election explains itself.
+    let effects =
+        if candidacies.is_empty() { new_kinds_of_fact(playback, since, outcome) } else { Vec::new() };
+    let mut others = Vec::from_iter(measure.and_then(|index| measures::account_for(playback, index)));
+    others.extend(candidacies.into_iter().chain(victories));
+    others.extend(effects.into_iter().chain(first_rise).filter_map(|event| tell_facts(playback, event)));
     for step in others.into_iter().filter_map(|told| step(told, false)) {
         summary.chapters.extend(summary.chapters.iter().all(|it| it.moment != step.moment).then_some(step));
     }
     summary.chapters.order_by(|step| step.moment);
-    summary
+    Outline { summary, decisive_step: first_rise.and_then(|event| playback.position_after_event(event)) }
 }
 
-/// The first changes of leader, which explain most outages, and the last candidacies before the first of them.
-fn failovers(playback: &Playback, since: Time, until: Time) -> Vec<Told> {
+/// The last candidacies before the first change of leader, and the first such changes, which explain most outages.
+fn failovers(playback: &Playback, since: Time, until: Time) -> (Vec<Told>, Vec<Told>) {
     let mut changes = Vec::new();
     // Clients take turns at a lock all the time.
     for lane in playback.timeline().lanes.iter().filter(|it| it.actor.is_node()) {
         let mut previous = None;
         for band in lane.bands.iter().filter(|it| it.from <= until && it.state != TimelineActorState::Paused)
         {
-            // A node that resumes after a pause still has its old role.
-            if previous.replace(band.state) != Some(band.state)
-                && let TimelineActorState::Role(role) = band.state
+            let role = if let TimelineActorState::Role(role) = band.state { Some(role) } else { None };
+            // A node keeps its role through a pause, and a leader keeps it through a change of configuration.
+            let tenure = role.map(|it| (it.rank, (it.rank != RoleCategory::Leader).then_some(it.version)));
+            if std::mem::replace(&mut previous, tenure) != tenure
+                && let Some(role) = role
             {
                 changes.push((band, lane.actor, role));
             }
         }
     }
     changes.order_by(|(band, ..)| band.event);
-    let (mut leader, mut candidacies, mut victories) = (None, Vec::new(), Vec::new());
+    let (mut leader, mut candidacies, mut victories) =
+        (None, Vec::<(_, ActorId, _, _, _)>::new(), Vec::new());
     for (band, actor, role) in changes {
         let (title, at) =
             (playback.lab().names().title(NameKind::Role, role.label).to_lowercase(), band.from);
-        let is_timeout =
-            || playback.trace().event(band.event).is_some_and(|it| matches!(it.kind, EventKind::Timer(_)));
         match (role.rank, leader) {
             (RoleCategory::Leader, _) => {
-                leader = Some(actor);
+                let again = if leader.replace(actor) == Some(actor) { " again" } else { "" };
                 victories.extend(
-                    (since < at).then(|| (band.event, format!("at {at}, {actor} becomes the {title}"))),
+                    (since < at)
+                        .then(|| (band.event, format!("at {at}, {actor} becomes the {title}{again}"))),
                 );
             }
-            (RoleCategory::Candidate, Some(leader)) if since < at && victories.is_empty() && is_timeout() => {
-                candidacies.push((band, actor, leader, title));
+            (RoleCategory::Candidate, Some(leader))
+                if since < at && victories.is_empty() && is_timeout(playback, band.event) =>
+            {
+                let is_repeat = candidacies.iter().any(|(_, earlier, ..)| *earlier == actor);
+                candidacies.push((band, actor, leader, title, is_repeat));
             }
             _ => {}
         }
     }
     victories.truncate(MAX_STEPS_OF_A_KIND);
-    let candidacies =
-        candidacies.into_iter().rev().take(MAX_STEPS_OF_A_KIND).map(|(band, actor, leader, title)| {
-            let silence = last_heard(playback, actor, leader, band.from).map(|heard| {
-                format!(", {:.0} ms after it last heard from {leader}", band.from.since(heard).milliseconds())
-            });
-            (
-                band.event,
-                format!(
-                    "at {}, {actor} times out and becomes a {title}{}",
-                    band.from,
-                    silence.unwrap_or_default()
-                ),
+    let last = candidacies.into_iter().rev().take(MAX_STEPS_OF_A_KIND);
+    let told = last.map(|(band, actor, leader, title, is_repeat)| {
+        let how = if is_repeat {
+            "again, because no election has produced a leader".to_owned()
+        } else {
+            format!(
+                "and becomes a {title}{}",
+                silence(playback, actor, leader, band.from).unwrap_or_default()
             )
-        });
-    candidacies.chain(victories).collect()
+        };
+        (band.event, format!("at {}, {actor} times out {how}", band.from))
+    });
+    (told.collect(), victories)
 }
 
-/// When `node` last received a message from `peer`, up to `now`.
-fn last_heard(playback: &Playback, node: ActorId, peer: ActorId, now: Time) -> Option<Time> {
+fn is_timeout(playback: &Playback, event: EventId) -> bool {
+    playback.trace().event(event).is_some_and(|it| matches!(it.kind, EventKind::Timer(_)))
+}
+
+/// A sentence to append, which says how long `node` has not heard from `peer` by `now`, and how many messages it has missed.
+fn silence(playback: &Playback, node: ActorId, peer: ActorId, now: Time) -> Option<String> {
     let sent = playback.timeline().arrows.iter().take_while(|it| it.sent <= now);
-    let received = sent.filter(|it| (it.from, it.to, it.end) == (peer, node, MessageOutcome::Delivered));
-    received.map(|it| it.ended).filter(|at| *at <= now).max()
+    let ended = Vec::from_iter(sent.filter(|it| (it.from, it.to) == (peer, node) && it.ended <= now));
+    let last = ended.iter().filter(|it| it.end == MessageOutcome::Delivered).max_by_key(|it| it.ended)?;
+    let lost =
+        match ended.iter().filter(|it| it.sent > last.sent && it.end != MessageOutcome::Delivered).count() {
+            0 => String::new(),
+            count => format!(", and the network has lost {} since", pluralize(count as u64, "message")),
+        };
+    Some(format!(". It last heard from {peer} {:.0} ms ago{lost}", now.since(last.ended).milliseconds()))
 }
 
-/// The first fact of each of the kinds that begin between `since` and `until`, for those that matter most.
-fn new_kinds_of_fact(playback: &Playback, since: Time, until: Time) -> Vec<Told> {
+/// Tells the first two significant facts of `event`, or else its first fact.
+fn tell_facts(playback: &Playback, event: EventId) -> Option<Told> {
+    let all = || playback.trace().facts.iter_for_event(event);
+    let mut facts = Vec::from_iter(all().filter(|it| it.matters).take(2));
+    facts.extend(all().next().filter(|_| facts.is_empty()));
+    let first = facts.first()?;
+    let peer = first.subjects().into_iter().find_map(|it| match it {
+        Subject::Actor(peer) if peer.is_node() && first.actor.is_node() && is_timeout(playback, event) => {
+            Some(peer)
+        }
+        _ => None,
+    });
+    let silence = peer.and_then(|peer| silence(playback, first.actor, peer, first.at)).unwrap_or_default();
+    Some((
+        event,
+        format!("at {}, {}{silence}", first.at, join_with(facts.iter().map(|it| &it.sentence), ", and ")),
+    ))
+}
+
+/// The events between `since` and `until` in which a kind of fact first occurs, for the kinds that matter most.
+fn new_kinds_of_fact(playback: &Playback, since: Time, until: Time) -> Vec<EventId> {
     // If no request had succeeded by then, the lab's ordinary work would look new too.
     let first_success = playback.timeline().operations.iter().find(|it| it.outcome == OperationOutcome::Ok);
     let since = since.max(first_success.and_then(|it| it.completed).unwrap_or(since));
@@ -179,62 +178,7 @@ fn new_kinds_of_fact(playback: &Playback, since: Time, until: Time) -> Vec<Told>
     let mut new =
         Vec::from_iter(kinds.into_values().filter(|(first, _)| since < first.at && first.at <= until));
     new.order_by(|(first, count)| (!first.matters, std::cmp::Reverse(*count)));
-    let told = new.into_iter().take(MAX_STEPS_OF_A_KIND).map(|(first, count)| {
-        let others = if count > 1 { " (similar events follow)" } else { "" };
-        (first.event, format!("at {}, {}{others}", first.at, first.sentence))
-    });
-    told.collect()
-}
-
-/// A request that took about `millis`, and the longest wait among the events that led to its response.
-fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
-    let latency = |it: &OperationRecord| it.completed.map_or(0.0, |at| at.since(it.invoked).milliseconds());
-    let error = |it: &OperationRecord| (latency(it) - millis).abs();
-    let successes = playback.timeline().operations.iter().filter(|it| it.outcome == OperationOutcome::Ok);
-    let request = successes.min_by(|one, other| error(one).total_cmp(&error(other)));
-    let request = request.filter(|it| error(it) < millis * LATENCY_TOLERANCE)?;
-    let (wait, event) = longest_wait(playback, request)
-        .filter(|(wait, _)| wait.milliseconds() >= millis * MIN_SHARE_OF_WAIT)?;
-    let actor = event.actor?;
-    let earlier = (event.trigger.max(request.invoked_by).0 + 1..=event.previous.0)
-        .filter_map(|id| playback.trace().event(EventId(id)));
-    let busy = match earlier
-        .filter(|it| it.actor == event.actor && matches!(it.kind, EventKind::Deliver(_)))
-        .count()
-    {
-        0 | 1 => String::new(),
-        count => format!(", which handles {} first", pluralize(count as u64, "other message")),
-    };
-    // The trace does not say how much of the wait was spent in the actor's queue, so the sentence must not either.
-    let reason = match event.kind {
-        EventKind::Deliver(id) => format!(
-            "a message from {} is in flight or queued at {actor}{busy}",
-            playback.timeline().arrow(id)?.from
-        ),
-        EventKind::Timer(_) => format!("it waits for a timer at {actor}"),
-        EventKind::DiskSynced if busy.is_empty() => format!("a disk sync is pending or queued at {actor}"),
-        EventKind::DiskSynced => format!("it waits at {actor}{busy}"),
-        _ => return None,
-    };
-    let OperationRecord { client, label, .. } = request;
-    let (all, part) = (latency(request), wait.milliseconds());
-    Some((
-        request.completed_by?,
-        format!("{client}'s “{label}” takes {all:.0} ms. For {part:.0} ms of that, {reason}"),
-    ))
-}
-
-/// The longest gap in the chain of events that triggered the response to `request`, and the event that ends it.
-fn longest_wait(playback: &Playback, request: &OperationRecord) -> Option<(Span, EventRecord)> {
-    let trace = playback.trace();
-    let trigger = |id: &EventId| Some(trace.event(*id)?.trigger).filter(|it| it < id);
-    let chain =
-        std::iter::successors(request.completed_by, trigger).take_while(|id| *id > request.invoked_by);
-    let waits = chain.filter_map(|id| {
-        let event = trace.event(id)?;
-        Some((event.at.since(trace.event(event.trigger)?.at.max(request.invoked)), event))
-    });
-    waits.max_by_key(|(wait, _)| *wait)
+    new.into_iter().take(MAX_STEPS_OF_A_KIND).map(|(first, _)| first.event).collect()
 }
 
 #[cfg(test)]
@@ -246,11 +190,10 @@ mod tests {
             run::Run::parse(&format!("potholes 1\n{}", run.replace("; ", "\n")), catalog::LABS).unwrap().run;
         let (end, mut playback) = (RunPosition::end_of(run.end), Playback::new(run));
         playback.jump_to(end);
+        let measure = playback.lab().names().id_for_alias(NameKind::Measure, measure);
         let index = playback.lab().measures().iter().position(|it| it.id == measure).unwrap();
-        let mut measure = MissedMeasure::new(playback.lab(), index).unwrap();
-        while measure.sample(&playback, 100_000) {}
         String::from_iter(
-            outline(&playback, end, Some(&measure)).chapters.iter().map(|it| format!("{}\n", it.told)),
+            outline(&playback, end, Some(index)).summary.chapters.iter().map(|it| format!("{}\n", it.told)),
         )
     }
 
@@ -260,7 +203,7 @@ mod tests {
             "lab raft; set nodes=1; set load=off; for 5s; at 2s disk n1 slow 30x; at 3s put c1 a=b",
             "latency_p50",
         );
-        assert!(text.contains("a disk sync is pending"), "{text}");
+        assert!(text.contains("it waits at"), "{text}");
     }
 
     #[test]
@@ -269,10 +212,7 @@ mod tests {
             "lab raft; set nodes=3; for 10s; at 2s crash @leader; at 8s link all delay 5ms",
             "elections",
         );
-        assert!(
-            text.contains("after it last heard from") && text.ends_with("becomes the leader\n"),
-            "{text}"
-        );
+        assert!(text.contains("It last heard from") && text.ends_with("becomes the leader\n"), "{text}");
     }
 
     #[test]
@@ -287,6 +227,29 @@ mod tests {
     #[test]
     fn errors_that_begin_with_a_surge_are_told() {
         let text = told("lab functions; set instances=10; for 8s; at 4s surge c1 20x 3s", "turned_away");
-        assert!(text.contains("429") && text.contains("similar events"), "{text}");
+        assert!(text.lines().last().unwrap().contains("429"), "{text}");
+    }
+
+    #[test]
+    fn a_false_alarm_is_told_with_the_lost_heartbeats() {
+        let text = told(
+            "lab swim; set detector=timeout; set period=1s; set heartbeat_timeout=2s; set load=off; for 20s; at 3s link all loss 30%",
+            "declared_dead",
+        );
+        assert!(text.contains("dead after a timeout") && text.contains("the network has lost"), "{text}");
+    }
+
+    #[test]
+    fn an_outage_is_told_with_its_end_or_as_unfinished() {
+        let crash = |end| {
+            told(&format!("lab chain; set failure_timeout=2s; for {end}s; at 1s crash n1"), "write_outage")
+        };
+        assert!(crash(2).contains("the run ends before the outage does"), "{}", crash(2));
+        assert!(crash(6).contains("a write succeeds for the first time"), "{}", crash(6));
+    }
+
+    #[test]
+    fn a_cost_in_messages_is_told_with_its_background_traffic() {
+        assert!(told("lab raft; for 2s", "messages").contains("background traffic"));
     }
 }

@@ -137,7 +137,7 @@ impl Printer<'_> {
     /// Words a change as a clause, such as “`counts[n1]` goes from `5` to `3`”.
     pub fn describe(&self, Change { path, was, now, index, is_removed }: &Change) -> String {
         let list = |json: &Json| self.show(if let [item] = items(json) { item } else { json });
-        let is_log = items(was).iter().chain(items(now)).any(Json::is_object);
+        let is_log = items(was).iter().chain(items(now)).all(Json::is_object);
         let place = index.filter(|_| is_log).map(|index| format!(" at index {index}")).unwrap_or_default();
         let how = match (index, items(was), items(now)) {
             (Some(_), [], _) => format!("gains {}{place}", list(now)),

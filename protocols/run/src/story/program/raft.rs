@@ -211,7 +211,7 @@ impl<'a> Inquiry<'a> {
         let (node, committer) = (self.call(rival).node, self.call(commit.0).node);
         let last = self.changes_of("log").rfind(|it| it.0 <= rival && self.call(it.0).node == node);
         last.into_iter().for_each(|it| self.flag_change(it, 5, None));
-        let remark = format!("{committer} commits another entry at index {index}");
+        let remark = format!("{committer} has a different committed entry at index {index}");
         self.changes_of("commitindex")
             .filter(|it| it.0 == rival)
             .for_each(|it| self.flag_change(it, 6, None));

@@ -1,0 +1,135 @@
+//! Finds the events of a run that account for the value of a measure: a count, a latency, an outage or a cost in messages.
+
+use std::collections::BTreeSet;
+
+use run::Playback;
+use run::sorting::SharedSort;
+use sim::kit::pluralize;
+use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::{EventKind, EventRecord};
+use sim::{EventId, Span, Time};
+
+use super::outline::Told;
+
+/// The example request's latency may differ from the measured value by this fraction.
+const LATENCY_TOLERANCE: f64 = 0.02;
+/// A wait explains a latency only if it is at least this fraction of it.
+const MIN_SHARE_OF_WAIT: f64 = 0.25;
+
+/// The first and the last event after `start` in which the lab's measure at `index` rises. Returns `None` unless it is a count.
+pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option<[EventId; 2]> {
+    let value_after = |event: u64| {
+        let at = playback.trace().event(EventId(event))?.at;
+        playback
+            .measure_values_before(EventId(event + 1), at)?
+            .get(index)
+            .copied()
+            .filter(|it| it.fract() == 0.0)
+    };
+    playback.lab().measures().get(index).filter(|it| it.unit.is_empty())?;
+    let end = playback.view().events.0.checked_sub(1)?;
+    let (before, after) =
+        value_after(start.0).zip(value_after(end)).filter(|(before, after)| before < after)?;
+    let first_to_reach = |value: f64| {
+        let (mut below, mut reached) = (start.0, end);
+        while reached - below > 1 {
+            let middle = below.midpoint(reached);
+            if value_after(middle)? < value { below = middle } else { reached = middle }
+        }
+        Some(EventId(reached))
+    };
+    Some([first_to_reach(before + 1.0)?, first_to_reach(after)?])
+}
+
+/// Says what makes up the value of the lab's measure at `index`, if it is a duration or a cost in messages.
+pub(super) fn account_for(playback: &Playback, index: usize) -> Option<Told> {
+    match *playback.measure_values().get(index)? {
+        (measure, value) if measure.unit == "ms" => {
+            outage_of(playback, value).or_else(|| request_that_took(playback, value))
+        }
+        (measure, _) if measure.id == "messages" => background_traffic(playback),
+        _ => None,
+    }
+}
+
+fn background_traffic(playback: &Playback) -> Option<Told> {
+    let arrows = &playback.timeline().arrows;
+    let routine = || arrows.iter().filter(|it| it.routine);
+    let (count, all) = (routine().count(), arrows.len());
+    Some((
+        routine().next()?.sent_by,
+        format!("{count} of the run's {all} messages are background traffic, such as heartbeats"),
+    ))
+}
+
+/// A period of exactly `millis` in which no request of some kind succeeds.
+fn outage_of(playback: &Playback, millis: f64) -> Option<Told> {
+    let (operations, end) = (&playback.timeline().operations, playback.shown_moment().at);
+    let last_event = EventId(playback.view().events.0.checked_sub(1)?);
+    BTreeSet::from_iter(operations.iter().map(|it| it.function)).into_iter().find_map(|function| {
+        let successes = operations.iter().filter(|it| it.is_ok() && it.function == function);
+        let mut times: Vec<(Time, EventId)> =
+            successes.filter_map(|it| it.completed.zip(it.completed_by)).collect();
+        times.order_by(|it| it.1);
+        times.push((end, last_event));
+        let gap = times.windows(2).find(|pair| pair[1].0.since(pair[0].0).milliseconds() == millis)?;
+        let ((from, _), (to, event)) = (gap[0], gap[1]);
+        let clause = if to == end {
+            format!("no {function} has succeeded since {from}, and the run ends before the outage does")
+        } else {
+            format!("at {to}, a {function} succeeds for the first time since {from}")
+        };
+        Some((event, clause))
+    })
+}
+
+/// A request that took about `millis`, and the longest wait among the events that led to its response.
+fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
+    let latency = |it: &OperationRecord| it.completed.map_or(0.0, |at| at.since(it.invoked).milliseconds());
+    let error = |it: &OperationRecord| (latency(it) - millis).abs();
+    let successes = playback.timeline().operations.iter().filter(|it| it.outcome == OperationOutcome::Ok);
+    let request = successes.min_by(|one, other| error(one).total_cmp(&error(other)));
+    let request = request.filter(|it| error(it) < millis * LATENCY_TOLERANCE)?;
+    let (wait, event) = longest_wait(playback, request)
+        .filter(|(wait, _)| wait.milliseconds() >= millis * MIN_SHARE_OF_WAIT)?;
+    let actor = event.actor?;
+    let earlier = (event.trigger.max(request.invoked_by).0 + 1..=event.previous.0)
+        .filter_map(|id| playback.trace().event(EventId(id)));
+    let busy = match earlier
+        .filter(|it| it.actor == event.actor && matches!(it.kind, EventKind::Deliver(_)))
+        .count()
+    {
+        0 | 1 => String::new(),
+        count => format!(", which handles {} first", pluralize(count as u64, "other message")),
+    };
+    // The trace does not say how much of the wait was spent in the actor's queue, so the sentence must not either.
+    let reason = match event.kind {
+        EventKind::Deliver(id) => format!(
+            "a message from {} is in flight or queued at {actor}{busy}",
+            playback.timeline().arrow(id)?.from
+        ),
+        EventKind::Timer(_) => format!("it waits for a timer at {actor}"),
+        EventKind::DiskSynced if busy.is_empty() => format!("it waits at {actor}, which is busy"),
+        EventKind::DiskSynced => format!("it waits at {actor}{busy}"),
+        _ => return None,
+    };
+    let OperationRecord { client, label, .. } = request;
+    let (all, part) = (latency(request), wait.milliseconds());
+    Some((
+        request.completed_by?,
+        format!("{client}'s “{label}” takes {all:.0} ms. For {part:.0} ms of that, {reason}"),
+    ))
+}
+
+/// The longest gap in the chain of events that triggered the response to `request`, and the event that ends it.
+fn longest_wait(playback: &Playback, request: &OperationRecord) -> Option<(Span, EventRecord)> {
+    let trace = playback.trace();
+    let trigger = |id: &EventId| Some(trace.event(*id)?.trigger).filter(|it| it < id);
+    let chain =
+        std::iter::successors(request.completed_by, trigger).take_while(|id| *id > request.invoked_by);
+    let waits = chain.filter_map(|id| {
+        let event = trace.event(id)?;
+        Some((event.at.since(trace.event(event.trigger)?.at.max(request.invoked)), event))
+    });
+    waits.max_by_key(|(wait, _)| *wait)
+}
