@@ -331,7 +331,13 @@ impl TimeSeriesPanel {
         };
 
         let mut paint = ChartPainter::new(ui.painter_at(rect), palette, &mut self.label_cache);
-        paint_time_grid(&mut paint, &time_axis, body, (!inputs.seconds_in_sight).then_some(rect.bottom()));
+        let filled = body.with_max_y(body.bottom().min(body.top() + each * count));
+        paint_time_grid(
+            &mut paint,
+            &time_axis,
+            filled,
+            (!inputs.seconds_in_sight).then_some(filled.bottom() + foot),
+        );
         let outer = paint.painter.clone();
         let mut placed = Vec::with_capacity(self.displayed_plots.len());
         for (at, plot) in (0u16..).zip(&self.displayed_plots) {
@@ -432,7 +438,9 @@ fn paint_time_grid(
     labels_bottom: Option<f32>,
 ) {
     let palette = paint.palette;
-    for (x, words) in axis.tick_marks(if body.width() > 500.0 { 110.0 } else { 74.0 }) {
+    for (x, words) in
+        axis.tick_marks(if body.width() > 500.0 && labels_bottom.is_none() { 110.0 } else { 74.0 })
+    {
         let line = [pos2(x, body.top() + 4.0), pos2(x, body.bottom())];
         let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, palette.hairline);
         Shape::dashed_line_many(&line, stroke, 2.0, 5.0, &mut paint.shapes);
@@ -584,10 +592,11 @@ fn paint_time_cursor(
     if !viewport.time_axis.across.expand(4.0).contains(x) {
         return;
     }
-    let act = Stroke::new(2.0, paint.palette.act);
+    // In a curve's colour, the cursor would look like a drop to zero.
+    let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, paint.palette.text);
     for plot_area in plot_areas {
         let range = Rangef::new(plot_area.top().max(body.top()), plot_area.bottom().min(body.bottom()));
-        paint.shapes.push(Shape::vline(x, range, act));
+        paint.shapes.push(Shape::vline(x, range, stroke));
     }
 }
 

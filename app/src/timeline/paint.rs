@@ -472,12 +472,15 @@ impl<'a> TimelinePainter<'a> {
                         }
                     })
                     .flatten();
-                target.map_or_else(|| word.to_owned(), |target| format!("{word} {target}"))
+                target.map_or_else(
+                    || word.to_owned(),
+                    |target| format!("{word} {}", target.trim_start_matches('@')),
+                )
             };
             let word = &match together {
                 [_] => label(mark),
                 [_, second] if has_room => format!("{}, {}", label(mark), label(second)),
-                _ => format!("{} and {} more", label(mark), together.len() - 1),
+                _ => format!("{} commands", together.len()),
             };
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.

@@ -2,7 +2,6 @@
 
 use super::grading::{MAX_EXTRA_CHECKER_CALLS, guarantee_holds};
 use super::scenarios::{Requirement, RequirementTest, Scenarios};
-use crate::condition::ConditionEventWindow;
 use run::{Playback, PlaybackProgress, Run};
 use serde::Serialize;
 use sim::RunPosition;
@@ -204,10 +203,13 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
         }
         RequirementTest::Condition(condition) => {
             let shown = (!condition.calls_function("param")).then_some(end);
-            Outcome {
-                shown,
-                ..verdict(condition.holds(playback, ConditionEventWindow::default()), String::new())
-            }
+            let (met, all) = condition.count_true_parts(playback);
+            let detail = if met < all && all > 2 {
+                format!("In the worst run: {met} of {all}")
+            } else {
+                String::new()
+            };
+            Outcome { excess: (all - met) as f64, detail, shown }
         }
         RequirementTest::Limit(limit) => {
             let (measure, value) = playback.measure_values()[limit.index];
@@ -295,6 +297,16 @@ mod tests {
             (found.missed_runs, &*found.detail)
         };
         assert_eq!(["A", "B"].map(result), [(2, "In the worst run: 1"), (0, "In the worst run: 1")]);
+    }
+
+    #[test]
+    fn a_condition_with_many_parts_shows_how_many_hold() {
+        let brief = BRIEF.replace(
+            "lost <= 0",
+            "fact(crashed, n1) and fact(crashed, n2) and fact(crashed, n3) | All crash",
+        );
+        let test = test(&brief, "placement=zones");
+        assert_eq!(Vec::from_iter(test.misses().map(|it| &*it.1.detail)), ["In the worst run: 1 of 3"]);
     }
 
     #[test]

@@ -121,6 +121,20 @@ impl Condition {
         }
     }
 
+    /// How many of the parts that `and` joins are true, and how many there are.
+    pub(crate) fn count_true_parts(&self, playback: &Playback) -> (usize, usize) {
+        let (mut pending, mut counts) = (vec![&self.root], (0, 0));
+        while let Some(part) = pending.pop() {
+            if let Expression::And(left, right) = part {
+                pending.extend([&**left, &**right]);
+            } else {
+                let value = eval::evaluate_expression(part, playback, ConditionEventWindow::default());
+                counts = (counts.0 + usize::from(value.is_truthy()), counts.1 + 1);
+            }
+        }
+        counts
+    }
+
     /// If the condition has the form `COUNT <= LIMIT`, returns both numbers.
     pub(crate) fn count_and_limit(&self, playback: &Playback) -> Option<(i64, i64)> {
         let Expression::Compare(Comparison::AtMost, count, limit) = &self.root else { return None };

@@ -192,7 +192,8 @@ pub(super) fn show_debrief(
         {
             actions.push(start_action(open.definition()));
         }
-        if open.attempt.is_some() && Button::secondary("Start again").show(ui).clicked() {
+        let restart = if open.kind() == ProblemKind::Brief { "Try another design" } else { "Start again" };
+        if open.attempt.is_some() && Button::secondary(restart).show(ui).clicked() {
             actions.push(start_action(open.definition()));
         }
         if Button::secondary("All problems").show(ui).clicked() {

@@ -7,11 +7,13 @@ use crate::action::{AppPage, UiAction};
 use crate::panels::learning::prose::show_paragraph;
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
+use crate::text_format::bind_units;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 use crate::within::Within;
 use lessons::assignment::scheme::describe_points;
 use lessons::condition::ConditionEventWindow;
+use lessons::prose::RenderedProseSpan;
 
 /// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
 pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
@@ -63,7 +65,7 @@ pub(super) fn show_requirements(ui: &mut Ui, open: &ActiveAssignment, run: &run:
         widgets::heading(ui, 3, theme::heading_text("Requirements"));
     }
     for asked in requirements {
-        ui.label(theme::body_text(crate::text_format::bind_units(&asked)));
+        ui.label(theme::body_text(bind_units(&asked)));
     }
     if let Some(par) = open.scheme.practice.par {
         let end = sim::Span(run.end.0).seconds();
@@ -77,7 +79,13 @@ pub(super) fn show_requirements(ui: &mut Ui, open: &ActiveAssignment, run: &run:
 /// Shows the assignment's own text, which may quote values from `playback`.
 pub(super) fn show_task_text(ui: &mut Ui, open: &ActiveAssignment, playback: &run::Playback) {
     for paragraph in &open.definition().task {
-        show_paragraph(ui, &paragraph.render(playback, ConditionEventWindow::default()));
+        let mut spans = paragraph.render(playback, ConditionEventWindow::default());
+        for span in &mut spans {
+            if let RenderedProseSpan::Plain(text) = span {
+                *text = bind_units(text);
+            }
+        }
+        show_paragraph(ui, &spans);
     }
 }
 

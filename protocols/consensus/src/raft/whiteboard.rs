@@ -189,7 +189,7 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
         panel.add_note(&text, ItemStyle::Violation);
     } else if elections >= MIN_ELECTIONS_FOR_INSTABILITY_WARNING && past.violation().is_none() {
         let length = period.1.since(period.0).rounded();
-        let text = format!("Leadership is unstable: {elections} leaders were elected in the {length} shown.");
+        let text = format!("Leadership is unstable: {elections} elections were won in the {length} shown.");
         panel.add_note(&text, ItemStyle::Violation);
     }
     panel

@@ -395,7 +395,7 @@ impl<'a> Fault<'a> {
                 let unsynced = u64::from(replay.simulation.unsynced_writes(node))
                     .saturating_sub(keep.unwrap_or(0).into());
                 let writes = if unsynced > 0 {
-                    format!(" with {} not yet synced", pluralize(unsynced, "write"))
+                    format!(" with {} not yet synced", pluralize(unsynced, "disk write"))
                 } else {
                     String::new()
                 };

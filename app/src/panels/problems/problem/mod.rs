@@ -213,7 +213,7 @@ impl ProblemPage {
             ui.label(theme::secondary_text(ui, help_text(design.lab(), setting)));
             ui.add_space(spacing::STANDARD_GAP);
         }
-        show_setting_notes(ui, design);
+        show_setting_notes(ui, inputs);
     }
 
     fn show_test_controls(&mut self, ui: &mut Ui, attempt: &Attempt, actions: &mut Vec<ProblemAction>) {
@@ -251,8 +251,15 @@ impl ProblemPage {
     }
 }
 
-fn show_setting_notes(ui: &mut Ui, design: &run::Run) {
-    for note in run::warnings::setting_warnings(design) {
+fn show_setting_notes(ui: &mut Ui, inputs: ProblemInputs<'_>) {
+    // The form hides the settings that the design ignores, so no note may mention them.
+    let mut design = inputs.attempt.design.clone();
+    for (index, setting) in design.lab().parameters().iter().enumerate() {
+        if !inputs.open.scheme.scenarios.is_relevant(setting.id, &inputs.attempt.design.parameters) {
+            design.parameters.set_value(index, setting.default);
+        }
+    }
+    for note in run::warnings::setting_warnings(&design) {
         ui.label(theme::body_text(format!("Note: {}", with_setting_titles(design.lab(), &note))));
     }
 }
@@ -281,6 +288,8 @@ fn with_setting_titles(lab: &dyn Lab, text: &str) -> String {
 fn help_text(lab: &dyn Lab, setting: &Parameter) -> String {
     let text = with_setting_titles(lab, setting.doc);
     let ParameterKind::Choice(choices) = setting.kind else { return text };
+    // Each option starts a line.
+    let text = text.replace(". “", ".\n“").replace(". With “", ".\nWith “");
     choices.iter().fold(text, |text, choice| {
         let title = format!("“{}”", lab.names().choice_title(setting.id, choice));
         let alias = lab.names().choice_alias_or_id(setting.id, choice);
@@ -342,7 +351,7 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
             let value = setting.format_value(chosen.get(setting.id).unwrap_or(setting.default));
             ui.label(theme::body_text(names.setting_heading(setting.id, &value)));
         }
-        show_setting_notes(ui, &attempt.design);
+        show_setting_notes(ui, inputs);
     }
     let incident = open.definition().given.as_ref().filter(|_| attempt.investigation.is_some());
     let first_run = |(given, scenario): (&lessons::assignment::AssignmentStartingRun, &Scenario)| {

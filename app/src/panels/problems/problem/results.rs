@@ -103,10 +103,11 @@ fn show_result(
             {
                 let definition =
                     measure.and_then(|it| lab.measures().get(it)).map(|it| format!("Measured: {}", it.doc));
+                // A violation opens where it happens, with a headline of its own.
+                let detail = if shown.at < run.end { "" } else { &result.detail };
                 let caption = format!(
-                    "This run misses “{text}”\nScenario: {title}\n{}\n{}",
-                    definition.unwrap_or_default(),
-                    result.detail
+                    "This run misses “{text}”\nScenario: {title}\n{}\n{detail}",
+                    definition.unwrap_or_default()
                 );
                 let (run, shown, measure) = (Box::new(run.clone()), *shown, *measure);
                 actions.push(ProblemAction::OpenRun { run, shown, caption, measure });

@@ -9,7 +9,8 @@ use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, EventRecord};
 use sim::{EventId, Span, Time};
 
-use super::outline::Told;
+/// An event and its description.
+pub(super) type Told = (EventId, String);
 
 /// The example request's latency may differ from the measured value by this fraction.
 const LATENCY_TOLERANCE: f64 = 0.02;
@@ -41,15 +42,25 @@ pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option
     Some([first_to_reach(before + 1.0)?, first_to_reach(after)?])
 }
 
-/// Says what makes up the value of the lab's measure at `index`, if it is a duration or a cost in messages.
+/// Says what makes up the value of the lab's measure at `index`, if it is a duration, the availability or a cost in messages.
 pub(super) fn account_for(playback: &Playback, index: usize) -> Option<Told> {
     match *playback.measure_values().get(index)? {
         (measure, value) if measure.unit == "ms" => {
             outage_of(playback, value).or_else(|| request_that_took(playback, value))
         }
         (measure, _) if measure.id == "messages" => background_traffic(playback),
+        (measure, _) if measure.id == "availability" => first_failure(playback),
         _ => None,
     }
+}
+
+fn first_failure(playback: &Playback) -> Option<Told> {
+    let failures = playback.timeline().operations.iter().filter(|it| it.completed.is_some() && !it.is_ok());
+    let first @ OperationRecord { client, label, invoked, .. } = failures.min_by_key(|it| it.completed)?;
+    let how =
+        if first.outcome == OperationOutcome::Failed { "fails" } else { "ends without an acknowledgement" };
+    let clause = format!("at {}, {client}'s “{label}”, sent at {invoked}, {how}", first.completed?);
+    Some((first.completed_by?, clause))
 }
 
 fn background_traffic(playback: &Playback) -> Option<Told> {
@@ -90,9 +101,17 @@ fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
     let successes = playback.timeline().operations.iter().filter(|it| it.outcome == OperationOutcome::Ok);
     let request = successes.min_by(|one, other| error(one).total_cmp(&error(other)));
     let request = request.filter(|it| error(it) < millis * LATENCY_TOLERANCE)?;
+    let OperationRecord { client, label, .. } = request;
+    let wait = describe_wait(playback, request, millis).unwrap_or_default();
+    Some((request.completed_by?, format!("{client}'s “{label}” takes {:.0} ms{wait}", latency(request))))
+}
+
+/// A sentence to append, about a wait that accounts for much of the `millis` that `request` took.
+fn describe_wait(playback: &Playback, request: &OperationRecord, millis: f64) -> Option<String> {
     let (wait, event) = longest_wait(playback, request)
         .filter(|(wait, _)| wait.milliseconds() >= millis * MIN_SHARE_OF_WAIT)?;
-    let actor = event.actor?;
+    // Another client's request can prompt the response without having delayed it.
+    let actor = event.actor.filter(|it| it.is_node() || *it == request.client)?;
     let earlier = (event.trigger.max(request.invoked_by).0 + 1..=event.previous.0)
         .filter_map(|id| playback.trace().event(EventId(id)));
     let busy = match earlier
@@ -100,7 +119,7 @@ fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
         .count()
     {
         0 | 1 => String::new(),
-        count => format!(", which handles {} first", pluralize(count as u64, "other message")),
+        count => format!(", which handles {} meanwhile", pluralize(count as u64, "other message")),
     };
     // The trace does not say how much of the wait was spent in the actor's queue, so the sentence must not either.
     let reason = match event.kind {
@@ -109,16 +128,10 @@ fn request_that_took(playback: &Playback, millis: f64) -> Option<Told> {
             playback.timeline().arrow(id)?.from
         ),
         EventKind::Timer(_) => format!("it waits for a timer at {actor}"),
-        EventKind::DiskSynced if busy.is_empty() => format!("it waits at {actor}, which is busy"),
-        EventKind::DiskSynced => format!("it waits at {actor}{busy}"),
+        EventKind::DiskSynced => format!("it is queued or being executed at {actor}{busy}"),
         _ => return None,
     };
-    let OperationRecord { client, label, .. } = request;
-    let (all, part) = (latency(request), wait.milliseconds());
-    Some((
-        request.completed_by?,
-        format!("{client}'s “{label}” takes {all:.0} ms. For {part:.0} ms of that, {reason}"),
-    ))
+    Some(format!(". For {:.0} ms of that, {reason}", wait.milliseconds()))
 }
 
 /// The longest gap in the chain of events that triggered the response to `request`, and the event that ends it.

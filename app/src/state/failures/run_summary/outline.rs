@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use run::Playback;
 use run::sorting::SharedSort;
 use sim::command::Command;
+use sim::facts::FactRecord;
 use sim::kit::{capitalized, join_with, pluralize};
 use sim::names::NameKind;
 use sim::subject::Subject;
@@ -12,13 +13,12 @@ use sim::timeline_data::{MessageOutcome, OperationOutcome, RoleCategory, Timelin
 use sim::trace::EventKind;
 use sim::{ActorId, EventId, RunPosition, Time};
 
-use super::{RunSummary, SummaryStep, measures};
+use super::measures::{self, Told};
+use super::{RunSummary, SummaryStep};
 
-/// The most faults, failovers or effects that are listed.
+const MAX_FAULTS: usize = 6;
+/// The most failovers or effects that are listed.
 const MAX_STEPS_OF_A_KIND: usize = 3;
-
-/// An event and its description.
-pub(super) type Told = (EventId, String);
 
 pub(super) struct Outline {
     /// It has no headline, so it is shown only with a caption.
@@ -32,13 +32,14 @@ pub(super) struct Outline {
 pub(super) fn outline(playback: &Playback, until: RunPosition, measure: Option<usize>) -> Outline {
     let (lab, mut summary) = (playback.lab(), RunSummary::default());
     let step = |(event, clause): Told, by_hand| {
-        let told = capitalized(&playback.actor_roles().label_ids_with_actor_kinds(&clause));
+        let told = capitalized(&playback.actor_roles().label_ids_with_actor_kinds(&clause)) + ".";
         Some(SummaryStep { moment: playback.position_after_event(event)?, told, by_hand })
     };
     let commands = playback.run().commands.iter().filter(|timed| !timed.disabled);
     let executed = commands.zip(playback.timeline().marks.iter().filter(|mark| !mark.by_chaos));
     let mut faults = Vec::from_iter(executed.filter(|(timed, mark)| {
-        let is_fault = timed.command.is_fault() || matches!(timed.command, Command::Verb { .. });
+        let is_fault =
+            timed.command.is_fault() || matches!(timed.command, Command::Verb { .. } | Command::Restart(_));
         is_fault && mark.at <= until.at && !mark.nothing_to_do
     }));
     // Without a fault, the trouble comes from the scenario's requests, such as a surge.
@@ -50,7 +51,7 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, measure: Option<u
     let time_of = |event| playback.trace().event(event).map_or(until.at, |it| it.at);
     // Nothing that follows the last rise of a count can explain it.
     let until = rises.map_or(until.at, |[_, last]| time_of(last));
-    for (timed, mark) in faults.into_iter().filter(|(_, mark)| mark.at <= until).take(MAX_STEPS_OF_A_KIND) {
+    for (timed, mark) in faults.into_iter().filter(|(_, mark)| mark.at <= until).take(MAX_FAULTS) {
         let clause = format!("at {}, {}", mark.at, mark.describe(lab.names()));
         let Some(step) = step((mark.event, clause), true) else { continue };
         summary.faults.push((step.moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
@@ -142,16 +143,28 @@ fn silence(playback: &Playback, node: ActorId, peer: ActorId, now: Time) -> Opti
     let lost =
         match ended.iter().filter(|it| it.sent > last.sent && it.end != MessageOutcome::Delivered).count() {
             0 => String::new(),
-            count => format!(", and the network has lost {} since", pluralize(count as u64, "message")),
+            count => format!(", during which their link has lost {}", pluralize(count as u64, "message")),
         };
-    Some(format!(". It last heard from {peer} {:.0} ms ago{lost}", now.since(last.ended).milliseconds()))
+    Some(format!(". It has not heard from {peer} for {:.0} ms{lost}", now.since(last.ended).milliseconds()))
 }
 
-/// Tells the first two significant facts of `event`, or else its first fact.
+/// Whether the last few messages from `peer` to `node` before `now` were sent at a steady rate, as heartbeats are.
+fn expects_heartbeats(playback: &Playback, node: ActorId, peer: ActorId, now: Time) -> bool {
+    let sent = playback.timeline().arrows.iter().take_while(|it| it.sent <= now);
+    let times =
+        Vec::from_iter(sent.filter(|it| it.routine && (it.from, it.to) == (peer, node)).map(|it| it.sent.0));
+    let gaps = Vec::from_iter(times.windows(2).rev().take(3).map(|pair| pair[1] - pair[0]));
+    gaps.len() == 3 && gaps.iter().all(|gap| gap.abs_diff(gaps[0]) <= gaps[0] / 4)
+}
+
+/// Tells up to two facts of `event`. It prefers those of a kind that is new to the run, and then the significant ones.
 fn tell_facts(playback: &Playback, event: EventId) -> Option<Told> {
-    let all = || playback.trace().facts.iter_for_event(event);
-    let mut facts = Vec::from_iter(all().filter(|it| it.matters).take(2));
-    facts.extend(all().next().filter(|_| facts.is_empty()));
+    let trace = playback.trace();
+    let rank = |fact: &FactRecord<'_>| {
+        (trace.facts_by_name_up_to(event, fact.name).all(|it| it.event == event), fact.matters)
+    };
+    let best = trace.facts.iter_for_event(event).map(|it| rank(&it)).max()?;
+    let facts = Vec::from_iter(trace.facts.iter_for_event(event).filter(|it| rank(it) == best).take(2));
     let first = facts.first()?;
     let peer = first.subjects().into_iter().find_map(|it| match it {
         Subject::Actor(peer) if peer.is_node() && first.actor.is_node() && is_timeout(playback, event) => {
@@ -159,6 +172,7 @@ fn tell_facts(playback: &Playback, event: EventId) -> Option<Told> {
         }
         _ => None,
     });
+    let peer = peer.filter(|peer| expects_heartbeats(playback, first.actor, *peer, first.at));
     let silence = peer.and_then(|peer| silence(playback, first.actor, peer, first.at)).unwrap_or_default();
     Some((
         event,
@@ -203,7 +217,7 @@ mod tests {
             "lab raft; set nodes=1; set load=off; for 5s; at 2s disk n1 slow 30x; at 3s put c1 a=b",
             "latency_p50",
         );
-        assert!(text.contains("it waits at"), "{text}");
+        assert!(text.contains("queued or being executed at"), "{text}");
     }
 
     #[test]
@@ -212,7 +226,7 @@ mod tests {
             "lab raft; set nodes=3; for 10s; at 2s crash @leader; at 8s link all delay 5ms",
             "elections",
         );
-        assert!(text.contains("It last heard from") && text.ends_with("becomes the leader\n"), "{text}");
+        assert!(text.contains("It has not heard from") && text.ends_with("becomes the leader.\n"), "{text}");
     }
 
     #[test]
@@ -227,7 +241,10 @@ mod tests {
     #[test]
     fn errors_that_begin_with_a_surge_are_told() {
         let text = told("lab functions; set instances=10; for 8s; at 4s surge c1 20x 3s", "turned_away");
-        assert!(text.lines().last().unwrap().contains("429"), "{text}");
+        assert!(
+            text.contains("no instance is free") && text.lines().last().unwrap().contains("429"),
+            "{text}"
+        );
     }
 
     #[test]
@@ -236,7 +253,7 @@ mod tests {
             "lab swim; set detector=timeout; set period=1s; set heartbeat_timeout=2s; set load=off; for 20s; at 3s link all loss 30%",
             "declared_dead",
         );
-        assert!(text.contains("dead after a timeout") && text.contains("the network has lost"), "{text}");
+        assert!(text.contains("dead after a timeout") && text.contains("their link has lost"), "{text}");
     }
 
     #[test]
@@ -246,6 +263,12 @@ mod tests {
         };
         assert!(crash(2).contains("the run ends before the outage does"), "{}", crash(2));
         assert!(crash(6).contains("a write succeeds for the first time"), "{}", crash(6));
+    }
+
+    #[test]
+    fn low_availability_is_told_with_a_request_that_fails() {
+        let text = told("lab log; for 12s; at 1s crash n1; at 1s crash n2; at 1s crash n3", "availability");
+        assert!(text.contains("without an acknowledgement"), "{text}");
     }
 
     #[test]
