@@ -592,8 +592,8 @@ fn paint_time_cursor(
     if !viewport.time_axis.across.expand(4.0).contains(x) {
         return;
     }
-    // In a curve's colour, the cursor would look like a drop to zero.
-    let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, paint.palette.text);
+    // The cursor is a translucent band, because a thin line would look like a curve that drops to zero.
+    let stroke = Stroke::new(5.0, paint.palette.act.gamma_multiply(0.35));
     for plot_area in plot_areas {
         let range = Rangef::new(plot_area.top().max(body.top()), plot_area.bottom().min(body.bottom()));
         paint.shapes.push(Shape::vline(x, range, stroke));

@@ -371,9 +371,11 @@ fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
     let progress = search.describe_progress();
     let (verdict, heading, text) = match (search.is_test(), search.has_passed()) {
         // The description of an exhaustive search has its own caveat.
-        (true, true) if search.exhaustive_coverage().is_some() => {
-            (Verdict::Holds, "Your program passed", format!("{progress}."))
-        }
+        (true, true) if search.exhaustive_coverage().is_some() => (
+            Verdict::Holds,
+            "Your program passed",
+            format!("{progress}. A test usually consists of many runs."),
+        ),
         (true, true) => (
             Verdict::Holds,
             "Your program passed",

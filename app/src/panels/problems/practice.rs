@@ -145,6 +145,7 @@ pub(in crate::panels) fn show_next_stops(
 fn describe_score(open: &ActiveAssignment, score: usize) -> String {
     let commands = pluralize(score as u64, "command");
     match open.scheme.practice.par {
+        _ if open.is_repeat => "Solved again".to_owned(),
         _ if open.attempt.is_some() && score == 1 => "Solved at the first attempt".to_owned(),
         _ if open.attempt.is_some() => format!("Solved in {score} attempts"),
         None => "Solved".to_owned(),

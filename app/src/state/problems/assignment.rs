@@ -31,6 +31,8 @@ pub struct ActiveAssignment {
     unmet_requirements: Vec<String>,
     /// Once the assignment is passed, the number of commands in the run or, if it has scenarios, the number of attempts.
     score: Option<usize>,
+    /// Whether the learner has just won a brief or an incident that they had won before.
+    pub(crate) is_repeat: bool,
     /// The work on a design brief or an incident.
     pub(crate) attempt: Option<Attempt>,
 }
@@ -58,6 +60,7 @@ impl ActiveAssignment {
             last_failed_run: None,
             unmet_requirements: Vec::new(),
             score: None,
+            is_repeat: false,
         }
     }
 
@@ -320,7 +323,11 @@ impl State {
         let was_being_graded = open.is_being_graded();
         let (done, working) = open.poll_assignment_grading(&self.playback, has_survived);
         if let Some(score) = open.winning_score().filter(|_| done) {
-            self.saved.record_win(&open.definition, score);
+            // The debrief gives the answer away, so only the first win's attempts count.
+            open.is_repeat = open.attempt.is_some() && self.saved.best_score(&open.definition).is_some();
+            if !open.is_repeat {
+                self.saved.record_win(&open.definition, score);
+            }
             self.is_selected_by_user = false;
             self.show_assignment_task();
         } else if done {

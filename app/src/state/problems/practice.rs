@@ -223,7 +223,7 @@ impl SavedState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::action::AppPage;
+    use crate::action::{AppPage, ProblemAction};
     use crate::state::State;
     use lessons::assignment::Grader;
     use lessons::assignment::audit::{DesignRole, check_designs, check_solvable};
@@ -385,6 +385,19 @@ mod tests {
             state.run_frames_until_idle();
         }
         assert_eq!(state.saved.best_score(&problem.assignment), Some(2));
+    }
+
+    #[test]
+    fn a_design_copied_from_the_debrief_does_not_improve_the_score() {
+        let (problem, mut state) =
+            (find("design-shopping-cart").unwrap(), State::at_welcome_screen(SavedState::default()));
+        state.saved.record_win(&problem.assignment, 3);
+        state.apply_action(problem.open_action());
+        state.apply_problem_action(ProblemAction::Set("quorum", "sloppy".to_owned()));
+        state.apply_problem_action(ProblemAction::Test);
+        while state.tick(0.1) {}
+        assert!(state.assignment.unwrap().is_repeat);
+        assert_eq!(state.saved.best_score(&problem.assignment), Some(3));
     }
 
     #[test]

@@ -102,7 +102,7 @@ impl HomePage {
                     let Some(practice) = practice else {
                         return self.show_page_body(ui, state, section, actions);
                     };
-                    practice::show_sections(ui, state, has_moved, actions);
+                    practice::show_sections(ui, state, has_moved, &mut self.problem_filter, actions);
                     practice::show_problems(
                         ui,
                         state,
@@ -218,7 +218,7 @@ impl HomePage {
             ui.add_space(spacing::SECTION_GAP);
             show_imported_lessons(ui, &state.saved, actions);
             parts.push((AppPage::Lessons, self.show_lessons_section(ui, state, actions)));
-            practice::show_sections(ui, state, false, actions);
+            practice::show_sections(ui, state, false, &mut self.problem_filter, actions);
             parts.push((AppPage::Labs, self.show_labs_section(ui, actions)));
             parts.push((AppPage::FailureGallery, show_famous_failures_section(ui, actions)));
             show_more_section(ui, &state.saved, actions);

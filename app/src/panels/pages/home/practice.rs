@@ -19,7 +19,13 @@ use crate::widgets::{self, Button};
 const MAX_FILTER_WIDTH: f32 = 360.0;
 
 /// Shows the heading, and a button for each section. The open section's button takes the focus if `takes_focus` is set.
-pub(super) fn show_sections(ui: &mut Ui, state: &State, takes_focus: bool, actions: &mut Vec<UiAction>) {
+pub(super) fn show_sections(
+    ui: &mut Ui,
+    state: &State,
+    takes_focus: bool,
+    filter: &mut String,
+    actions: &mut Vec<UiAction>,
+) {
     let solved = problems().iter().filter_map(|problem| state.saved.best_score(&problem.assignment)).count();
     let note = if problems().is_empty() {
         String::new()
@@ -37,11 +43,14 @@ pub(super) fn show_sections(ui: &mut Ui, state: &State, takes_focus: bool, actio
     ui.horizontal_wrapped(|ui| {
         for section in PracticeSection::all() {
             let is_open = state.shown_practice_section() == Some(section);
-            let button = Button::secondary(section.title()).selected(is_open).show(ui);
+            // A filter lists problems of every kind.
+            let button =
+                Button::secondary(section.title()).selected(is_open && filter.trim().is_empty()).show(ui);
             if is_open && takes_focus {
                 button.request_focus();
             }
             if button.clicked() {
+                filter.clear();
                 actions.push(section.open_action());
             }
         }
