@@ -511,7 +511,10 @@ impl<'a> TimelinePainter<'a> {
             };
             let outline = Stroke::new(spacing::HAIRLINE_WIDTH, line);
             if !rect.x_range().contains(x) {
-                self.shapes.push(Shape::line_segment([pole[0], pos2(rect.x_range().clamp(x), y)], outline));
+                self.shapes.push(Shape::line_segment(
+                    [pole[0], pos2(x.within(rect.left(), rect.right()), y)],
+                    outline,
+                ));
             }
             let flag =
                 RectShape::new(rect, CornerRadius::same(4), palette.canvas, outline, StrokeKind::Inside);

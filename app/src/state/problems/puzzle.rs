@@ -145,6 +145,18 @@ mod tests {
     }
 
     #[test]
+    fn the_picture_blames_the_clock_that_was_stepped() {
+        for (step, note) in [("+2s", "n2's clock is ahead"), ("-1s", "n2's clock is behind")] {
+            let mut state = started("last-writer-loses");
+            issue(&mut state, &format!("clock n2 step {step}"));
+            issue(&mut state, "put c1 list=milk");
+            wait(&mut state, 1);
+            let picture = format!("{:?}", state.playback.overview_diagrams());
+            assert!(picture.contains(note), "{picture}");
+        }
+    }
+
+    #[test]
     fn a_slow_network_is_not_reported_as_an_outage() {
         let mut state = started("frozen-accounts");
         issue(&mut state, "transfer c1 rent→food 20");

@@ -136,6 +136,16 @@ impl<'a> HashRingLayout<'a> {
         self.centre + direction_at_ring_fraction(hash_to_fraction(hash)) * radius
     }
 
+    /// The centre of the token at `index`. A dot that the previous one would hide moves inside the ring.
+    fn token_position(&self, index: usize) -> Pos2 {
+        let points = &self.ring.points;
+        let at = |index: usize, inset: f32| self.point_for_hash(points[index].at, self.radius - inset);
+        let is_hidden = points.len() <= MAX_TOKENS_BEFORE_HIDING_LABELS
+            && index > 0
+            && at(index, 0.0).distance(at(index - 1, 0.0)) < RING_STROKE_WIDTH;
+        at(index, if is_hidden { 1.5 * RING_STROKE_WIDTH } else { 0.0 })
+    }
+
     /// The points of a clockwise arc. `start_fraction` and `length_fraction` are fractions of the circle.
     fn arc_points(&self, start_fraction: f64, length_fraction: f64, radius: f32) -> Vec<Pos2> {
         let steps = ((length_fraction * 96.0).ceil() as usize).within(2, 96);
@@ -272,12 +282,12 @@ impl super::LabViewLayout for HashRingLayout<'_> {
         for hit in &mut hits {
             hit.rect = hit.rect.intersect(self.legend_area);
         }
-        for point in &self.ring.points {
+        for (index, point) in self.ring.points.iter().enumerate() {
             let Some(owner) = self.owner_legend_entries.iter().find(|owner| owner.actor == point.actor)
             else {
                 continue;
             };
-            let at = self.point_for_hash(point.at, self.radius);
+            let at = self.token_position(index);
             let element = LabViewElement::RingToken(point, owner.owned_fraction);
             hits.push(HoverableElement {
                 rect: primitives::centred_rect(at, 14.0, 14.0),
@@ -326,8 +336,9 @@ impl HashRingLayout<'_> {
             }
         }
         let ticks = points.len() > MAX_TOKENS_BEFORE_HIDING_LABELS;
-        for point in points {
-            let at = self.point_for_hash(point.at, self.radius);
+        // Of two close tokens, the first gets the label, so it goes on top.
+        for (index, point) in points.iter().enumerate().rev() {
+            let at = self.token_position(index);
             let tint = if point.up { node_colour(palette, point.actor) } else { palette.down };
             let chosen = selection.contains_actor(point.actor);
             if ticks && !chosen {

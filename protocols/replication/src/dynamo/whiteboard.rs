@@ -10,7 +10,7 @@ use crate::whiteboard_helpers::{
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 
-/// The smallest difference between two nodes' wall clocks at which the lab's diagram points out that the slowest clock is behind.
+/// The smallest difference between two nodes' wall clocks at which the lab's diagram points out the skew.
 const MIN_NOTABLE_CLOCK_SKEW: Span = Span::millis(200);
 
 /// The key that the lab's diagram is about. It also records where and when an old version of the key reappeared, if one did.
@@ -125,8 +125,11 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
     let mut panel = Panel::new(&format!("Versions of key “{key}”"), Diagram::Grid(grid));
     let (n, r, w) = (settings.n, settings.r, settings.w);
     panel.add_note(&format!("Quorums: N={n}, W={w}, R={r}"), Faint);
-    if let Some(node) = node_with_slowest_clock(cluster).filter(|_| shows_timestamps) {
-        panel.add_note(&format!("The highest timestamp wins, and {node}'s clock is behind."), InTransition);
+    if let Some((node, direction)) = most_skewed_clock(cluster).filter(|_| shows_timestamps) {
+        panel.add_note(
+            &format!("The highest timestamp wins, and {node}'s clock is {direction}."),
+            InTransition,
+        );
     }
     panel
 }
@@ -145,12 +148,14 @@ fn stored_versions_diagram_item(entry: &VersionSet, shows_timestamps: bool) -> D
     item.tooltip(&super::message::format_versions(entry))
 }
 
-/// Returns the node with the slowest wall clock, if it is at least `MIN_NOTABLE_CLOCK_SKEW` behind the fastest.
-fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> {
+/// Returns the node whose wall clock is furthest from true time, and in which direction, if the clocks differ notably.
+fn most_skewed_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<(ActorId, &'static str)> {
     let clocks = cluster.clocks.iter().filter(|(id, _)| id.is_node());
     let times = clocks.map(|(id, clock)| (clock.wall_error_nanos(cluster.now), *id));
-    let ((slowest, node), (fastest, _)) = (times.clone().min()?, times.max()?);
-    (fastest.abs_diff(slowest) >= MIN_NOTABLE_CLOCK_SKEW.0).then_some(node)
+    let ((slowest, behind), (fastest, ahead)) = (times.clone().min()?, times.max()?);
+    let worst =
+        if fastest.unsigned_abs() > slowest.unsigned_abs() { (ahead, "ahead") } else { (behind, "behind") };
+    (fastest.abs_diff(slowest) >= MIN_NOTABLE_CLOCK_SKEW.0).then_some(worst)
 }
 
 /// Draws the timeline row of replica `id` over `period`. It shows the replica's downtime and each value that it stored for
