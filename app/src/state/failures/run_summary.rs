@@ -603,7 +603,7 @@ mod tests {
         let state = opened(text, "&say=Two%20go%20on%0AThat%20is%20a%20majority");
         let tale = state.visible_summary().unwrap();
         let crash =
-            capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds("at 1.000 s, n2 crashes"));
+            capitalized(&state.playback.actor_roles().label_ids_with_actor_kinds("at 1.000 s, n2 crashes."));
         assert_eq!((tale.headline(), told(&state)), ("Two go on", vec![crash.as_str()]));
         assert_eq!(tale.cause_sentences().collect::<Vec<_>>(), ["That is a majority"]);
     }
