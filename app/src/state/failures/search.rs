@@ -158,6 +158,8 @@ impl ViolationSearch {
             (SearchProgress::Shrinking { .. }, true) => {
                 "Found a failure. Shrinking it to the fewest commands".to_owned()
             }
+            // A search that begins with a failure has counted no runs.
+            _ if attempts == 0 && self.status.best.is_some() => "The first run failed".to_owned(),
             _ => format!("Tried {tried}"),
         }
     }

@@ -283,6 +283,16 @@ mod tests {
     }
 
     #[test]
+    fn a_failure_in_the_starting_run_is_not_reported_as_no_runs() {
+        let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/practice/bug-incomplete-replica.md"));
+        let problem = Assignment::parse("x.md", text).unwrap();
+        let mut state = State::at_welcome_screen(SavedState::default());
+        state.open_assignment(problem.clone());
+        search_with(&mut state, problem.given.unwrap().run.parameters.code().unwrap().text());
+        assert_eq!(state.search.latest_search().unwrap().describe_progress(), "The first run failed");
+    }
+
+    #[test]
     fn an_assignment_is_tested_and_handed_in_with_its_own_settings() {
         let text =
             "---\ntitle: Echo\nlab: yours workload=echo nodes=3\nfor: 3s\nsurvives: 5\n---\nEcho it.\n";
