@@ -17,7 +17,7 @@ const LATENCY_TOLERANCE: f64 = 0.02;
 /// A wait explains a latency only if it is at least this fraction of it.
 const MIN_SHARE_OF_WAIT: f64 = 0.25;
 
-/// The first and the last event after `start` in which the lab's measure at `index` rises. Returns `None` unless it is a count.
+/// Finds the first and last events after `start` that increase the measure at `index`. Returns `None` if the measure is not a count.
 pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option<[EventId; 2]> {
     let value_after = |event: u64| {
         let at = playback.trace().event(EventId(event))?.at;
@@ -42,7 +42,7 @@ pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option
     Some([first_to_reach(before + 1.0)?, first_to_reach(after)?])
 }
 
-/// Says what makes up the value of the lab's measure at `index`, if it is a duration, the availability or a cost in messages.
+/// Explains the value of the measure at `index`. Supports durations, availability and messages per request.
 pub(super) fn account_for(playback: &Playback, index: usize) -> Option<Told> {
     match *playback.measure_values().get(index)? {
         (measure, value) if measure.unit == "ms" => {
@@ -73,7 +73,7 @@ fn background_traffic(playback: &Playback) -> Option<Told> {
     ))
 }
 
-/// A period of exactly `millis` in which no request of some kind succeeds.
+/// Finds an outage of exactly `millis` for one type of operation, such as writes.
 fn outage_of(playback: &Playback, millis: f64) -> Option<Told> {
     let (operations, end) = (&playback.timeline().operations, playback.shown_moment().at);
     let last_event = EventId(playback.view().events.0.checked_sub(1)?);

@@ -74,7 +74,7 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, measure: Option<u
     Outline { summary, decisive_step: first_rise.and_then(|event| playback.position_after_event(event)) }
 }
 
-/// The last candidacies before the first change of leader, and the first such changes, which explain most outages.
+/// Returns the election timeouts that lead up to the first leader change, and the first few leader changes.
 fn failovers(playback: &Playback, since: Time, until: Time) -> (Vec<Told>, Vec<Told>) {
     let mut changes = Vec::new();
     // Clients take turns at a lock all the time.
@@ -157,7 +157,7 @@ fn expects_heartbeats(playback: &Playback, node: ActorId, peer: ActorId, now: Ti
     gaps.len() == 3 && gaps.iter().all(|gap| gap.abs_diff(gaps[0]) <= gaps[0] / 4)
 }
 
-/// Tells up to two facts of `event`. It prefers those of a kind that is new to the run, and then the significant ones.
+/// Describes up to two of the facts in `event`, preferring kinds that have not occurred before, and then significant ones.
 fn tell_facts(playback: &Playback, event: EventId) -> Option<Told> {
     let trace = playback.trace();
     let rank = |fact: &FactRecord<'_>| {
@@ -180,7 +180,7 @@ fn tell_facts(playback: &Playback, event: EventId) -> Option<Told> {
     ))
 }
 
-/// The events between `since` and `until` in which a kind of fact first occurs, for the kinds that matter most.
+/// Finds the events between `since` and `until` that report a kind of fact for the first time, most significant first.
 fn new_kinds_of_fact(playback: &Playback, since: Time, until: Time) -> Vec<EventId> {
     // If no request had succeeded by then, the lab's ordinary work would look new too.
     let first_success = playback.timeline().operations.iter().find(|it| it.outcome == OperationOutcome::Ok);
