@@ -147,3 +147,54 @@ fn the_search_finds_nothing_in_correct_programs() {
         assert_eq!(search(&run, pick_by_test_depth(5_000, 500_000)).smallest_failure(), None, "{program}");
     }
 }
+
+/// A counter for one node, which adds its journal twice if it crashes between the two writes of a checkpoint.
+const TWO_STEP_CHECKPOINT: &str = r#"from potholes import *
+
+class Node:
+    def start(self, disk):
+        self.total, self.latest = disk.get("checkpoint", [0, {}])
+        for r in disk.get("journal", []):
+            self.apply(r)
+        set_timer("checkpoint", 500)
+
+    def apply(self, r):
+        self.total += r["delta"]
+        self.latest[r["src"]] = r["msg_id"]
+
+    def request(self, r):
+        if r["type"] == "read":
+            reply(r, {"value": self.total})
+        elif r["msg_id"] > self.latest.get(r["src"], -1):
+            self.apply(r)
+            disk_append("journal", r)
+            flush()
+            reply(r)
+
+    def timer(self, name):
+        write("checkpoint", [self.total, self.latest])
+        disk_truncate("journal", 0)
+        flush()
+        set_timer("checkpoint", 500)
+"#;
+
+#[test]
+fn a_crash_between_two_writes_is_found_shrunk_on_one_node_and_explained() {
+    let mut base = Run::new(catalog::lab("yours").unwrap());
+    base.parameters.assign("nodes=1").unwrap();
+    base.parameters.set_code(Some(ProgramSource::new(TWO_STEP_CHECKPOINT)));
+    let mut chase = search(&base, 100_000);
+    assert!(chase.try_start_shrinking());
+    while !chase.advance_and_check_done(u64::MAX) {}
+    let (run, ..) = chase.smallest_failure().unwrap();
+    assert_eq!(run.parameters.get_integer("nodes"), 1);
+    assert!(run.commands.iter().any(|it| matches!(it.command, sim::Command::Crash { keep: Some(1..), .. })));
+
+    let mut execution = run::report::RunExecution::new(&run);
+    execution.poll_run_ended(u64::MAX);
+    while !execution.poll_checkers_done(1_000_000) {}
+    let story = run::story::Story::tell(&run, execution.harm().unwrap());
+    for part in ["timer(“checkpoint”)", "unsynced writes reached the disk"] {
+        assert!(story.steps.iter().any(|it| it.text.contains(part)), "{part}: {:#?}", story.steps);
+    }
+}

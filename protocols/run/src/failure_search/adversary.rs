@@ -257,6 +257,10 @@ impl Adversary {
         trigger: &FaultTrigger,
         execution: &RunExecution,
     ) -> Option<(Move, ActorId, Option<usize>)> {
+        if self.policy.interrupts_writes && trigger.new_writes > 1 && self.rng.one_in(3) {
+            let lost = 1 + self.rng.random_below(u64::from(trigger.new_writes - 1)) as u32;
+            return Some((Move::CrashBetweenWrites { lost }, trigger.actor, None));
+        }
         let mut rule = rng_for(self.policy.seed, "rule", trigger.activity_kind_hash);
         if !self.rng.chance_in_basis_points(self.policy.reaction_odds(trigger, &mut rule)) {
             return None;

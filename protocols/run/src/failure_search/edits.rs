@@ -1,5 +1,6 @@
 //! The changes to a failing run that the shrinker tries.
 
+use super::scenario::WORKLOAD_SETTINGS;
 use super::{FoundViolation, moment_before_event};
 use crate::loss_cause;
 use crate::report::RunExecution;
@@ -7,7 +8,7 @@ use crate::run::{MAX_COMMANDS, Run};
 use sim::chaos::ChaosLevel;
 use sim::command::{self, ActorSelector, Command, LinkQualityOverrides, MessageSelector, TimedCommand};
 use sim::ids::{ActorId, EventId};
-use sim::parameter::ParameterValue;
+use sim::parameter::{Parameter, ParameterValue};
 use sim::time::{RunPosition, Span, Time};
 use sim::timeline_data::{MessageOutcome, OperationRecord};
 use sim::trace::TraceRecorder;
@@ -263,17 +264,29 @@ pub(super) fn reset_or_decrement_parameter(
         (_, ParameterValue::Choice(_)) if run.lab().code(&run.parameters).is_some() => return None,
         // These describe an external program: which services it uses, and how long it may take to recover.
         _ if run.has_external_program() && matches!(spec.id, "services" | "settle") => return None,
+        (0, _) if run.parameters.code().is_some() && !is_safe_to_reset(spec, value) => return None,
         (0, _) if value != spec.default => {
             plain.parameters.set(spec.id, &spec.format_value(spec.default)).ok()?;
         }
-        (1, ParameterValue::Count(count))
-            if count > 1 && matches!(spec.unit, "nodes" | "clients" | "keys") =>
-        {
+        (1, ParameterValue::Count(count)) if count > 1 && is_size(spec) => {
             plain.parameters.set(spec.id, &(count - 1).to_string()).ok()?;
         }
         _ => return None,
     }
     commands_are_valid(&plain).then_some(plain)
+}
+
+/// Whether a user's program that is correct with this `value` should also be correct with the default. It may rely on having a
+/// single node, on a bound on latency or on time to converge, and would fail for another reason without them.
+fn is_safe_to_reset(spec: &Parameter, value: ParameterValue) -> bool {
+    match (value, spec.default) {
+        (ParameterValue::Count(count), ParameterValue::Count(default)) if is_size(spec) => default < count,
+        _ => WORKLOAD_SETTINGS.contains(&spec.id),
+    }
+}
+
+fn is_size(spec: &Parameter) -> bool {
+    matches!(spec.unit, "nodes" | "clients" | "keys")
 }
 
 /// Whether all commands are valid for the run's parameters. Otherwise the run could not be saved as a link or a file.

@@ -28,6 +28,10 @@ pub(super) enum Move {
     Bounce,
     /// Like `Crash`, but in the middle of the handler that has just run.
     CrashBetweenSends,
+    /// Like `Crash`, but only the last `lost` unsynced writes are lost.
+    CrashBetweenWrites {
+        lost: u32,
+    },
     /// Crashes and restarts every node, as a power failure would.
     CrashAll,
     Pause,
@@ -109,6 +113,7 @@ impl Aim<'_> {
             ) => self.repartition(kind, who, peers),
             (Move::CrashBetweenSends, Some(_)) => return self.crash_between_sends(),
             (Move::Crash | Move::CrashBetweenSends, _) => return self.crash(who),
+            (Move::CrashBetweenWrites { lost }, _) => return self.crash_between_writes(lost),
             (Move::Bounce, _) => {
                 let mut commands = self.crash(who);
                 commands
@@ -230,6 +235,13 @@ impl Aim<'_> {
 
     fn crash(&mut self, who: ActorSelector) -> Vec<TimedCommand> {
         self.with_restart(self.at, vec![Command::Crash { who, keep: Some(0), torn: false }])
+    }
+
+    fn crash_between_writes(&mut self, lost: u32) -> Vec<TimedCommand> {
+        let world = self.execution.simulation();
+        let keep = Some(world.unsynced_writes(self.target).saturating_sub(lost));
+        let crash = Command::Crash { who: ActorSelector::Actor(self.target), keep, torn: false };
+        self.with_restart(self.at, vec![crash])
     }
 
     fn crash_between_sends(&mut self) -> Vec<TimedCommand> {

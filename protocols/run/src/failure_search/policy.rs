@@ -33,6 +33,8 @@ pub(super) struct Policy {
     pub max_idle_ms: u64,
     /// Whether to deliver stale messages when a node returns to an earlier role.
     pub revives_messages: bool,
+    /// Whether to crash a node between two disk writes of one handler. Other crashes lose every unsynced write.
+    pub interrupts_writes: bool,
 }
 
 impl Policy {
@@ -60,6 +62,9 @@ impl Policy {
                     Style::Failovers => !rng.one_in(3),
                     Style::Mixed | Style::SingleMove => rng.one_in(3),
                 },
+            interrupts_writes: classes.contains(&FaultClass::Crash)
+                && matches!(style, Style::Mixed | Style::SingleMove)
+                && rng.one_in(4),
         }
     }
 

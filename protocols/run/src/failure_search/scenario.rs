@@ -12,7 +12,8 @@ use std::ops::RangeInclusive;
 const USUAL_NODE_COUNTS: RangeInclusive<i64> = 3..=5;
 /// The percentages by which a run may scale the clients' think time.
 const THINK_TIME_PERCENTAGES: [u64; 7] = [10, 10, 30, 30, 30, 100, 500];
-const WORKLOAD_SETTINGS: [&str; 6] = ["clients", "think", "keys", "request_mix", "give_up", "timeout"];
+pub(super) const WORKLOAD_SETTINGS: [&str; 6] =
+    ["clients", "think", "keys", "request_mix", "give_up", "timeout"];
 
 /// Which of a run's settings a search may change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]

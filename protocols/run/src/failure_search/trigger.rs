@@ -23,6 +23,8 @@ pub(super) struct FaultTrigger {
     pub is_role_change: bool,
     /// The index in the trace of the message, if this trigger is the sending of one.
     pub sent_message: Option<usize>,
+    /// How many unsynced disk writes the actor has added in the same event.
+    pub new_writes: u32,
 }
 
 /// A kind of node or client action after which the adversary may inject a fault. A specific action, such as "becomes a leader",
@@ -69,6 +71,12 @@ impl TriggerWatcher {
     /// an opportunity to inject a fault.
     pub fn poll_triggers(&mut self, execution: &RunExecution) -> Vec<FaultTrigger> {
         let (trace, now, mut triggers) = (execution.trace(), execution.now(), Vec::new());
+        let event = execution.event_count().0.checked_sub(1).map(sim::EventId);
+        let node = event.and_then(|event| trace.event(event)?.actor).filter(|actor| actor.is_node());
+        let new_writes = node.map_or(0, |node| {
+            let unsynced = execution.simulation().unsynced_writes(node);
+            unsynced.saturating_sub(self.unsynced_write_counts.insert(node, unsynced).unwrap_or(0))
+        });
         let mut add = |activity: TriggeringActivityKind, name: &str, actor: ActorId, sent_message| {
             let kind = mix_u64(activity as u64, sim::digest::hash_of(name));
             let previous = self.last_trigger_times.insert((actor, kind), now);
@@ -79,10 +87,9 @@ impl TriggerWatcher {
                 is_routine,
                 is_role_change: matches!(activity, TriggeringActivityKind::ChangesRole),
                 sent_message,
+                new_writes,
             });
         };
-        let event = execution.event_count().0.checked_sub(1).map(sim::EventId);
-        let node = event.and_then(|event| trace.event(event)?.actor).filter(|actor| actor.is_node());
         if let Some(node) = node {
             let band =
                 trace.story.lanes.iter().find(|lane| lane.actor == node).and_then(|lane| lane.bands.last());
@@ -91,8 +98,7 @@ impl TriggerWatcher {
             {
                 add(TriggeringActivityKind::ChangesRole, role.label, node, None);
             }
-            let unsynced = execution.simulation().unsynced_writes(node);
-            if unsynced > self.unsynced_write_counts.insert(node, unsynced).unwrap_or(0) {
+            if new_writes > 0 {
                 add(TriggeringActivityKind::StartsDiskSync, "", node, None);
             }
         }

@@ -394,7 +394,14 @@ impl<'a> Fault<'a> {
                 // A write that the crash keeps has reached the disk.
                 let unsynced = u64::from(replay.simulation.unsynced_writes(node))
                     .saturating_sub(keep.unwrap_or(0).into());
-                let writes = if unsynced > 0 {
+                let writes = if let Some(kept @ 1..) = *keep
+                    && unsynced > 0
+                {
+                    format!(
+                        " after {kept} of its {} unsynced writes reached the disk",
+                        u64::from(kept) + unsynced
+                    )
+                } else if unsynced > 0 {
                     format!(" with {} not yet synced", pluralize(unsynced, "disk write"))
                 } else {
                     String::new()

@@ -6,6 +6,7 @@ use super::calls::{Call, Input, Message};
 use super::changes::{Change, State, entry_at, items};
 use super::data::{Datum, source_of_duplicate};
 use super::inquiry::{CLOSEST, Inquiry, Note};
+use sim::command::{ActorSelector, Command};
 use sim::ids::ActorId;
 use sim::kit::join_as_prose_list;
 use sim::ordered::SortedMap;
@@ -16,7 +17,17 @@ use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 const MAX_REQUESTS_FOLLOWED: usize = 200;
 /// A request has had time to spread after this long, and a node whose timers have been silent for this long has none left.
 const LONG_TIME: Span = Span::millis(1_000);
-const DISK_WRITES: [&str; 2] = ["write", "disk_append"];
+const DISK_WRITES: [&str; 3] = ["write", "disk_append", "disk_truncate"];
+
+/// Chooses among the additions that a sum lacks, which are listed latest first: one that dwarfs all the others, or else the earliest.
+fn most_telling_addition<'a>(missing: &[&'a OperationRecord]) -> Option<&'a OperationRecord> {
+    let size = |it: &OperationRecord| match it.input.last() {
+        Some(Value::Int(delta)) => u128::from(delta.unsigned_abs()),
+        _ => 0,
+    };
+    let total: u128 = missing.iter().map(|it| size(it)).sum();
+    missing.iter().find(|it| size(it) > 10 * (total - size(it))).or(missing.last()).copied()
+}
 
 impl<'a> Inquiry<'a> {
     /// Goes forwards from the request that the last witness has missed, to where its effect stopped or was undone.
@@ -35,7 +46,8 @@ impl<'a> Inquiry<'a> {
             };
             let earlier =
                 failure.trace.story.operations.iter().rev().filter(is_due).take(MAX_REQUESTS_FOLLOWED);
-            self.victim = earlier.filter(|it| self.is_missing(it, answer) == Some(true)).last();
+            let missing = Vec::from_iter(earlier.filter(|it| self.is_missing(it, answer) == Some(true)));
+            self.victim = most_telling_addition(&missing);
             writes.extend(self.victim);
             // Once the missing request is known, what else the reader has seen hardly matters.
             self.notes[answer].closeness -= 4 * i32::from(self.victim.is_some());
@@ -91,6 +103,8 @@ impl<'a> Inquiry<'a> {
             .select(|it| it.message().is_some_and(is_addition) && self.handles_duplicate(it))
             .find_map(|(index, call)| Some((index, call.changes.iter().find(|it| it.was.is_number())?)))?;
         self.flag(index, 8, None).paths.push(change.path.clone());
+        // Once the repeated addition is known, what else the reader has seen hardly matters.
+        self.notes[self.reader?].closeness -= 4;
         Some(())
     }
 
@@ -397,7 +411,10 @@ impl<'a> Inquiry<'a> {
     pub(super) fn check_call(&mut self, index: usize) {
         let call = self.call(index);
         match call.input {
-            Input::Restart => _ = self.check_recovery(index),
+            Input::Restart => {
+                self.check_recovery(index);
+                self.find_interrupted_writes(index);
+            }
             _ if self.notes[index].closeness < CLOSEST / 2 => {}
             _ if call.node.is_client() && !call.changes.is_empty() => {
                 self.flag(index, if self.loses(index) { 6 } else { 2 }, None);
@@ -495,6 +512,29 @@ impl<'a> Inquiry<'a> {
                 .lines
                 .push(line)
         })
+    }
+
+    /// Flags the last call that writes to the disk before the restart at `index`, if the crash kept some unsynced writes.
+    fn find_interrupted_writes(&mut self, index: usize) -> Option<()> {
+        let (restart, source, failure) = (self.call(index), self.source, self.narrator.failure);
+        let commands = failure.run.commands.iter().rev();
+        let mut earlier = commands.filter(|it| !it.disabled && it.at.at <= failure.time_of(restart.event));
+        let kept = earlier.find_map(|it| match it.command {
+            Command::Crash { who: ActorSelector::Actor(node), keep, .. } if node == restart.node => {
+                Some(keep)
+            }
+            _ => None,
+        })?;
+        kept.filter(|count| *count > 0 && !failure.is_busy())?;
+        let writes = |call: &Call| {
+            Vec::from_iter(call.lines.iter().copied().filter(|it| source.calls(*it, &DISK_WRITES)))
+        };
+        let (last, call) = self
+            .select(|it| it.node == restart.node && it.event < restart.event && !writes(it).is_empty())
+            .next_back()?;
+        self.flag(index, 5, None);
+        self.flag(last, 8, None).lines.extend(writes(call));
+        Some(())
     }
 
     /// Flags the timeout that ends a handler, if that handler had made the last change on which a witness's response depends.
