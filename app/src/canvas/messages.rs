@@ -6,7 +6,7 @@ use sim::view::{ClusterView, InFlightMessageView};
 
 use super::labels::LabelCache;
 use super::network_geometry::{
-    DeliveryState, DrawnLink, DrawnMessage, LinkFault, NetworkGeometry, PartitionBoundary,
+    DeliveryState, DrawnLink, DrawnMessage, LinkFault, NetworkGeometry, PartitionBoundary, cut_mark_fraction,
 };
 use super::nodes::CanvasPainter;
 use super::primitives;
@@ -121,7 +121,8 @@ impl CanvasPainter<'_> {
             return;
         }
         for link in cut {
-            let at = self.scene_to_screen(link.route.point_at(crossing(link).unwrap_or(0.5)));
+            let fraction = cut_mark_fraction(link.route, crossing(link).unwrap_or(0.5), &geometry.links);
+            let at = self.scene_to_screen(link.route.point_at(fraction));
             self.shapes.push(Shape::circle_filled(at, 7.0, self.palette.canvas));
             primitives::push_cross(&mut self.shapes, at, 4.0, Stroke::new(spacing::LINE_WIDTH, colour));
         }
@@ -164,7 +165,10 @@ impl CanvasPainter<'_> {
                 ));
             }
         }
-        // Pills are painted over dots.
+        // Pills are painted over dots, and over each other's tails.
+        for (message, flight, pill) in written.iter().filter(|it| it.0.place != DeliveryState::Held) {
+            self.paint_pill_tail(message, flight, pill.rect);
+        }
         for (message, flight, pill) in written {
             self.paint_message_pill(labels, message, flight, pill, selected == Some(flight.id));
         }
@@ -194,6 +198,26 @@ impl CanvasPainter<'_> {
         }
     }
 
+    fn pill_colour(&self, message: &DrawnMessage, flight: &InFlightMessageView) -> Color32 {
+        let colour = primitives::role_colour(self.palette, message.rank);
+        let colour = if flight.routine { self.palette.faded_colour(colour) } else { colour };
+        if self.dim.binary_search(&flight.id).is_ok() {
+            crate::theme::blend_colours(colour, self.palette.canvas, DIMMED_MESSAGE_FADE_AMOUNT)
+        } else {
+            colour
+        }
+    }
+
+    /// Paints a tail that starts under the back of the pill.
+    fn paint_pill_tail(&mut self, message: &DrawnMessage, flight: &InFlightMessageView, pill: Rect) {
+        let rect = primitives::round_to_pixels(pill, self.painter.pixels_per_point());
+        let (size, heading) = (rect.size(), message.heading);
+        let reach = (size.x / 2.0 / heading.x.abs().max(0.01)).min(size.y / 2.0 / heading.y.abs().max(0.01));
+        let start = rect.center() - heading * (message.flown.min(reach) * 0.6);
+        let colour = crate::theme::blend_colours(self.pill_colour(message, flight), self.palette.canvas, 100);
+        self.paint_message_tail(message, start, MESSAGE_TAIL_LENGTH, 3.0, colour);
+    }
+
     fn paint_message_pill(
         &mut self,
         labels: &LabelCache,
@@ -203,27 +227,8 @@ impl CanvasPainter<'_> {
         is_selected: bool,
     ) {
         let rect = primitives::round_to_pixels(pill.rect, self.painter.pixels_per_point());
-        let (at, size) = (rect.center(), rect.size());
-        let palette = self.palette;
-        let colour = primitives::role_colour(palette, message.rank);
-        let colour = if flight.routine { palette.faded_colour(colour) } else { colour };
-        let dim = self.dim.binary_search(&flight.id).is_ok();
-        let colour = if dim {
-            crate::theme::blend_colours(colour, palette.canvas, DIMMED_MESSAGE_FADE_AMOUNT)
-        } else {
-            colour
-        };
-        // Start the tail under the back of the pill.
-        let heading = message.heading;
-        let reach = (size.x / 2.0 / heading.x.abs().max(0.01)).min(size.y / 2.0 / heading.y.abs().max(0.01));
-        let back = message.flown.min(reach);
-        self.paint_message_tail(
-            message,
-            at - heading * (back * 0.6),
-            if message.place == DeliveryState::Held { 0.0 } else { MESSAGE_TAIL_LENGTH },
-            3.0,
-            crate::theme::blend_colours(colour, palette.canvas, 100),
-        );
+        let (size, palette) = (rect.size(), self.palette);
+        let (colour, dim) = (self.pill_colour(message, flight), self.dim.binary_search(&flight.id).is_ok());
         let corner = CornerRadius::same((size.y / 2.0) as u8);
         let ink_colour = if flight.asks {
             self.shapes.push(Shape::rect_filled(rect, corner, colour));

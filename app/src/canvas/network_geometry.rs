@@ -282,14 +282,9 @@ impl NetworkGeometry {
         let dots = moving > MAX_LABELLED_MESSAGES;
         let fans = if dots { scene.group_broadcasts(&messages) } else { Vec::new() };
         let regions = scene.arrangement.regions.clone();
-        Self {
-            regions,
-            links: scene.visible_links(),
-            couriers: messages,
-            fans,
-            dots,
-            losses: scene.recent_lost_message_markers(),
-        }
+        let links = scene.visible_links();
+        let losses = scene.recent_lost_message_markers(&links);
+        Self { regions, links, couriers: messages, fans, dots, losses }
     }
 }
 
@@ -642,7 +637,7 @@ impl NetworkGeometryInputs<'_> {
         fans
     }
 
-    fn recent_lost_message_markers(&self) -> Vec<LostMessageMarker> {
+    fn recent_lost_message_markers(&self, links: &[DrawnLink]) -> Vec<LostMessageMarker> {
         let now = self.now();
         let mut losses = Vec::new();
         for (message, arrow) in self.recent_messages(LOSS_MARKER_FADE_DURATION) {
@@ -667,7 +662,8 @@ impl NetworkGeometryInputs<'_> {
                 MessageOutcome::ReceiverDown | MessageOutcome::QueueFull => 1.0,
                 MessageOutcome::NeverSent => 0.0,
                 MessageOutcome::LostToPartition => {
-                    self.partition_crossing_fraction(arrow.from, arrow.to, route).unwrap_or(0.5)
+                    let crossing = self.partition_crossing_fraction(arrow.from, arrow.to, route);
+                    cut_mark_fraction(route, crossing.unwrap_or(0.5), links)
                 }
                 _ => 0.6,
             };
@@ -682,6 +678,23 @@ impl NetworkGeometryInputs<'_> {
         }
         losses
     }
+}
+
+/// Returns where to put a cross on a partitioned `route`: near `crossing`, but if possible not on one of the `links` that work.
+pub(super) fn cut_mark_fraction(route: LinkPath, crossing: f32, links: &[DrawnLink]) -> f32 {
+    const CLEARANCE: f32 = 6.0;
+    // A denser diagram has no clear spot, and searching it would be slow.
+    const MAX_LINKS: usize = 30;
+    let is_clear = |fraction: &f32| {
+        let mut intact = links.iter().filter(|link| link.cut == [false, false]);
+        links.len() > MAX_LINKS
+            || intact.all(|link| link.route.distance_to(route.point_at(*fraction)) > CLEARANCE)
+    };
+    // Both directions of a link must choose the same spot.
+    let [from, to] = route.ends;
+    let step =
+        if (from.x, from.y) < (to.x, to.y) { 2.5 } else { -2.5 } * CLEARANCE / from.distance(to).max(100.0);
+    [crossing, crossing - step, crossing + step].into_iter().find(is_clear).unwrap_or(crossing)
 }
 
 /// The fraction of a message's flight time that has elapsed.

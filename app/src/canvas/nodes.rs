@@ -111,8 +111,8 @@ impl<'a> CanvasPainter<'a> {
         if has_leader_crown(actor) {
             self.paint_crown(&position, actor.stale, highlights.selected || highlights.focused);
         }
-        self.paint_fault_badges(&position, actor);
         self.paint_highlight_rings(&position, highlights);
+        self.paint_fault_badges(&position, actor);
     }
 
     /// Dims an actor by painting a translucent cover over it.
@@ -357,7 +357,6 @@ impl<'a> CanvasPainter<'a> {
             Stroke::new(spacing::LINE_WIDTH, line),
             StrokeKind::Middle,
         ));
-        self.paint_fault_badges(&position, actor);
         let ring = rect.expand((half * 0.3).within(2.0, 5.0));
         let round = CornerRadius::same(corner.nw.saturating_add(4));
         if highlights.hovered && !highlights.selected {
@@ -368,6 +367,7 @@ impl<'a> CanvasPainter<'a> {
             let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette.act);
             self.shapes.push(Shape::rect_stroke(ring, round, stroke, StrokeKind::Middle));
         }
+        self.paint_fault_badges(&position, actor);
     }
 }
 

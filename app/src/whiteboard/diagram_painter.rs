@@ -296,7 +296,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             self.text_colour(item.style),
             size.x + 0.5,
         );
-        self.interactive_item_rects.push((rect, item));
+        self.interactive_item_rects.push((rect.expand2(vec2(2.0, 0.0)), item));
         true
     }
 

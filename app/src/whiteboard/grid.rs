@@ -19,6 +19,7 @@ const BAND_GAP: f32 = 8.0;
 
 /// This many equal cells in a row of a table are drawn as one.
 const MIN_MERGED_CELLS: usize = 4;
+const MAX_FULLY_CAPTIONED_COLUMNS: usize = 4;
 
 /// The sizes of a grid diagram's headings, columns and rows, in points. None of them depends on the height available to the grid.
 struct GridDimensions {
@@ -186,8 +187,10 @@ fn draw_band<'a>(
         while index < visible_range.end {
             let (cell, is_log) = (cell_at(index), grid.focused_column.is_some());
             let caption = cell.and_then(|cell| diagram_painter::first_two_label_lines(cell).1);
-            // In a log, a run of entries with the same caption, such as their term, is labelled once.
-            let repeats = std::mem::replace(&mut previous_caption, caption) == caption && is_log;
+            // In a long log, a run of entries with the same caption, such as their term, is labelled once.
+            let repeats = std::mem::replace(&mut previous_caption, caption) == caption
+                && is_log
+                && visible_range.len() > MAX_FULLY_CAPTIONED_COLUMNS;
             // In a table, a run of equal cells is one box, so that an exception stands out. Equal entries of a log are duplicates.
             let is_equal = |other: &usize| {
                 cell_at(*other).zip(cell).is_some_and(|(a, b)| (&a.text, a.style) == (&b.text, b.style))

@@ -129,6 +129,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         let end = |(lane, time): (usize, Time)| Some(pos2(x(time), *anchors.get(lane)?));
         let (Some(from), Some(to)) = (end(arrow.from), end(arrow.to)) else { continue };
         pen.draw_arrow([from, to], arrow.item.style);
+        pen.label_obstacles.push(arrowhead_bounds(from, to));
         let along = [0.5, 0.3, 0.7].map(|share| {
             label_positions_beside(Rect::from_center_size(from.lerp(to, share), vec2(2.0, 0.0)))
         });
@@ -145,6 +146,11 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         }
     }
     draw_time_axis(pen, &scale, y);
+}
+
+/// The area that a label must leave free for the head of an arrow to be visible.
+fn arrowhead_bounds(from: Pos2, to: Pos2) -> Rect {
+    Rect::from_center_size(to - (to - from).normalized() * 3.5, vec2(5.0, 5.0))
 }
 
 /// The candidate label positions to the right and left of a rectangle.

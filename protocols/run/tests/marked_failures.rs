@@ -1,13 +1,16 @@
-//! Tests that the diagrams of the membership, sharding and derived-data labs show what went wrong, with the values
-//! involved.
+//! Tests that the labs' diagrams show what went wrong, with the values involved.
 
 use run::{Playback, PlaybackProgress, Run};
-use sim::whiteboard::{ClickAction, DiagramItem, ItemStyle};
-use sim::{RunPosition, Time};
+use sim::whiteboard::{ClickAction, Diagram, DiagramItem, ItemStyle};
+use sim::{RunPosition, Span, Time};
 
 /// The items of a lab's diagram at the end of a run. In `parts`, commands start with their time and the rest are
 /// settings.
 fn items(lab: &str, millis: u64, parts: &str) -> Vec<DiagramItem> {
+    played(lab, millis, parts).overview_diagrams().unwrap().items().into_iter().cloned().collect()
+}
+
+fn played(lab: &str, millis: u64, parts: &str) -> Playback {
     let mut run = Run::new(*catalog::LABS.iter().find(|it| it.about().id == lab).unwrap());
     let (commands, settings): (Vec<&str>, Vec<&str>) =
         parts.split("; ").partition(|part| part.starts_with(|c: char| c.is_ascii_digit()));
@@ -17,7 +20,7 @@ fn items(lab: &str, millis: u64, parts: &str) -> Vec<DiagramItem> {
     let mut playback = Playback::new(run);
     playback.jump_to(RunPosition::end_of(Time::millis(millis)));
     while !matches!(playback.advance_seek_and_checks(u64::MAX), PlaybackProgress::Done) {}
-    playback.overview_diagrams().unwrap().items().into_iter().cloned().collect()
+    playback
 }
 
 /// Asserts that the diagram marks `expected` as wrong with the pothole, and marks nothing without it.
@@ -79,4 +82,29 @@ fn each_partition_is_one_bar_in_the_lanes_of_the_nodes_that_it_separates() {
     let items = items("documents", 4_900, "load=off; 700ms cut n1 | n2 for 1s; 3.2s cut n1 | n2 n3");
     let bars = items.iter().filter_map(|item| item.text.strip_prefix("partitioned from "));
     assert_eq!(bars.collect::<Vec<_>>(), ["n2", "n2 and n3", "n1", "n1", "n1"]);
+}
+
+#[test]
+fn a_second_partition_starts_a_new_bar() {
+    let items = items("documents", 4_900, "load=off; 700ms cut n1 | n2; 3s cut n1 | n3");
+    let bars = items.iter().filter_map(|item| item.text.strip_prefix("partitioned from "));
+    assert_eq!(bars.collect::<Vec<_>>(), ["n2", "n2 and n3", "n1", "n1"]);
+}
+
+#[test]
+fn an_arrow_starts_when_its_message_is_sent() {
+    let handoff = "servers=2; spares=0; shards=2; keys=2; 2s leave n2";
+    for (lab, parts) in [("sharding", handoff), ("derived", "customers=1; 1s get c1 menu")] {
+        let playback = played(lab, 3_000, &format!("load=off; latency_min=50ms; latency_max=50ms; {parts}"));
+        let picture = playback.overview_diagrams().unwrap();
+        let Diagram::Lanes(lanes) = &picture.panels[1].diagram else { panic!("{lab} has no timeline") };
+        assert!(lanes.arrows[0].to.1.since(lanes.arrows[0].from.1) >= Span::millis(50), "{lab}");
+    }
+}
+
+#[test]
+fn pbft_marks_each_replica_whose_new_view_drops_a_request() {
+    let parts = "load=off; unchecked_new_view=on; latency_min=20ms; latency_max=20ms; 1s put c1 list=tea; \
+                 2s lie n2 rewrite; 2s crash n1; 3.1s get c1 list";
+    assert!(items("pbft", 5_000, parts).iter().filter(|it| it.text == "null\nwas tea").count() >= 2);
 }

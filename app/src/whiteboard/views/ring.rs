@@ -2,7 +2,7 @@
 //! little space for names, so a legend beside it lists each node's share and each key's replicas.
 //!
 //! A node owns the arc that ends at its token. Keys are drawn inside the circle. The legend lists a key's owners with the
-//! primary first, followed by hollow marks for the nodes where the key is missing or misplaced.
+//! primary first, and with a hollow mark if they lack the key. Any other nodes that store it follow.
 
 use sim::ordered::SortedMap;
 use std::f32::consts::TAU;
@@ -38,7 +38,7 @@ const KEY_NAME_CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
 const REPLICA_LABEL_WIDTH: f32 = 32.0;
 /// The width, in points, of the legend entry that describes one node.
 const NODE_LEGEND_LINE_WIDTH: f32 = 152.0;
-/// The gap, in points, in a key's legend line between the nodes that own the key and the nodes where it is missing or misplaced.
+/// The gap, in points, in a key's legend line between the nodes that own the key and the others that store it.
 const MISPLACED_REPLICAS_LEGEND_GAP: f32 = 12.0;
 /// The gap between two columns of keys in the legend, in points.
 const LEGEND_COLUMN_GAP: f32 = 22.0;
@@ -82,6 +82,11 @@ fn direction_at_ring_fraction(turn_fraction: f64) -> Vec2 {
 /// Converts a hash value to a fraction of the circle.
 fn hash_to_fraction(hash: u32) -> f64 {
     f64::from(hash) / 4_294_967_296.0
+}
+
+/// The nodes that store a key without owning it.
+fn other_holders(key: &HashRingKey) -> impl Iterator<Item = &ActorId> {
+    key.strays.iter().filter(|it| !key.owners.contains(it))
 }
 
 /// Computes each node's share of the ring and number of keys, sorted by node.
@@ -180,9 +185,13 @@ fn layout_legend(
     scroll_offset: Vec2,
 ) -> (Vec<Rect>, Vec2) {
     let name = ring.keys.iter().map(|key| key.name.chars().count()).max().unwrap_or(0).min(14) as f32;
-    let replicas = ring.keys.iter().map(|key| key.owners.len() + key.strays.len()).max().unwrap_or(0) as f32;
-    let apart =
-        if ring.keys.iter().any(|key| !key.strays.is_empty()) { MISPLACED_REPLICAS_LEGEND_GAP } else { 0.0 };
+    let replicas =
+        ring.keys.iter().map(|key| key.owners.len() + other_holders(key).count()).max().unwrap_or(0) as f32;
+    let apart = if ring.keys.iter().any(|key| other_holders(key).next().is_some()) {
+        MISPLACED_REPLICAS_LEGEND_GAP
+    } else {
+        0.0
+    };
     let key = name * KEY_NAME_CHAR_WIDTH + 12.0 + replicas * REPLICA_LABEL_WIDTH + apart + LEGEND_COLUMN_GAP;
     let tall = ((legend_area.height() / LEGEND_LINE_HEIGHT).floor() as usize).max(1);
     let single = legend_area.width() < NODE_LEGEND_LINE_WIDTH + key;
@@ -464,8 +473,8 @@ fn paint_key_legend_line(paint: &mut ChartPainter<'_>, line: Rect, key: &HashRin
     let palette = paint.palette;
     let middle = line.center().y;
     let values = LabelStyle::monospace(TextSize::Label);
-    let replicas = (key.owners.len() + key.strays.len()) as f32 * REPLICA_LABEL_WIDTH;
-    let apart = if key.strays.is_empty() { 0.0 } else { MISPLACED_REPLICAS_LEGEND_GAP };
+    let replicas = (key.owners.len() + other_holders(key).count()) as f32 * REPLICA_LABEL_WIDTH;
+    let apart = if other_holders(key).next().is_none() { 0.0 } else { MISPLACED_REPLICAS_LEGEND_GAP };
     let mut left = (line.right() - LEGEND_COLUMN_GAP - replicas - apart).max(line.left() + 24.0);
     let width = left - line.left() - 4.0;
     paint.draw_truncated_text(
@@ -478,18 +487,18 @@ fn paint_key_legend_line(paint: &mut ChartPainter<'_>, line: Rect, key: &HashRin
     );
     let style = LabelStyle::proportional(TextSize::Label, FontWeight::Medium);
     for (at, actor) in key.owners.iter().enumerate() {
-        paint_colour_swatch(paint, pos2(left + 5.0, middle), *actor, true);
+        paint_colour_swatch(paint, pos2(left + 5.0, middle), *actor, !key.strays.contains(actor));
         let colour = if at == 0 { palette.text } else { palette.soft };
         paint.draw_text(pos2(left + 13.0, middle), Align2::LEFT_CENTER, style, &actor.to_string(), colour);
         left += REPLICA_LABEL_WIDTH;
     }
-    if !key.strays.is_empty() {
+    if other_holders(key).next().is_some() {
         let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, palette.link);
         paint.draw_dashed_line([pos2(left + 4.0, middle - 6.0), pos2(left + 4.0, middle + 6.0)], stroke);
         left += apart;
     }
-    for actor in &key.strays {
-        paint_colour_swatch(paint, pos2(left + 5.0, middle), *actor, false);
+    for actor in other_holders(key) {
+        paint_colour_swatch(paint, pos2(left + 5.0, middle), *actor, true);
         paint.draw_text(
             pos2(left + 13.0, middle),
             Align2::LEFT_CENTER,

@@ -3,7 +3,7 @@
 
 use super::{ChandyLamport, Fact, SnapshotId};
 use sim::prelude::drawing::*;
-use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
+use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// How far back in the trace the whiteboard looks for a snapshot to draw, unless the network is so slow that one takes longer.
 const MAX_SHOWN_SNAPSHOT_AGE: Span = Span::secs(8);
@@ -137,6 +137,11 @@ impl SnapshotCut {
         for transfer in &self.transfers {
             let (verdict, style) = self.transfer_label_and_style(transfer);
             let end = transfer.received_at.unwrap_or(past.now());
+            // An arrow that ended at the edge, or at the present, would seem to arrive there.
+            let style = if style == Plain && transfer.received_at.is_none() { Pending } else { style };
+            if style == Violation {
+                lanes.end_time = lanes.end_time.max(transfer.received_at.unwrap_or(past.time_in_view()));
+            }
             if style == Violation || end >= period.0 && transfer.sent_at <= period.1 {
                 let item =
                     DiagramItem::new(&format!("{}{verdict}", pluralize(transfer.coins, "coin")), style);

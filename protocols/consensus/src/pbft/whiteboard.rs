@@ -143,10 +143,22 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     let columns = last_log_positions(last.min(focus + MAX_SHOWN_SLOTS / 3), MAX_SHOWN_SLOTS);
     let mut grid = whiteboard_helpers::empty_log_grid("sequence no.", &columns, focus);
     entries.retain(|entry| columns.contains(&entry.number.0));
+    // Several replicas may enter the view that drops an executed request at the same time.
+    let dropped = conflict.filter(|[_, new]| new.stage == RequestStage::PrePrepared).map(|[old, _]| old);
     for replica in settings.replica_ids() {
         let cell = |number: u64| {
             let is_here = |entry: &&SlotProgress<'_>| (entry.replica, entry.number.0) == (replica, number);
-            let wrong = conflict.iter().flatten().rfind(is_here);
+            if let Some(old) = dropped
+                && let Some(new) = entries.iter().filter(is_here).find(|it| old.conflicts_with(it))
+            {
+                let detail =
+                    format!("In view {}, this replaces the executed request “{}”.", new.view, old.label);
+                return Some(
+                    DiagramItem::new(&format!("{}\nwas {}", new.label, old.label), Violation)
+                        .tooltip(&detail),
+                );
+            }
+            let wrong = conflict.iter().flatten().rfind(is_here).filter(|_| dropped.is_none());
             let executed = || entries.iter().filter(is_here).find(|it| it.stage == RequestStage::Executed);
             let entry = wrong.or_else(executed).or_else(|| entries.iter().find(is_here))?;
             let (stage, style) = match entry.stage {
@@ -167,8 +179,10 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     let text = format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}.");
     panel.add_note(&text, Faint);
     whiteboard_helpers::add_violation_note(&mut panel, past);
-    if past.shown_violation().is_some_and(|it| it.id == super::Invariant::NewViewKeepsExecutedRequests.name())
-    {
+    let omits_request = past
+        .shown_violation()
+        .is_some_and(|it| it.id == super::Invariant::NewViewKeepsExecutedRequests.name());
+    if omits_request && dropped.is_none() {
         panel.add_note("An executed request stays in this table, even if the new view omits it.", Faint);
     }
     panel

@@ -25,8 +25,8 @@ pub struct Settings {
     /// The number of clients that send jobs to the members.
     #[count(1, 0..=12, "clients")]
     pub clients: u16,
-    /// The failure detector. With “swim”, each member probes one other per period, directly and then indirectly. With
-    /// “timeout”, each sends a heartbeat to every other. “phi” sends the same heartbeats, but adapts its timeout to
+    /// How members notice a failure. With “swim”, each member probes one other per period, directly and then
+    /// indirectly. With “timeout”, each sends a heartbeat to every other. “phi” sends the same heartbeats, but adapts its timeout to
     /// how regularly they arrive.
     #[choice]
     pub detector: FailureDetector,

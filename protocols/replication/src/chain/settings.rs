@@ -61,8 +61,8 @@ pub struct Settings {
     /// sends them to all its standbys.
     #[choice]
     pub copies: Topology,
-    /// Which replicas serve reads. With “any”, every replica does, as in CRAQ. With “one”, only the tail or the primary
-    /// does.
+    /// Which replicas serve reads. With “any”, every replica does, as in CRAQ (chain replication with apportioned
+    /// queries). With “one”, only the tail or the primary does.
     #[choice]
     #[live]
     pub reads: ReadPolicy,
@@ -82,7 +82,8 @@ pub struct Settings {
     /// How often servers send heartbeats to the manager and retransmit unacknowledged writes.
     #[span(100ms, 5ms..=60s)]
     pub beat: Span,
-    /// How long the manager waits for a heartbeat before removing a server. This also limits a replica's read lease.
+    /// How long the manager waits for a heartbeat before removing a server. A replica that cannot reach the manager
+    /// stops serving reads a little earlier, when its read lease expires.
     #[span(500ms, 10ms..=600s)]
     pub dead_after: Span,
     /// The maximum clock drift that leases allow for, in either direction.

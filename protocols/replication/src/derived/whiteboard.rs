@@ -6,8 +6,8 @@ use super::{Actor, DocumentId, Fact, node_id_of};
 use ItemStyle::{Down, Faint, InTransition, Leader, Plain, Violation};
 use sim::prelude::drawing::*;
 
-/// How much simulated time the diagram of one document's history covers.
-const TIMELINE_SPAN: Span = Span::secs(4);
+/// How much simulated time the diagram of one document's history covers, unless the network is slow.
+const MIN_TIMELINE_SPAN: Span = Span::secs(4);
 /// The maximum number of documents that the lab's diagram lists for each node.
 const MAX_DOCUMENTS_PER_CARD: usize = 4;
 /// The maximum number of client reads marked on the timeline. A read that violates a guarantee is shown in addition.
@@ -34,7 +34,8 @@ struct DocumentChange {
 }
 
 pub(super) fn draw(cluster: &ClusterState<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let reads: Vec<_> = past.facts(past.timeline_window(TIMELINE_SPAN)).filter_map(extract_read).collect();
+    let reads: Vec<_> =
+        past.facts(past.timeline_window(timeline_span(cluster))).filter_map(extract_read).collect();
     let violating_read = find_violating_read(past, &reads);
     let latest = past.facts::<Fact>((Time::ZERO, past.now())).rev().find_map(|(.., fact)| match fact {
         Fact::Writes { document, .. } | Fact::Answered { document, .. } => Some(*document),
@@ -46,6 +47,11 @@ pub(super) fn draw(cluster: &ClusterState<'_>, past: &TraceSoFar<'_>) -> Whitebo
     let document = violating_read.map(|it| it.requested_document).or(latest).unwrap_or(first);
     let history = draw_document_history_panel(cluster, past, document, &reads, violating_read);
     Whiteboard { panels: vec![draw_node_cards(cluster, document, violating_read), history] }
+}
+
+/// A race between a read and an invalidation takes about ten round trips.
+fn timeline_span(cluster: &ClusterState<'_>) -> Span {
+    MIN_TIMELINE_SPAN.max(cluster.settings.latency_max * 24)
 }
 
 fn extract_read((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<CompletedRead<'_>> {
@@ -132,8 +138,8 @@ fn draw_node_cards(
     Panel::new(&format!("The store and the copies fed by {feed}"), Diagram::Graph(graph))
 }
 
-/// Returns the changes to document `id` on the node that runs the service `kind`, oldest first, from the last `3 *
-/// TIMELINE_SPAN`. That reaches further back than the visible timeline, to find the value at its left edge. If nothing changed in
+/// Returns the changes to document `id` on the node that runs the service `kind`, oldest first, from the last three
+/// timeline spans. That reaches further back than the visible timeline, to find the value at its left edge. If nothing changed in
 /// that time, returns one entry with the node's current value.
 fn document_history_on_service(
     cluster: &ClusterState<'_>,
@@ -142,7 +148,8 @@ fn document_history_on_service(
     id: DocumentId,
 ) -> Vec<DocumentChange> {
     use Fact::{Drops, Keeps, Starts, Takes, Writes};
-    let from = Time(past.timeline_window(TIMELINE_SPAN).0.0.saturating_sub(TIMELINE_SPAN.0 * 2));
+    let from =
+        Time(past.timeline_window(timeline_span(cluster)).0.0.saturating_sub(timeline_span(cluster).0 * 2));
     let own = past.facts::<Fact>((from, past.now())).filter(|(_, node, _)| *node == node_id_of(kind));
     let change = |(at, _, fact): (Time, ActorId, &Fact)| match fact {
         Writes { document, text, .. } | Takes { document, text, .. } | Keeps { document, text } => {
@@ -168,7 +175,7 @@ fn draw_document_history_panel(
     reads: &[CompletedRead<'_>],
     violating_read: Option<CompletedRead<'_>>,
 ) -> Panel {
-    let period = past.timeline_window(TIMELINE_SPAN);
+    let period = past.timeline_window(timeline_span(cluster));
     let mut lanes = Swimlanes::new(period);
     let store_history = document_history_on_service(cluster, past, PrimaryStore, document);
     for kind in ServiceKind::ALL {
@@ -183,7 +190,11 @@ fn draw_document_history_panel(
             });
             // The same value has the same colour on every node.
             let hash = value.bytes().map(u64::from).sum();
-            let colour = if value == "deleted" { Plain } else { ItemStyle::series_colour_for(hash) };
+            let colour = if matches!(&**value, "deleted" | "nothing") {
+                Plain
+            } else {
+                ItemStyle::series_colour_for(hash)
+            };
             let stale_since =
                 || find_superseding_write(&store_history, value, to).map_or(*from, |it| it.at.max(*from));
             let split = if is_stale { stale_since() } else { to };
@@ -197,7 +208,7 @@ fn draw_document_history_panel(
         lanes.lanes.push(lane);
     }
     past.add_partition_bars(&mut lanes);
-    add_reads_lane(&mut lanes, document, reads, violating_read);
+    add_reads_lane(&mut lanes, past, document, reads, violating_read);
     let panel = Panel::new(&format!("History of {document}"), Diagram::Lanes(lanes));
     let legend = "Each copy lags behind the store. Its box highlights the documents that are stale.";
     match violating_read {
@@ -210,6 +221,7 @@ fn draw_document_history_panel(
 /// guarantee, it is `violating_read`, and the lane ends with that read highlighted.
 fn add_reads_lane(
     lanes: &mut Swimlanes,
+    past: &TraceSoFar<'_>,
     id: DocumentId,
     reads: &[CompletedRead],
     violating_read: Option<CompletedRead>,
@@ -224,7 +236,8 @@ fn add_reads_lane(
         let point = DiagramItem::new(&format!("{} reads {text}", read.client), point_style);
         readers.points.push((read.received_at, point));
         if let Some(kind) = ServiceKind::of_node(read.served_by) {
-            let (from, to) = ((kind as usize, read.received_at), (ServiceKind::ALL.len(), read.received_at));
+            let sent = past.send_time(read.served_by, read.client, read.received_at);
+            let (from, to) = ((kind as usize, sent), (ServiceKind::ALL.len(), read.received_at));
             lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", style) });
         }
     }

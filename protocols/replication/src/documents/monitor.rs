@@ -327,7 +327,7 @@ impl Monitor {
         if let Some((other, last)) = twins.find(|(_, it)| it.formatted_document != contents) {
             let [ours, theirs] = abridge_to_difference([&contents, &last.formatted_document]);
             let sentence = format!(
-                "{actor} and {other} have received the same changes, but {actor} shows “{ours}” and {other} shows “{theirs}”"
+                "{actor} and {other} have the same version vector, but {actor} shows “{ours}” and {other} shows “{theirs}”"
             );
             report.violation(Invariant::StrongConvergence, sentence);
             report.concerns(&(actor, other, first_difference([&contents, &last.formatted_document])));

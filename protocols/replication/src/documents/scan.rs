@@ -10,7 +10,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invar
     for (at, (a, one)) in devices.iter().enumerate() {
         let differs = |other: &Replica| other.document.format_contents() != one.document.format_contents();
         for (b, _) in devices[at + 1..].iter().filter(|(_, other)| other.have == one.have && differs(other)) {
-            let sentence = format!("{a} and {b} have received the same changes but show different documents");
+            let sentence = format!("{a} and {b} have the same version vector but show different documents");
             violations.push((Invariant::StrongConvergence, sentence));
         }
         if has_interleaving_anomaly(&one.document.list) {

@@ -120,8 +120,8 @@ fn render_list_crdt_items(
 fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly: Option<&Anomaly>) -> Panel {
     // Without background load there are few edits, so a longer period fits.
     let is_long = !settings.load && past.time_in_view() >= Time::ZERO + VISIBLE_HISTORY_DURATION;
-    let period =
-        past.timeline_window(if is_long { VISIBLE_HISTORY_DURATION * 2 } else { VISIBLE_HISTORY_DURATION });
+    let length = if is_long { VISIBLE_HISTORY_DURATION * 2 } else { VISIBLE_HISTORY_DURATION };
+    let period = past.timeline_window(length.max(settings.latency_max * 12));
     let mut lanes = Swimlanes::new(period);
     let lane = |device| past.lane_with_downtime(&format!("device {device}"), device, period);
     lanes.lanes.extend(settings.device_ids().map(lane));
@@ -149,9 +149,10 @@ fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly
                 let Some((made, _)) = edits.iter().find(|(_, it)| *it == &**change) else { continue };
                 ((row(change.id.device()), *made), "")
             }
-            Fact::Copied { from, replaced } if is_violation || is_quiet && *replaced => {
-                ((row(*from), at), if *replaced { "overwrites" } else { "full copy" })
-            }
+            Fact::Copied { from, replaced } if is_violation || is_quiet && (*replaced || !settings.load) => (
+                (row(*from), past.send_time(*from, device, at)),
+                if *replaced { "overwrites" } else { "full copy" },
+            ),
             _ => continue,
         };
         lanes.arrows.push(LaneArrow { from, to: (row(device), at), item: DiagramItem::new(label, style) });

@@ -43,7 +43,8 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
     let panels = vec![
         draw_versions_panel(cluster, &owners, &focus),
         requests.draw_panel(past, &title, lanes.collect(), &|id| format!("client {id}")),
-        Panel::new("Consistent-hashing ring", Diagram::Ring(view::hash_ring_view(cluster, &ring))),
+        Panel::new("Consistent-hashing ring", Diagram::Ring(view::hash_ring_view(cluster, &ring)))
+            .with_note("Beside a key, a hollow dot is a replica that lacks it.", ItemStyle::Faint),
     ];
     Whiteboard { panels }
 }

@@ -116,7 +116,8 @@ fn describe_broker(broker: &Broker, view: &mut ActorView) {
     view.badge = match broker.highest_epoch_as_leader() {
         Some(epoch) if map.topic_partitions().count() == 1 => format!("epoch {epoch}"),
         Some(_) => "leader".to_owned(),
-        None => if behind { "lagging" } else { "in sync" }.to_owned(),
+        // An isolated broker does not learn that it has left the in-sync set, so it cannot claim to be in it.
+        None => if behind { "lagging" } else { "follower" }.to_owned(),
     };
 }
 

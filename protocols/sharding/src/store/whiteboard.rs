@@ -126,6 +126,7 @@ impl WhiteboardInputs<'_> {
                 }
                 Some(DiagramItem::new(&format!("{share}%"), style))
             };
+
             rows.push(labelled_row("share of requests", map.shards.iter().enumerate().map(&mut cell)));
         }
         for server in settings.server_ids() {
@@ -260,6 +261,8 @@ impl WhiteboardInputs<'_> {
         let (past, name) = (self.trace_so_far, self.shard_name(shard));
         let has_two_owners = self.is_violated(Invariant::SingleOwnerPerKey);
         let length = if has_two_owners { Span::secs(2) } else { TIMELINE_SPAN };
+        // On a slow network, a handoff and the requests around it take longer.
+        let length = length.max(self.cluster.settings.latency_max * 15);
         let (period, focus) = (past.timeline_window(length), past.time_in_view());
         let (mut lanes, mut owners, mut note) = (Swimlanes::new(period), Vec::new(), None);
         let (mut servers, proof) = (Vec::new(), past.counterexample_operations());
@@ -340,7 +343,7 @@ impl WhiteboardInputs<'_> {
         let lane = |server: ActorId| servers.iter().position(|it| *it == server);
         let transfer = |(at, to, fact): (Time, ActorId, &Fact)| match fact {
             Fact::Took { shard: it, from, .. } if it.id == shard.id => Some(LaneArrow {
-                from: (lane(*from)?, at),
+                from: (lane(*from)?, self.trace_so_far.send_time(*from, to, at)),
                 to: (lane(to)?, at),
                 item: DiagramItem::new("handoff", InTransition),
             }),

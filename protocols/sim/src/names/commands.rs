@@ -49,7 +49,10 @@ impl DisplayNames {
     /// Whether the sentence template of the lab command `verb` has a placeholder for the argument at `position`, counting from 1.
     pub(crate) fn command_template_mentions_argument(self, verb: &str, position: usize) -> bool {
         let sentence = self.get(NameKind::LabCommand, verb).and_then(|name| name.sentence_template());
-        sentence.is_some_and(|sentence| sentence.contains(&format!("{{{position}}}")))
+        let mentions = |variant: &str, position: usize| variant.contains(&format!("{{{position}}}"));
+        // A variant that also takes the word before it, such as "to", is meant for other arguments.
+        let mut variants = sentence.unwrap_or_default().split('|');
+        variants.any(|it| mentions(it, position) && !mentions(it, position - 1))
     }
 
     /// Describes the lab command `verb` as a sentence, by filling `actor` and `args` into its template. Returns `None` if the

@@ -24,31 +24,36 @@ impl TraceSoFar<'_> {
             // The first blocked message on each link, in the current partition.
             let mut blocked: Vec<&MessageArrow> = Vec::new();
             let mut last = lanes.start_time;
+            let mut end_bar = |blocked: &mut Vec<&MessageArrow>, last: Time, limit: Time| {
+                if let Some(first) = blocked.first() {
+                    let cut = self.last_cut_at(first.ended);
+                    lane.add_bar(
+                        cut.map_or(first.sent, |cut| cut.at).max(lanes.start_time),
+                        self.partition_end_time(last, limit),
+                        partition_bar_label(actor, blocked, cut),
+                    );
+                }
+                blocked.clear();
+            };
             for arrow in own.map(Some).chain([None]) {
                 let is_blocked_link = |arrow: &MessageArrow| {
                     blocked.iter().any(|it| (it.from, it.to) == (arrow.from, arrow.to))
                 };
                 match arrow {
                     Some(arrow) if arrow.end == MessageOutcome::LostToPartition => {
-                        last = arrow.sent;
                         if !is_blocked_link(arrow) {
+                            // A later partition that blocks another link needs another label.
+                            if let Some((first, cut)) = blocked.first().zip(self.last_cut_at(arrow.ended))
+                                && first.ended < cut.at
+                            {
+                                end_bar(&mut blocked, last.min(cut.at), cut.at);
+                            }
                             blocked.push(arrow);
                         }
+                        last = arrow.sent;
                     }
                     Some(arrow) if arrow.end != MessageOutcome::Delivered || !is_blocked_link(arrow) => {}
-                    _ => {
-                        if let Some(first) = blocked.first() {
-                            let limit = arrow.map_or(self.now(), |delivered| delivered.sent);
-                            lane.add_bar(
-                                self.last_cut_at(first.ended)
-                                    .map_or(first.sent, |cut| cut.at)
-                                    .max(lanes.start_time),
-                                self.partition_end_time(last, limit),
-                                partition_bar_label(actor, &blocked, self.last_cut_at(first.ended)),
-                            );
-                        }
-                        blocked.clear();
-                    }
+                    _ => end_bar(&mut blocked, last, arrow.map_or(self.now(), |delivered| delivered.sent)),
                 }
             }
         }

@@ -7,7 +7,7 @@ use crate::time::{Span, Time};
 use crate::timeline_data::{
     MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, TimelineActorState,
 };
-use crate::trace::Trace;
+use crate::trace::{EventKind, Trace};
 use std::ops::Range;
 
 /// The first violation of a guarantee or an invariant.
@@ -137,6 +137,21 @@ impl<'a> TraceSoFar<'a> {
             (arrow, story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default())
         };
         story.arrows.range(range).map(as_of_now).collect()
+    }
+
+    /// When `sender` sent the message that made `receiver` report a fact at the time `handled`. Returns `handled` if there is none.
+    #[doc(hidden)]
+    pub fn send_time(&self, sender: ActorId, receiver: ActorId, handled: Time) -> Time {
+        let arrows = self.trace.facts.range(self.fact_index_range((handled, handled))).filter_map(|fact| {
+            let mut event = self.trace.event(fact.event)?;
+            // The receiver may have waited for its disk before it acted.
+            if matches!(event.kind, EventKind::DiskSynced) {
+                event = self.trace.event(event.trigger)?;
+            }
+            let EventKind::Deliver(id) = event.kind else { return None };
+            self.trace.story.arrow(id)
+        });
+        arrows.filter(|it| (it.from, it.to) == (sender, receiver)).map(|it| it.sent).next().unwrap_or(handled)
     }
 
     /// An actor's states (its roles, crashes and pauses) that overlap a period, each with its start and its end so far.

@@ -235,7 +235,8 @@ fn steps_panel(
         }
         graph.cards.push(card.placed_at(undo.into(), step as u16));
     }
-    for (from, to, style) in [(0, 1, Plain), (1, 2, Plain), (1, 3, Pending), (3, 4, Pending)] {
+    for (from, to, style) in [(0, 1, Plain), (1, 2, Plain), (1, 3, Pending), (3, 4, Pending), (0, 4, Pending)]
+    {
         graph.add_edge(from, to, DiagramItem::new("", style));
     }
     Panel::new("Steps and compensations", Diagram::Graph(graph))
