@@ -146,8 +146,10 @@ impl ProgramPanel {
         let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
         let has_title = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         if has_title {
-            // The steps around an exercise run the lab's program, whatever the learner wrote.
-            let is_built_in = state.lesson.is_some() && state.playback.run().parameters.code().is_none();
+            // A puzzle and the steps around an exercise run the lab's program, whatever the learner wrote.
+            let is_puzzle = state.assignment.as_ref().is_some_and(|it| it.scheme.practice.par.is_some());
+            let is_built_in =
+                (state.lesson.is_some() || is_puzzle) && state.playback.run().parameters.code().is_none();
             let title =
                 if is_built_in && !buffer.is_modified() { "Built-in program" } else { "Your program" };
             self.show_title_row(ui, title, language, is_phone_layout, actions);

@@ -63,7 +63,9 @@ pub struct TimeSeriesPanel {
 /// be simulated a second time, and this limit spreads that work over several frames.
 const MAX_REPLAYED_EVENTS_PER_FRAME: u64 = 5_000;
 /// The minimum and maximum height of a chart, in points.
-const PLOT_HEIGHT_RANGE: [f32; 2] = [78.0, 150.0];
+const PLOT_HEIGHT_RANGE: [f32; 2] = [78.0, 200.0];
+/// A chart with height to spare leaves up to this many points free above and below its curves.
+const MAX_PLOT_PADDING: f32 = 8.0;
 /// The panel asks for enough height to show at most this many charts. Any further charts may need scrolling.
 const MAX_PLOTS_WITHOUT_SCROLLING: usize = 2;
 /// The width of a legend entry that has only a node's name, in points.
@@ -149,10 +151,12 @@ fn value_at(line: &PlotLine<'_>, seconds: f64) -> Option<f64> {
 impl SharedPlotContext<'_> {
     fn lay_out_plot(&self, rect: Rect, lines: &[PlotLine<'_>]) -> PlotLayout {
         let across = self.time_axis.across;
+        let padding = ((rect.height() - 100.0) / 8.0).within(0.0, MAX_PLOT_PADDING);
         let plot_area = Rect::from_min_max(
             pos2(across.min, (rect.top() + TITLE_HEIGHT).min(rect.bottom())),
             pos2(across.max, (rect.bottom() - 6.0).max(rect.top() + TITLE_HEIGHT)),
-        );
+        )
+        .shrink2(vec2(0.0, padding));
         let ranges: Vec<Option<(f64, f64)>> = lines.iter().map(|line| self.value_range(line)).collect();
         let (low, high) =
             ranges.iter().flatten().fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), value_range| {
@@ -393,9 +397,10 @@ impl TimeSeriesPanel {
     fn refresh_exact_measures(&mut self, ui: &Ui, playback: &Playback) {
         let mut lines = self.displayed_plots.iter().flat_map(|plot| &plot.lines);
         let is_needed = lines.any(|(_, source)| matches!(source, PlotLineSource::Measure(_)));
-        let position = is_needed.then(|| (playback.run().clone(), playback.shown_moment()));
-        if self.previous_position != position {
-            (self.previous_position, self.exact_measures) = (position, None);
+        let position = is_needed.then(|| (playback.run(), playback.shown_moment()));
+        if self.previous_position.as_ref().map(|(run, moment)| (run, *moment)) != position {
+            self.previous_position = position.map(|(run, moment)| (run.clone(), moment));
+            self.exact_measures = None;
             ui.ctx().request_repaint();
         } else if is_needed && self.exact_measures.is_none() {
             self.exact_measures =
@@ -592,8 +597,8 @@ fn paint_time_cursor(
     if !viewport.time_axis.across.expand(4.0).contains(x) {
         return;
     }
-    // The cursor is a translucent band, because a thin line would look like a curve that drops to zero.
-    let stroke = Stroke::new(5.0, paint.palette.act.gamma_multiply(0.35));
+    // The cursor is a grey band, because a line in a curve's colour would look like a curve that drops to zero.
+    let stroke = Stroke::new(5.0, paint.palette.soft.gamma_multiply(0.25));
     for plot_area in plot_areas {
         let range = Rangef::new(plot_area.top().max(body.top()), plot_area.bottom().min(body.bottom()));
         paint.shapes.push(Shape::vline(x, range, stroke));

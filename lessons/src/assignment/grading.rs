@@ -418,6 +418,13 @@ impl Assignment {
         let is_unmet =
             self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));
         let goal = is_unmet.then(|| match self.goal.as_ref().and_then(|goal| goal.progress(playback)) {
+            _ if self.goal.as_ref().is_some_and(|goal| goal.has_exceeded_a_count(playback)) => {
+                "the run has more requests or other events than the goal allows. Press “Undo” or start again"
+                    .to_owned()
+            }
+            Some((number, target)) if let Some(text) = self.goal_text() => {
+                format!("this goal is not met: “{text}” (you have reached {number} of {target})")
+            }
             Some((number, target)) => format!("the goal is not met: you have reached {number} of {target}"),
             None if let Some(text) = self.goal_text().filter(|_| !self.breaks.is_empty()) => {
                 format!("this goal is not met: “{text}”")

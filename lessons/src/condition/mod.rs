@@ -108,11 +108,9 @@ impl Condition {
 
     /// If the condition begins with `NUMBER >= TARGET`, and that is false, returns both numbers.
     pub(crate) fn progress(&self, playback: &Playback) -> Option<(i64, i64)> {
-        let mut first = &self.root;
-        while let Expression::And(left, _) = first {
-            first = left;
-        }
-        let Expression::Compare(Comparison::AtLeast, number, target) = first else { return None };
+        let Expression::Compare(Comparison::AtLeast, number, target) = self.conjuncts()[0] else {
+            return None;
+        };
         match (eval::evaluate_expression(number, playback, ConditionEventWindow::default()), &**target) {
             (ConditionValue::Number(number), Expression::Number(target)) if number < *target => {
                 Some((number, *target))
@@ -123,16 +121,36 @@ impl Condition {
 
     /// How many of the parts that `and` joins are true, and how many there are.
     pub(crate) fn count_true_parts(&self, playback: &Playback) -> (usize, usize) {
-        let (mut pending, mut counts) = (vec![&self.root], (0, 0));
+        let parts = self.conjuncts();
+        let values =
+            parts.iter().map(|it| eval::evaluate_expression(it, playback, ConditionEventWindow::default()));
+        (values.filter(|it| it.is_truthy()).count(), parts.len())
+    }
+
+    /// Whether the condition requires `count(…) = N` or `count(…) <= N`, and the run already has more such events.
+    pub(crate) fn has_exceeded_a_count(&self, playback: &Playback) -> bool {
+        self.conjuncts().into_iter().any(|part| {
+            let Expression::Compare(Comparison::Equal | Comparison::AtMost, count, limit) = part else {
+                return false;
+            };
+            let (Expression::Call(function, _), Expression::Number(limit)) = (&**count, &**limit) else {
+                return false;
+            };
+            let value = || eval::evaluate_expression(count, playback, ConditionEventWindow::default());
+            function == "count" && matches!(value(), ConditionValue::Number(count) if count > *limit)
+        })
+    }
+
+    /// The parts that `and` joins.
+    fn conjuncts(&self) -> Vec<&Expression> {
+        let (mut pending, mut parts) = (vec![&self.root], Vec::new());
         while let Some(part) = pending.pop() {
-            if let Expression::And(left, right) = part {
-                pending.extend([&**left, &**right]);
-            } else {
-                let value = eval::evaluate_expression(part, playback, ConditionEventWindow::default());
-                counts = (counts.0 + usize::from(value.is_truthy()), counts.1 + 1);
+            match part {
+                Expression::And(left, right) => pending.extend([&**right, &**left]),
+                _ => parts.push(part),
             }
         }
-        counts
+        parts
     }
 
     /// If the condition has the form `COUNT <= LIMIT`, returns both numbers.

@@ -242,7 +242,7 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
     }
     ui.add_space(spacing::STANDARD_GAP);
     let note = if search.is_test() {
-        "The tests run in the background. They start again if you run a new program."
+        "The tests run in the background, and can take a few minutes. They start again if you run a new program."
     } else {
         "The search runs in the background. It starts again if you change a setting or run a new program."
     };
@@ -337,7 +337,7 @@ fn show_failing_run(
             theme::mono_text(names.format_with_aliases(&timed.command)).color(theme::palette(ui).soft),
         );
     }
-    let violated = format!("{} is violated", goal_title_and_definition(run.lab(), violation.goal).0);
+    let violated = format!("“{}” is violated", goal_title_and_definition(run.lab(), violation.goal).0);
     if widgets::timed_event_row(ui, &violation.at.to_string(), &violated).clicked() {
         actions.push(UiAction::Search(action::ViolationSearchAction::OpenFoundRun));
         actions.push(UiAction::Seek(RunPosition::end_of(violation.at)));

@@ -322,13 +322,36 @@ mod tests {
     }
 
     #[test]
+    fn an_incomplete_repair_fails() {
+        let repairs = [
+            ("bug-high-count", "self.applied.add(request_id)", "self.applied.add(request_id); self.save()"),
+            ("bug-two-leaders", r#"self.term = m["term"]"#, r#"self.term, self.votes = m["term"], set()"#),
+        ];
+        for (id, line, repair) in every_nth_unless_deep(repairs, 2) {
+            let assignment = &find(id).unwrap().assignment;
+            let mut run = assignment.given.as_ref().unwrap().run.clone();
+            let program = run.parameters.code().unwrap().text().to_owned();
+            assert_eq!(program.matches(line).count(), 1, "{id}");
+            run.parameters.set_code(Some(sim::ProgramSource::new(&program.replace(line, repair))));
+            let mut calm = run.clone();
+            calm.commands.clear();
+            let goal = run::failure_search::SearchGoal::AnyViolation;
+            assert_eq!(run::failure_search::run_until_violation(&calm, goal).0, None, "{id}");
+            let grade = Grader::new(assignment, &run, RunPosition::START).grade_to_completion();
+            assert_eq!(grade.done, Some(false), "{id}");
+        }
+    }
+
+    #[test]
     fn the_story_of_a_buggy_program_has_the_decisive_step() {
         for (id, parts) in [
             ("bug-critical-section", ["from n1: `clock`", "it answers with `reply`"]),
             ("bug-double-append", ["has applied the “cas” that timed out", "[77, 77]"]),
+            ("bug-high-count", ["`total` goes from `0` to `500`", "`total` goes from `500` to `1000`"]),
             ("bug-incomplete-replica", ["replicate{elements: [0]}", "`acked[n1]` goes from `0` to `2`"]),
             ("bug-missing-message", ["“broadcast 59”", "`unacked[n1]` loses `59`"]),
             ("bug-reused-offset", ["`logs[0]` becomes `[77]`", "n1 restarts: `logs[0]`"]),
+            ("bug-stock-count", ["add{delta: -300}", "`versions[n3]` goes from `4` to `0`"]),
             ("bug-undelivered", ["deliver n1.1 milk", "stays in `held`"]),
         ] {
             let run = &find(id).unwrap().assignment.given.as_ref().unwrap().run;

@@ -86,6 +86,25 @@ mod tests {
     }
 
     #[test]
+    fn one_request_too_many_is_pointed_out() {
+        let mut state = started("two-plus-two");
+        for count in 1..=3 {
+            issue(&mut state, "get c1 list");
+            wait(&mut state, 1);
+            let shortfalls =
+                state.assignment.as_ref().unwrap().definition().describe_shortfalls(&state.playback);
+            assert_eq!(shortfalls[0].contains("more requests"), count == 3, "{shortfalls:?}");
+        }
+    }
+
+    #[test]
+    fn a_transfer_to_a_chosen_node_is_described_with_its_amount() {
+        let command = sim::command::parse_command("transfer c1 rent→food 20 to n1").unwrap();
+        let sentence = started("frozen-accounts").lab().names().describe_command(&command);
+        assert!(sentence.starts_with("c1 transfers 20 ") && sentence.ends_with(" via n1"), "{sentence}");
+    }
+
+    #[test]
     fn the_end_of_the_run_shows_the_result_and_takes_no_more_commands() {
         let mut state = started("tea-for-two");
         wait(&mut state, 57);
@@ -170,7 +189,7 @@ mod tests {
     fn a_goal_reports_its_progress_and_an_active_fault_is_not_offered_again() {
         let mut state = started("musical-chairs");
         let shortfalls = state.unsolved_puzzle().unwrap().definition().describe_shortfalls(&state.playback);
-        assert!(shortfalls[0].ends_with("1 of 10"), "{shortfalls:?}");
+        assert!(shortfalls[0].ends_with("(you have reached 1 of 10)"), "{shortfalls:?}");
         issue(&mut state, "partition n1->n3");
         issue(&mut state, "partition n2 | n3");
         let is_offered = |text| state.offers_command(&sim::command::parse_command(text).unwrap());

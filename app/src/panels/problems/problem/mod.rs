@@ -34,6 +34,8 @@ const MIN_WIDTH_FOR_TWO_COLUMNS: f32 = 820.0;
 /// In a window at least this wide, a brief's settings have a column of their own.
 const MIN_WIDTH_FOR_THREE_COLUMNS: f32 = 1_200.0;
 const COLUMN_WIDTH: f32 = 420.0;
+const BRIEF_COLUMN_WIDTH: f32 = 330.0;
+const MAX_FORM_WIDTH: f32 = 640.0;
 const MAX_PANE_WIDTH: f32 = 900.0;
 
 /// What the page shows.
@@ -98,10 +100,21 @@ impl ProblemPage {
         show_header(ui, inputs, requests.window);
         let margin = Margin { left: 16, right: 8, top: 8, bottom: 0 };
         let is_wide = ui.available_width() >= MIN_WIDTH_FOR_TWO_COLUMNS;
-        let columns =
-            [("task", Tab::Task, is_wide), ("design", Tab::Design, inputs.form_tab(ui) == Tab::Design)];
-        for (id, tab, _) in columns.into_iter().filter(|(.., is_shown)| *is_shown) {
-            let column = Panel::left(id).exact_size(COLUMN_WIDTH).resizable(false);
+        let columns: &[_] = match inputs.form_tab(ui) {
+            // A wide form needs fewer lines for its help, so more of its settings are in view.
+            Tab::Design => &[
+                ("task", Tab::Task, BRIEF_COLUMN_WIDTH),
+                (
+                    "design",
+                    Tab::Design,
+                    ((ui.available_width() - BRIEF_COLUMN_WIDTH) / 2.0).min(MAX_FORM_WIDTH),
+                ),
+            ],
+            _ if is_wide => &[("task", Tab::Task, COLUMN_WIDTH)],
+            _ => &[],
+        };
+        for &(id, tab, width) in columns {
+            let column = Panel::left(id).exact_size(width).resizable(false);
             column.frame(theme::panel_frame(ui).inner_margin(margin)).show(ui, |ui| {
                 self.show_tab(ui, tab, inputs, &mut requests);
             });

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use run::Playback;
 use run::sorting::SharedSort;
-use sim::kit::pluralize;
+use sim::kit::{join_as_prose_list, pluralize};
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, EventRecord};
 use sim::{EventId, Span, Time};
@@ -16,6 +16,7 @@ pub(super) type Told = (EventId, String);
 const LATENCY_TOLERANCE: f64 = 0.02;
 /// A wait explains a latency only if it is at least this fraction of it.
 const MIN_SHARE_OF_WAIT: f64 = 0.25;
+const MAX_ATTEMPTS_TOLD: usize = 3;
 
 /// Finds the first and last events after `start` that increase the measure at `index`. Returns `None` if the measure is not a count.
 pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option<[EventId; 2]> {
@@ -88,10 +89,34 @@ fn outage_of(playback: &Playback, millis: f64) -> Option<Told> {
         let clause = if to == end {
             format!("no {function} has succeeded since {from}, and the run ends before the outage does")
         } else {
-            format!("at {to}, a {function} succeeds for the first time since {from}")
+            let request = operations.iter().find(|it| it.completed_by == Some(event));
+            let retries = request.and_then(|it| describe_retries(playback, it)).unwrap_or_default();
+            format!("at {to}, a {function} succeeds for the first time since {from}{retries}")
         };
         Some((event, clause))
     })
+}
+
+/// A sentence to append, about the last attempts of a request that its client had to resend after a timeout.
+fn describe_retries(playback: &Playback, request: &OperationRecord) -> Option<String> {
+    let events = request.invoked_by..request.completed_by?;
+    let sent = playback.timeline().arrows.iter();
+    let attempts =
+        Vec::from_iter(sent.filter(|it| it.from == request.client && events.contains(&it.sent_by)));
+    let last = &attempts[attempts.len().saturating_sub(MAX_ATTEMPTS_TOLD)..];
+    let was_resent =
+        last.iter().skip(1).any(|it| it.sent_by != request.invoked_by && is_timeout(playback, it.sent_by));
+    was_resent.then(|| {
+        let targets = join_as_prose_list(last.iter().map(|it| format!("{} at {}", it.to, it.sent)));
+        format!(
+            ". Its sender, {}, tried {targets}, and lost time waiting for its own timeout",
+            request.client
+        )
+    })
+}
+
+pub(super) fn is_timeout(playback: &Playback, event: EventId) -> bool {
+    playback.trace().event(event).is_some_and(|it| matches!(it.kind, EventKind::Timer(_)))
 }
 
 /// A request that took about `millis`, and the longest wait among the events that led to its response.

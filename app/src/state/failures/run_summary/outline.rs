@@ -10,10 +10,9 @@ use sim::kit::{capitalized, join_with, pluralize};
 use sim::names::NameKind;
 use sim::subject::Subject;
 use sim::timeline_data::{MessageOutcome, OperationOutcome, RoleCategory, TimelineActorState};
-use sim::trace::EventKind;
 use sim::{ActorId, EventId, RunPosition, Time};
 
-use super::measures::{self, Told};
+use super::measures::{self, Told, is_timeout};
 use super::{RunSummary, SummaryStep};
 
 const MAX_FAULTS: usize = 6;
@@ -129,10 +128,6 @@ fn failovers(playback: &Playback, since: Time, until: Time) -> (Vec<Told>, Vec<T
         (band.event, format!("at {}, {actor} times out {how}", band.from))
     });
     (told.collect(), victories)
-}
-
-fn is_timeout(playback: &Playback, event: EventId) -> bool {
-    playback.trace().event(event).is_some_and(|it| matches!(it.kind, EventKind::Timer(_)))
 }
 
 /// A sentence to append, which says how long `node` has not heard from `peer` by `now`, and how many messages it has missed.
@@ -263,6 +258,7 @@ mod tests {
         };
         assert!(crash(2).contains("the run ends before the outage does"), "{}", crash(2));
         assert!(crash(6).contains("a write succeeds for the first time"), "{}", crash(6));
+        assert!(crash(6).contains("waiting for its own timeout"), "{}", crash(6));
     }
 
     #[test]
