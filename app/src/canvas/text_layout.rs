@@ -705,6 +705,18 @@ impl TextPlacer<'_> {
             };
             let at = message_pill_centre(&route, message, clear);
             let found = at.and_then(|at| self.nudge_to_free_space(Rect::from_center_size(at, size)));
+            // Where a link passes under a name, a dot would be hidden, so the label moves along the link.
+            let found = found.or_else(|| {
+                let dot = inputs.to_screen * message.at;
+                self.placed_texts.texts.iter().find(|it| it.ground && it.rect.expand(2.0).contains(dot))?;
+                [0.1, -0.1, 0.2, -0.2, 0.3, -0.3].into_iter().find_map(|shift| {
+                    let part = Some(message.part + shift).filter(|it| (0.0..=1.0).contains(it))?;
+                    self.nudge_to_free_space(Rect::from_center_size(
+                        route.point_at(part * message.open),
+                        size,
+                    ))
+                })
+            });
             let anywhere = || Rect::from_center_size(inputs.to_screen * message.at, size);
             let Some(rect) = found.or_else(|| must_show.then(anywhere)) else { continue };
             self.placed_texts

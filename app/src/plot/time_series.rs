@@ -467,7 +467,11 @@ fn paint_plot(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &PlotLayout) {
     let palette = paint.palette;
     let outer = paint.painter.clone();
     let small = LabelStyle::monospace(TextSize::Small);
-    for value in layout.y_scale.tick_values(Y_TICK_SPACING).into_iter().filter(|_| !layout.curves.is_empty())
+    let mut ranges = layout.curves.iter().filter_map(|it| it.value_range);
+    let is_count =
+        plot.unit.is_empty() && ranges.all(|(low, high)| low.fract() == 0.0 && high.fract() == 0.0);
+    let ticks = layout.y_scale.tick_values(Y_TICK_SPACING).into_iter();
+    for value in ticks.filter(|it| !layout.curves.is_empty() && (!is_count || (it - it.round()).abs() < 1e-9))
     {
         let y = layout.y_scale.value_to_y(value);
         paint.shapes.push(Shape::hline(

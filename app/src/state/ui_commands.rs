@@ -129,10 +129,12 @@ impl State {
     }
 
     fn undo(&mut self) {
+        let commands = self.playback.run().commands.clone();
         match self.playback.undo() {
             Some(command_text) => {
                 self.pause_playback();
                 self.rearm_alerts_after_run_edit();
+                self.rewind_puzzle_after_undo(&commands);
                 let command_text = self.lab().names().reformat_with_aliases(&command_text);
                 self.toasts.replace_messages(format!(
                     "Undid “{command_text}”. The previous run is still available as a branch"

@@ -127,7 +127,11 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         lanes.arrows.iter().filter(|arrow| arrow.to.1 >= lanes.start_time && arrow.from.1 <= lanes.end_time)
     {
         let end = |(lane, time): (usize, Time)| Some(pos2(x(time), *anchors.get(lane)?));
-        let (Some(from), Some(to)) = (end(arrow.from), end(arrow.to)) else { continue };
+        let (Some(from), Some(mut to)) = (end(arrow.from), end(arrow.to)) else { continue };
+        if arrow.item.style == ItemStyle::Pending && arrow.from.0 != arrow.to.0 {
+            // A message in flight stops half a lane short of its receiver, or it would seem to have arrived.
+            to.y -= (to.y - from.y) / (2 * arrow.from.0.abs_diff(arrow.to.0)) as f32;
+        }
         pen.draw_arrow([from, to], arrow.item.style);
         pen.label_obstacles.push(arrowhead_bounds(from, to));
         let along = [0.5, 0.3, 0.7].map(|share| {

@@ -7,7 +7,7 @@ use sim::trace::EventKind;
 use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes, TraceSoFar};
 
 /// How far before the displayed moment a whiteboard diagram looks for events in the trace.
-const MAX_DIAGRAM_LOOKBACK: Span = Span::secs(30);
+const MAX_DIAGRAM_LOOKBACK: Span = Span::secs(60);
 /// The maximum number of arrows with the same sender, receiver, label and style in a sequence diagram. For lost messages, the
 /// limit is one.
 const MAX_REPEATED_ARROWS: usize = 12;

@@ -1,6 +1,6 @@
 //! Playing a "break it" puzzle: the commands that it offers, and the ways in which an attempt fails.
 
-use sim::{Command, RunPosition, Span};
+use sim::{Command, RunPosition, Span, TimedCommand};
 
 use super::assignment::ActiveAssignment;
 use crate::action::{AppPage, UiAction};
@@ -32,6 +32,16 @@ impl State {
         let result = (then >= self.playback.run().end)
             .then_some(UiAction::Open(Some(AppPage::AssignmentInstructions)));
         std::iter::once(UiAction::Seek(RunPosition::end_of(then))).chain(result)
+    }
+
+    /// Returns to the moment of the move that has just been removed from `previous_commands`, so that the learner can try another.
+    pub(in crate::state) fn rewind_puzzle_after_undo(&mut self, previous_commands: &[TimedCommand]) {
+        if self.unsolved_puzzle().is_some()
+            && let Some(undone) =
+                previous_commands.iter().find(|it| !self.playback.run().commands.contains(it))
+        {
+            self.apply_action(UiAction::Seek(RunPosition::end_of(undone.at.at)));
+        }
     }
 
     /// Tells the learner if their run has broken one of the puzzle's rules, such as its limit on faults.
@@ -83,6 +93,17 @@ mod tests {
         issue(&mut state, "resume n1");
         wait(&mut state, 1);
         assert_eq!(state.assignment.unwrap().winning_score(), Some(3));
+    }
+
+    #[test]
+    fn undo_returns_to_the_moment_of_the_move() {
+        let mut state = started("frozen-accounts");
+        issue(&mut state, "crash n1");
+        let moved_at = state.playback.run().commands[0].at.at;
+        wait(&mut state, 5);
+        state.apply_action(UiAction::Window(Key::Undo));
+        state.run_frames_until_idle();
+        assert_eq!(state.playback.shown_moment().at, moved_at);
     }
 
     #[test]

@@ -113,7 +113,7 @@ pub enum Fact {
     #[says("{me} compares Merkle trees with {node} and finds differences in {}", pluralize(*parts, "key range"))]
     #[matters]
     Differs { node: ActorId, parts: u64 },
-    #[says("{me} acknowledges {client}'s request “{text}” after storing the write {on_replicas}", on_replicas = describe_replicas(me, "on", by))]
+    #[says("{me} acknowledges {client}'s request “{text}” after processing the write {on_replicas}", on_replicas = describe_replicas(me, "on", by))]
     #[values(client, text, by[..])]
     Acknowledged { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<[ActorId; 3]> },
     #[says("{me} returns {result} to {client} after reading {from_replicas}", result = quote_client_result(text), from_replicas = describe_replicas(me, "from", by))]

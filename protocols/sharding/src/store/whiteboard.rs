@@ -279,7 +279,8 @@ impl WhiteboardInputs<'_> {
             let answered = proof.iter().filter(|it| it.answered_by == Some(server));
             for operation in answered.filter(|_| !self.violated_guarantee.is_empty()) {
                 let mark = DiagramItem::new(&operation.result_label(), Violation);
-                lane.points.push((operation.invoked, mark));
+                let served = operation.completed.map(|at| past.send_time(server, operation.client, at));
+                lane.points.push((served.unwrap_or(operation.invoked), mark));
                 // The first of them may be too early for the timeline.
                 let all = join_as_prose_list(
                     proof.iter().rev().take(3).rev().map(|it| format!("“{}”", it.result_label())),
