@@ -315,6 +315,15 @@ pub fn desk() -> (ClusterView, TimelineData) {
     (view, story)
 }
 
+/// Makes `count` messages on `link` wait in the queue of the node that receives them.
+fn queue_messages(view: &mut ClusterView, link: (ActorId, ActorId), count: u32) {
+    view.actors[usize::from(link.1.number()) - 1].queue = count;
+    for _ in 0..count {
+        let id = 1_000 + view.flights.len() as u64;
+        view.flights.push(InFlightMessageView { waiting: true, ..flight(id, link, (0, 10), "ask", "get") });
+    }
+}
+
 /// The [`desk`] cluster with enough faults to show every badge.
 pub fn broken_desk() -> (ClusterView, TimelineData) {
     let (mut view, story) = desk();
@@ -322,9 +331,9 @@ pub fn broken_desk() -> (ClusterView, TimelineData) {
     view.actors[1].role = None;
     view.actors[1].timer = None;
     view.actors[2].slow = 10;
-    view.actors[2].queue = 7;
+    queue_messages(&mut view, (n(1), n(3)), 7);
     view.actors[3].status = ActorStatus::Paused;
-    view.actors[3].queue = 12;
+    queue_messages(&mut view, (n(1), n(4)), 12);
     view.actors[4].disk = "slow 10x".into();
     view.actors[4].clock_offset = 12_000_000;
     view.actors[4].unsynced = 3;
@@ -393,7 +402,6 @@ pub fn services() -> (ClusterView, TimelineData) {
     {
         actors[at].badge = badge.to_owned();
     }
-    (actors[0].queue, actors[3].queue, actors[4].queue) = (12, 3, 140);
     actors[3].slow = 10;
     actors[6].waiting = Some(("buy tea".into(), "waits for n1".into()));
     let mut scribe = Scribe::new(6, 2);
@@ -415,7 +423,7 @@ pub fn services() -> (ClusterView, TimelineData) {
     scribe.send((n(2), n(5)), (610, 0), 3, MessageOutcome::InFlight, RoleCategory::Follower);
     let story = scribe.done(Time::millis(640));
     let links = pairs(&actors.iter().map(|actor| actor.id).collect::<Vec<_>>());
-    let view = ClusterView {
+    let mut view = ClusterView {
         moment: RunPosition::end_of(Time::millis(640)),
         events: EventId(40),
         flights: vec![
@@ -427,6 +435,9 @@ pub fn services() -> (ClusterView, TimelineData) {
         links,
         actors,
     };
+    for (link, count) in [((c(1), n(1)), 12), ((n(1), n(4)), 3), ((n(2), n(5)), 140)] {
+        queue_messages(&mut view, link, count);
+    }
     (view, story)
 }
 

@@ -1,5 +1,6 @@
 //! Keeps a large cluster legible: folds its idle nodes into a count, and leaves out the links that are not in use.
 
+use sim::ordered::SortedMap;
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, Span, Time};
 
@@ -38,7 +39,11 @@ pub(super) fn drawn_actors<'a>(inputs: &CanvasInputs<'a>) -> impl Iterator<Item 
 }
 
 /// Returns the test for whether to draw a link. In a large cluster, it must be in use, have a fault or touch the selection.
-pub(super) fn link_filter(inputs: &CanvasInputs<'_>) -> impl Fn(&DrawnLink) -> bool + use<> {
+/// An idle client keeps one of its `links`, or it would look disconnected.
+pub(super) fn link_filter(
+    inputs: &CanvasInputs<'_>,
+    links: &[DrawnLink],
+) -> impl Fn(&DrawnLink) -> bool + use<> {
     let (is_small, now) = (inputs.view.actors.len() <= MAX_ACTORS_DRAWN_IN_FULL, inputs.view.moment.at);
     let mut recent = Vec::new();
     if !is_small {
@@ -47,12 +52,19 @@ pub(super) fn link_filter(inputs: &CanvasInputs<'_>) -> impl Fn(&DrawnLink) -> b
             inputs.story.arrows.range(sent.start.max(sent.end.saturating_sub(MAX_RECENT_MESSAGES))..sent.end);
         recent.extend(latest.map(|arrow| (arrow.from.min(arrow.to), arrow.from.max(arrow.to))));
     }
-    move |link| {
+    let matters = move |link: &DrawnLink| {
         is_small
             || link.busy
             || link.selected
             || link.trouble.is_some()
             || link.cut.contains(&true)
             || recent.contains(&link.pair)
+    };
+    let mut one_per_client = SortedMap::new();
+    for link in links.iter().filter(|link| link.pair.1.is_client()) {
+        if matters(link) || !one_per_client.contains_key(&link.pair.1) {
+            one_per_client.insert(link.pair.1, link.pair.0);
+        }
     }
+    move |link| matters(link) || one_per_client.get(&link.pair.1) == Some(&link.pair.0)
 }

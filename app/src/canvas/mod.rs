@@ -282,7 +282,7 @@ impl Canvas {
         sites::paint_region_backgrounds(&mut brush, &geometry.regions);
         let crossed = self.links_crossed_by_drag(&geometry, to_screen);
         // The links of a large cluster would hide its actors. They all appear while the user draws a line across them.
-        let matters = crowd::link_filter(&inputs);
+        let matters = crowd::link_filter(&inputs, &geometry.links);
         for link in &geometry.links {
             let is_selected = *inputs.selection == Selection::Link(link.pair.0, link.pair.1);
             if is_selected || self.drag.is_some() || matters(link) {

@@ -390,6 +390,7 @@ impl NetworkGeometryInputs<'_> {
             for pair in talking {
                 let is_shown = busy_links.contains_key(&pair)
                     || used.contains(&pair)
+                    || clients.contains_key(&pair)
                     || has_backbone && pair.1.is_node();
                 if !many || is_shown || self.is_link_selected(pair) || self.is_selected_or_faulty(pair) {
                     add(pair);

@@ -446,7 +446,7 @@ pub(super) fn actor_tooltip_in_lab_terms(actor: &ActorView, names: DisplayNames)
         add(&format!("Disk: {}", actor.disk));
     }
     if actor.queue > 0 {
-        add(&format!("{} queued", pluralize(u64::from(actor.queue), "event")));
+        add(&format!("{} queued, counting timers", pluralize(u64::from(actor.queue), "event")));
     }
     if actor.clock_offset != 0 {
         let off = Span(actor.clock_offset.unsigned_abs());

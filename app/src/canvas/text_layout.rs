@@ -459,7 +459,11 @@ impl TextPlacer<'_> {
         }
         for position in positions.iter().filter(|position| position.radius >= 10.0) {
             if let Some(actor) = view.actor(position.actor).filter(|actor| actor.queue > 0) {
-                self.place_queue_indicator(position, actor.queue);
+                // The queue also holds expired timers, which would be mistaken for messages.
+                let messages = view.flights.iter().filter(|it| it.waiting && it.to == actor.id).count();
+                if messages > 0 {
+                    self.place_queue_indicator(position, messages as u32);
+                }
             }
         }
     }

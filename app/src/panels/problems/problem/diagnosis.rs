@@ -23,7 +23,7 @@ pub(super) fn show_form(
     }
 }
 
-/// Shows the chosen evidence, the button that submits the diagnosis, and the reply.
+/// Shows the chosen evidence, the reply to the last diagnosis, and the button that submits another.
 pub(super) fn show_submission(ui: &mut Ui, investigation: &Investigation, actions: &mut Vec<ProblemAction>) {
     show_step_heading(ui, "Which line shows it?");
     ui.label(match &investigation.evidence {
@@ -34,12 +34,8 @@ pub(super) fn show_submission(ui: &mut Ui, investigation: &Investigation, action
         ),
     });
     ui.add_space(spacing::STANDARD_GAP);
-    let is_complete = investigation.cause.is_some() && investigation.evidence.is_some();
-    if ui.add_enabled_ui(is_complete, |ui| Button::primary("Submit the diagnosis").show(ui)).inner.clicked() {
-        actions.push(ProblemAction::SubmitDiagnosis);
-    }
-    ui.add_space(spacing::STANDARD_GAP);
-    match &investigation.verdict {
+    // The button comes last, so that it stays in place when the reply comes and goes.
+    ui.scope(|ui| match &investigation.verdict {
         Some(DiagnosisVerdict::WrongEvidence) => announce(
             ui,
             Verdict::Violated,
@@ -51,6 +47,10 @@ pub(super) fn show_submission(ui: &mut Ui, investigation: &Investigation, action
             announce(ui, Verdict::Violated, "Right line, wrong cause", rebuttal)
         }
         Some(DiagnosisVerdict::Correct) | None => {}
+    });
+    let is_complete = investigation.cause.is_some() && investigation.evidence.is_some();
+    if ui.add_enabled_ui(is_complete, |ui| Button::primary("Submit the diagnosis").show(ui)).inner.clicked() {
+        actions.push(ProblemAction::SubmitDiagnosis);
     }
 }
 
