@@ -8,6 +8,8 @@ use sim::prelude::drawing::*;
 /// The length of simulated time that the timeline of edits shows. If users generate no edits of their own, the timeline shows
 /// twice as much once the run is this old.
 const VISIBLE_HISTORY_DURATION: Span = Span::secs(5);
+/// On a slow network, the timeline grows up to this length.
+const MAX_HISTORY_DURATION: Span = Span::secs(24);
 /// The most lines that fit in a device's box.
 const MAX_LINES_PER_CARD: usize = 12;
 /// The timeline draws arrows from each edit to the devices that received it only while it shows at most this many edits. With
@@ -121,7 +123,7 @@ fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly
     // Without background load there are few edits, so a longer period fits.
     let is_long = !settings.load && past.time_in_view() >= Time::ZERO + VISIBLE_HISTORY_DURATION;
     let length = if is_long { VISIBLE_HISTORY_DURATION * 2 } else { VISIBLE_HISTORY_DURATION };
-    let period = past.timeline_window(length.max(settings.latency_max * 12));
+    let period = past.timeline_window((settings.latency_max * 12).clamp(length, MAX_HISTORY_DURATION));
     let mut lanes = Swimlanes::new(period);
     let lane = |device| past.lane_with_downtime(&format!("device {device}"), device, period);
     lanes.lanes.extend(settings.device_ids().map(lane));
@@ -133,6 +135,8 @@ fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly
     });
     let edits: Vec<(Time, &Change)> = edits.rev().take(MAX_SHOWN_EDITS).collect();
     let is_quiet = edits.len() <= HIDE_ARROWS_ABOVE_EDIT_COUNT;
+    let merges = facts.clone().filter(|(.., fact)| matches!(fact, Fact::Copied { .. })).count();
+    let shows_merges = !settings.load && merges <= HIDE_ARROWS_ABOVE_EDIT_COUNT;
     for (at, change) in &edits {
         let author = change.id.device();
         let is_anomaly = anomaly.is_some_and(|it| it.change_id == change.id);
@@ -149,7 +153,7 @@ fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly
                 let Some((made, _)) = edits.iter().find(|(_, it)| *it == &**change) else { continue };
                 ((row(change.id.device()), *made), "")
             }
-            Fact::Copied { from, replaced } if is_violation || is_quiet && (*replaced || !settings.load) => (
+            Fact::Copied { from, replaced } if is_violation || is_quiet && (*replaced || shows_merges) => (
                 (row(*from), past.send_time(*from, device, at)),
                 if *replaced { "overwrites" } else { "full copy" },
             ),
