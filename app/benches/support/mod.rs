@@ -315,7 +315,7 @@ pub fn desk() -> (ClusterView, TimelineData) {
     (view, story)
 }
 
-/// Makes `count` messages on `link` wait in the queue of the node that receives them.
+/// Queues `count` messages at the receiving end of `link`.
 fn queue_messages(view: &mut ClusterView, link: (ActorId, ActorId), count: u32) {
     view.actors[usize::from(link.1.number()) - 1].queue = count;
     for _ in 0..count {

@@ -39,7 +39,7 @@ pub(super) fn drawn_actors<'a>(inputs: &CanvasInputs<'a>) -> impl Iterator<Item 
 }
 
 /// Returns the test for whether to draw a link. In a large cluster, it must be in use, have a fault or touch the selection.
-/// An idle client keeps one of its `links`, or it would look disconnected.
+/// At least one link is drawn for each client, so that an idle client does not look disconnected.
 pub(super) fn link_filter(
     inputs: &CanvasInputs<'_>,
     links: &[DrawnLink],

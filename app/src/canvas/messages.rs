@@ -208,7 +208,7 @@ impl CanvasPainter<'_> {
         }
     }
 
-    /// Paints a tail that starts under the back of the pill.
+    /// Paints the line that trails behind a moving message's label.
     fn paint_pill_tail(&mut self, message: &DrawnMessage, flight: &InFlightMessageView, pill: Rect) {
         let rect = primitives::round_to_pixels(pill, self.painter.pixels_per_point());
         let (size, heading) = (rect.size(), message.heading);

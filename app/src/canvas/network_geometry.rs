@@ -681,7 +681,7 @@ impl NetworkGeometryInputs<'_> {
     }
 }
 
-/// Returns where to put a cross on a partitioned `route`: near `crossing`, but if possible not on one of the `links` that work.
+/// Returns the position of a partition marker as a fraction of `route`. It stays near `crossing`, and avoids healthy links.
 pub(super) fn cut_mark_fraction(route: LinkPath, crossing: f32, links: &[DrawnLink]) -> f32 {
     const CLEARANCE: f32 = 6.0;
     // A denser diagram has no clear spot, and searching it would be slow.

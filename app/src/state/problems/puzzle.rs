@@ -34,7 +34,7 @@ impl State {
         std::iter::once(UiAction::Seek(RunPosition::end_of(then))).chain(result)
     }
 
-    /// Returns to the moment of the move that has just been removed from `previous_commands`, so that the learner can try another.
+    /// Rewinds to the undone move, so that the learner can try another. `previous_commands` are the commands before the undo.
     pub(in crate::state) fn rewind_puzzle_after_undo(&mut self, previous_commands: &[TimedCommand]) {
         if self.unsolved_puzzle().is_some()
             && let Some(undone) =

@@ -6,7 +6,7 @@ use super::{Actor, DocumentId, Fact, node_id_of};
 use ItemStyle::{Down, Faint, InTransition, Leader, Plain, Violation};
 use sim::prelude::drawing::*;
 
-/// How much simulated time the diagram of one document's history covers, unless the network is slow.
+/// The minimum length of a document's timeline, in simulated time.
 const MIN_TIMELINE_SPAN: Span = Span::secs(4);
 /// The maximum number of documents that the lab's diagram lists for each node.
 const MAX_DOCUMENTS_PER_CARD: usize = 4;
