@@ -106,10 +106,11 @@ fn an_arrow_starts_when_its_message_is_sent() {
 fn pbft_marks_each_replica_whose_new_view_drops_a_request() {
     let parts = "load=off; unchecked_new_view=on; latency_min=20ms; latency_max=20ms; 1s put c1 list=tea; \
                  2s lie n2 rewrite; 2s crash n1";
-    let marked = |millis: u64| {
+    let marked = |millis: u64, text: &str| {
         let items = items("pbft", 5_000, &format!("{parts}; {millis}ms get c1 list"));
-        items.iter().filter(|it| it.text == "null\nwas tea").count()
+        items.iter().filter(|it| it.text == text).count()
     };
     // The primary chooses a lie for each backup at random, so only some timings give both of them a null request.
-    assert!((3_000..3_040).any(|millis| marked(millis) == 2));
+    assert!((3_000..3_040).any(|millis| marked(millis, "null\nwas tea") == 2));
+    assert!((3_000..3_040).any(|millis| marked(millis, "omitted\nwas tea") > 0));
 }

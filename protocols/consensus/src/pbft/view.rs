@@ -35,6 +35,9 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
         Role::Changing => (RoleCategory::Candidate, "changing view", "Changing to"),
     };
     view.set_heading(ShownRole::new(rank, label, number.0), &format!("{headline} view {number}"));
+    if matches!(replica.role(), Role::Changing) && view.badge.is_empty() {
+        view.badge = "view change".to_owned();
+    }
     let asking = replica.view_changes().filter(|change| change.view >= number).count();
     view.subline = match (replica.role(), replica.pending_requests().next()) {
         (Role::Changing, _) if asking <= 1 => "No other replica has joined yet".to_owned(),

@@ -50,6 +50,16 @@ impl SlotProgress<'_> {
         };
         binds && self.number == other.number && other.digest.is_some() && other.digest != self.digest
     }
+
+    /// Whether this request was executed, and `replica` has entered a later view that leaves its sequence number out.
+    fn is_omitted_by(&self, replica: ActorId, facts: &RecentFacts<'_>) -> bool {
+        let omits = |fact: &Fact| {
+            matches!(fact, Fact::Entered { view, from, order }
+                if *view > self.view && *from < self.number && order.iter().all(|it| it.0 != self.number))
+        };
+        self.stage == RequestStage::Executed
+            && facts.iter().any(|(_, actor, fact)| *actor == replica && omits(fact))
+    }
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -145,6 +155,9 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     entries.retain(|entry| columns.contains(&entry.number.0));
     // Several replicas may enter the view that drops an executed request at the same time.
     let dropped = conflict.filter(|[_, new]| new.stage == RequestStage::PrePrepared).map(|[old, _]| old);
+    let is_request_lost = past
+        .shown_violation()
+        .is_some_and(|it| it.id == super::Invariant::NewViewKeepsExecutedRequests.name());
     for replica in settings.replica_ids() {
         let cell = |number: u64| {
             let is_here = |entry: &&SlotProgress<'_>| (entry.replica, entry.number.0) == (replica, number);
@@ -157,6 +170,13 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
                     DiagramItem::new(&format!("{}\nwas {}", new.label, old.label), Violation)
                         .tooltip(&detail),
                 );
+            }
+            if is_request_lost
+                && let Some(old) =
+                    entries.iter().find(|it| it.number.0 == number && it.is_omitted_by(replica, facts))
+            {
+                let item = DiagramItem::new(&format!("omitted\nwas {}", old.label), Violation);
+                return Some(item.tooltip("The new view has no request at this sequence number."));
             }
             let wrong = conflict.iter().flatten().rfind(is_here).filter(|_| dropped.is_none());
             let executed = || entries.iter().filter(is_here).find(|it| it.stage == RequestStage::Executed);
@@ -179,12 +199,6 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     let text = format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}.");
     panel.add_note(&text, Faint);
     whiteboard_helpers::add_violation_note(&mut panel, past);
-    let omits_request = past
-        .shown_violation()
-        .is_some_and(|it| it.id == super::Invariant::NewViewKeepsExecutedRequests.name());
-    if omits_request && dropped.is_none() {
-        panel.add_note("An executed request stays in this table, even if the new view omits it.", Faint);
-    }
     panel
 }
 
