@@ -45,7 +45,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
             client.fill_view(view, super::client::DocumentRequest::display_label);
             if let Some((document, _)) = client.memory.told {
                 view.headline = format!("Client of the tenant “{}”", document.tenant_name());
-                view.badge = document.tenant_name().to_owned();
+                view.badge = format!("tenant {}", document.tenant_name());
             }
             return;
         }

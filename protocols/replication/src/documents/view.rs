@@ -26,7 +26,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Replic
 fn describe_device(device: &Device, view: &mut ActorView) {
     let (replica, only) = (device.replica(), device.unreplicated_change_count());
     view.role = Some(Role { rank: RoleCategory::Follower, label: "device", version: 0 });
-    view.badge = if only == 0 { "0 unshared".to_owned() } else { format!("{only} unshared") };
+    view.badge = format!("{only} unshared");
     view.headline = match only {
         0 => "Device whose changes have all been shared".to_owned(),
         _ => format!("Device with {} that no other device has", pluralize(only, "change")),

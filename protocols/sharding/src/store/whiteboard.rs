@@ -126,7 +126,6 @@ impl WhiteboardInputs<'_> {
                 }
                 Some(DiagramItem::new(&format!("{share}%"), style))
             };
-
             rows.push(labelled_row("share of requests", map.shards.iter().enumerate().map(&mut cell)));
         }
         for server in settings.server_ids() {
@@ -140,7 +139,7 @@ impl WhiteboardInputs<'_> {
             rows.push(row);
         }
         let stale_clients = map.shards.iter().map(|shard| self.stale_clients_cell(shard));
-        rows.push(labelled_row("stale clients", stale_clients));
+        rows.push(labelled_row("stale routes", stale_clients));
         let column_headings =
             map.shards.iter().map(|it| settings.range_name(it.low, it.low).to_string()).collect();
         let corner = if settings.is_range_partitioned() { "shard's first key" } else { "hash bucket" };
@@ -150,7 +149,7 @@ impl WhiteboardInputs<'_> {
         let grid =
             Grid { corner_label: corner.into(), column_headings, rows, focused_column, ..Grid::default() };
         let mut panel = Panel::new("Shards and their servers", Diagram::Grid(grid));
-        let legend = "“e1” means that the server has owned the shard since epoch 1. An arrow is a handoff.";
+        let legend = "“e1” means that the server has owned the shard since epoch 1. Dashed cells are moving.";
         panel.notes = if notes.is_empty() { vec![DiagramItem::new(legend, Faint)] } else { notes };
         panel
     }
@@ -189,7 +188,7 @@ impl WhiteboardInputs<'_> {
             Some(DiagramItem::new(&shard.wanted.to_string(), style).tooltip(&detail))
         };
         let cells = map.shards.iter().enumerate().map(cell);
-        let mut plan = labelled_row(&format!("shard map, epoch {}", map.epoch), cells);
+        let mut plan = labelled_row(&format!("map, epoch {}", map.epoch), cells);
         plan.heading = plan.heading.selecting(Settings::METADATA_SERVICE);
         rows.push(plan);
     }
@@ -200,7 +199,7 @@ impl WhiteboardInputs<'_> {
         let mut copies = copies.filter(|it| it.status != ShardStatus::Deleted);
         let Some(held) = copies.find(|it| (it.low_position..it.high_position).contains(&shard.low)) else {
             let detail = "The shard is moving to this server.";
-            return shard.is_moving_to(server).then(|| DiagramItem::new("", Pending).tooltip(detail));
+            return shard.is_moving_to(server).then(|| DiagramItem::new("next", Pending).tooltip(detail));
         };
         let is_up = |server| self.cluster.actor_state(server).is_some();
         let is_rival = |other| other != server && is_up(other) && self.is_serving(other, shard);
