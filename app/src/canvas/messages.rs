@@ -71,6 +71,7 @@ impl CanvasPainter<'_> {
         colour: Color32,
     ) {
         for line in &boundary.lines {
+            let line = boundary.trim_at_healthy_links(line, &geometry.links);
             let line: Vec<Pos2> = line.iter().map(|at| self.scene_to_screen(*at)).collect();
             primitives::push_dashed_line(
                 &mut self.shapes,

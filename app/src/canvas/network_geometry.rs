@@ -46,6 +46,10 @@ const IDLE_LINK_LINGER_DURATION: Span = Span::millis(60);
 pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
 /// A client stays visibly linked to the node that it most recently sent a message to for about this long, in virtual time.
 const CLIENT_LINK_LINGER_DURATION: Span = Span::millis(2_000);
+/// How far a partition's line and markers stay from links that still work, in points.
+const HEALTHY_LINK_CLEARANCE: f32 = 6.0;
+/// With more links than this, a partition cannot avoid the healthy ones, and trying would be slow.
+const MAX_LINKS_TO_AVOID: usize = 30;
 /// The maximum number of messages to examine when looking through the recent history for active links and lost messages. The
 /// newest are used.
 const MAX_RECENT_MESSAGES_SCANNED: usize = 4_000;
@@ -102,6 +106,28 @@ impl PartitionBoundary {
             lines.extend(partition::partition_boundary_curves(&one, &other, &across));
         }
         Self { side, one_way, lines }
+    }
+
+    /// Shortens the ends of `line` so that they stop before a healthy link between nodes. Clients' links come and go, so
+    /// avoiding them too would make the line flicker.
+    pub(super) fn trim_at_healthy_links<'a>(&self, line: &'a [Pos2], links: &[DrawnLink]) -> &'a [Pos2] {
+        if links.len() > MAX_LINKS_TO_AVOID {
+            return line;
+        }
+        let is_blocked = |(a, b): ActorPair| self.blocks_messages(a, b) || self.blocks_messages(b, a);
+        let cuts = |segment: &[Pos2]| {
+            links.iter().any(|it| is_blocked(it.pair) && it.route.first_crossing_fraction(segment).is_some())
+        };
+        let Some((first, last)) = line.windows(2).position(cuts).zip(line.windows(2).rposition(cuts)) else {
+            return line;
+        };
+        let touches = |at: &Pos2| {
+            let mut healthy = links.iter().filter(|it| it.cut == [false, false] && it.pair.1.is_node());
+            healthy.any(|it| it.route.distance_to(*at) <= HEALTHY_LINK_CLEARANCE)
+        };
+        let start = line[..first].iter().rposition(touches).map_or(0, |index| index + 1);
+        let end = (last + 2..line.len()).find(|index| touches(&line[*index])).unwrap_or(line.len());
+        &line[start..end]
     }
 
     /// Whether the partition blocks messages from `from` to `to`.
@@ -525,10 +551,7 @@ impl NetworkGeometryInputs<'_> {
             if links.keys().any(|pair| pair.1 == client.actor) {
                 continue;
             }
-            // On a slow network, a client waits for longer than its link lingers.
-            if self.view.actor(client.actor).is_some_and(|it| it.waiting.is_some())
-                && let Some(node) = self.last_receiver(client.actor)
-            {
+            if let Some(node) = self.last_receiver(client.actor) {
                 links.insert(ordered_pair(node, client.actor), ());
                 continue;
             }
@@ -683,18 +706,15 @@ impl NetworkGeometryInputs<'_> {
 
 /// Returns the position of a partition marker as a fraction of `route`. It stays near `crossing`, and avoids healthy links.
 pub(super) fn cut_mark_fraction(route: LinkPath, crossing: f32, links: &[DrawnLink]) -> f32 {
-    const CLEARANCE: f32 = 6.0;
-    // A denser diagram has no clear spot, and searching it would be slow.
-    const MAX_LINKS: usize = 30;
     let is_clear = |fraction: &f32| {
         let mut intact = links.iter().filter(|link| link.cut == [false, false]);
-        links.len() > MAX_LINKS
-            || intact.all(|link| link.route.distance_to(route.point_at(*fraction)) > CLEARANCE)
+        links.len() > MAX_LINKS_TO_AVOID
+            || intact.all(|link| link.route.distance_to(route.point_at(*fraction)) > HEALTHY_LINK_CLEARANCE)
     };
     // Both directions of a link must choose the same spot.
     let [from, to] = route.ends;
-    let step =
-        if (from.x, from.y) < (to.x, to.y) { 2.5 } else { -2.5 } * CLEARANCE / from.distance(to).max(100.0);
+    let step = if (from.x, from.y) < (to.x, to.y) { 2.5 } else { -2.5 } * HEALTHY_LINK_CLEARANCE
+        / from.distance(to).max(100.0);
     [crossing, crossing - step, crossing + step].into_iter().find(is_clear).unwrap_or(crossing)
 }
 
@@ -772,3 +792,43 @@ impl fmt::Display for NetworkGeometryDump<'_> {
 }
 
 crate::deprecated::aliases!(canvas::network_geometry);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn horizontal_link(peer: u16, y: f32, is_cut: bool) -> DrawnLink {
+        DrawnLink {
+            pair: (ActorId::node(1), ActorId::node(peer)),
+            route: LinkPath::straight([Pos2::new(0.0, y), Pos2::new(100.0, y)]),
+            cut: [is_cut; 2],
+            trouble: None,
+            selected: false,
+            busy: false,
+        }
+    }
+
+    #[test]
+    fn a_partitions_line_stops_before_a_healthy_link() {
+        let side = SortedMap::from_iter([(ActorId::node(1), 0), (ActorId::node(2), 1)]);
+        let boundary = PartitionBoundary { side, one_way: false, lines: Vec::new() };
+        let line = Vec::from_iter((0..=20_u8).map(|step| Pos2::new(47.0, 5.0 * f32::from(step))));
+        let links = [
+            horizontal_link(2, 52.0, true),
+            horizontal_link(3, 20.0, false),
+            horizontal_link(4, 90.0, false),
+        ];
+        assert_eq!(boundary.trim_at_healthy_links(&line, &links[..1]), line);
+        assert_eq!(boundary.trim_at_healthy_links(&line, &links), &line[6..=16]);
+    }
+
+    #[test]
+    fn a_partitions_marker_moves_off_a_healthy_link() {
+        let cut = horizontal_link(2, 50.0, true);
+        let route = LinkPath::straight([Pos2::new(50.0, 0.0), Pos2::new(50.0, 100.0)]);
+        let healthy = DrawnLink { route, ..horizontal_link(3, 0.0, false) };
+        assert_eq!(cut_mark_fraction(cut.route, 0.5, &[cut]), 0.5);
+        let marker = cut.route.point_at(cut_mark_fraction(cut.route, 0.5, &[cut, healthy]));
+        assert!(route.distance_to(marker) > HEALTHY_LINK_CLEARANCE);
+    }
+}

@@ -439,12 +439,12 @@ impl TextPlacer<'_> {
         }
         for position in positions.iter().filter(|position| position.actor.is_client()) {
             let Some(actor) = view.actor(position.actor) else { continue };
-            if let Some((what, whom)) = &actor.waiting {
-                self.place_pending_operation(position, what, whom);
-            }
             if !actor.badge.is_empty() && !self.inputs.plain {
                 let galley = self.lay_out_text(LabelStyle::monospace(TextSize::Small), &actor.badge);
                 self.place_caption_beside_actor(position, galley);
+            }
+            if let Some((what, whom)) = &actor.waiting {
+                self.place_pending_operation(position, what, whom);
             }
         }
         for position in positions.iter().filter(|position| position.actor.is_node()) {
@@ -457,13 +457,14 @@ impl TextPlacer<'_> {
         if self.inputs.plain {
             return;
         }
+        // An actor's own count includes expired timers, which would be mistaken for messages.
+        let mut queued: sim::ordered::SortedMap<ActorId, u32> = Default::default();
+        for flight in view.flights.iter().filter(|it| it.waiting) {
+            *queued.entry(flight.to).or_default() += 1;
+        }
         for position in positions.iter().filter(|position| position.radius >= 10.0) {
-            if let Some(actor) = view.actor(position.actor).filter(|actor| actor.queue > 0) {
-                // The queue also holds expired timers, which would be mistaken for messages.
-                let messages = view.flights.iter().filter(|it| it.waiting && it.to == actor.id).count();
-                if messages > 0 {
-                    self.place_queue_indicator(position, messages as u32);
-                }
+            if let Some(count) = queued.get(&position.actor) {
+                self.place_queue_indicator(position, *count);
             }
         }
     }
