@@ -544,6 +544,7 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("race-across-await", "offset = len(entries)"),
         ("race-across-await", "resumes after another handler has changed `logs`"),
         ("retry-after-timeout", "times out waiting for lin-kv c4 to answer `cas"),
+        ("request-handled-twice", "a second time"),
         ("version-reset", "self.version = 0"),
         ("reordered-value-ignored", r#"if m["seq"] > self.highest[peer]"#),
         ("reply-before-flush", "responds without waiting for flush()"),
@@ -567,7 +568,7 @@ fn a_learners_bug_is_told_with_its_decisive_step() {
         ("cursor-overshoots", "gains `13` and it acknowledges the request"),
         ("cursor-overshoots", "`pull{start: 4}` from n3"),
         ("error-without-return", "`cas_ok` arrives before `error"),
-        ("queue-cleared-after-await", "if not batch:  # [] counts as false"),
+        ("queue-cleared-after-await", "if not batch:  # the value is []"),
     ] {
         let story = story_of_learner_bug(name);
         let mut texts =

@@ -346,6 +346,7 @@ mod tests {
     fn the_story_of_a_buggy_program_has_the_decisive_step() {
         for (id, parts) in [
             ("bug-critical-section", ["from n1: `clock`", "it answers with `reply`"]),
+            ("bug-critical-section", ["c3's request “enter”", "c3 sends “leave”"]),
             ("bug-double-append", ["has applied the “cas” that timed out", "[77, 77]"]),
             ("bug-high-count", ["`total` goes from `0` to `500`", "`total` goes from `500` to `1000`"]),
             ("bug-incomplete-replica", ["replicate{elements: [0]}", "`acked[n1]` goes from `0` to `2`"]),

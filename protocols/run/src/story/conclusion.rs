@@ -226,7 +226,7 @@ impl Conclusion<'_> {
             let proof = match failure.commands().all(|(_, timed, _)| run.commands.contains(timed))
                 || !untested.is_empty()
             {
-                true => format!("Without {any}, this failure does not happen."),
+                true => format!("Without {any}, this run does not fail in this way."),
                 false => {
                     format!("With the other commands left out, the run still fails, but not without {any}.")
                 }

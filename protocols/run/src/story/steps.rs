@@ -269,9 +269,31 @@ impl<'a> Narrator<'a> {
         };
         let others = others.filter(|(.., operation)| !operation.is_some_and(is_repeated));
         beats.extend(others.map(|(timed, mark, operation)| match operation {
-            Some(operation) if operation.invoked_by <= harm.event => self.request_beat(operation, harm.event),
+            Some(operation) if operation.invoked_by <= harm.event => {
+                let mut beat = self.request_beat(operation, harm.event);
+                if let Some(OperationRecord { client, label, invoked, .. }) =
+                    self.untold_release_of(operation)
+                {
+                    beat.clause += &format!("; {client} sends “{label}” at {invoked}");
+                }
+                beat
+            }
             _ => Beat::new(mark.event, Purpose::Request, trace.names().describe_command(&timed.command)),
         }));
+    }
+
+    /// The request that ends what `operation` began, as “leave” does for “enter”, if it precedes the harm and has no step of its
+    /// own. Such a pair is recognised by carrying no data.
+    fn untold_release_of(&self, operation: &OperationRecord) -> Option<&'a OperationRecord> {
+        let Failure { trace, harm, .. } = self.failure;
+        let has_no_data = |it: &OperationRecord| {
+            it.is_ok() && it.key.is_empty() && it.input.is_empty() && it.output.is_empty()
+        };
+        let next =
+            trace.story.operations.iter().find(|it| it.client == operation.client && it.id > operation.id)?;
+        let is_release = has_no_data(operation) && has_no_data(next) && next.function != operation.function;
+        (is_release && next.invoked_by < harm.event && self.told_requests().all(|it| it.id != next.id))
+            .then_some(next)
     }
 
     fn add_violations(&self, remedy: Option<&Remedy>, beats: &mut Vec<Beat>) {

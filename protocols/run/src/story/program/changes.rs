@@ -144,8 +144,8 @@ impl Printer<'_> {
             (Some(_), _, []) => format!("loses {}{place}", list(was)),
             (Some(_), ..) => format!("has {} instead of {}{place}", list(now), list(was)),
             _ if was.is_null() => format!("becomes {}", self.show(now)),
-            _ if *is_removed && was.is_object() => "is removed".to_owned(),
-            _ if *is_removed => format!("({}) is removed", self.show(was)),
+            _ if *is_removed && was.is_object() => "is gone".to_owned(),
+            _ if *is_removed => format!("({}) is gone", self.show(was)),
             _ => format!("goes from {} to {}", self.show(was), self.show(now)),
         };
         let keys = String::from_iter(path[1..].iter().map(|key| format!("[{key}]")));

@@ -145,6 +145,7 @@ pub(super) async fn add_handlers(
         let code = source.excerpt(&lines, inquiry.call(index));
         beats.push(Beat { actors, code, ..Beat::new(event, purpose, clause) });
     }
+    beats.extend(inquiry.untold_duplicate(&told).and_then(|it| narrator.odd_arrival_beat(it.event)));
     beats.extend(inquiry.logged_exception());
 }
 
@@ -224,6 +225,14 @@ impl<'a> Inquiry<'a> {
 
     fn handles_duplicate(&self, call: &Call) -> bool {
         self.narrator.failure.oddity_of(call.event) == Some(Oddity::Duplicate)
+    }
+
+    /// The arrival of a duplicated write that leads to one of the `told` calls, if it is not among them.
+    fn untold_duplicate(&self, told: &[usize]) -> Option<&Call> {
+        let roots = told.iter().map(|it| self.call(*it).root).filter(|root| !told.contains(root));
+        roots.map(|root| self.call(root)).find(|call| {
+            self.handles_duplicate(call) && call.message().is_some_and(|it| self.has_data(&it.body))
+        })
     }
 
     /// The few changes of the call at `index` that bear most on the harm.

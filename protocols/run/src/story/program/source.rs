@@ -203,7 +203,7 @@ pub(super) fn describe_test(ProgramTest { left, right, holds, .. }: &ProgramTest
             format!("{left} {operator} {right} → {}", if *holds { "True" } else { "False" })
         }
         // An arrow would suggest the outcome of the whole condition, which may have a `not`.
-        None => format!("{left} counts as false"),
+        None => format!("the value is {left}"),
     }
 }
 
