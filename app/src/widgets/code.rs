@@ -222,7 +222,6 @@ impl<'a> CodeEditor<'a> {
             AutoIndentBuffer::new(text, self.default_language, is_composing, completions.selected);
         // Escape is handled below. egui would drop the focus first, and with it the text typed earlier in the frame.
         let keys = EventFilter { tab: true, horizontal_arrows: true, vertical_arrows: true, escape: true };
-        let had_focus = ui.memory(|memory| memory.has_focus(self.id));
         let mut output = TextEdit::multiline(&mut buffer)
             .id(self.id)
             .font(theme::mono_font(TextSize::Secondary))
@@ -238,19 +237,7 @@ impl<'a> CodeEditor<'a> {
             output.state.cursor.set_char_range(Some(selection));
             output.state.clone().store(ui.ctx(), self.id);
         }
-        // egui gives the focus to an editor that is tapped, but leaves its cursor where it was. Nor does it move the cursor
-        // if a finger comes and goes within one frame.
-        let is_quick_tap = ui.input(|input| input.pointer.any_pressed() && !input.pointer.has_pointer())
-            && !output.response.double_clicked()
-            && !output.response.triple_clicked();
-        if (!had_focus || is_quick_tap)
-            && output.response.clicked()
-            && let Some(point) = output.response.interact_pointer_pos()
-        {
-            let cursor = output.galley.cursor_from_pos(point - output.galley_pos);
-            output.state.cursor.set_char_range(Some(eframe::egui::text::CCursorRange::one(cursor)));
-            output.state.clone().store(ui.ctx(), self.id);
-        }
+        super::field::move_cursor_to_tap(ui, &mut output);
         if language_of(text) == Language::Python {
             completions.end(ui, self.id, text, &mut output);
         } else {

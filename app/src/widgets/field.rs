@@ -20,10 +20,30 @@ pub fn text_field(ui: &mut Ui, text: &mut String, placeholder: &str, accessible_
         let widgets = &mut ui.visuals_mut().widgets;
         widgets.inactive.bg_stroke = Stroke::new(spacing::HAIRLINE_WIDTH, palette.faint);
         widgets.hovered.bg_stroke = Stroke::new(spacing::HAIRLINE_WIDTH, palette.text);
-        ui.add(field)
+        let mut output = field.show(ui);
+        move_cursor_to_tap(ui, &mut output);
+        output.response.response
     })
     .inner
     .accessible_name(accessible_name)
+}
+
+/// egui gives the focus to a field that is tapped, but leaves its cursor where it was. Nor does it move the cursor if a finger
+/// comes and goes within one frame.
+pub(super) fn move_cursor_to_tap(ui: &Ui, output: &mut egui::text_edit::TextEditOutput) {
+    let response = &output.response.response;
+    let is_quick_tap = ui.input(|input| input.pointer.any_pressed() && !input.pointer.has_pointer())
+        && !response.double_clicked()
+        && !response.triple_clicked();
+    // On a touch screen, a field senses drags only once it has the focus.
+    if (!response.sense.senses_drag() || is_quick_tap)
+        && response.clicked()
+        && let Some(point) = response.interact_pointer_pos()
+    {
+        let cursor = output.galley.cursor_from_pos(point - output.galley_pos);
+        output.state.cursor.set_char_range(Some(egui::text::CCursorRange::one(cursor)));
+        output.state.clone().store(ui.ctx(), response.id);
+    }
 }
 
 /// Shows a slider in the accent colour, `width` points wide. Each arrow key press moves it by `step`.
