@@ -241,6 +241,11 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
         ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
     }
     ui.add_space(spacing::STANDARD_GAP);
+    if search.passes_earlier_failures() {
+        ui.label(theme::body_text(
+            "The runs that failed before now pass. The tests are looking for other failures.",
+        ));
+    }
     let note = if search.is_test() {
         "The tests run in the background, and can take a few minutes. They start again if you run a new program."
     } else {

@@ -120,6 +120,11 @@ impl ViolationSearch {
         matches!(self.budget, SearchBudget::Tests(_))
     }
 
+    /// Whether the program passes the runs in which its earlier versions failed, and has failed no other yet.
+    pub(crate) fn passes_earlier_failures(&self) -> bool {
+        self.earlier_failure_replays.has_replayed_all() && self.status.best.is_none()
+    }
+
     /// The fraction of the budget that has been used.
     pub(crate) fn share_done(&self) -> Option<f32> {
         self.coverage.budget_used.map(|(used, whole)| used as f32 / whole.max(1) as f32)

@@ -51,12 +51,18 @@ impl ExerciseFailingRuns {
 #[derive(Default)]
 pub(in crate::state) struct FailingRunRetests {
     replays: Mutex<Vec<ExecutionUntilViolation>>,
+    has_any: bool,
     challenge_settings: Option<sim::Parameters>,
 }
 
 impl FailingRunRetests {
     pub fn is_done(&self) -> bool {
         self.replays.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
+    }
+
+    /// Whether there were failing runs, and all have been replayed.
+    pub fn has_replayed_all(&self) -> bool {
+        self.has_any && self.is_done()
     }
 
     /// Advances the current replay by one frame's worth of events. Returns its run and violation if it has just finished and
@@ -122,13 +128,17 @@ impl State {
             run.parameters.set_code(challenge.parameters.code().cloned());
             ExecutionUntilViolation::new(run, SearchGoal::AnyViolation)
         };
-        let replays = reported
+        let replays: Vec<_> = reported
             .into_iter()
             .chain(failures.runs_for_exercise(&exercise_id))
             .chain(on_screen)
             .map(retest)
             .collect();
-        FailingRunRetests { replays: Mutex::new(replays), challenge_settings: Some(challenge.parameters) }
+        FailingRunRetests {
+            has_any: !replays.is_empty(),
+            replays: Mutex::new(replays),
+            challenge_settings: Some(challenge.parameters),
+        }
     }
 }
 
@@ -224,6 +234,24 @@ mod tests {
         assert_eq!(state.search.latest_search().unwrap().describe_progress(), "Passed 5 of 5 tests");
         let state = reloaded(&state);
         assert!(passed(&state) && state.program_text() == Some(right));
+    }
+
+    #[test]
+    fn a_repair_is_reported_only_if_an_earlier_failure_no_longer_occurs() {
+        let text =
+            "---\ntitle: Echo\nlab: yours workload=echo nodes=1\nfor: 3s\nsurvives: 1\n---\nEcho it.\n";
+        for attempts in [&[("r.echo", false)][..], &[("0", false), ("1", false), ("r.echo", true)]] {
+            let mut state = State::at_welcome_screen(SavedState::default());
+            state.open_assignment(Assignment::parse("x.md", text).unwrap());
+            for (echo, is_repair) in attempts {
+                search_with(&mut state, &format!("fn request(r) {{ reply(r, #{{ echo: {echo} }}); }}"));
+                assert_eq!(
+                    state.search.latest_search().unwrap().passes_earlier_failures(),
+                    *is_repair,
+                    "{echo}"
+                );
+            }
+        }
     }
 
     #[test]
