@@ -161,7 +161,9 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
             if index == grid.rows.len() {
                 grid.rows.push(row(&name));
             }
-            let (text, cells) = (describe_value(value), &mut grid.rows[index].cells);
+            let is_empty_map = value.as_map().is_some_and(|map| map.values().is_empty());
+            let text = if is_empty_map { "{}".to_owned() } else { describe_value(value) };
+            let cells = &mut grid.rows[index].cells;
             cells.resize(column, None);
             cells.push(Some(DiagramItem::new(&one_line_label(&text), ItemStyle::Plain).tooltip(&text)));
         }
