@@ -24,12 +24,13 @@ pub fn show_toasts(
     if shown.is_empty() {
         return None;
     }
-    // In a puzzle's column, toasts cover none of the run.
-    let (anchor, offset, room) = if state.wide && state.home.is_none() && state.unsolved_puzzle().is_some() {
-        (Align2::LEFT_BOTTOM, vec2(spacing::STANDARD_GAP, -spacing::STANDARD_GAP), 320.0)
-    } else {
-        let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, 460.0);
-        (Align2::CENTER_BOTTOM, vec2(0.0, -bottom_inset - spacing::WIDE_GAP), room)
+    let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, 460.0);
+    // In a puzzle, toasts cover neither the run nor the controls for the next move.
+    let (anchor, offset, room) = match (state.home.is_none() && state.unsolved_puzzle().is_some(), state.wide)
+    {
+        (true, true) => (Align2::LEFT_BOTTOM, vec2(spacing::STANDARD_GAP, -spacing::STANDARD_GAP), 320.0),
+        (true, false) => (Align2::CENTER_TOP, vec2(0.0, 0.0), room),
+        (false, _) => (Align2::CENTER_BOTTOM, vec2(0.0, -bottom_inset - spacing::WIDE_GAP), room),
     };
     let area = Area::new(Id::unique("toasts")).anchor(anchor, offset).order(eframe::egui::Order::Foreground);
     area.show(ui.ctx(), |ui| {

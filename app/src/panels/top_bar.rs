@@ -467,7 +467,11 @@ pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &m
 
 /// Opens what the verdict badge reports. A failure that violates no guarantee is one that the open problem defines.
 fn details_action(state: &State, verdict: Verdict) -> UiAction {
-    match verdict == Verdict::Violated && state.assignment.is_some() && state.playback.harm().is_none() {
+    let is_about_task = match state.playback.harm() {
+        None => verdict == Verdict::Violated && state.assignment.is_some(),
+        Some(harm) => harm.is_failure() && state.is_puzzle_goal_unmet(),
+    };
+    match is_about_task {
         true => UiAction::Open(Some(AppPage::AssignmentInstructions)),
         false => UiAction::ShowTab(SidePanelTab::Verdict),
     }

@@ -105,7 +105,7 @@ impl App {
             has_checklist && state.playback.run().commands.is_empty() && state.point_of_view_actor().is_none()
         });
         with_clipped_ui(ui, line, "story", |ui| {
-            let message = match &state.preview {
+            let message = match state.preview.as_ref().filter(|(_, message)| !message.is_empty()) {
                 Some((_, message)) => format!("Preview: {message}"),
                 None if state.is_prediction_pending() || is_told_by_story(state) => String::new(),
                 None if let Some(text) = suggestion => text.to_owned(),

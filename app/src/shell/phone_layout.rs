@@ -164,7 +164,8 @@ impl App {
         {
             return (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(available_height * 0.42);
         }
-        let is_inspecting = tab == Some(SidePanelTab::Inspector) && !self.state.selection.actors().is_empty();
+        // A tap on the cluster switches between these tabs, and must not move the nodes.
+        let is_inspecting = tab == Some(SidePanelTab::Inspector);
         let usual = available_height * if is_inspecting || is_view { 0.53 } else { 0.42 };
         if tab == Some(SidePanelTab::Timeline) {
             // Show all lanes if possible.

@@ -267,6 +267,50 @@ fn a_puzzles_card_and_task_are_beside_the_run() {
 }
 
 #[test]
+fn on_a_phone_a_new_selection_starts_in_view_and_moves_no_tab() {
+    use potholes::action::{Selection, SidePanelTab, UiAction};
+    let mut state = opened(include_str!("../../practice/free-money.md"));
+    state.apply_action(UiAction::Open(None));
+    let mut window = harness(PHONE, state);
+    let select = |window: &mut Harness<'_, App>, selection| {
+        for action in [UiAction::Select(selection), UiAction::ShowTab(SidePanelTab::Inspector)] {
+            window.state_mut().state_mut().apply_action(action);
+        }
+        window.run_steps(5);
+        window.get_by_role_and_label(Role::Tab, "Node").rect()
+    };
+    let [n1, n2] = [1, 2].map(sim::ActorId::node);
+    let tab = select(&mut window, Selection::Actor(n2));
+    window.get_by_label("What can n2 know?").scroll_down();
+    window.run_steps(30);
+    assert_eq!(select(&mut window, Selection::Link(n1, n2)), tab);
+    assert!(window.get_by_label("Link between n1 and n2").rect().top() >= tab.bottom());
+}
+
+#[test]
+fn the_first_tap_on_a_field_places_its_cursor() {
+    use eframe::egui::{Event, PointerButton, TouchDeviceId, TouchId, TouchPhase, vec2};
+    let mut window = harness(DESK, opened(include_str!("../../practice/design-failure-detector.md")));
+    window.run_steps(3);
+    let pos = window.get_all_by_role(Role::TextInput).next().unwrap().rect().left_center() + vec2(4.0, 0.0);
+    for (phase, pressed) in [(TouchPhase::Start, true), (TouchPhase::End, false)] {
+        window.input_mut().events.extend([
+            Event::Touch { device_id: TouchDeviceId(0), id: TouchId(0), phase, pos, force: None },
+            Event::PointerButton {
+                pos,
+                button: PointerButton::Primary,
+                pressed,
+                modifiers: Default::default(),
+            },
+        ]);
+    }
+    window.run_steps(3);
+    window.event(Event::Text("2".to_owned()));
+    window.run_steps(2);
+    assert_eq!(window.get_all_by_role(Role::TextInput).next().unwrap().value().as_deref(), Some("21s"));
+}
+
+#[test]
 fn a_missed_limit_opens_with_its_chart_and_no_green_badge() {
     let mut window = harness(DESK, opened(BRIEF));
     window.run_steps(2);

@@ -412,12 +412,18 @@ impl Assignment {
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 
+    /// If the goal is to reach a number that the run has not reached yet, the current number and that target.
+    #[doc(hidden)]
+    pub fn goal_progress(&self, playback: &Playback) -> Option<(i64, i64)> {
+        self.goal.as_ref()?.progress(playback)
+    }
+
     /// What keeps the run from passing at the playback's current position, one clause each.
     #[doc(hidden)]
     pub fn describe_shortfalls(&self, playback: &Playback) -> Vec<String> {
         let is_unmet =
             self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));
-        let goal = is_unmet.then(|| match self.goal.as_ref().and_then(|goal| goal.progress(playback)) {
+        let goal = is_unmet.then(|| match self.goal_progress(playback) {
             _ if self.goal.as_ref().is_some_and(|goal| goal.has_exceeded_a_count(playback)) => {
                 "the run has more requests or other events than the goal allows. Press “Undo” or start again"
                     .to_owned()

@@ -47,7 +47,7 @@ pub fn show_run_summary_panel(
         return show_prevent_failure_challenge(ui, state, summary, actions);
     }
     for line in summary.caption_lines() {
-        ui.label(theme::secondary_text(ui, line));
+        ui.label(theme::secondary_text(ui, crate::text_format::bind_units(line)));
         ui.add_space(spacing::TIGHT_GAP);
     }
     // The caption has taken the headline's place.

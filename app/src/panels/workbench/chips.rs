@@ -96,7 +96,7 @@ fn show_chips_that_fit(
     if is_last_row && !rest.is_empty() {
         let label = match next {
             0 if rest.iter().all(|it| it.pothole) => {
-                crate::text_format::format_count_with_noun(rest.len() as u64, "pothole")
+                crate::text_format::format_count_with_noun(rest.len() as u64, "planted bug")
             }
             0 => crate::text_format::format_count_with_noun(
                 rest.iter().filter(|it| !it.pothole).count() as u64,

@@ -5,6 +5,8 @@ use run::Playback;
 use sim::ActorId;
 use sim::kit::capitalized;
 use sim::names::NameKind;
+use sim::timeline_data::OperationOutcome;
+use sim::view::{ActorStatus, ActorView};
 
 use crate::action::UiAction;
 use crate::state::State;
@@ -21,6 +23,8 @@ pub struct ClientRequestForm {
     wants_focus: bool,
     /// The actor and the request whose example is in `arguments`, if a card put it there.
     example_of: Option<(ActorId, &'static str)>,
+    /// The run for which a card last showed the form. Another run starts with a fresh one.
+    run_index: u32,
 }
 
 /// The arguments of the example in a request's `usage`, such as `put c1 list=milk [to n1]`, without the optional ones. If
@@ -100,11 +104,15 @@ impl ClientRequestForm {
     pub(super) fn show_for_actor(
         &mut self,
         ui: &mut Ui,
-        playback: &Playback,
+        state: &State,
         actor: ActorId,
         actions: &mut Vec<UiAction>,
     ) {
-        let example = |usage| example_arguments(usage, Some(actor).filter(|it| it.is_node()));
+        let (playback, run_index) = (&state.playback, state.run_navigation_index());
+        if self.run_index != run_index {
+            *self = Self { run_index, ..Self::default() };
+        }
+        let example = |usage: &str| example_arguments(usage, Some(actor).filter(|it| it.is_node()));
         let verbs: Vec<_> =
             playback.lab().verbs().iter().filter(|it| it.client && example(it.usage).is_some()).collect();
         let known = self.example_of.and_then(|(_, name)| verbs.iter().find(|it| it.name == name));
@@ -127,8 +135,12 @@ impl ClientRequestForm {
                 |it| matches!(&it.command, sim::Command::Verb { verb: own, .. } if **own == *verb.name),
             );
             let value = EXAMPLE_VALUES[sent.count() % EXAMPLE_VALUES.len()];
-            (self.arguments, self.error) =
-                (example(verb.usage).unwrap_or_default().replace(EXAMPLE_VALUES[0], value), None);
+            (self.arguments, self.error) = (
+                example(&with_last_written_key(verb.usage, playback))
+                    .unwrap_or_default()
+                    .replace(EXAMPLE_VALUES[0], value),
+                None,
+            );
         }
         ui.horizontal(|ui| {
             let field = ui.scope(|ui| {
@@ -154,6 +166,47 @@ impl ClientRequestForm {
     }
 }
 
+/// Says how an idle client's last request ended. Returns `None` for any other actor.
+pub(super) fn describe_last_result(playback: &Playback, actor: &ActorView) -> Option<String> {
+    if !actor.id.is_client() || actor.waiting.is_some() || actor.status != ActorStatus::Up {
+        return None;
+    }
+    let (operations, now) = (&playback.timeline().operations, playback.view().events);
+    let invoked = operations[..operations.partition_point(|it| it.invoked_by < now)].iter();
+    let last = invoked.rev().take(MAX_OPERATIONS_SEARCHED).find(|it| it.client == actor.id)?;
+    last.completed_by.filter(|event| *event < now)?;
+    let outcome = match last.outcome {
+        OperationOutcome::Pending => return None,
+        OperationOutcome::Ok => {
+            last.result_text().map_or_else(|| "succeeded".to_owned(), |it| format!("returned {it}"))
+        }
+        OperationOutcome::Failed => "failed".to_owned(),
+        OperationOutcome::Unknown => "has an unknown outcome".to_owned(),
+    };
+    Some(format!("“{}” {outcome}", last.label))
+}
+
+/// Replaces the key in a request's `usage` with the one that the learner last wrote, so that a read finds that write.
+fn with_last_written_key(usage: &str, playback: &Playback) -> String {
+    let keys = playback.run().commands.iter().rev().find_map(|timed| {
+        let sim::Command::Verb { verb, words, .. } = &timed.command else { return None };
+        let spec = playback.lab().verbs().iter().find(|it| it.client && *it.name == **verb)?;
+        Some((spec.usage.split(' ').nth(2)?.split_once('=')?.0, words.first()?.split_once('=')?.0))
+    });
+    let Some((example, written)) = keys.filter(|(example, written)| example != written) else {
+        return usage.to_owned();
+    };
+    let words = usage.split(' ').enumerate().map(|(index, word)| {
+        match word.trim_matches(['[', ']']).strip_prefix(example) {
+            Some(value) if index == 2 && (value.is_empty() || value.starts_with('=')) => {
+                format!("{written}{value}")
+            }
+            _ => word.to_owned(),
+        }
+    });
+    Vec::from_iter(words).join(" ")
+}
+
 /// The client that sends a request from the card of `actor`: itself, or else preferably an idle client that can reach it.
 fn choose_sender(view: &sim::view::ClusterView, actor: ActorId) -> ActorId {
     let is_cut_off =
@@ -165,6 +218,9 @@ fn choose_sender(view: &sim::view::ClusterView, actor: ActorId) -> ActorId {
 
 /// The value in the labs' examples of a write, and those that a card suggests for later writes.
 const EXAMPLE_VALUES: [&str; 4] = ["=milk", "=tea", "=rice", "=jam"];
+
+/// How far back a card looks for its client's last request, because it does so in every frame.
+const MAX_OPERATIONS_SEARCHED: usize = 500;
 
 /// The width that a card's form leaves for its button, in points.
 const SEND_BUTTON_WIDTH: f32 = 84.0;
@@ -199,6 +255,32 @@ mod tests {
         let mut playback = Playback::new(run::Run::parse(text, catalog::LABS).unwrap().run);
         playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(1_000)));
         assert_eq!([1, 3].map(|it| choose_sender(playback.view(), ActorId::node(it)).number()), [1, 2]);
+    }
+
+    fn with_a_write_and_a_read() -> Playback {
+        let text = "potholes 1\nlab dynamo\nset load=off\nat 1s put c1 cart=tea\nat 2s get c1 cart\n";
+        Playback::new(run::Run::parse(text, catalog::LABS).unwrap().run)
+    }
+
+    #[test]
+    fn a_client_shows_its_last_result_as_of_the_moment_shown() {
+        let mut playback = with_a_write_and_a_read();
+        let [read, pending, write, before] = [3_000, 2_000, 1_500, 500].map(|millis| {
+            playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(millis)));
+            describe_last_result(&playback, playback.view().actor(ActorId::client(1)).unwrap())
+        });
+        assert!(read.unwrap().ends_with("returned tea") && write.unwrap().ends_with("succeeded"));
+        assert_eq!((pending, before), (None, None));
+    }
+
+    #[test]
+    fn examples_use_the_key_that_was_last_written() {
+        let playback = with_a_write_and_a_read();
+        assert_eq!(
+            ["put c1 list=milk", "get c1 [list] [to n1]", "get c1 lists"]
+                .map(|it| with_last_written_key(it, &playback)),
+            ["put c1 cart=milk", "get c1 cart [to n1]", "get c1 lists"]
+        );
     }
 
     #[test]

@@ -30,6 +30,7 @@ pub struct Inspector {
     rule_firings_per_cause: Vec<Vec<RuleFiring>>,
     fired_rules: rules::RuleFiringsCache,
     request_form: ClientRequestForm,
+    previous_selection: Selection,
 }
 
 /// The cache key for the explanation of an event: `(event, run position)`.
@@ -41,6 +42,7 @@ impl Inspector {
     /// Shows the details of whatever is selected, such as an actor, a message or an event. If nothing is selected, describes the
     /// lab and lists its actors.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+        self.scroll_to_new_selection(ui, &state.selection);
         match &state.selection {
             Selection::None if state.why.is_some() => {}
             Selection::None => {
@@ -61,6 +63,21 @@ impl Inspector {
         }
         rules::show_fired_rules(ui, state, &mut self.fired_rules, actions);
         self.show_causal_chain(ui, state, actions);
+    }
+
+    fn scroll_to_new_selection(&mut self, ui: &Ui, selection: &Selection) {
+        let keeps_position = match (&self.previous_selection, selection) {
+            (old, new) if old == new => return,
+            // The user may be comparing a field. A phone, however, has no other place for the actor's buttons.
+            (Selection::Actor(_), Selection::Actor(_)) => !theme::is_touch_mode(ui),
+            // The user may be following the chain of causes.
+            (_, Selection::Event(_)) => true,
+            _ => false,
+        };
+        if !keeps_position {
+            ui.scroll_to_cursor_animation(Some(Align::Max), eframe::egui::style::ScrollAnimation::none());
+        }
+        self.previous_selection = selection.clone();
     }
 
     /// Shows the chain of causes that led to an event: the one in `state.why` or, failing that, the selected one. For a selected
@@ -286,7 +303,9 @@ fn show_actor_details(
     if !theme::is_touch_mode(ui) {
         ui.label(theme::uppercase_label_text(ui, state.playback.actor_roles().kind_of(actor.id).name));
     }
-    show_actor_header(ui, &name, role_for_styling(actor), actor.id.is_client(), &headline, &actor.subline);
+    let result = super::client::describe_last_result(&state.playback, actor);
+    let subline = result.as_ref().unwrap_or(&actor.subline);
+    show_actor_header(ui, &name, role_for_styling(actor), actor.id.is_client(), &headline, subline);
     if let Some(aborted) = &actor.aborted {
         ui.label(theme::body_text(format!("This node shut itself down: {}", aborted.reason)));
     }
@@ -300,7 +319,7 @@ fn show_actor_details(
     );
     // A phone has no card, so its requests are sent from here.
     if theme::is_touch_mode(ui) {
-        form.show_for_actor(ui, &state.playback, actor.id, actions);
+        form.show_for_actor(ui, state, actor.id, actions);
     }
     show_fault_preview(ui, state);
     show_node_knowledge_toggle(ui, state, actor.id, actions);
@@ -346,7 +365,6 @@ pub(super) fn show_fault_buttons(
     is_compact: bool,
     actions: &mut Vec<UiAction>,
 ) {
-    let lab = state.lab();
     let gap = spacing::STANDARD_GAP;
     let keys: Vec<Key> = FAULT_BUTTON_COMMANDS
         .iter()
@@ -377,13 +395,22 @@ pub(super) fn show_fault_buttons(
                     _ => {}
                 }
             }
+            if row.len() < columns {
+                show_more_faults_button(ui, state, actor.id, actions);
+            }
         });
         ui.add_space(gap - ui.spacing().item_spacing.y);
     }
     if actor.id.is_client() {
         show_client_fault_buttons(ui, &state.playback, actor.id, actions);
     }
-    let others = faults::advanced_actor_fault_menu(actor.id, lab);
+    if keys.len().is_multiple_of(columns) {
+        show_more_faults_button(ui, state, actor.id, actions);
+    }
+}
+
+fn show_more_faults_button(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
+    let others = faults::advanced_actor_fault_menu(actor, state.lab());
     if others.iter().any(|it| state.offers_command(&it.command)) {
         let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
         attach_fault_menu(&more, others, state, actions);
@@ -648,7 +675,6 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
             format!("Sent from {} to {} at {}{held}", flight.from, flight.to, flight.sent),
         ));
         ui.label(theme::mono_text(flight.detail.as_str()));
-        show_message_type(ui, &state.playback, flight.kind);
         ui.add_space(spacing::STANDARD_GAP);
         show_command_buttons(ui, state, faults::message_fault_menu(flight, state.lab()), actions);
         if flight.from != flight.to && widgets::text_link(ui, "Select its link").clicked() {
@@ -657,6 +683,7 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
                 flight.from.max(flight.to),
             )));
         }
+        show_message_type(ui, &state.playback, flight.kind);
         show_fault_preview(ui, state);
         return;
     }

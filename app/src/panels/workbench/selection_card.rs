@@ -34,7 +34,9 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
         (_, Some(actor)) => {
             let status = || crate::text_format::capitalize_first(actor.status.id());
             // One line, so that the buttons stay in place while the run plays.
-            let summary = inspector::actor_state_summary(&state.playback, actor).unwrap_or_else(status);
+            let summary = super::client::describe_last_result(&state.playback, actor)
+                .or_else(|| inspector::actor_state_summary(&state.playback, actor))
+                .unwrap_or_else(status);
             ui.add(Label::new(theme::secondary_text(ui, summary)).truncate());
             // The available faults depend on the actor's true state, even when viewing from another node's point of view.
             inspector::show_fault_buttons(
@@ -44,7 +46,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
                 true,
                 actions,
             );
-            form.show_for_actor(ui, &state.playback, actor.id, actions);
+            form.show_for_actor(ui, state, actor.id, actions);
             if let Some(hint) = state.isolated_leader_hint() {
                 ui.label(theme::body_text(hint));
             }

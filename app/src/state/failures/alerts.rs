@@ -101,10 +101,7 @@ impl State {
         let lesson_waits =
             self.lesson.as_ref().is_some_and(|course| course.phase() != lessons::StepPhase::Done);
         // A violation on the way to a puzzle's goal would look like the end of the attempt.
-        let puzzle_waits = self
-            .unsolved_puzzle()
-            .is_some_and(|open| !open.definition().appears_to_meet_requirements(&self.playback));
-        if lesson_waits || puzzle_waits || self.has_lecture_stops() {
+        if lesson_waits || self.is_puzzle_goal_unmet() || self.has_lecture_stops() {
             record_user_caused_violation(&mut self.saved, &self.playback);
             return;
         }

@@ -96,7 +96,7 @@ impl VerdictHeadline {
     }
 
     fn no_violation_yet() -> Self {
-        Self::new(Verdict::Undecided, "No violation yet", "", HeadlineSubject::NoViolation)
+        Self::new(Verdict::Undecided, "No violation", " yet", HeadlineSubject::NoViolation)
     }
 
     /// Adapts the headline to a puzzle that asks for a violation of `targets`. A puzzle may call for long waits, or for faults that
@@ -196,6 +196,22 @@ impl State {
                 if is_won && headline.verdict != Verdict::Violated {
                     return VerdictHeadline::new(Verdict::Violated, "Failure caused", "", headline.about);
                 }
+                if let Some((number, target)) =
+                    self.unsolved_puzzle().and_then(|it| it.definition().goal_progress(&self.playback))
+                {
+                    let words = format!("Goal: {number} of {target}");
+                    return VerdictHeadline::new(
+                        Verdict::Undecided,
+                        &words,
+                        "",
+                        HeadlineSubject::NoViolation,
+                    );
+                }
+                // A red badge would look like a win.
+                if headline.verdict == Verdict::Violated && self.is_puzzle_goal_unmet() {
+                    let detail = format!(" ({})", headline.short);
+                    return VerdictHeadline::new(Verdict::Undecided, "Goal not met", &detail, headline.about);
+                }
                 headline
             }
             // A green tick would look like a win, but only the tests can show that a repair works.
@@ -209,14 +225,14 @@ impl State {
         }
     }
 
-    /// The badge's headline, if it reports the violation that the open puzzle asks for.
+    /// The headline for the violation that the open puzzle asks for, once it has happened.
     pub(crate) fn puzzle_target_headline(&self) -> Option<VerdictHeadline> {
         let targets =
             &self.assignment.as_ref().filter(|open| open.kind() == ProblemKind::Puzzle)?.definition().breaks;
         targets
             .iter()
             .any(|id| self.playback.violation_time_and_event(id).is_some())
-            .then(|| self.verdict_headline())
+            .then(|| VerdictHeadline::for_playback(&self.playback).in_puzzle(&self.playback, targets))
     }
 
     /// Makes a sentence about the run easier to read by saying what kind of actor each ID is: "n5 skips offset 3" becomes

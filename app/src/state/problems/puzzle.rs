@@ -12,6 +12,12 @@ impl State {
         self.assignment.as_ref().filter(|open| open.scheme.practice.par.is_some() && !open.is_passed())
     }
 
+    /// Whether an unsolved puzzle is open, and the run does not meet its requirements at the moment shown.
+    pub(crate) fn is_puzzle_goal_unmet(&self) -> bool {
+        self.unsolved_puzzle()
+            .is_some_and(|open| !open.definition().appears_to_meet_requirements(&self.playback))
+    }
+
     /// Whether the open puzzle's rules, or its algorithm's assumptions, forbid this fault.
     pub(crate) fn is_forbidden_by_puzzle(&self, command: &Command) -> bool {
         self.unsolved_puzzle().is_some_and(|open| {
@@ -170,6 +176,33 @@ mod tests {
     }
 
     #[test]
+    fn a_violation_on_the_way_to_the_goal_does_not_look_like_a_win() {
+        let mut state = started("lost-in-the-move");
+        issue(&mut state, "leave n2");
+        wait(&mut state, 1);
+        issue(&mut state, "put c1 k0=milk");
+        wait(&mut state, 3);
+        assert_eq!(state.verdict_headline().short, "Goal not met");
+        issue(&mut state, "get c1 k0");
+        wait(&mut state, 10);
+        assert_eq!(state.verdict_headline().verdict, crate::theme::Verdict::Violated);
+    }
+
+    #[test]
+    fn either_side_of_a_partition_can_reconnect_it() {
+        let mut state = started("chosen-twice");
+        issue(&mut state, "partition n1 | n3");
+        let reconnects = [1, 2, 3].map(|node| {
+            let side = [sim::ActorId::node(node)];
+            matches!(
+                crate::state::workbench::faults::toggle_partition_command(&side, state.playback.view()),
+                Command::Mend(_)
+            )
+        });
+        assert_eq!(reconnects, [true, false, true]);
+    }
+
+    #[test]
     fn a_redlock_key_is_drawn_until_the_clock_step_that_expires_it() {
         let mut state = started("redlock");
         for command in ["put c1 tue=tea", "clock n2 step +30s", "put c2 wed=jam"] {
@@ -211,6 +244,7 @@ mod tests {
         let mut state = started("musical-chairs");
         let shortfalls = state.unsolved_puzzle().unwrap().definition().describe_shortfalls(&state.playback);
         assert!(shortfalls[0].ends_with("(you have reached 1 of 10)"), "{shortfalls:?}");
+        assert_eq!(state.verdict_headline().words, "Goal: 1 of 10");
         issue(&mut state, "partition n1->n3");
         issue(&mut state, "partition n2 | n3");
         let is_offered = |text| state.offers_command(&sim::command::parse_command(text).unwrap());

@@ -104,14 +104,14 @@ pub fn fault_button_label(key: Key, actor: &ActorView) -> &'static str {
     }
 }
 
-/// The command that partitions these actors from all other nodes, or heals exactly that partition if it exists.
+/// The command that partitions these actors from all other nodes, or heals a partition of which they are one side.
 pub fn toggle_partition_command(actors: &[ActorId], view: &ClusterView) -> Command {
     let mut wanted = actors.to_vec();
     wanted.sort_unstable();
+    let is_wanted =
+        |side: &Vec<ActorId>| side.len() == wanted.len() && side.iter().all(|it| wanted.contains(it));
     let existing = view.broken.iter().find(|broken| {
-        let mut side = broken.sides.first().cloned().unwrap_or_default();
-        side.sort_unstable();
-        matches!(broken.mend, Command::Mend(_)) && !broken.one_way && side == wanted
+        matches!(broken.mend, Command::Mend(_)) && !broken.one_way && broken.sides.iter().any(is_wanted)
     });
     match existing {
         Some(broken) => broken.mend.clone(),

@@ -366,6 +366,11 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
         }
         show_setting_notes(ui, inputs);
     }
+    let chosen = attempt.investigation.iter().flatten().find_map(|it| it.remedy);
+    if let Some(remedy) = chosen.and_then(|index| open.scheme.incident.remedies.get(index)) {
+        show_step_heading(ui, "Your remedy");
+        ui.label(theme::body_text(bind_units(&remedy.text)));
+    }
     let incident = open.definition().given.as_ref().filter(|_| attempt.investigation.is_some());
     let first_run = |(given, scenario): (&lessons::assignment::AssignmentStartingRun, &Scenario)| {
         scenario.run(&given.run, 0).ok()
@@ -388,7 +393,7 @@ fn show_requirements(ui: &mut Ui, scenarios: &[Scenario]) {
     show_step_heading(ui, "Requirements");
     for scenario in scenarios {
         ui.add_space(spacing::TIGHT_GAP);
-        ui.label(theme::secondary_text(ui, format!("Scenario: {}", scenario.title)));
+        ui.label(theme::secondary_text(ui, format!("Scenario: {}", bind_units(&scenario.title))));
         for requirement in &scenario.requirements {
             widgets::indented_label(ui, spacing::WIDE_GAP, theme::body_text(bind_units(&requirement.text)));
         }
@@ -397,7 +402,7 @@ fn show_requirements(ui: &mut Ui, scenarios: &[Scenario]) {
 
 fn show_step_heading(ui: &mut Ui, text: &str) {
     ui.add_space(spacing::WIDE_GAP);
-    widgets::heading(ui, 3, theme::heading_text(text));
+    widgets::heading(ui, 3, theme::heading_text(bind_units(text)));
 }
 
 /// Shows a reply to the learner, which screen readers announce. It is scrolled into view when it first appears.
