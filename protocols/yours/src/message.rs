@@ -15,6 +15,8 @@ pub(crate) const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];
 /// The length of an external program's message label on the canvas, and in a sentence.
 const MAX_LABEL_CHARS: usize = 34;
 const MAX_LONG_LABEL_CHARS: usize = 160;
+/// Common names for the field that says whether a request succeeded.
+const OUTCOME_FIELDS: [&str; 5] = ["accepted", "granted", "ok", "success", "vote_granted"];
 
 /// The largest body, in bytes, for which a message also caches the sender's unserialised value.
 const MAX_CACHED_BODY_BYTES: u64 = 4_096;
@@ -218,6 +220,15 @@ impl sim::Message for Message {
         // As a label, this option of a service's `cas` would read like its result.
         let is_payload = |key: &str| !ENVELOPE_FIELDS.contains(&key) && key != "create_if_not_exists";
         match self.body.iter().find(|(key, value)| is_payload(key) && !(value.is_null() && self.asks())) {
+            // Without its name, any boolean would read like the outcome.
+            Some(first @ (_, Json::Bool(_))) if kind != "error" => {
+                let outcome = self
+                    .body
+                    .iter()
+                    .find(|(key, value)| value.is_boolean() && OUTCOME_FIELDS.contains(&key.as_str()));
+                let (key, value) = outcome.unwrap_or(first);
+                format!("{kind} {}={value}", shorten::to_fit(key, MAX_LABEL_CHARS))
+            }
             Some((_, value)) if kind != "error" => format!("{kind} {}", summarize_json_for_display(value)),
             _ => kind,
         }
@@ -293,6 +304,14 @@ crate::deprecated::aliases!(message);
 #[cfg(test)]
 mod tests {
     use std::panic::{RefUnwindSafe, UnwindSafe};
+
+    #[test]
+    fn a_boolean_in_a_label_has_its_name() {
+        let label =
+            |body| sim::Message::label(&super::Message::new(None, serde_json::from_str(body).unwrap()));
+        assert_eq!(label(r#"{"type": "reply", "heartbeat": false, "success": true}"#), "reply success=true");
+        assert_eq!(label(r#"{"type": "sync", "full": false, "term": 2}"#), "sync full=false");
+    }
 
     #[test]
     fn messages_are_unwind_safe() {
