@@ -156,7 +156,9 @@ fn expects_heartbeats(playback: &Playback, node: ActorId, peer: ActorId, now: Ti
 fn tell_facts(playback: &Playback, event: EventId) -> Option<Told> {
     let trace = playback.trace();
     let rank = |fact: &FactRecord<'_>| {
-        (trace.facts_by_name_up_to(event, fact.name).all(|it| it.event == event), fact.matters)
+        let is_new = trace.facts_by_name_up_to(event, fact.name).all(|it| it.event == event);
+        // The kernel's facts, such as a restart, are already listed as faults.
+        (!fact.is_from_kernel(), is_new, fact.matters)
     };
     let best = trace.facts.iter_for_event(event).map(|it| rank(&it)).max()?;
     let facts = Vec::from_iter(trace.facts.iter_for_event(event).filter(|it| rank(it) == best).take(2));
@@ -265,6 +267,15 @@ mod tests {
     fn low_availability_is_told_with_a_request_that_fails() {
         let text = told("lab log; for 12s; at 1s crash n1; at 1s crash n2; at 1s crash n3", "availability");
         assert!(text.contains("without an acknowledgement"), "{text}");
+    }
+
+    #[test]
+    fn a_restart_is_told_once_and_with_its_effect() {
+        let text = told(
+            "lab lock; set durable_leases=off; for 8s; at 5s crash n2; at 5.2s restart n2",
+            "throughput",
+        );
+        assert!(text.matches("n2 restarts").count() == 1 && text.contains("grants no locks"), "{text}");
     }
 
     #[test]
