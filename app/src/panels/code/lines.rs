@@ -18,7 +18,7 @@ pub(super) struct ExecutedLineHighlights {
 }
 
 impl ExecutedLineHighlights {
-    /// Updates the highlighted lines to those that ran in the selected event. If the event has changed, returns the first such
+    /// Updates the highlighted lines to those that ran in the selected event. If the event has changed, returns a
     /// line for the editor to scroll to. Nothing is highlighted unless `shows_running_program` is true, because the line numbers
     /// would not match edited text.
     pub fn highlight_lines_of_selected_event(
@@ -42,7 +42,11 @@ impl ExecutedLineHighlights {
         self.caption = record.filter(|_| !self.line_numbers.is_empty()).and_then(|record| {
             Some(format!("The highlighted lines ran on {} at {}.", record.actor?, record.at))
         });
-        self.line_numbers.first().copied().filter(|_| reveals)
+        // The first line that ran is often in a helper, far from those that the story quotes.
+        let story = state.story().map(|it| it.story()).filter(|it| it.smaller_run.is_none());
+        let step = story.and_then(|story| story.steps.iter().find(|it| Some(it.event) == event));
+        let quoted = step.and_then(|it| it.code.first()).map(|(line, _)| line);
+        quoted.or(self.line_numbers.first()).copied().filter(|_| reveals)
     }
 
     /// Prevents the editor from scrolling to the highlighted lines on their next update, so that it can show another line
