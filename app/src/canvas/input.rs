@@ -196,7 +196,7 @@ impl Canvas {
                 painter.paint_client(position, actor, marks);
             }
             if veiled {
-                painter.dim_actor(position);
+                painter.dim_actor_and_crown(position, super::decorations::has_leader_crown(actor));
             }
             if self.drag.is_none() && self.open_fault_menu.is_none() {
                 let response = response.on_hover_cursor(CursorIcon::PointingHand);

@@ -117,12 +117,19 @@ impl<'a> CanvasPainter<'a> {
 
     /// Dims an actor by painting a translucent cover over it.
     pub fn dim_actor(&mut self, position: &ActorPosition) {
+        self.dim_actor_and_crown(position, true);
+    }
+
+    /// Without a crown, the space above the actor may hold a message's label, which must not be covered.
+    pub(super) fn dim_actor_and_crown(&mut self, position: &ActorPosition, has_crown: bool) {
         let position = self.position_on_screen(position);
         let veil = self.palette.canvas.gamma_multiply(0.68);
         // The crown and badges are icons, so flush them first to get them under the cover.
         self.flush_shapes();
         self.shapes.push(Shape::circle_filled(position.at, radius_with_status_rings(position.radius), veil));
-        self.shapes.push(Shape::rect_filled(crown_rect(&position), CornerRadius::same(6), veil));
+        if has_crown {
+            self.shapes.push(Shape::rect_filled(crown_rect(&position).expand(1.0), 0, veil));
+        }
     }
 
     fn paint_crashed_node(&mut self, centre: Pos2, radius: f32) {

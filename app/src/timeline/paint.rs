@@ -480,7 +480,7 @@ impl<'a> TimelinePainter<'a> {
             let word = &match together {
                 [_] => label(mark),
                 [_, second] if has_room => format!("{}, {}", label(mark), label(second)),
-                _ => format!("{} commands", together.len()),
+                _ => format!("{}, {} more", label(mark), together.len() - 1),
             };
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.

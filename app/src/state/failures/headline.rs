@@ -95,8 +95,8 @@ impl VerdictHeadline {
         }
     }
 
-    fn no_violation_yet() -> Self {
-        Self::new(Verdict::Undecided, "No violation", " yet", HeadlineSubject::NoViolation)
+    pub(crate) fn no_violation_yet() -> Self {
+        Self::new(Verdict::Undecided, "No violation yet", "", HeadlineSubject::NoViolation)
     }
 
     /// Adapts the headline to a puzzle that asks for a violation of `targets`. A puzzle may call for long waits, or for faults that

@@ -58,8 +58,8 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
                 .for_each(|it| drop(widgets::guarantee_status_row(ui, Verdict::Undecided, &it.text))),
         }
         if let Some(test) = attempt.test.as_ref().filter(|test| test.is_passed())
-            && widgets::text_link(ui, "Open a run")
-                .accessible_name(format!("Open a run: {}", scenario.title))
+            && widgets::text_link(ui, "Open a sample run")
+                .accessible_name(format!("Open a sample run: {}", scenario.title))
                 .clicked()
             && let Ok(run) = scenario.run(test.design(), 0)
         {
