@@ -117,9 +117,11 @@ fn committed_offsets_are_listed_throughout_a_run() {
 #[testkit::needs("python3")]
 #[test]
 fn kafka_clients_behave_like_maelstroms() {
-    // With this many clients, one of them restarts every 0.3 s on average.
-    let run =
-        passes("kafka", 1, "alone.py null-poll", |plan| (plan.clients, plan.rest) = (100, Duration::ZERO));
+    // With this many clients, one of them restarts every 0.3 s on average. The final polls cover only logs with an
+    // acknowledged send, so the last sends need time to complete.
+    let run = passes("kafka", 1, "alone.py null-poll", |plan| {
+        (plan.clients, plan.rest) = (100, Duration::from_secs(1))
+    });
     let report = run.to_json();
     let sends = saved_bodies(&run, "send");
     let logs: BTreeSet<&str> = sends.iter().map(|send| send["key"].as_str().unwrap()).collect();
