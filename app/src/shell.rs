@@ -470,7 +470,7 @@ impl App {
         if let Some((open, attempt)) = self.state.shown_problem() {
             let inputs =
                 ProblemInputs { open, attempt, saved: &self.state.saved, quoted_run: &self.state.playback };
-            for action in self.panel_states.problem_page.show(ui, inputs, actions) {
+            for action in run::on_demand::call(|| self.panel_states.problem_page.show(ui, inputs, actions)) {
                 self.state.apply_problem_action(action);
                 ui.ctx().request_repaint();
             }

@@ -61,6 +61,8 @@ mod loss_cause;
 mod lost_writes;
 mod measures;
 mod offered_guarantees;
+#[doc(hidden)]
+pub mod on_demand;
 pub mod outage;
 pub mod pasted_link;
 pub mod playback;

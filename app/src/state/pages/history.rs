@@ -55,8 +55,10 @@ impl ImportedHistorySession {
                  command line"
             ));
         }
-        let file = read_history_file(file_name, &mut &*bytes, &HistoryReadOptions::default())
-            .map_err(|error| format!("{file_name}: {error}"))?;
+        let file = run::on_demand::call(|| {
+            read_history_file(file_name, &mut &*bytes, &HistoryReadOptions::default())
+        })
+        .map_err(|error| format!("{file_name}: {error}"))?;
         let imported = &file.history;
         let count = imported.subject.len();
         if count > MAX_DRAWN_OPERATIONS {

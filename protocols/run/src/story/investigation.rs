@@ -171,7 +171,8 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         &faults::add_faults(&reruns, &narrator, (&harm, &mut minimal), &mut beats).await;
     faults::add_crashes(&reruns, &failure, remedy, &mut beats).await;
     if failure.runs_program() {
-        program::add_handlers(&reruns.meter, &narrator, misfire, &mut beats).await;
+        crate::on_demand::complete(program::add_handlers(&reruns.meter, &narrator, misfire, &mut beats))
+            .await;
     } else {
         links::add_links(&narrator, &reruns.meter, Findings { misfire, remedy, counterfactuals }, &mut beats)
             .await;

@@ -35,6 +35,8 @@ const DEFERRED_METHODS: [&str; 22] = [
     "unsupported_request",
     "write_quorums",
 ];
+/// The method through which `run::on_demand` calls other code that the first lesson does not need.
+const ON_DEMAND_METHOD: &str = "::run_on_demand";
 /// The catalog's array of `&dyn Lab`. The first lesson uses the first lab, which therefore stays whole.
 const LAB_ARRAY: &str = "BUILT_IN_LABS";
 /// The size of a `&dyn Lab`.
@@ -86,7 +88,7 @@ fn is_deferred_method(name: &str) -> bool {
     let method = of_protocol
         .or_else(|| name.split_once("<yours::algorithms::Algorithm as sim::lab::Lab>::"))
         .or_else(|| name.split_once("<impl sim::lab::Lab for yours::algorithms::Algorithm>::"));
-    method.is_some_and(|(_, method)| DEFERRED_METHODS.contains(&method))
+    name.ends_with(ON_DEMAND_METHOD) || method.is_some_and(|(_, method)| DEFERRED_METHODS.contains(&method))
 }
 
 /// What a symbol stands for. Several symbols may stand for the same item.

@@ -127,6 +127,19 @@ fn what_only_the_second_lab_reaches_is_deferred() {
 }
 
 #[test]
+fn an_on_demand_callback_is_deferred_like_a_labs_method() {
+    let placeholders = |name| {
+        let mut symbols = app();
+        (symbols[2].0, symbols[4].0) = (name, "run::story::hints");
+        Plan::from_linked(&link(&symbols, DATA_BYTES)).unwrap().placeholders.len()
+    };
+    assert_eq!(
+        ["<F as run::on_demand::Callback>::run_on_demand", "<F as run::Other>::run"].map(placeholders),
+        [1, 0]
+    );
+}
+
+#[test]
 fn a_method_that_is_called_directly_stays() {
     let mut symbols = app();
     symbols[0].1.push(2);

@@ -133,7 +133,9 @@ impl HintBuilder {
     /// Prepares to look for the cause of `harm`, which happened in `run`.
     pub fn new(run: &Run, harm: &Harm) -> Self {
         Self {
-            task: Task::new(run, BUDGET, |meter| find_hints(run.clone(), harm.clone(), meter)),
+            task: Task::new(run, BUDGET, |meter| {
+                crate::on_demand::complete(find_hints(run.clone(), harm.clone(), meter))
+            }),
             hints: None,
         }
     }
