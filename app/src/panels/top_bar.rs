@@ -10,7 +10,7 @@ use crate::command::Command as Key;
 use crate::files::web_app;
 use crate::icons::{self, Icon};
 use crate::state::State;
-use crate::state::failures::headline::{HeadlineSubject, VerdictHeadline};
+use crate::state::failures::headline::HeadlineSubject;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets;
 
@@ -144,7 +144,6 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
         Verdict::Holds => "OK",
         Verdict::NotGuaranteed => "Anomaly",
         Verdict::Undecided if headline.about == HeadlineSubject::Unavailability => "Unavailable",
-        Verdict::Undecided if headline == VerdictHeadline::no_violation_yet() => "No violation",
         Verdict::Undecided => headline.status_badge_text(),
     };
     let all = [headline.words.as_str(), &headline.short, headline.status_badge_text(), shortest];

@@ -95,7 +95,7 @@ impl VerdictHeadline {
         }
     }
 
-    pub(crate) fn no_violation_yet() -> Self {
+    fn no_violation_yet() -> Self {
         Self::new(Verdict::Undecided, "No violation yet", "", HeadlineSubject::NoViolation)
     }
 
