@@ -28,8 +28,8 @@ pub fn text_field(ui: &mut Ui, text: &mut String, placeholder: &str, accessible_
     .accessible_name(accessible_name)
 }
 
-/// egui gives the focus to a field that is tapped, but leaves its cursor where it was. Nor does it move the cursor if a finger
-/// comes and goes within one frame.
+/// Moves the cursor to the tapped position. egui does not do this for the tap that focuses a field, or for a tap that starts and
+/// ends within one frame.
 pub(super) fn move_cursor_to_tap(ui: &Ui, output: &mut egui::text_edit::TextEditOutput) {
     let response = &output.response.response;
     let is_quick_tap = ui.input(|input| input.pointer.any_pressed() && !input.pointer.has_pointer())

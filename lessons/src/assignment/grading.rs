@@ -412,7 +412,7 @@ impl Assignment {
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 
-    /// If the goal is to reach a number that the run has not reached yet, the current number and that target.
+    /// Returns `(current, target)` for a numeric goal that has not been reached yet.
     #[doc(hidden)]
     pub fn goal_progress(&self, playback: &Playback) -> Option<(i64, i64)> {
         self.goal.as_ref()?.progress(playback)

@@ -1,7 +1,7 @@
 //! Keeps code out of the web app's first load.
 //!
 //! The page's build moves whatever is reachable only through [`call`] or `complete` to the module that holds the labs. If that module
-//! has not arrived yet, the call blocks until it has. So use these only for code that the first lesson does not need.
+//! is still downloading, the call blocks, so use these functions only for code that the first lesson does not need.
 
 use std::future::poll_fn;
 use std::hint::black_box;

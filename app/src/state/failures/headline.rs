@@ -225,7 +225,7 @@ impl State {
         }
     }
 
-    /// The headline for the violation that the open puzzle asks for, once it has happened.
+    /// Returns the headline for the open puzzle's target violation, or `None` if it has not occurred.
     pub(crate) fn puzzle_target_headline(&self) -> Option<VerdictHeadline> {
         let targets =
             &self.assignment.as_ref().filter(|open| open.kind() == ProblemKind::Puzzle)?.definition().breaks;

@@ -12,7 +12,7 @@ impl State {
         self.assignment.as_ref().filter(|open| open.scheme.practice.par.is_some() && !open.is_passed())
     }
 
-    /// Whether an unsolved puzzle is open, and the run does not meet its requirements at the moment shown.
+    /// Whether a puzzle is in progress and its requirements are unmet at the current playback position.
     pub(crate) fn is_puzzle_goal_unmet(&self) -> bool {
         self.unsolved_puzzle()
             .is_some_and(|open| !open.definition().appears_to_meet_requirements(&self.playback))
