@@ -60,7 +60,11 @@ pub enum Fact {
     #[values(target, if *open { "open" } else { "closed" })]
     #[matters]
     Breaker { target: ActorId, open: bool },
-    #[says("{me} reads {key} from the store ({} in flight)", pluralize(u64::from(*on_way), "read"))]
+    /// A service tried to start a store read, which a circuit breaker or a throttle may have blocked.
+    #[says("{me} tries to read {key} from the store{}", match on_way {
+        0 => ", but the call fails at once".to_owned(),
+        reads => format!(" ({} in flight)", pluralize(u64::from(*reads), "read")),
+    })]
     #[values(key.to_string(), on_way)]
     Fetches { key: ItemKey, on_way: u32 },
     #[says("{me} coalesces another request for {key} into the read that is already in flight")]
