@@ -51,6 +51,22 @@ fn there_are_no_false_positives_without_faults() {
 }
 
 #[test]
+fn detection_time_waits_for_the_last_running_member() {
+    let detection_time = |commands: &[&str]| {
+        let (end, set) =
+            (Time::millis(10_000), ["nodes=3", "detector=timeout", "period=100ms", "heartbeat_timeout=1s"]);
+        let played = run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, end, &set, commands));
+        LAB.measure(&played.trace, end)
+            [LAB.measures().iter().position(|it| it.id == "detection_time").unwrap()]
+    };
+    assert!(detection_time(&[]).is_nan() && detection_time(&["2s crash n3", "2.2s restart n3"]).is_nan());
+    for commands in [&["2s crash n3"][..], &["2s crash n3", "2.5s crash n2"]] {
+        assert!((900.0..1_200.0).contains(&detection_time(commands)), "{commands:?}");
+    }
+    assert_eq!(detection_time(&["2s crash n3", "2s pause n2"]), 8_000.0);
+}
+
+#[test]
 fn a_scan_finds_what_old_news_revives() {
     let found = |pothole| {
         let set = ["nodes=4", "load=off", pothole];

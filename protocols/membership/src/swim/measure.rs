@@ -4,6 +4,7 @@ use super::Fact;
 use sim::count_facts;
 use sim::figure::PlottedQuantity;
 use sim::kit::{ResponseStats, percent};
+use sim::prelude::*;
 
 sim::measures! {
     |trace, end|
@@ -19,6 +20,43 @@ sim::measures! {
     burials = count_facts!(trace, Fact::Buries { .. });
     /// How many times a member refuted a report that it was suspected or dead.
     refuted = count_facts!(trace, Fact::Refutes { .. });
+    /// The longest time from a member's crash until every other running member considered it dead, or until the run ended.
+    detection_time in "ms" = longest_detection_time(trace, end).map_or(f64::NAN, |span| span.seconds() * 1_000.0);
+}
+
+/// Leaves out an observer that crashes, and a crashed member that restarts, before the detection.
+fn longest_detection_time(trace: &Trace, end: Time) -> Option<Span> {
+    // The members that each running member considers dead.
+    let mut dead_by_observer: SortedMap<ActorId, Vec<ActorId>> = SortedMap::new();
+    // The observer, the crashed member and the time of the crash.
+    let mut undetected: Vec<(ActorId, ActorId, Time)> = Vec::new();
+    let mut longest = None;
+    for record in &trace.facts {
+        let me = record.actor;
+        match record.downcast() {
+            Some(Fact::Begins { .. }) => {
+                dead_by_observer.insert(me, Vec::new());
+                undetected.retain(|(_, crashed, _)| *crashed != me);
+            }
+            Some(Fact::Buries { about, .. } | Fact::HearsDead { about, .. }) => {
+                dead_by_observer.entry(me).or_default().push(*about);
+                let detected =
+                    undetected.extract_if(.., |(observer, crashed, _)| *observer == me && crashed == about);
+                longest = longest.max(detected.map(|(.., at)| record.at.since(at)).max());
+            }
+            Some(Fact::Returns { about, .. }) => {
+                dead_by_observer.entry(me).or_default().retain(|dead| dead != about)
+            }
+            None if record.is_crash() && dead_by_observer.contains_key(&me) => {
+                dead_by_observer.remove(&me);
+                undetected.retain(|(observer, ..)| *observer != me);
+                let unaware = dead_by_observer.iter().filter(|(_, dead)| !dead.contains(&me));
+                undetected.extend(unaware.map(|(observer, _)| (*observer, me, record.at)));
+            }
+            _ => {}
+        }
+    }
+    longest.max(undetected.iter().map(|(.., at)| end.since(*at)).max())
 }
 
 sim::plots! {

@@ -62,6 +62,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::measure("suspicions", "Suspicions raised"),
     Name::measure("burials", "Declarations of death").with_alias("declared_dead"),
     Name::measure("refuted", "Refutations"),
+    Name::measure("detection_time", "Crash detection time"),
     Name::fact("begins", "Member started"),
     Name::fact("looks", "Protocol period started").with_alias("period-starts"),
     Name::fact("pings", "Ping sent"),
