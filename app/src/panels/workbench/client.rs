@@ -166,8 +166,13 @@ impl ClientRequestForm {
     }
 }
 
-/// Says how an idle client's last request ended. Returns `None` for any other actor.
-pub(super) fn describe_last_result(playback: &Playback, actor: &ActorView) -> Option<String> {
+/// Says how an idle client's last request ended, unless another actor's point of view is shown.
+pub(super) fn visible_last_result(state: &State, actor: &ActorView) -> Option<String> {
+    let is_known = state.point_of_view_actor().is_none_or(|observer| observer == actor.id);
+    describe_last_result(&state.playback, actor).filter(|_| is_known)
+}
+
+fn describe_last_result(playback: &Playback, actor: &ActorView) -> Option<String> {
     if !actor.id.is_client() || actor.waiting.is_some() || actor.status != ActorStatus::Up {
         return None;
     }
@@ -271,6 +276,22 @@ mod tests {
         });
         assert!(read.unwrap().ends_with("returned tea") && write.unwrap().ends_with("succeeded"));
         assert_eq!((pending, before), (None, None));
+    }
+
+    #[test]
+    fn only_a_clients_own_point_of_view_shows_its_last_result() {
+        use crate::action::Selection;
+        let client = ActorId::client(1);
+        let shown = [client, ActorId::node(1)].map(|observer| {
+            let mut state = State::at_welcome_screen(Default::default());
+            state.playback = with_a_write_and_a_read();
+            state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(3_000)));
+            state.apply_action(UiAction::Select(Selection::Actor(observer)));
+            state.apply_action(UiAction::Window(crate::command::Command::ToggleNodePointOfView));
+            assert_eq!(state.point_of_view_actor(), Some(observer));
+            visible_last_result(&state, state.playback.view().actor(client).unwrap()).is_some()
+        });
+        assert_eq!(shown, [true, false]);
     }
 
     #[test]

@@ -303,7 +303,7 @@ fn show_actor_details(
     if !theme::is_touch_mode(ui) {
         ui.label(theme::uppercase_label_text(ui, state.playback.actor_roles().kind_of(actor.id).name));
     }
-    let result = super::client::describe_last_result(&state.playback, actor);
+    let result = super::client::visible_last_result(state, actor);
     let subline = result.as_ref().unwrap_or(&actor.subline);
     show_actor_header(ui, &name, role_for_styling(actor), actor.id.is_client(), &headline, subline);
     if let Some(aborted) = &actor.aborted {

@@ -34,7 +34,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
         (_, Some(actor)) => {
             let status = || crate::text_format::capitalize_first(actor.status.id());
             // One line, so that the buttons stay in place while the run plays.
-            let summary = super::client::describe_last_result(&state.playback, actor)
+            let summary = super::client::visible_last_result(state, actor)
                 .or_else(|| inspector::actor_state_summary(&state.playback, actor))
                 .unwrap_or_else(status);
             ui.add(Label::new(theme::secondary_text(ui, summary)).truncate());
