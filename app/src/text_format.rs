@@ -62,13 +62,16 @@ pub(crate) fn split_at_addresses(mut text: &str) -> Vec<&str> {
 
 crate::deprecated::aliases!(text_format);
 
-/// Keeps each time on the same line as its unit.
+/// Keeps each time on the same line as its unit, and each formula such as “R + W > N” on one line.
 pub(crate) fn bind_units(text: &str) -> String {
-    let mut bound = String::with_capacity(text.len());
+    const OPERATORS: [&str; 2] = ["+", ">"];
+    let (mut bound, mut previous) = (String::with_capacity(text.len()), "");
     for (index, word) in text.split(' ').enumerate() {
         let is_unit = matches!(word.trim_end_matches(|it: char| !it.is_alphanumeric()), "s" | "ms")
             && bound.ends_with(|it: char| it.is_ascii_digit());
-        bound.extend((index > 0).then_some(if is_unit { '\u{a0}' } else { ' ' }));
+        let is_formula = OPERATORS.contains(&word) || OPERATORS.contains(&previous);
+        previous = word;
+        bound.extend((index > 0).then_some(if is_unit || is_formula { '\u{a0}' } else { ' ' }));
         bound += word;
     }
     bound
@@ -81,6 +84,11 @@ mod tests {
     #[test]
     fn only_a_unit_is_bound_to_its_number() {
         assert_eq!(bind_units("1 s, 2 servers and 5 ms"), "1\u{a0}s, 2 servers and 5\u{a0}ms");
+    }
+
+    #[test]
+    fn a_formula_stays_on_one_line() {
+        assert_eq!(bind_units("so R + W > N holds").split(' ').count(), 3);
     }
 
     #[test]
