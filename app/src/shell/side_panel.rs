@@ -85,8 +85,7 @@ pub(super) fn scrollable_tab_ui(
     let mut child = ui.new_child(UiBuilder::new().id_salt("scrolled").max_rect(wide));
     child.set_clip_rect(ui.clip_rect().expand2(vec2(SCROLL_BAR_MARGIN_OVERLAP, 0.0)));
     if tab == SidePanelTab::ViolationSearch {
-        // A story that is cut off between two steps would look complete.
-        child.spacing_mut().scroll.dormant_handle_opacity = 0.6;
+        crate::theme::keep_scroll_bars_visible(&mut child);
     }
     ScrollArea::vertical().id_salt((tab, run_index)).auto_shrink([false, false]).show(&mut child, |ui| {
         ui.set_max_width(rect.width());

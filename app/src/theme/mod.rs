@@ -89,6 +89,11 @@ pub fn control_height(ui: &Ui) -> f32 {
     ui.spacing().interact_size.y
 }
 
+/// Keeps the scroll bars in `ui` visible while the pointer is elsewhere, for content that would look complete when cut off.
+pub(crate) fn keep_scroll_bars_visible(ui: &mut Ui) {
+    ui.spacing_mut().scroll.dormant_handle_opacity = 0.6;
+}
+
 /// Turns decorative animations off or on. Playback of the run is not affected.
 pub fn set_reduced_motion(context: &Context, reduced: bool) {
     let seconds = if reduced { 0.0 } else { ANIMATION_SECONDS };

@@ -10,8 +10,7 @@ pub(crate) const MENU_MARGIN: f32 = 28.0;
 /// Shows a menu's contents, which scroll if they do not fit in the window.
 pub(crate) fn show_scrollable_menu(ui: &mut Ui, button: &Response, add_contents: impl FnOnce(&mut Ui)) {
     let room = max_menu_height(ui, button);
-    // A menu that is cut off between two entries would look complete.
-    ui.spacing_mut().scroll.dormant_handle_opacity = 0.6;
+    theme::keep_scroll_bars_visible(ui);
     ScrollArea::vertical().max_height(room).min_scrolled_height(room).show(ui, add_contents);
 }
 

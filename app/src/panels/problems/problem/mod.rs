@@ -6,7 +6,6 @@ mod console;
 mod diagnosis;
 mod results;
 
-use eframe::egui::style::ScrollStyle;
 use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, ScrollArea, Ui, accesskit};
 use lessons::assignment::scenarios::Scenario;
 use run::Playback;
@@ -159,8 +158,7 @@ impl ProblemPage {
                 _ => self.show_test_controls(ui, inputs.attempt, &mut requests.problem),
             });
         }
-        ui.spacing_mut().scroll =
-            ScrollStyle { dormant_handle_opacity: 0.6, floating_width: 4.0, ..ScrollStyle::floating() };
+        theme::keep_scroll_bars_visible(ui);
         ScrollArea::vertical().id_salt(position).auto_shrink(false).show(ui, |ui| {
             ui.set_max_width((ui.available_width() - spacing::WIDE_GAP).min(MAX_PANE_WIDTH));
             match (tab, investigation) {
