@@ -173,6 +173,7 @@ fn check_assignment(assignment: &Assignment, text: &str) -> LessonCheckResult {
     if scheme.variants.count() == 1 {
         errors.extend(audit::check_solvable(assignment).err());
     }
+    errors.extend(lessons::assignment::feedback::check(assignment, text));
     let designs = audit::check_designs(text);
     for design in &designs {
         let is_reported = errors.iter().any(|(line, _)| *line == design.line);

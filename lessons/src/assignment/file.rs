@@ -26,8 +26,8 @@
 //! The task description.
 //! ````
 //!
-//! Other modules read the remaining lines: `scheme` those about marks, and `practice`, `scenarios` and `incident` those of their own
-//! names. The `variants` module fills in each student's values.
+//! Other modules read the remaining lines: `scheme` those about marks, and `practice`, `feedback`, `scenarios` and `incident` those of
+//! their own names. The `variants` module fills in each student's values.
 
 use super::programs::StarterAndSolutionBlocks;
 use super::scenarios::with_settings;
@@ -48,7 +48,7 @@ use std::ops::Range;
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: &[&str] = &[
     "at", "solution", "vary", "partial", "exercise", "answer", "clue", "scenario", "require", "only", "trap",
-    "rival", "remedy", "debrief",
+    "rival", "remedy", "debrief", "feedback",
 ];
 /// The header keys whose lines students never receive.
 const TEACHER_ONLY_KEYS: [&str; 2] = ["solution", "trap"];
@@ -143,8 +143,6 @@ impl Assignment {
                 return Err(at(end + 1, "scenarios replace “goal:”, “breaks:”, “keeps:” and “survives:”. Use “require:” lines instead".to_owned()));
             }
             assignment.solution = first_solution_design(&header, &given.run).map_err(to_error)?;
-        } else if has_trap {
-            return Err(at(end + 1, "“trap:” needs a “scenario:” line".to_owned()));
         } else if is_solved {
             let solving = programs
                 .solution

@@ -18,7 +18,7 @@ pub(super) const MAX_EXTRA_CHECKER_CALLS: u32 = 200;
 /// replaying the run without it.
 const MAX_COMMANDS_FOR_MINIMALITY_CHECK: usize = 30;
 /// A submitted run is stopped after this many events.
-const MAX_EVENTS_PER_RUN: u64 = 3_000_000;
+pub(super) const MAX_EVENTS_PER_RUN: u64 = 3_000_000;
 
 /// The result of grading a submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

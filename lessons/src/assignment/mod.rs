@@ -9,6 +9,8 @@ pub mod audit;
 pub mod deadline;
 #[doc(hidden)]
 pub mod design_test;
+#[doc(hidden)]
+pub mod feedback;
 mod file;
 mod grading;
 #[doc(hidden)]

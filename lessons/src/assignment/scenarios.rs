@@ -147,6 +147,15 @@ impl Scenario {
         if title.is_empty() {
             return Err("“scenario:” needs a title, as in “scenario: A node fails | 5s crash n1”".to_owned());
         }
+        Self::with_script(title, script, start, requirements)
+    }
+
+    fn with_script(
+        title: String,
+        script: &str,
+        start: &Run,
+        requirements: Vec<Requirement>,
+    ) -> Result<Self, String> {
         let mut scenario = Self { title, requirements, commands: Vec::new(), chaos: None };
         for item in script.split(';').map(str::trim).filter(|item| !item.is_empty()) {
             if let Some(level) = item.strip_prefix("chaos ") {
@@ -182,6 +191,11 @@ impl Scenario {
         run.sort_commands();
         Ok(run)
     }
+}
+
+/// Adds the commands in `script`, such as `5s crash n1; 9s heal`, to the run `start`.
+pub(super) fn run_with_script(start: &Run, script: &str) -> Result<Run, String> {
+    Scenario::with_script(String::new(), script, start, Vec::new())?.run(start, 0)
 }
 
 impl Requirement {

@@ -1,6 +1,7 @@
 //! An assignment's marking scheme: its points, partial credit, exercises and deadline.
 
 use super::deadline::{Penalty, parse_timestamp};
+use super::feedback::Feedback;
 use super::incident::Incident;
 use super::practice::Practice;
 use super::programs::LineError;
@@ -36,6 +37,7 @@ pub struct Scheme {
     /// The last stage of hints that students get, if the assignment limits them.
     pub last_hint: Option<HintStage>,
     pub practice: Practice,
+    pub feedback: Feedback,
     pub scenarios: Scenarios,
     pub incident: Incident,
     exercises: Vec<(f64, Spec)>,
@@ -125,12 +127,16 @@ impl Scheme {
             scheme.read(&key, value, assignment).map_err(located)?;
             if let Some(given) = &assignment.given {
                 scheme.scenarios.read(&key, value, &given.run).map_err(located)?;
+                scheme.feedback.read((line, &key, value), &given.run).map_err(located)?;
                 scheme.incident.read((line, &key, value), &given.run).map_err(located)?;
             }
             header_end = line + 1;
             if matches!(&*key, "points" | "partial" | "exercise") {
                 last = line;
             }
+        }
+        if let Some(line) = scheme.feedback.first_line().filter(|_| scheme.practice.par.is_none()) {
+            return Err((line, "only a puzzle shows “feedback:”. Add a “par:” line".to_owned()));
         }
         let has_scenarios = !scheme.scenarios.all().is_empty();
         scheme

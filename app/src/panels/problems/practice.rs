@@ -90,6 +90,10 @@ pub(super) fn show_puzzle_attempt(
     for reason in if shortfalls.is_empty() { open.unmet_requirements() } else { &shortfalls } {
         ui.label(theme::body_text(format!("{}.", sim::kit::capitalized(reason))));
     }
+    if let Some(feedback) = state.puzzle_feedback() {
+        ui.add_space(spacing::STANDARD_GAP);
+        show_feedback(ui, 3, feedback);
+    }
     ui.add_space(spacing::STANDARD_GAP);
     ui.horizontal_wrapped(|ui| {
         if resume.show(ui).clicked() {
@@ -100,6 +104,12 @@ pub(super) fn show_puzzle_attempt(
         }
     });
     show_clues(ui, &open.scheme.practice);
+}
+
+pub(super) fn show_feedback(ui: &mut Ui, heading_level: usize, text: &str) {
+    widgets::heading(ui, heading_level, theme::heading_text("Why this has not worked"));
+    let label = ui.label(theme::body_text(crate::text_format::bind_units(text)));
+    ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(accesskit::Live::Polite));
 }
 
 /// Shows the clues that the learner has asked for, and a link to the next one.

@@ -24,10 +24,15 @@ pub(crate) fn show_column(
             state.selection,
             Selection::Actor(_) | Selection::Actors(_) | Selection::Link(..) | Selection::Message(_)
         );
+    theme::keep_scroll_bars_visible(ui);
     // A new card starts in view, however far the task has been scrolled.
     ScrollArea::vertical().id_salt(format!("{:?}", state.selection)).auto_shrink(false).show(ui, |ui| {
         if has_card {
             selection_card::show(ui, state, form, actions);
+            widgets::full_width_separator(ui);
+        }
+        if let Some(feedback) = state.puzzle_feedback() {
+            practice::show_feedback(ui, 2, feedback);
             widgets::full_width_separator(ui);
         }
         widgets::heading(ui, 2, theme::heading_text(format!("Task: {}", open.definition().title)));

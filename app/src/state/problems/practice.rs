@@ -306,6 +306,17 @@ mod tests {
     }
 
     #[test]
+    fn every_puzzle_explains_its_traps_and_never_discourages_its_solution() {
+        let files = FILES.iter().zip(problems()).filter(|(_, problem)| problem.practice.par.is_some());
+        for (file, Problem { assignment, .. }) in every_nth_unless_deep(files, 6) {
+            let (name, text) = (file.path_in_app_folder, file.text());
+            let traps = Vec::from_iter(text.split("\nfeedback:").skip(1).map(|it| it.contains("\ntrap:")));
+            assert!(!traps.is_empty() && !traps.contains(&false), "{name} needs feedback, each with a trap");
+            assert_eq!(lessons::assignment::feedback::check(assignment, text), [], "{name}");
+        }
+    }
+
+    #[test]
     fn a_buggy_program_fails_and_so_does_one_that_does_nothing_but_the_repaired_one_passes() {
         // The sample leaves the last two, Paxos and Raft, to the deep tests, because they take minutes.
         for Problem { assignment, .. } in

@@ -18,6 +18,11 @@ impl State {
             .is_some_and(|open| !open.definition().appears_to_meet_requirements(&self.playback))
     }
 
+    /// Why the attempt at the open puzzle has not worked, if the puzzle recognises it.
+    pub(crate) fn puzzle_feedback(&self) -> Option<&str> {
+        self.unsolved_puzzle()?.scheme.feedback.text(&self.playback).filter(|_| self.is_puzzle_goal_unmet())
+    }
+
     /// Whether the open puzzle's rules, or its algorithm's assumptions, forbid this fault.
     pub(crate) fn is_forbidden_by_puzzle(&self, command: &Command) -> bool {
         self.unsolved_puzzle().is_some_and(|open| {
@@ -110,6 +115,17 @@ mod tests {
         state.apply_action(UiAction::Window(Key::Undo));
         state.run_frames_until_idle();
         assert_eq!(state.playback.shown_moment().at, moved_at);
+    }
+
+    #[test]
+    fn a_failed_attempt_is_explained_until_it_is_undone() {
+        let mut state = started("two-bullies");
+        issue(&mut state, "crash n3");
+        wait(&mut state, 5);
+        assert!(state.puzzle_feedback().unwrap().contains("crashed"));
+        state.apply_action(UiAction::Window(Key::Undo));
+        state.run_frames_until_idle();
+        assert_eq!(state.puzzle_feedback(), None);
     }
 
     #[test]
