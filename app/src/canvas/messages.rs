@@ -6,7 +6,8 @@ use sim::view::{ClusterView, InFlightMessageView};
 
 use super::labels::LabelCache;
 use super::network_geometry::{
-    DeliveryState, DrawnLink, DrawnMessage, LinkFault, NetworkGeometry, PartitionBoundary, cut_mark_fraction,
+    DeliveryState, DrawnLink, DrawnMessage, LinkFault, NetworkGeometry, PartitionBoundary, PartitionStyle,
+    cut_mark_fraction,
 };
 use super::nodes::CanvasPainter;
 use super::primitives;
@@ -22,8 +23,6 @@ const MESSAGE_TAIL_LENGTH: f32 = 26.0;
 const DIMMED_MESSAGE_FADE_AMOUNT: u16 = 170;
 /// With more messages in flight than this, each message's dot is drawn smaller and without the short line that trails behind it.
 const MAX_MESSAGES_BEFORE_COMPACT_DOTS: usize = 400;
-/// With more cut links than this, their crosses would hide the line of the partition.
-const MAX_CUT_LINKS_MARKED: usize = 8;
 
 impl CanvasPainter<'_> {
     fn scene_to_screen(&self, pos_in_scene: Pos2) -> Pos2 {
@@ -62,7 +61,7 @@ impl CanvasPainter<'_> {
         }
     }
 
-    /// Paints a partition's boundary as a dashed line. For a one-way partition, each affected link also gets an arrow that ends
+    /// Paints a partition's boundary as a dashed line or as crosses. For a one-way partition, each affected link also gets an arrow that ends
     /// at a bar, to show the blocked direction.
     pub fn paint_partition_boundary(
         &mut self,
@@ -70,7 +69,8 @@ impl CanvasPainter<'_> {
         geometry: &NetworkGeometry,
         colour: Color32,
     ) {
-        for line in &boundary.lines {
+        let style = boundary.style(&geometry.links);
+        for line in boundary.lines.iter().filter(|_| style != PartitionStyle::Crosses) {
             let line = boundary.trim_at_healthy_links(line, &geometry.links);
             let line: Vec<Pos2> = line.iter().map(|at| self.scene_to_screen(*at)).collect();
             primitives::push_dashed_line(
@@ -79,8 +79,8 @@ impl CanvasPainter<'_> {
                 Stroke::new(spacing::LINE_WIDTH + 0.3, colour),
             );
         }
-        if !boundary.one_way {
-            return self.mark_cut_links(boundary, geometry, colour);
+        if style != PartitionStyle::Line {
+            self.mark_cut_links(boundary, geometry, colour);
         }
         for link in &geometry.links {
             let (a, b) = link.pair;
@@ -90,11 +90,7 @@ impl CanvasPainter<'_> {
                 (false, true) => true,
                 _ => continue,
             };
-            let part = boundary
-                .lines
-                .iter()
-                .find_map(|line| link.route.first_crossing_fraction(line))
-                .unwrap_or(0.5);
+            let part = boundary.crossing(link).unwrap_or(0.5);
             let (at, heading) = (
                 route.point_at(part),
                 if back { -route.direction_at(part) } else { route.direction_at(part) },
@@ -111,18 +107,11 @@ impl CanvasPainter<'_> {
         }
     }
 
-    /// Puts a cross on each link that a partition cuts, if its line also passes over links that still work.
+    /// Puts a cross on each link that a partition cuts.
     fn mark_cut_links(&mut self, boundary: &PartitionBoundary, geometry: &NetworkGeometry, colour: Color32) {
-        let crossing = |link: &DrawnLink| {
-            boundary.lines.iter().find_map(|line| link.route.first_crossing_fraction(line))
-        };
-        let cut = geometry.links.iter().filter(|link| boundary.blocks_messages(link.pair.0, link.pair.1));
-        let mut intact = geometry.links.iter().filter(|link| link.cut == [false, false]);
-        if cut.clone().count() > MAX_CUT_LINKS_MARKED || !intact.any(|link| crossing(link).is_some()) {
-            return;
-        }
-        for link in cut {
-            let fraction = cut_mark_fraction(link.route, crossing(link).unwrap_or(0.5), &geometry.links);
+        for link in geometry.links.iter().filter(|link| boundary.blocks_messages(link.pair.0, link.pair.1)) {
+            let fraction =
+                cut_mark_fraction(link.route, boundary.crossing(link).unwrap_or(0.5), &geometry.links);
             let at = self.scene_to_screen(link.route.point_at(fraction));
             self.shapes.push(Shape::circle_filled(at, 7.0, self.palette.canvas));
             primitives::push_cross(&mut self.shapes, at, 4.0, Stroke::new(spacing::LINE_WIDTH, colour));

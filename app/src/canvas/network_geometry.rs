@@ -48,6 +48,8 @@ pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
 const CLIENT_LINK_LINGER_DURATION: Span = Span::millis(2_000);
 /// How far a partition's line and markers stay from links that still work, in points.
 const HEALTHY_LINK_CLEARANCE: f32 = 6.0;
+/// With more cut links than this, their crosses would hide the line of the partition.
+const MAX_CUT_LINKS_MARKED: usize = 8;
 /// With more links than this, a partition cannot avoid the healthy ones, and trying would be slow.
 const MAX_LINKS_TO_AVOID: usize = 30;
 /// The maximum number of messages to examine when looking through the recent history for active links and lost messages. The
@@ -68,6 +70,14 @@ pub struct PartitionBoundary {
     pub one_way: bool,
     /// The boundary curves, in scene coordinates.
     pub lines: Vec<Vec<Pos2>>,
+}
+
+/// How a partition is drawn: as a dashed line, as a cross on each link that it cuts, or both.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum PartitionStyle {
+    Line,
+    LineAndCrosses,
+    Crosses,
 }
 
 impl PartitionBoundary {
@@ -106,6 +116,26 @@ impl PartitionBoundary {
             lines.extend(partition::partition_boundary_curves(&one, &other, &across));
         }
         Self { side, one_way, lines }
+    }
+
+    /// The fraction of `link` at which the boundary crosses it.
+    pub(super) fn crossing(&self, link: &DrawnLink) -> Option<f32> {
+        self.lines.iter().find_map(|line| link.route.first_crossing_fraction(line))
+    }
+
+    pub(super) fn style(&self, links: &[DrawnLink]) -> PartitionStyle {
+        let cut_count = links.iter().filter(|it| self.blocks_messages(it.pair.0, it.pair.1)).count();
+        let mut actors = links.iter().flat_map(|it| [it.pair.0, it.pair.1]);
+        if self.one_way || cut_count > MAX_CUT_LINKS_MARKED {
+            PartitionStyle::Line
+        } else if cut_count > 1 && actors.any(|it| it.is_node() && !self.side.contains_key(&it)) {
+            // The line would run among the nodes that the partition leaves out, and look like a link between them.
+            PartitionStyle::Crosses
+        } else if links.iter().any(|it| it.cut == [false, false] && self.crossing(it).is_some()) {
+            PartitionStyle::LineAndCrosses
+        } else {
+            PartitionStyle::Line
+        }
     }
 
     /// Shortens the ends of `line` so that they stop before a healthy link between nodes. Clients' links come and go, so
@@ -820,6 +850,17 @@ mod tests {
         ];
         assert_eq!(boundary.trim_at_healthy_links(&line, &links[..1]), line);
         assert_eq!(boundary.trim_at_healthy_links(&line, &links), &line[6..=16]);
+    }
+
+    #[test]
+    fn a_partition_that_leaves_out_a_node_is_drawn_as_crosses() {
+        let side =
+            SortedMap::from_iter([(1, 0), (2, 1), (3, 1)].map(|(node, side)| (ActorId::node(node), side)));
+        let boundary = PartitionBoundary { side, one_way: false, lines: Vec::new() };
+        let links =
+            [horizontal_link(2, 20.0, true), horizontal_link(3, 50.0, true), horizontal_link(4, 90.0, false)];
+        assert_eq!(boundary.style(&links[..2]), PartitionStyle::Line);
+        assert_eq!(boundary.style(&links), PartitionStyle::Crosses);
     }
 
     #[test]
