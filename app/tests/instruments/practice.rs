@@ -11,8 +11,8 @@ use super::{DESK, PHONE, harness, snapshot, until};
 
 const PROBLEM: &str = include_str!("../../practice/vanishing-write.md");
 
-fn win(state: &mut State) {
-    for (millis, command) in [(2_000, "cut n1"), (3_000, "crash n3"), (4_000, "put c1 list=tea")] {
+fn play(state: &mut State, moves: &[(u64, &str)]) {
+    for &(millis, command) in moves {
         state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(millis))));
         state.run_frames_until_idle();
         state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
@@ -25,7 +25,7 @@ fn won() -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("problem.md", PROBLEM).unwrap());
     state.apply_action(UiAction::Open(None));
-    win(&mut state);
+    play(&mut state, &[(2_000, "cut n1"), (3_000, "crash n3"), (4_000, "put c1 list=tea")]);
     state
 }
 
@@ -58,6 +58,23 @@ fn a_win_shows_the_score_and_the_debrief_and_nothing_to_submit() {
     window.run_steps(3);
     let state = window.state().state();
     assert!(state.playback.run().commands.is_empty() && !state.assignment.as_ref().unwrap().is_passed());
+}
+
+#[test]
+fn a_failed_attempt_is_explained_at_a_desk_and_on_a_phone() {
+    for size in [DESK, PHONE] {
+        let mut state = State::at_welcome_screen(SavedState::default());
+        state.open_assignment(lessons::Assignment::parse("problem.md", PROBLEM).unwrap());
+        state.apply_action(UiAction::Open(None));
+        play(&mut state, &[(2_000, "put c1 list=tea"), (3_000, "crash n1")]);
+        let mut window = harness(size, state);
+        window.run_steps(3);
+        if size == PHONE {
+            window.get_by_label("Feedback").click();
+            window.run_steps(3);
+        }
+        window.get_by_label_contains("a standby that had already received the write");
+    }
 }
 
 #[test]

@@ -31,6 +31,8 @@ pub fn show_assignment_bar(
         let task_label = match active_assignment.winning_score() {
             Some(_) => "Show debrief",
             None if active_assignment.attempt.is_some() => "Back to the problem",
+            // A phone has no room for the feedback itself.
+            None if theme::is_touch_mode(ui) && state.puzzle_feedback().is_some() => "Feedback",
             None => "Show task",
         };
         super::practice::show_status(ui, &state.saved, active_assignment, done);

@@ -307,9 +307,9 @@ mod tests {
 
     #[test]
     fn every_puzzle_explains_its_traps_and_never_discourages_its_solution() {
-        let files = FILES.iter().zip(problems()).filter(|(_, problem)| problem.practice.par.is_some());
-        for (file, Problem { assignment, .. }) in every_nth_unless_deep(files, 6) {
-            let (name, text) = (file.path_in_app_folder, file.text());
+        for Problem { id, assignment, .. } in every_nth_unless_deep(puzzles(), 6) {
+            let name = format!("practice/{id}.md");
+            let text = FILES.iter().find(|file| file.path_in_app_folder == name).unwrap().text();
             let traps = Vec::from_iter(text.split("\nfeedback:").skip(1).map(|it| it.contains("\ntrap:")));
             assert!(!traps.is_empty() && !traps.contains(&false), "{name} needs feedback, each with a trap");
             assert_eq!(lessons::assignment::feedback::check(assignment, text), [], "{name}");
