@@ -138,7 +138,7 @@ impl Timeline {
 
 /// Marks the part of the track that the picture shows with a labelled bracket at height `y`.
 fn paint_picture_bracket(brush: &mut TimelinePainter<'_>, left: f32, right: f32, y: f32) {
-    const LABEL: &str = "in the picture";
+    const LABEL: &str = "shown above";
     let (palette, style) = (brush.palette(), LabelStyle::proportional(TextSize::Small, FontWeight::Regular));
     let corners = vec![pos2(left, y - 7.0), pos2(left, y), pos2(right, y), pos2(right, y - 7.0)];
     brush.shapes.push(Shape::line(corners, (1.0, palette.link)));

@@ -165,7 +165,9 @@ impl Console {
             };
             let mut listing =
                 Listing { matches: (0..log.len()).filter(is_listed).collect(), source, first: 0 };
-            listing.turn_to(log, investigation.moment);
+            if listing.matches.len() > LINES_PER_PAGE {
+                listing.turn_to(log, investigation.moment);
+            }
             listing
         });
         new_time.into_iter().for_each(|time| listing.turn_to(log, time));
