@@ -50,8 +50,7 @@ impl State {
     /// Does one frame's work on each long-running task, such as grading, consistency checks, searches and figures. Returns
     /// whether any needs another frame immediately.
     fn poll_background_work(&mut self, frame_seconds: f64) -> bool {
-        let mut busy = self.poll_assignment_grading();
-        busy |= self.poll_side_by_side_comparison();
+        let mut busy = self.poll_side_by_side_comparison();
         busy |= self.continue_summarizing_run();
         if let Some(history) = &mut self.history {
             busy |= history.advance_frame(frame_seconds, self.pace.factor);
@@ -60,6 +59,8 @@ impl State {
         }
         self.start_lesson_violation_search();
         self.poll_search();
+        // A search that has just passed asks for no further frame, so grading must start in this one.
+        busy |= self.poll_assignment_grading();
         // The web app has no background threads, so its search needs frames to make progress.
         busy |= cfg!(target_arch = "wasm32") && self.search.is_running();
         self.update_highlight();

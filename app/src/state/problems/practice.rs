@@ -333,6 +333,22 @@ mod tests {
     }
 
     #[test]
+    fn a_repair_is_graded_in_the_frame_in_which_its_tests_pass() {
+        let text = find("bug-duplicate-id").unwrap().assignment.text.replace("survives: 60", "survives: 2");
+        let mut state = State::at_welcome_screen(SavedState::default());
+        state.open_assignment(
+            Assignment::parse("p.md", &text.replace("> self.limit", ">= self.limit")).unwrap(),
+        );
+        state.apply_action(UiAction::Open(None));
+        crate::action::BREAK_IT.into_iter().for_each(|action| state.apply_action(action));
+        while state.search.is_running() {
+            state.tick(0.1);
+        }
+        assert!(state.has_passed_conclusively());
+        assert!(state.assignment.unwrap().is_being_graded());
+    }
+
+    #[test]
     fn an_incomplete_repair_fails() {
         let repairs = [
             ("bug-high-count", "self.applied.add(request_id)", "self.applied.add(request_id); self.save()"),
