@@ -25,6 +25,7 @@ pub(crate) fn show_column(
             Selection::Actor(_) | Selection::Actors(_) | Selection::Link(..) | Selection::Message(_)
         );
     theme::keep_scroll_bars_visible(ui);
+    ui.spacing_mut().scroll.floating_allocated_width = ui.spacing().scroll.bar_width;
     // A new card starts in view, however far the task has been scrolled.
     ScrollArea::vertical().id_salt(format!("{:?}", state.selection)).auto_shrink(false).show(ui, |ui| {
         if has_card {

@@ -14,7 +14,8 @@ use crate::state::problems::investigation::Investigation;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 
-const LINES_PER_PAGE: usize = 40;
+/// A page fits in a laptop's window, so that turning it skips no unseen lines.
+const LINES_PER_PAGE: usize = 20;
 const MIN_LINES_SHOWN: usize = 10;
 const CHART_HEIGHT: f32 = 200.0;
 /// The number of values of each curve that a screen reader is given.
