@@ -210,6 +210,9 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         "there is no p{}: set transactions above 0",
         "p{} does not exist; set transactions above 0",
     ),
+    // The broker may be a partition's leader or a group's coordinator.
+    Name::reworded("ask {}", "redirect to {}"),
+    // Goals may still use this wording.
     Name::reworded("ask {}", "leader is {}"),
     Name::reworded("too few in sync", "too few replicas"),
     Name::reworded("not yet", "retry later"),
