@@ -196,10 +196,15 @@ impl OverviewTab {
         let omitted =
             OmittedCaptions { title: has_one_panel && has_header, violation: hides_violation_notes };
         let mut options = LayoutOptions { omitted, is_stacked: has_one_panel, max_zooms: &max_zooms };
+        // A second panel that is already shown stays for as long as there is height for it.
+        let keeps_second = is_continued
+            && self.panels.get(1).zip(panels.get(1)).is_some_and(|(old, new)| *old.title == *new.title);
         loop {
             (self.panels, self.whiteboard_size) =
                 panel_layout::lay_out_panels(ui, &mut self.label_cache, &panels, options, view_size);
-            if !has_one_panel || panels.len() < 2 || self.is_calm_within(view_size) {
+            let fits = self.whiteboard_size.y <= view_size.y + 0.5
+                && (keeps_second || self.is_calm_within(view_size));
+            if !has_one_panel || panels.len() < 2 || fits {
                 break;
             }
             panels.pop();
@@ -210,11 +215,10 @@ impl OverviewTab {
         self.needed_width = widths.fold(self.needed_width, f32::max);
     }
 
-    /// Whether the laid-out panels fit in a view of this size without scrolling, and without filling it with text.
+    /// Whether the laid-out panels fit in a view of this size without scrolling sideways, and without filling it with text.
     fn is_calm_within(&self, view_size: Vec2) -> bool {
         let words: usize = self.panels.iter().map(LaidOutPanel::word_count).sum();
-        self.whiteboard_size.y <= view_size.y + 0.5
-            && self.panels.iter().all(|panel| panel.needed_width <= view_size.x)
+        self.panels.iter().all(|panel| panel.needed_width <= view_size.x)
             && words as f32 * MIN_AREA_PER_WORD <= view_size.x * view_size.y
     }
 

@@ -78,6 +78,20 @@ fn a_failed_attempt_is_explained_at_a_desk_and_on_a_phone() {
 }
 
 #[test]
+fn the_second_picture_stays_while_the_first_fills_up() {
+    let text = include_str!("../../practice/done-twice.md");
+    let mut state = State::at_welcome_screen(SavedState::default());
+    state.open_assignment(lessons::Assignment::parse("problem.md", text).unwrap());
+    state.apply_action(UiAction::Open(None));
+    state.run_frames_until_idle();
+    let mut window = harness([1280.0, 800.0].into(), state);
+    window.run_steps(3);
+    play(window.state_mut().state_mut(), &[(4_000, "send c1 milk")]);
+    window.run_steps(3);
+    window.get_by_role_and_label(Role::Image, "Consumer group over time");
+}
+
+#[test]
 fn matches_the_snapshot() {
     snapshot("practice-debrief", PHONE, Theme::Light, won());
 }
