@@ -134,7 +134,7 @@ pub enum Fact {
     #[matters]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
-        "client {me} learns that {node} is the wrong server for the request “{}”",
+        "client {me} learns that its request “{}” does not match {node}'s shards or their epochs",
         add_verb_to_write_label(text)
     )]
     #[matters]
