@@ -48,7 +48,7 @@ pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
 const CLIENT_LINK_LINGER_DURATION: Span = Span::millis(2_000);
 /// How far a partition's line and markers stay from links that still work, in points.
 const HEALTHY_LINK_CLEARANCE: f32 = 6.0;
-/// With more cut links than this, their crosses would hide the line of the partition.
+/// The maximum number of blocked links to mark with a cross. More crosses would obscure the partition's boundary.
 const MAX_CUT_LINKS_MARKED: usize = 8;
 /// With more links than this, a partition cannot avoid the healthy ones, and trying would be slow.
 const MAX_LINKS_TO_AVOID: usize = 30;

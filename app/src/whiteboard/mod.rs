@@ -215,7 +215,7 @@ impl OverviewTab {
         self.needed_width = widths.fold(self.needed_width, f32::max);
     }
 
-    /// Whether the laid-out panels fit in a view of this size without scrolling sideways, and without filling it with text.
+    /// Whether the panels fit the view's width and stay under the limit on text density.
     fn is_calm_within(&self, view_size: Vec2) -> bool {
         let words: usize = self.panels.iter().map(LaidOutPanel::word_count).sum();
         self.panels.iter().all(|panel| panel.needed_width <= view_size.x)

@@ -24,7 +24,7 @@ sim::measures! {
     detection_time in "ms" = longest_detection_time(trace, end).map_or(f64::NAN, |span| span.seconds() * 1_000.0);
 }
 
-/// Leaves out an observer that crashes, and a crashed member that restarts, before the detection.
+/// A pending detection is discarded if the observer crashes or the crashed member restarts.
 fn longest_detection_time(trace: &Trace, end: Time) -> Option<Span> {
     // The members that each running member considers dead.
     let mut dead_by_observer: SortedMap<ActorId, Vec<ActorId>> = SortedMap::new();
