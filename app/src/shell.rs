@@ -114,6 +114,8 @@ struct PanelStates {
     language_reference_opened_in_run: Option<u32>,
     /// The width to which the user has dragged the picture beside the cluster.
     picture_width: Option<f32>,
+    /// Whether the panel below the cluster has been expanded to cover it.
+    is_panel_expanded: bool,
     /// Whether this run's faults have needed a second row of chips. The row then stays, so that the cluster stays in place.
     has_second_chip_row: bool,
     editor_column_sizes: editor_column::EditorColumnSizes,

@@ -3,13 +3,15 @@
 use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
 
 use super::App;
-use crate::action::{SidePanelTab, UiAction};
+use crate::action::{SidePanelTab, UiAction, ViolationSearchAction};
 use crate::command;
+use crate::icons::Icon;
 use crate::panels::failures::{run_summary, verdict, violation_search};
 use crate::panels::learning::lesson;
 use crate::shell::cluster_views::{
     preferred_lab_view_height, preferred_timeline_height, timeline_ui, view_ui,
 };
+use crate::theme::{self, spacing};
 use crate::widgets;
 
 /// How far the scroll bar of a side panel's tab extends into the right margin, in points.
@@ -18,16 +20,48 @@ const SCROLL_BAR_MARGIN_OVERLAP: f32 = 9.0;
 impl App {
     /// Shows the open panel, at most `max_width` points wide, below a button that closes it.
     pub(super) fn side_panel_ui(&mut self, ui: &mut Ui, max_width: f32, actions: &mut Vec<UiAction>) {
+        ui.with_layout(Layout::right_to_left(Align::Min), |ui| self.close_button_ui(ui, actions));
+        self.open_tab_ui(ui, max_width, actions);
+    }
+
+    /// Shows the open panel where it is short of height. Its buttons go beside it, and one of them expands it over the cluster.
+    pub(super) fn panel_below_cluster_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let whole = ui.available_rect_before_wrap();
+        let (body, buttons) = whole.split_left_right_at_x(whole.right() - theme::control_height(ui));
+        let buttons = &mut ui.new_child(UiBuilder::new().id_salt("buttons").max_rect(buttons));
+        self.close_button_ui(buttons, actions);
+        let (icon, label) = match self.panel_states.is_panel_expanded {
+            true => (Icon::ChevronDown, "Show the cluster"),
+            false => (Icon::ChevronUp, "Expand this panel"),
+        };
+        if widgets::icon_button(buttons, icon, label, "").clicked() {
+            self.panel_states.is_panel_expanded ^= true;
+            ui.ctx().request_repaint();
+        }
+        let body = body.with_max_x(body.right() - spacing::WIDE_GAP);
+        self.open_tab_ui(
+            &mut ui.new_child(UiBuilder::new().id_salt("body").max_rect(body)),
+            body.width(),
+            actions,
+        );
+        // A replay would be hidden behind the panel.
+        if actions.iter().any(|it| matches!(it, UiAction::Search(ViolationSearchAction::PlayFoundRun))) {
+            self.panel_states.is_panel_expanded = false;
+        }
+    }
+
+    fn close_button_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        if widgets::icon_button(ui, Icon::Close, "Close", "").clicked() {
+            actions.push(if self.state.has_editor() {
+                UiAction::ShowTab(SidePanelTab::CodeEditor)
+            } else {
+                UiAction::Window(command::Command::ToggleInspector)
+            });
+        }
+    }
+
+    fn open_tab_ui(&mut self, ui: &mut Ui, max_width: f32, actions: &mut Vec<UiAction>) {
         let tab = self.state.saved.layout.tab;
-        ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
-            if widgets::icon_button(ui, crate::icons::Icon::Close, "Close", "").clicked() {
-                actions.push(if self.state.has_editor() {
-                    UiAction::ShowTab(SidePanelTab::CodeEditor)
-                } else {
-                    UiAction::Window(command::Command::ToggleInspector)
-                });
-            }
-        });
         scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
             ui.set_max_width(ui.available_width().min(max_width));
             self.side_panel_tab_ui(ui, tab, actions)
@@ -85,7 +119,7 @@ pub(super) fn scrollable_tab_ui(
     let mut child = ui.new_child(UiBuilder::new().id_salt("scrolled").max_rect(wide));
     child.set_clip_rect(ui.clip_rect().expand2(vec2(SCROLL_BAR_MARGIN_OVERLAP, 0.0)));
     if tab == SidePanelTab::ViolationSearch {
-        crate::theme::keep_scroll_bars_visible(&mut child);
+        theme::keep_scroll_bars_visible(&mut child);
     }
     ScrollArea::vertical().id_salt((tab, run_index)).auto_shrink([false, false]).show(&mut child, |ui| {
         ui.set_max_width(rect.width());

@@ -69,16 +69,25 @@ impl App {
         } else {
             (stage, Rect::ZERO)
         };
-        // Without the chips, nothing else keeps the cluster away from the edges.
-        let margin = if self.panel_states.hides_spoilers { spacing::TIGHT_GAP } else { 0.0 };
-        self.cluster_ui(ui, cluster.shrink(margin), actions);
-        self.selection_card_ui(ui, cluster, stage, actions);
+        let is_below_cluster = has_details && pane.top() > stage.top();
+        self.panel_states.is_panel_expanded &= is_below_cluster;
+        let is_expanded = self.panel_states.is_panel_expanded;
+        let pane = if is_expanded { stage } else { pane };
+        if !is_expanded {
+            // Without the chips, nothing else keeps the cluster away from the edges.
+            let margin = if self.panel_states.hides_spoilers { spacing::TIGHT_GAP } else { 0.0 };
+            self.cluster_ui(ui, cluster.shrink(margin), actions);
+            self.selection_card_ui(ui, cluster, stage, actions);
+        }
         if has_details {
             ui.painter().rect_filled(pane, 0.0, theme::palette(ui).panel);
             let inside = pane.shrink2(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP));
             with_clipped_ui(ui, inside, "details", |ui| {
                 if self.is_story_beside_editor() && !self.is_result_open() {
+                    self.panel_states.is_panel_expanded = false;
                     self.lesson_column_ui(ui, actions)
+                } else if is_below_cluster {
+                    self.panel_below_cluster_ui(ui, actions)
                 } else {
                     self.side_panel_ui(ui, MAX_DETAILS_WIDTH, actions)
                 }

@@ -249,6 +249,22 @@ fn dragging_the_edge_resizes_the_editor_and_cuts_no_link() {
 }
 
 #[test]
+fn a_panel_below_the_cluster_expands_until_it_is_closed() {
+    let mut window = running(vec2(1_280.0, 800.0), TICKS, 250);
+    let top = |window: &Window| window.get_by_label("Close").rect().top();
+    apply(&mut window, UiAction::ShowTab(SidePanelTab::Verdict));
+    let (usual, program) = (top(&window), editor(&window));
+    for way_back in ["Show the cluster", "Close"] {
+        click(&mut window, "Expand this panel");
+        assert!(top(&window) < usual - 300.0);
+        assert_eq!(editor(&window), program);
+        click(&mut window, way_back);
+        apply(&mut window, UiAction::ShowTab(SidePanelTab::Verdict));
+        assert_eq!(top(&window), usual);
+    }
+}
+
+#[test]
 fn a_phone_gives_the_editor_the_whole_screen_and_has_the_log() {
     let mut window = running(PHONE, TICKS, 250);
     assert!(editor(&window).height() > 450.0, "{}", editor(&window));
