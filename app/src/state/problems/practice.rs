@@ -353,6 +353,7 @@ mod tests {
         let repairs = [
             ("bug-high-count", "self.applied.add(request_id)", "self.applied.add(request_id); self.save()"),
             ("bug-two-leaders", r#"self.term = m["term"]"#, r#"self.term, self.votes = m["term"], set()"#),
+            ("bug-undelivered", "in list(self.held):", "in self.held * len(nodes()):"),
         ];
         for (id, line, repair) in every_nth_unless_deep(repairs, 2) {
             let assignment = &find(id).unwrap().assignment;
