@@ -375,12 +375,6 @@ fn branch_index_before_search(playback: &Playback) -> Option<usize> {
 fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
     let progress = search.describe_progress();
     let (verdict, heading, text) = match (search.is_test(), search.has_passed()) {
-        // The description of an exhaustive search has its own caveat.
-        (true, true) if search.exhaustive_coverage().is_some() => (
-            Verdict::Holds,
-            "Your program passed",
-            format!("{progress}. A test usually consists of many runs."),
-        ),
         (true, true) => (
             Verdict::Holds,
             "Your program passed",
@@ -403,7 +397,8 @@ fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
     widgets::verdict_heading(ui, verdict, heading);
     ui.label(theme::body_text(text));
     if let Some(coverage) = search.exhaustive_coverage() {
-        ui.label(theme::secondary_text(ui, coverage));
+        CollapsingHeader::new(theme::secondary_text(ui, "What was tested exhaustively"))
+            .show(ui, |ui| ui.label(theme::secondary_text(ui, coverage)));
     }
 }
 

@@ -194,7 +194,7 @@ impl State {
                 let is_won =
                     open.is_passed() && open.definition().describe_shortfalls(&self.playback).is_empty();
                 if is_won && headline.verdict != Verdict::Violated {
-                    return VerdictHeadline::new(Verdict::Violated, "Failure caused", "", headline.about);
+                    return VerdictHeadline::new(Verdict::Holds, "Goal met", "", headline.about);
                 }
                 if let Some((number, target)) =
                     self.unsolved_puzzle().and_then(|it| it.definition().goal_progress(&self.playback))

@@ -25,9 +25,9 @@ impl State {
             return self.show_assignment_task();
         }
         if self.is_forbidden_by_puzzle(&command) {
-            return self
-                .toasts
-                .show_message("This puzzle does not allow that fault. Press “Show task” to see its rules");
+            return self.toasts.show_message(
+                "This puzzle does not allow that fault. Its task lists the faults that you can use",
+            );
         }
         if let Some(course) = &mut self.lesson {
             course.on_learner_command(&mut self.saved);
