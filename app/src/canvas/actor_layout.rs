@@ -573,6 +573,8 @@ fn unit_direction_on_ring(index: f32, count: usize) -> Vec2 {
 struct NodeEllipse {
     centre: Pos2,
     semi_axes: Vec2,
+    /// Whether the first node is at the top, instead of on the left.
+    starts_at_top: bool,
 }
 
 impl NodeEllipse {
@@ -590,15 +592,20 @@ impl NodeEllipse {
         if node_count <= 2 {
             semi_axes = vec2(inner.width() / 2.0, inner.height() / 2.0).min(vec2(150.0, 150.0));
         }
+        // Side by side in a tall, narrow area, two nodes would leave no room for a message between them.
+        if node_count == 2 && semi_axes.y > 2.0 * semi_axes.x {
+            return Self { centre: inner.center(), semi_axes, starts_at_top: true };
+        }
         // On a flatter ellipse, neighbours would hide each other's links.
         let flattest = if node_count <= 3 { 1.5 } else { 2.2 };
         semi_axes.x = semi_axes.x.min((semi_axes.y.max(1.0) * flattest).max(max_flat_half_width));
         semi_axes.y = semi_axes.y.min(semi_axes.x.max(1.0) * 1.25);
         let middle = inner.center() - taken.center().to_vec2() * semi_axes;
-        Self { centre: middle, semi_axes }
+        Self { centre: middle, semi_axes, starts_at_top: false }
     }
 
     fn point_in_direction(&self, direction: Vec2, scale: f32) -> Pos2 {
+        let direction = if self.starts_at_top { direction.yx() } else { direction };
         self.centre + direction * self.semi_axes * scale
     }
 
@@ -808,5 +815,11 @@ mod tests {
         assert!(ActorLayout::new(&[], Vec2::ZERO, 0.0).spots.is_empty());
         let lone = ActorLayout::new(&actors(0, 2), vec2(10.0, 10.0), 100.0);
         assert!(lone.spots.iter().all(|spot| spot.at.is_finite()));
+    }
+
+    #[test]
+    fn two_nodes_in_a_narrow_pane_have_room_for_a_message() {
+        let placed = ActorLayout::new(&actors(2, 2), vec2(330.0, 560.0), 0.0);
+        assert!(placed.spots[1].at.y - placed.spots[0].at.y >= 200.0, "{placed}");
     }
 }
