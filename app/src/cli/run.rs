@@ -153,8 +153,10 @@ pub(super) fn write_output_files(
     others.into_iter().try_for_each(|path| export_run(run, execution, output_options, path))?;
     for path in stories {
         let story = story.cloned().or_else(|| story::investigate(run, execution, out));
-        let page = story
-            .map_or_else(|| "Nothing went wrong in this run.\n".to_owned(), |story| story.to_markdown(run));
+        let page = story.map_or_else(
+            || "This run has no violation or outage to explain.\n".to_owned(),
+            |story| story.to_markdown(run),
+        );
         atomic_write::write_atomically(path, page.into_bytes())?;
     }
     Ok(())

@@ -61,13 +61,13 @@ pub(super) fn format_metric_value(value: f64) -> String {
     if value.is_finite() { format_number(value) } else { "–".to_owned() }
 }
 
-/// Returns a footnote that says how many operations are left out of the latency metrics because they never got a response.
+/// Returns a footnote that says how many operations never got a response, which distorts the latency metrics.
 /// Returns `None` if this affects none of the lab's metrics.
 pub(super) fn unanswered_operations_footnote(lab: &dyn Lab, operations: &OperationCounts) -> Option<String> {
     lab.measures().iter().any(|measure| operations.unanswered_requests_caveat(measure.id).is_some()).then(
         || {
             format!(
-                "  Latencies exclude {} that never received a response.",
+                "  {} never received a response. Read the latencies with that in mind.",
                 pluralize(operations.unanswered, "operation")
             )
         },

@@ -6,7 +6,7 @@ use sim::command::{ActorSelector, Command, DiskFaultOrRepair};
 use sim::ids::{ActorId, EventId};
 use sim::lab::{FaultClass, GuaranteeClaim};
 use sim::time::{Span, Time};
-use sim::timeline_data::{ExecutedCommand, OperationRecord};
+use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, Trace};
 use std::collections::BTreeMap;
 
@@ -211,12 +211,14 @@ fn first_stalled_operation(
         let due = due.and_then(|due| deadline_excluding_pauses(trace, operation_index, due, max_wait));
         let Some(due) = due.filter(is_missed) else { continue };
         let others = answers.values().any(|times| times.iter().any(|at| (from..=due).contains(at)));
+        let was_rejected = operation.outcome == OperationOutcome::Failed && operation.completed <= Some(due);
         let event = trace.events.partition_point(|record| record.at <= due).saturating_sub(1);
         return Some(GuaranteeViolation {
             at: due,
             event: EventId(event as u64),
             sentence: format!(
-                "There have been no faults since {healed_at}, but {delay} later {client} still has no response to “{request}”{other_clients}.",
+                "There have been no faults since {healed_at}, but {delay} later {client} still has no {response} to “{request}”{other_clients}.",
+                response = if was_rejected { "successful response" } else { "response" },
                 delay = Span::millis(due.since(healed_at).0 / 1_000_000),
                 client = operation.client,
                 request = operation.label,

@@ -46,7 +46,8 @@ pub struct Settings {
     /// How often a leader sends heartbeats to its followers.
     #[span(200ms, 5ms..=60s)]
     pub beat: Span,
-    /// How long a voter waits without hearing from the leader before starting an election.
+    /// The least time that a voter waits without hearing from the leader before starting an election. The leader's lease is
+    /// slightly shorter.
     #[span(1500ms, 10ms..=600s)]
     pub patience: Span,
     /// The maximum clock drift that leases allow for, in either direction.

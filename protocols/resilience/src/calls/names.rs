@@ -92,8 +92,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::measure("good_late", "Final success rate").with_alias("final_success_rate").higher_is_better(),
     Name::measure("latency_p999", "99.9th percentile latency"),
     Name::measure("busy", "Service utilisation").with_alias("utilisation"),
-    Name::measure("front_attempts", "Front-end requests per call"),
-    Name::measure("service_attempts", "Service requests per call"),
+    Name::measure("front_attempts", "Requests to the front end per call"),
+    Name::measure("service_attempts", "Requests to services per call"),
     Name::measure("store_reads", "Store reads per call"),
     // Facts
     Name::fact("serves", "Node started"),

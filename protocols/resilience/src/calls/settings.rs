@@ -41,11 +41,11 @@ pub struct Settings {
     /// devices.
     #[choice]
     pub retrying: RetryingLayers,
-    /// The retries and hedged requests that a caller may send, as a percentage of its calls. Each caller also starts
-    /// with a small reserve.
+    /// The retries and hedged requests that a caller may send, as a percentage of its calls. It starts with five, and can
+    /// save up that many or what 20 calls earn, whichever is more.
     #[count(10, 0..=1000, "%")]
     pub budget: u64,
-    /// The backoff before the first retry. It doubles with each further retry.
+    /// The backoff before the first retry. It doubles with each further retry, and the caller waits for a random part of it.
     #[span(50ms, 1ms..=10s)]
     pub backoff: Span,
     /// The maximum backoff before a retry.

@@ -38,13 +38,13 @@ fn failed_or_slow_order_percent(trace: &Trace, limit_ms: f64) -> f64 {
 
 sim::plots! {
     /// The orders that each node processed in the last second, and the reads that all nodes served.
-    "orders": "Orders and reads" in "1/s" {
+    "orders": "Orders and reads (previous second)" in "1/s" {
         "orders" => PlottedQuantity::fact_value_per_actor("busy", 2),
         "reads" => PlottedQuantity::fact_value_total("busy", 3),
     }
 
     /// The share of the last second that each node spent exchanging messages with other nodes.
-    "coordination": "Coordination overhead" in "%" {
+    "coordination": "Coordination overhead (previous second)" in "%" {
         "busy with others" => PlottedQuantity::fact_value_per_actor("busy", 1),
     }
 }

@@ -62,6 +62,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Measures
     Name::measure("orders", "Order throughput"),
     Name::measure("reads", "Read throughput"),
+    Name::measure("latency_p50", "Median order latency"),
+    Name::measure("latency_p99", "99th percentile order latency"),
     Name::measure("late", "Late orders"),
     Name::measure("messages", "Messages per request"),
     // Facts

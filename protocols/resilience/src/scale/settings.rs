@@ -31,10 +31,10 @@ pub enum ReadPolicy {
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// How the shop is built: “monolith” is one process whose log is replicated on several servers, and “microservices”
-    /// is five services that call each other.
+    /// is five services that call each other, on one node each.
     #[choice]
     pub shape: Architecture,
-    /// The initial number of servers in the monolith. The microservices always have five nodes.
+    /// The initial number of servers that run the monolith, including the leader.
     #[count(3, 1..=13, "nodes")]
     pub nodes: u16,
     /// The number of spare servers that can be added to the monolith during the run.
@@ -43,8 +43,8 @@ pub struct Settings {
     /// The number of clients, each with one request in progress at a time.
     #[count(12, 0..=40, "clients")]
     pub clients: u16,
-    /// Which of the monolith's servers serve reads: only the “leader”, or “any” server, in which case a read may be
-    /// stale.
+    /// Which of the monolith's servers serve reads. With “leader”, followers serve none. With “any”, they do too, so a read
+    /// may be stale.
     #[choice]
     #[live]
     pub reads: ReadPolicy,

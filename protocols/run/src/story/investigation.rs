@@ -187,7 +187,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         let reason = if run.has_external_program() {
             "they need the program and take long"
         } else {
-            "the budget ran out"
+            "they reached their limit on events"
         };
         story.unknown.push(format!(
             "The reruns could not settle which of these steps are necessary, because {reason}."

@@ -48,8 +48,8 @@ fn count_rolled_back_steps(trace: &Trace) -> u64 {
 }
 
 sim::plots! {
-    /// The root mean square error of the prices that the model predicts for flats, as training progresses.
-    "off": "Loss" in "thousands" {
+    /// The root mean square error of the prices that the model predicts for flats, in thousands, as training progresses.
+    "off": "Loss" in "" {
         "off by" => PlottedQuantity::fact_value_per_actor("learns", 1),
     }
 
@@ -57,5 +57,10 @@ sim::plots! {
     "answers": "Requests" in "1/s" {
         "answered" => PlottedQuantity::SuccessRate,
         "refused or given up" => PlottedQuantity::FailureRate,
+    }
+
+    /// The number of workers in the current generation.
+    "workers": "Active workers" in "workers" {
+        "workers" => PlottedQuantity::fact_value_total("begins", 0),
     }
 }

@@ -55,7 +55,7 @@ pub struct Settings {
     /// How long it takes to write a checkpoint.
     #[span(60ms, 0s..=60s)]
     pub save: Span,
-    /// How often a worker sends a heartbeat to the server.
+    /// How often a worker sends a heartbeat to the server. It sends none while it computes.
     #[span(150ms, 5ms..=60s)]
     pub beat: Span,
     /// How long the server waits without hearing from a worker before it removes that worker.
