@@ -1,5 +1,6 @@
 //! What a learner can do on the page of a design brief or an incident.
 
+use lessons::assignment::design_test::Quantity;
 use lessons::assignment::observations::LogLine;
 use run::Run;
 use sim::{RunPosition, Time};
@@ -24,7 +25,7 @@ pub(crate) enum ProblemAction {
         run: Box<Run>,
         shown: RunPosition,
         caption: String,
-        /// The index of the lab's measure whose limit it misses.
-        measure: Option<usize>,
+        /// The quantity whose limit it misses.
+        missed: Option<Quantity>,
     },
 }

@@ -1,10 +1,10 @@
 //! Runs a design through an assignment's scenarios, a slice at a time, and reports how it did on each requirement.
 
 use super::grading::{MAX_EXTRA_CHECKER_CALLS, guarantee_holds};
-use super::scenarios::{Requirement, RequirementTest, Scenarios};
+use super::scenarios::{Requirement, RequirementTest, Scenarios, with_unit};
 use run::{Playback, PlaybackProgress, Run};
 use serde::Serialize;
-use sim::RunPosition;
+use sim::{EventId, RunPosition};
 
 /// A run that needs more events than this misses its requirements.
 const MAX_EVENTS_PER_RUN: u64 = 1_000_000;
@@ -24,15 +24,46 @@ pub struct RequirementResult {
     pub missed_runs: u64,
     /// A measure's worst value, or what went wrong in the first run that missed. It may be empty.
     pub detail: String,
+    /// The number that `detail` reports, with its unit.
+    #[serde(skip)]
+    pub worst_value: Option<String>,
     /// The failing run that `detail` describes, and the position at which to open it.
     #[serde(skip)]
     pub miss: Option<(Run, RunPosition)>,
-    /// The index of the lab's measure that the requirement limits.
+    /// What the requirement limits in that run.
     #[serde(skip)]
-    pub measure: Option<usize>,
+    pub quantity: Option<Quantity>,
     /// By how much the worst run so far missed. It is zero or negative if none did.
     #[serde(skip)]
     worst_excess: f64,
+}
+
+/// A number that a requirement limits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Quantity {
+    /// The lab's measure at this index.
+    Measure(usize),
+    /// A count of facts, with the events of the first and the last.
+    Facts([EventId; 2]),
+    /// The messages between nodes.
+    Messages,
+}
+
+impl Quantity {
+    fn limited_by(test: &RequirementTest, playback: &Playback) -> Option<Self> {
+        match test {
+            RequirementTest::Limit(limit) => Some(Self::Measure(limit.index)),
+            RequirementTest::Condition(it) if it.calls_function("messages_per_request") => {
+                Some(Self::Messages)
+            }
+            RequirementTest::Condition(it) => it.counted_events(playback).map(Self::Facts),
+            RequirementTest::Guarantee(_) => None,
+        }
+    }
+
+    pub fn measure(self) -> Option<usize> {
+        if let Self::Measure(index) = self { Some(index) } else { None }
+    }
 }
 
 /// The test of one design, finished or in progress.
@@ -49,6 +80,7 @@ struct Outcome {
     /// Positive if the run missed.
     excess: f64,
     detail: String,
+    value: Option<String>,
     /// The moment that shows the miss, unless the settings alone decide it.
     shown: Option<RunPosition>,
 }
@@ -60,12 +92,9 @@ impl DesignTest {
             text: requirement.text.clone(),
             missed_runs: 0,
             detail: String::new(),
+            worst_value: None,
             miss: None,
-            measure: if let RequirementTest::Limit(limit) = requirement.test {
-                Some(limit.index)
-            } else {
-                None
-            },
+            quantity: None,
             worst_excess: f64::NEG_INFINITY,
         };
         let results = scenarios.all().iter().map(|scenario| ScenarioResult {
@@ -159,10 +188,11 @@ impl DesignTest {
         }
         result.runs += 1;
         for (requirement, result) in scenario.requirements.iter().zip(&mut result.requirements) {
-            let Outcome { excess, detail, shown } = evaluate(&requirement.test, &playback);
+            let Outcome { excess, detail, value, shown } = evaluate(&requirement.test, &playback);
             result.missed_runs += u64::from(excess > 0.0);
             if excess > result.worst_excess {
-                (result.worst_excess, result.detail) = (excess, detail);
+                (result.worst_excess, result.detail, result.worst_value) = (excess, detail, value);
+                result.quantity = Quantity::limited_by(&requirement.test, &playback);
                 result.miss = shown.filter(|_| excess > 0.0).map(|shown| (playback.run().clone(), shown));
             }
         }
@@ -184,6 +214,7 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
     let verdict = |is_met: bool, detail: String| Outcome {
         excess: f64::from(u8::from(!is_met)),
         detail,
+        value: None,
         shown: Some(end),
     };
     if let Some(reason) = playback.stop_reason() {
@@ -198,6 +229,7 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
             Outcome {
                 excess: count.saturating_sub(limit) as f64,
                 detail: format!("In the worst run: {count}"),
+                value: Some(count.to_string()),
                 shown: Some(end),
             }
         }
@@ -209,23 +241,23 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
             } else {
                 String::new()
             };
-            Outcome { excess: (all - met) as f64, detail, shown }
+            Outcome { excess: (all - met) as f64, detail, value: None, shown }
         }
         RequirementTest::Limit(limit) => {
             let (measure, value) = playback.measure_values()[limit.index];
-            let detail = if !value.is_finite() {
-                "This could not be measured, because what it measures never completed".to_owned()
-            } else if measure.unit.is_empty() {
-                let title = playback.lab().names().title(sim::names::NameKind::Measure, measure.id);
-                format!("{title} in the worst run: {}", round_for_display(value))
-            } else {
-                let (value, unit) = match measure.unit {
-                    "ms" if value >= 1_000.0 => (value.round() / 1_000.0, "s"),
-                    unit => (round_for_display(value), unit),
-                };
-                format!("In the worst run: {}", super::scenarios::with_unit(&value, unit))
+            let text = value.is_finite().then(|| match measure.unit {
+                "ms" if value >= 1_000.0 => with_unit(&(value.round() / 1_000.0), "s"),
+                unit => with_unit(&round_for_display(value), unit),
+            });
+            let detail = match &text {
+                None => "This could not be measured, because what it measures never completed".to_owned(),
+                Some(text) if measure.unit.is_empty() => {
+                    let title = playback.lab().names().title(sim::names::NameKind::Measure, measure.id);
+                    format!("{title} in the worst run: {text}")
+                }
+                Some(text) => format!("In the worst run: {text}"),
             };
-            Outcome { excess: limit.excess(value), detail, shown: Some(end) }
+            Outcome { excess: limit.excess(value), detail, value: text, shown: Some(end) }
         }
         RequirementTest::Guarantee(id) => match guarantee_holds(playback, id) {
             Ok(Some(true)) => verdict(true, String::new()),
@@ -238,7 +270,9 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
                 }
             }
             // A run with a violation is the better example.
-            Ok(None) => Outcome { excess: 0.5, detail: explain_undecided(playback, id), shown: None },
+            Ok(None) => {
+                Outcome { excess: 0.5, detail: explain_undecided(playback, id), value: None, shown: None }
+            }
             Err(reason) => verdict(false, format!("This cannot be checked, because {reason}")),
         },
     }
@@ -402,6 +436,7 @@ mod tests {
             ("3s crash n1", "3s crash n99", 10, "n99"),
             ("seeds: 2", "only: clients", 6, "needs a choice"),
             ("seeds: 2", "only: placement=zones | clientz", 6, "clientz"),
+            ("seeds: 2", "charts: latency, copys", 6, "copies"),
             ("seeds: 2", "seeds: 2000", 6, "from 1 to 20"),
             ("solution: placement=zones", "solution: placement=zonez", 14, "zonez"),
             ("trap: placement=regions", "trap: placement", 15, "placement"),

@@ -7,6 +7,7 @@
 //! require: latency_p99 <= 200                      a limit on one of the lab's measures
 //! scenario: A node fails | 5s crash n1; 9s heal    commands that are added to the starting run
 //! only: detector=phi | acceptable_pause            settings that the form offers only with another setting
+//! charts: queues, latency                          the charts with which a run opens
 //! seeds: 5                                         the number of runs of each scenario
 //! ```
 
@@ -27,6 +28,7 @@ pub struct Scenarios {
     all: Vec<Scenario>,
     shared_requirements: Vec<Requirement>,
     seeds: Option<u64>,
+    charts: Vec<String>,
     /// The IDs of settings, each with the assignments without which it has no effect.
     prerequisites: Vec<(&'static str, String)>,
 }
@@ -85,6 +87,11 @@ impl Scenarios {
         self.seeds.unwrap_or(DEFAULT_SEEDS)
     }
 
+    /// The IDs in the `charts:` line.
+    pub fn charts(&self) -> &[String] {
+        &self.charts
+    }
+
     /// Whether the setting `id` can affect a design with these settings, according to the `only:` lines.
     pub fn is_relevant(&self, id: &str, design: &Parameters) -> bool {
         let mut own = self.prerequisites.iter().filter(|(setting, _)| *setting == id).peekable();
@@ -111,6 +118,20 @@ impl Scenarios {
                 for name in settings.split(',').map(str::trim) {
                     let (_, setting) = start.parameters.find(name).map_err(|error| error.to_string())?;
                     self.prerequisites.push((setting.id, needed.to_owned()));
+                }
+            }
+            "charts" => {
+                let known = Vec::from_iter(run::plot::default_plots(start.lab()).into_iter().map(|it| it.id));
+                for id in value.split(',').map(|id| id.trim().to_owned()) {
+                    if !known.contains(&id) {
+                        return Err(format!(
+                            "this lab has no chart “{id}”. Choose from: {}",
+                            known.join(", ")
+                        ));
+                    }
+                    if !self.charts.contains(&id) {
+                        self.charts.push(id);
+                    }
                 }
             }
             "seeds" => {

@@ -123,19 +123,34 @@ pub(super) fn evaluate_expression(
             parameter_value(playback, &words[1])
         }
         Expression::BareWords(words) => ConditionValue::Text(words.join(" ")),
-        Expression::Call(name, evaluated_arguments) => {
-            let lab_display_names = playback.lab().names();
-            let resolved = |(position, argument)| {
-                let words = evaluate_argument_as_strings(argument, playback, scope);
-                match spelling::expected_id_kind_for_argument(name, position) {
-                    Some(kind) => vec![lab_display_names.id_for_alias(kind, &words.join(" ")).to_owned()],
-                    None => words,
-                }
-            };
-            let evaluated_arguments = evaluated_arguments.iter().enumerate().map(resolved).collect();
-            FunctionCall { playback, lab_display_names, scope, evaluated_arguments }.evaluate(name)
-        }
+        Expression::Call(name, arguments) => prepare_call(name, arguments, playback, scope).evaluate(name),
     }
+}
+
+fn prepare_call<'a>(
+    name: &str,
+    arguments: &[Expression],
+    playback: &'a Playback,
+    scope: ConditionEventWindow,
+) -> FunctionCall<'a> {
+    let lab_display_names = playback.lab().names();
+    let resolved = |(position, argument)| {
+        let words = evaluate_argument_as_strings(argument, playback, scope);
+        match spelling::expected_id_kind_for_argument(name, position) {
+            Some(kind) => vec![lab_display_names.id_for_alias(kind, &words.join(" ")).to_owned()],
+            None => words,
+        }
+    };
+    let evaluated_arguments = arguments.iter().enumerate().map(resolved).collect();
+    FunctionCall { playback, lab_display_names, scope, evaluated_arguments }
+}
+
+/// The events of the first and the last fact that `count(arguments)` counts.
+pub(super) fn counted_events(arguments: &[Expression], playback: &Playback) -> Option<[EventId; 2]> {
+    let call = prepare_call("count", arguments, playback, ConditionEventWindow::default());
+    let mut events = call.matching_facts().map(|(_, event)| event);
+    let first = events.next()?;
+    Some([first, events.last().unwrap_or(first)])
 }
 
 /// Parses a word as the value of an on/off setting.
@@ -324,8 +339,8 @@ impl FunctionCall<'_> {
             "broken" => ConditionValue::Happened(
                 self.violation_time_and_event(&self.argument_text(0)).map(|(at, _)| at),
             ),
-            "count" => ConditionValue::Number(self.matching_trace_fact_times().count() as i64),
-            "fact" => ConditionValue::Happened(self.matching_trace_fact_times().last()),
+            "count" => ConditionValue::Number(self.matching_facts().count() as i64),
+            "fact" => ConditionValue::Happened(self.matching_facts().last().map(|(at, _)| at)),
             "did" => self.last_matching_command_time(),
             "survived" => saturating_number_value(self.playback.violation_free_search_run_count()),
             "messages_per_request" => self.messages_per_request(),
@@ -442,7 +457,7 @@ impl FunctionCall<'_> {
         event >= self.scope.since && event < self.playback.shown_event_count()
     }
 
-    fn matching_trace_fact_times(&self) -> impl Iterator<Item = Time> {
+    fn matching_facts(&self) -> impl Iterator<Item = (Time, EventId)> {
         let (name, anybody) =
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
         let actors = if anybody { Vec::new() } else { self.actors_named_by_argument(1) };
@@ -464,7 +479,7 @@ impl FunctionCall<'_> {
                     wordings[0] == "*"
                         || fact.values.get(at).is_some_and(|value| wordings.contains(&value.to_string()))
                 });
-            fits.then_some(fact.at)
+            fits.then_some((fact.at, fact.event))
         })
     }
 

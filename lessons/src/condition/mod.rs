@@ -162,6 +162,15 @@ impl Condition {
         }
     }
 
+    /// If the condition has the form `count(…) <= LIMIT`, returns the events of the first and the last fact that it counts.
+    pub(crate) fn counted_events(&self, playback: &Playback) -> Option<[sim::EventId; 2]> {
+        let Expression::Compare(Comparison::AtMost, count, _) = &self.root else { return None };
+        match &**count {
+            Expression::Call(name, arguments) if name == "count" => eval::counted_events(arguments, playback),
+            _ => None,
+        }
+    }
+
     /// Evaluates the expression at the current time, considering only the events in `scope`.
     pub fn evaluate(&self, playback: &Playback, scope: ConditionEventWindow) -> ConditionValue {
         eval::evaluate_expression(&self.root, playback, scope)

@@ -273,6 +273,9 @@ fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, acti
         None if search.is_test() && search.has_passed() && state.passed_search().is_none() => {
             ui.label(theme::body_text("This version has not been tested. Press “Test”."));
         }
+        None if state.assignment.as_ref().is_some_and(|open| open.is_repair() && open.is_being_graded()) => {
+            ui.label(theme::body_text("One check remains: replaying the starting run with your program …"));
+        }
         None => show_no_violation_found(ui, search),
     }
 }

@@ -4,6 +4,7 @@
 mod measures;
 mod outline;
 
+use lessons::assignment::design_test::Quantity;
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
 use run::{Playback, PlaybackProgress, Run};
 use sim::{Lab, RunPosition, Span, Time, TimedCommand};
@@ -129,8 +130,10 @@ pub struct RunSummaryState {
     /// A second playback of the run, which is advanced in the background to find the harm. `None` once it has arrived.
     background_replay: Option<Box<Playback>>,
     harm: Option<Harm>,
-    /// The index of the lab's measure whose limit the run misses, if a design's test opened it.
-    missed_measure: Option<usize>,
+    /// The quantity whose limit the run misses, if a design's test opened it.
+    missed: Option<Quantity>,
+    /// Whether the run is a sample from a design's passed test. An anomaly that the brief tolerates is then not a failure.
+    pub(in crate::state) is_passing_sample: bool,
     /// The outline's decisive step, until the playhead has been moved there.
     opening_step: Option<RunPosition>,
     story: Option<StoryBuilder>,
@@ -156,7 +159,8 @@ impl RunSummaryState {
             summarized_until,
             background_replay,
             harm: None,
-            missed_measure: None,
+            missed: None,
+            is_passing_sample: false,
             opening_step: None,
             story: None,
             tries: None,
@@ -274,9 +278,11 @@ impl RunSummaryState {
             return true;
         }
         // A violation may be what a count counts, but it would not explain a latency or a rate.
-        let measure = self.missed_measure.and_then(|it| replay.lab().measures().get(it));
-        let explains =
-            |harm: &&Harm| measure.is_none_or(|it| it.unit.is_empty() && harm.guarantee().is_some());
+        let is_count = |index| measures::rises(replay, index, sim::EventId(0)).is_some();
+        let explains = |harm: &&Harm| match self.missed {
+            Some(quantity) => harm.guarantee().is_some() && quantity.measure().is_some_and(is_count),
+            None => !self.is_passing_sample,
+        };
         self.harm = replay.harm().filter(explains).cloned();
         self.generated_summary = match &self.harm {
             Some(harm) => {
@@ -294,7 +300,7 @@ impl RunSummaryState {
                 }
             }
             None => {
-                let outline = outline::outline(replay, self.summarized_until, self.missed_measure);
+                let outline = outline::outline(replay, self.summarized_until, self.missed);
                 self.opening_step = outline.decisive_step;
                 outline.summary
             }
@@ -323,18 +329,20 @@ impl State {
     /// Starts summarising the run that a link has just opened, up to the moment `until`. `caption` is the text that the link's
     /// author wrote, and may be empty.
     pub(in crate::state) fn start_summarizing_opened_run(&mut self, until: RunPosition, caption: &str) {
-        self.start_summarizing_miss(until, caption, None);
+        self.start_summarizing_test_run(until, caption, None, false);
     }
 
-    /// Does the same for a run that may miss a limit on the lab's measure at the index `measure`.
-    pub(in crate::state) fn start_summarizing_miss(
+    /// Does the same for a run from a design's test, which may miss a limit on the quantity `missed`.
+    pub(in crate::state) fn start_summarizing_test_run(
         &mut self,
         until: RunPosition,
         caption: &str,
-        measure: Option<usize>,
+        missed: Option<Quantity>,
+        is_passing_sample: bool,
     ) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
-        summary.missed_measure = measure;
+        summary.missed = missed;
+        summary.is_passing_sample = is_passing_sample;
         summary.start_building_summary();
         if summary.should_be_shown() {
             // The story is the only open panel.
@@ -612,7 +620,12 @@ mod tests {
     fn a_count_that_misses_its_limit_is_shown_where_it_rises() {
         let mut state = opened("potholes 1\nlab raft\nfor 6s\nat 2s crash @leader\nshown 6s\n", "");
         let measure = state.lab().measures().iter().position(|it| it.id == "elections");
-        state.start_summarizing_miss(state.playback.shown_moment(), "Too many leaders", measure);
+        state.start_summarizing_test_run(
+            state.playback.shown_moment(),
+            "Too many leaders",
+            measure.map(Quantity::Measure),
+            false,
+        );
         state.run_frames_until_idle();
         assert!(state.narration_line().contains("leader"), "{}", state.narration_line());
         assert!(state.playback.shown_moment().at < Time::millis(4_000));

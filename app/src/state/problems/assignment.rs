@@ -155,7 +155,7 @@ impl ActiveAssignment {
     }
 
     /// Whether this is a practice problem that asks only for a repaired program.
-    pub(in crate::state) fn is_repair(&self) -> bool {
+    pub(crate) fn is_repair(&self) -> bool {
         self.scheme.practice.is_problem() && self.kind() == ProblemKind::FindTheBug
     }
 
@@ -273,9 +273,12 @@ impl State {
 
     pub(crate) fn apply_problem_action(&mut self, action: ProblemAction) {
         let Some(mut open) = self.assignment.take() else { return };
+        let is_passed = open.is_passed();
         if let Some(attempt) = &mut open.attempt {
-            if let ProblemAction::OpenRun { run, shown, caption, measure } = action {
-                attempt.missed_measure = measure;
+            if let ProblemAction::OpenRun { run, shown, caption, missed } = action {
+                // The replay of a solved incident has the original settings.
+                let is_passing_sample = is_passed && run.parameters == attempt.design.parameters;
+                attempt.missed_measure = missed.and_then(|it| it.measure());
                 attempt.is_run_shown = true;
                 // The run is part of the problem, so Back does not stop at it.
                 self.playback = Playback::new(*run);
@@ -283,7 +286,7 @@ impl State {
                 self.reset_for_new_run();
                 self.saved.layout.reveal_all_panels();
                 self.bring_overview_to_front();
-                self.start_summarizing_miss(shown, &caption, measure);
+                self.start_summarizing_test_run(shown, &caption, missed, is_passing_sample);
                 // A run that misses a limit on a measure has no violation to picture.
                 if shown.at == self.playback.run().end {
                     self.saved.layout.logs = true;
@@ -391,6 +394,69 @@ mod tests {
         state.apply_action(UiAction::Assign(None));
         state.apply_action(brief.open_action());
         assert_eq!(state.shown_problem().unwrap().1.design, design);
+    }
+
+    /// Opens the run in which a small Raft brief misses `requirement`.
+    fn opened_miss(requirement: &str) -> State {
+        let text = format!(
+            "---\ntitle: T\nlab: raft nodes=3\nfor: 5s\nseeds: 1\ncharts: latency\n\
+             scenario: S | 2s crash n3; 4s restart n3\nrequire: {requirement} | R\n---\n"
+        );
+        let mut state = lab();
+        state.open_assignment(Assignment::parse("b.md", &text).unwrap());
+        state.apply_problem_action(ProblemAction::Test);
+        state.run_frames_until_idle();
+        let test = state.assignment.as_ref().unwrap().attempt.as_ref().unwrap().test.as_ref().unwrap();
+        let result = test.misses().next().unwrap().1.clone();
+        let ((run, shown), missed) = (result.miss.unwrap(), result.quantity);
+        state.apply_problem_action(ProblemAction::OpenRun {
+            run: Box::new(run),
+            shown,
+            caption: result.text,
+            missed,
+        });
+        state.run_frames_until_idle();
+        state
+    }
+
+    #[test]
+    fn a_missed_count_opens_at_the_first_counted_fact_with_the_briefs_charts() {
+        let state = opened_miss("count(crashed, n3) <= 0");
+        assert_eq!(state.playback.shown_moment().at, sim::Time::millis(2_000));
+        assert_eq!(state.selected_chart_ids(), ["latency"]);
+    }
+
+    #[test]
+    fn a_passing_designs_run_is_not_told_as_a_failure() {
+        let text = "---\ntitle: T\nlab: raft nodes=3\nfor: 8s\nseeds: 1\n\
+            scenario: S | 1s crash n1; 1s crash n2\nrequire: linearizable\n---\n";
+        let mut state = lab();
+        state.open_assignment(Assignment::parse("b.md", text).unwrap());
+        state.apply_problem_action(ProblemAction::Test);
+        state.run_frames_until_idle();
+        let (open, attempt) = state.shown_problem().unwrap();
+        let run = Box::new(open.scheme.scenarios.all()[0].run(&attempt.design, 0).unwrap());
+        let shown = RunPosition::end_of(run.end);
+        state.apply_problem_action(ProblemAction::OpenRun {
+            run,
+            shown,
+            caption: "Met".to_owned(),
+            missed: None,
+        });
+        state.run_frames_until_idle();
+        assert!(state.playback.harm().is_some());
+        assert!(state.visible_summary().unwrap().story().is_none());
+        assert_eq!(state.verdict_headline().words, "Requirements met");
+    }
+
+    #[test]
+    fn a_missed_message_budget_lists_the_most_frequent_messages() {
+        let state = opened_miss("messages_per_request() <= 0");
+        let steps = &state.visible_summary().unwrap().generated_summary().chapters;
+        assert!(
+            steps.iter().any(|it| it.told.contains("between nodes") && it.told.contains("AppendEntries")),
+            "{steps:?}"
+        );
     }
 
     #[test]

@@ -23,6 +23,8 @@ pub(crate) struct Attempt {
     pub investigation: Option<Result<Investigation, String>>,
     /// The number of wrong diagnoses and failed tests.
     pub failures: usize,
+    /// The last finished test before `test`.
+    previous_test: Option<DesignTest>,
     /// Whether the workbench shows one of the problem's runs in place of the problem page.
     pub is_run_shown: bool,
     /// The index of the lab's measure whose limit that run misses.
@@ -53,6 +55,7 @@ impl Attempt {
             failures: 0,
             is_run_shown: false,
             missed_measure: None,
+            previous_test: None,
             input_error: None,
             is_error_new: false,
         })
@@ -119,7 +122,8 @@ impl Attempt {
             // The same click may have committed the refused value, so the learner has not seen the error yet.
             (ProblemAction::Test, None) if self.is_error_new => return,
             (ProblemAction::Test, None | Some(Investigation { remedy: Some(_), .. })) if !is_tested => {
-                self.test = Some(DesignTest::new(&scheme.scenarios, self.design.clone()));
+                let replaced = self.test.replace(DesignTest::new(&scheme.scenarios, self.design.clone()));
+                self.previous_test = replaced.filter(DesignTest::is_finished).or(self.previous_test.take());
             }
             (ProblemAction::ChooseRemedy(index), Some(investigation)) if investigation.is_diagnosed() => {
                 if let Some(remedy) = scheme.incident.remedies.get(index) {
@@ -146,6 +150,18 @@ impl Attempt {
         }
     }
 
+    /// The worst value that the previous test measured for a requirement of a scenario, both given by index.
+    pub fn previous_value(&self, scenario: usize, requirement: usize) -> Option<&str> {
+        self.previous_test
+            .as_ref()?
+            .results()
+            .get(scenario)?
+            .requirements
+            .get(requirement)?
+            .worst_value
+            .as_deref()
+    }
+
     pub fn is_testing(&self) -> bool {
         self.test.as_ref().is_some_and(|test| !test.is_finished())
     }
@@ -163,6 +179,25 @@ impl Attempt {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_new_test_keeps_the_previous_values() {
+        let text = "---\ntitle: T\nlab: raft\nfor: 1s\nseeds: 1\nchange: nodes\nscenario: S\nrequire: messages <= 0\n---\n";
+        let assignment = Assignment::parse("b.md", text).unwrap();
+        let scheme = assignment.scheme();
+        let (mut attempt, mut previous) = (Attempt::new(&assignment, &scheme).unwrap(), None);
+        for nodes in ["3", "5", "7"] {
+            attempt.apply(ProblemAction::Set("nodes", nodes.to_owned()), &assignment, &scheme);
+            attempt.apply(ProblemAction::Test, &assignment, &scheme);
+            while attempt.is_testing() {
+                attempt.poll();
+            }
+            assert_eq!(attempt.previous_value(0, 0), previous.as_deref());
+            let value = attempt.test.as_ref().unwrap().results()[0].requirements[0].worst_value.clone();
+            assert_ne!(value, previous);
+            previous = value;
+        }
+    }
 
     #[test]
     fn a_refused_value_is_reported_when_the_same_click_changes_another_setting() {

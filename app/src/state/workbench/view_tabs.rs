@@ -138,7 +138,11 @@ impl State {
             None => {
                 let mut plots = plot::distinct_plots(self.lab());
                 let attempt = self.assignment.as_ref().and_then(|open| open.attempt.as_ref());
-                if attempt.is_some_and(|it| it.investigation.is_none()) {
+                let listed = self.assignment.as_ref().map_or(&[][..], |open| open.scheme.scenarios.charts());
+                if !listed.is_empty() {
+                    plots = plot::default_plots(self.lab());
+                    plots.retain(|plot| listed.contains(&plot.id));
+                } else if attempt.is_some_and(|it| it.investigation.is_none()) {
                     // The lab's later charts are often about mechanisms that the design does not use.
                     let has_load =
                         self.playback.parameters().get("load") != Some(sim::ParameterValue::Switch(false));

@@ -381,7 +381,7 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
                 run: Box::new(run),
                 shown: end,
                 caption: String::new(),
-                measure: None,
+                missed: None,
             });
         }
     }

@@ -9,6 +9,7 @@ use sim::{Lab, RunPosition};
 use super::{show_step_heading, with_setting_titles};
 use crate::action::ProblemAction;
 use crate::state::problems::attempt::Attempt;
+use crate::text_format::bind_units;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets;
 
@@ -48,10 +49,9 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
             .map(|test| &test.results()[index])
             .filter(|it| it.runs == scenarios.seeds())
         {
-            Some(result) => result
-                .requirements
-                .iter()
-                .for_each(|it| show_result(ui, attempt.design.lab(), result, it, actions)),
+            Some(result) => result.requirements.iter().enumerate().for_each(|(row, it)| {
+                show_result(ui, attempt.design.lab(), result, it, attempt.previous_value(index, row), actions)
+            }),
             None => scenario
                 .requirements
                 .iter()
@@ -67,7 +67,7 @@ pub(super) fn show(ui: &mut Ui, scenarios: &Scenarios, attempt: &Attempt, action
                 RunPosition::end_of(run.end),
                 format!("This run meets the requirements\n{}", scenario.title),
             );
-            actions.push(ProblemAction::OpenRun { run: Box::new(run), shown, caption, measure: None });
+            actions.push(ProblemAction::OpenRun { run: Box::new(run), shown, caption, missed: None });
         }
     }
 }
@@ -77,22 +77,28 @@ fn show_result(
     lab: &dyn Lab,
     ScenarioResult { title, runs, .. }: &ScenarioResult,
     result: &RequirementResult,
+    previous_value: Option<&str>,
     actions: &mut Vec<ProblemAction>,
 ) {
-    let RequirementResult { text, missed_runs, detail, miss, measure, .. } = result;
+    let RequirementResult { text, missed_runs, detail, miss, quantity, .. } = result;
     widgets::guarantee_status_row(
         ui,
         if *missed_runs == 0 { Verdict::Holds } else { Verdict::Violated },
         text,
     );
-    let detail = match missed_runs {
+    let mut detail = match missed_runs {
         0 => detail.clone(),
         _ if miss.is_none() => with_setting_titles(lab, detail),
         _ => format!("Missed in {missed_runs} of {runs} runs. {detail}"),
     };
+    if let Some(previous) =
+        previous_value.filter(|it| result.worst_value.as_ref().is_some_and(|now| now != it))
+    {
+        detail += &format!(" (previous test: {previous})");
+    }
     if !detail.is_empty() {
         ui.add_space(-ui.spacing().item_spacing.y);
-        widgets::indented_label(ui, DETAIL_INDENT, theme::secondary_text(ui, detail));
+        widgets::indented_label(ui, DETAIL_INDENT, theme::secondary_text(ui, bind_units(&detail)));
     }
     if let Some((run, shown)) = miss {
         ui.horizontal(|ui| {
@@ -101,16 +107,17 @@ fn show_result(
                 .accessible_name(format!("Open this run: {text}"))
                 .clicked()
             {
-                let definition =
-                    measure.and_then(|it| lab.measures().get(it)).map(|it| format!("Measured: {}", it.doc));
+                let definition = quantity
+                    .and_then(|it| lab.measures().get(it.measure()?))
+                    .map(|it| format!("Measured: {}", it.doc));
                 // A violation opens where it happens, with a headline of its own.
                 let detail = if shown.at < run.end { "" } else { &result.detail };
                 let caption = format!(
                     "This run misses “{text}”\nScenario: {title}\n{}\n{detail}",
                     definition.unwrap_or_default()
                 );
-                let (run, shown, measure) = (Box::new(run.clone()), *shown, *measure);
-                actions.push(ProblemAction::OpenRun { run, shown, caption, measure });
+                let (run, shown, missed) = (Box::new(run.clone()), *shown, *quantity);
+                actions.push(ProblemAction::OpenRun { run, shown, caption, missed });
             }
         });
     }

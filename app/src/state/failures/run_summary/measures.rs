@@ -1,10 +1,12 @@
 //! Finds the events of a run that account for the value of a measure: a count, a latency, an outage or a cost in messages.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lessons::assignment::design_test::Quantity;
 use run::Playback;
 use run::sorting::SharedSort;
 use sim::kit::{join_as_prose_list, pluralize};
+use sim::names::NameKind;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, EventRecord};
 use sim::{EventId, Span, Time};
@@ -17,6 +19,7 @@ const LATENCY_TOLERANCE: f64 = 0.02;
 /// A wait explains a latency only if it is at least this fraction of it.
 const MIN_SHARE_OF_WAIT: f64 = 0.25;
 const MAX_ATTEMPTS_TOLD: usize = 3;
+const MAX_MESSAGE_TYPES_TOLD: usize = 3;
 
 /// Finds the first and last events after `start` that increase the measure at `index`. Returns `None` if the measure is not a count.
 pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option<[EventId; 2]> {
@@ -43,14 +46,17 @@ pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option
     Some([first_to_reach(before + 1.0)?, first_to_reach(after)?])
 }
 
-/// Explains the value of the measure at `index`. Supports durations, availability and messages per request.
-pub(super) fn account_for(playback: &Playback, index: usize) -> Option<Told> {
-    match *playback.measure_values().get(index)? {
+/// Explains the value of `quantity`. Supports durations, success rates and messages per request.
+pub(super) fn account_for(playback: &Playback, quantity: Quantity) -> Option<Told> {
+    if quantity == Quantity::Messages {
+        return traffic(playback);
+    }
+    match *playback.measure_values().get(quantity.measure()?)? {
         (measure, value) if measure.unit == "ms" => {
             outage_of(playback, value).or_else(|| request_that_took(playback, value))
         }
-        (measure, _) if measure.id == "messages" => background_traffic(playback),
-        (measure, _) if measure.id == "availability" => first_failure(playback),
+        (measure, _) if measure.id == "messages" => traffic(playback),
+        (measure, _) if matches!(measure.id, "availability" | "good") => first_failure(playback),
         _ => None,
     }
 }
@@ -64,14 +70,26 @@ fn first_failure(playback: &Playback) -> Option<Told> {
     Some((first.completed_by?, clause))
 }
 
-fn background_traffic(playback: &Playback) -> Option<Told> {
-    let arrows = &playback.timeline().arrows;
-    let routine = || arrows.iter().filter(|it| it.routine);
-    let (count, all) = (routine().count(), arrows.len());
-    Some((
-        routine().next()?.sent_by,
-        format!("{count} of the run's {all} messages are background traffic, such as heartbeats"),
-    ))
+/// Breaks down the messages between nodes.
+fn traffic(playback: &Playback) -> Option<Told> {
+    let sent = || playback.timeline().arrows.iter().filter(|it| it.from.is_node() && it.to.is_node());
+    let mut counts = BTreeMap::new();
+    for kind in sent().filter_map(|it| playback.timeline().kinds.get(usize::from(it.kind))) {
+        *counts.entry(kind).or_insert(0_usize) += 1;
+    }
+    let mut counts = Vec::from_iter(counts);
+    counts.order_by(|(_, count)| std::cmp::Reverse(*count));
+    let names = playback.lab().names();
+    let types = counts.iter().take(MAX_MESSAGE_TYPES_TOLD);
+    let types = types.map(|(kind, count)| format!("{count} “{}”", names.title(NameKind::Message, kind)));
+    let background = match sent().filter(|it| it.routine).count() {
+        0 => String::new(),
+        count => format!(". In all, {count} are background traffic, such as heartbeats"),
+    };
+    let all = pluralize(sent().count() as u64, "message");
+    let clause =
+        format!("the run has {all} between nodes, including {}{background}", join_as_prose_list(types));
+    Some((sent().next()?.sent_by, clause))
 }
 
 /// Finds an outage of exactly `millis` for one type of operation, such as writes.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lessons::assignment::design_test::Quantity;
 use run::Playback;
 use run::sorting::SharedSort;
 use sim::command::Command;
@@ -26,9 +27,9 @@ pub(super) struct Outline {
     pub decisive_step: Option<RunPosition>,
 }
 
-/// Lists the first few faults, failovers and other effects up to `until`. If the run misses a limit on the lab's measure at the
-/// index `measure`, it adds what may explain that.
-pub(super) fn outline(playback: &Playback, until: RunPosition, measure: Option<usize>) -> Outline {
+/// Lists the first few faults, failovers and other effects up to `until`. If the run misses a limit on the quantity
+/// `missed`, it adds what may explain that.
+pub(super) fn outline(playback: &Playback, until: RunPosition, missed: Option<Quantity>) -> Outline {
     let (lab, mut summary) = (playback.lab(), RunSummary::default());
     let step = |(event, clause): Told, by_hand| {
         let told = capitalized(&playback.actor_roles().label_ids_with_actor_kinds(&clause)) + ".";
@@ -37,16 +38,22 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, measure: Option<u
     let commands = playback.run().commands.iter().filter(|timed| !timed.disabled);
     let executed = commands.zip(playback.timeline().marks.iter().filter(|mark| !mark.by_chaos));
     let mut faults = Vec::from_iter(executed.filter(|(timed, mark)| {
-        let is_fault =
-            timed.command.is_fault() || matches!(timed.command, Command::Verb { .. } | Command::Restart(_));
+        let is_fault = timed.command.is_fault()
+            || matches!(timed.command, Command::Verb { .. } | Command::Restart(_) | Command::Apart { .. });
         is_fault && mark.at <= until.at && !mark.nothing_to_do
     }));
     // Without a fault, the trouble comes from the scenario's requests, such as a surge.
-    if measure.is_none() || faults.iter().any(|(_, mark)| !mark.is_client_request()) {
+    if missed.is_none_or(|it| it == Quantity::Messages)
+        || faults.iter().any(|(_, mark)| !mark.is_client_request())
+    {
         faults.retain(|(_, mark)| !mark.is_client_request());
     }
     let start = faults.first().map_or(EventId(0), |(_, mark)| mark.event);
-    let rises = measure.and_then(|index| measures::rises(playback, index, start));
+    let rises = missed.and_then(|quantity| match quantity {
+        Quantity::Measure(index) => measures::rises(playback, index, start),
+        Quantity::Facts(events) => Some(events),
+        Quantity::Messages => None,
+    });
     let time_of = |event| playback.trace().event(event).map_or(until.at, |it| it.at);
     // Nothing that follows the last rise of a count can explain it.
     let until = rises.map_or(until.at, |[_, last]| time_of(last));
@@ -63,7 +70,7 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, measure: Option<u
     // An election explains itself.
     let effects =
         if candidacies.is_empty() { new_kinds_of_fact(playback, since, outcome) } else { Vec::new() };
-    let mut others = Vec::from_iter(measure.and_then(|index| measures::account_for(playback, index)));
+    let mut others = Vec::from_iter(missed.and_then(|quantity| measures::account_for(playback, quantity)));
     others.extend(candidacies.into_iter().chain(victories));
     others.extend(effects.into_iter().chain(first_rise).filter_map(|event| tell_facts(playback, event)));
     for step in others.into_iter().filter_map(|told| step(told, false)) {
@@ -204,7 +211,11 @@ mod tests {
         let measure = playback.lab().names().id_for_alias(NameKind::Measure, measure);
         let index = playback.lab().measures().iter().position(|it| it.id == measure).unwrap();
         String::from_iter(
-            outline(&playback, end, Some(index)).summary.chapters.iter().map(|it| format!("{}\n", it.told)),
+            outline(&playback, end, Some(Quantity::Measure(index)))
+                .summary
+                .chapters
+                .iter()
+                .map(|it| format!("{}\n", it.told)),
         )
     }
 
