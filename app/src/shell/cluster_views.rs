@@ -228,12 +228,15 @@ fn timeline_inputs_for<'a>(
     let is_main = is_open_run(state, playback);
     let proof: &[OperationId] = match (playback.first_checked_guarantee_verdict(), playback.counterexample())
     {
-        (LiveVerdict::Broken { .. }, Some(evidence)) => &evidence.operations,
+        (LiveVerdict::Broken { .. }, Some(evidence)) if !state.is_showing_passing_sample() => {
+            &evidence.operations
+        }
         _ => &[],
     };
     let broken_at = match playback.first_checked_guarantee_verdict() {
         // The checker's anomaly may be one that the problem allows.
         _ if state.is_showing_missed_requirement() => state.story().map(|it| it.harm().at),
+        _ if state.is_showing_passing_sample() => None,
         LiveVerdict::Broken { at, .. } => Some(*at),
         _ => None,
     };

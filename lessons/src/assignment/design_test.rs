@@ -226,9 +226,10 @@ fn evaluate(test: &RequirementTest, playback: &Playback) -> Outcome {
             if !condition.calls_function("param")
                 && let Some((count, limit)) = condition.count_and_limit(playback) =>
         {
+            let lead = if condition.calls_function("count") { "Occurrences in" } else { "In" };
             Outcome {
                 excess: count.saturating_sub(limit) as f64,
-                detail: format!("In the worst run: {count}"),
+                detail: format!("{lead} the worst run: {count}"),
                 value: Some(count.to_string()),
                 shown: Some(end),
             }
@@ -330,7 +331,7 @@ mod tests {
             let found = test.results()[1].requirements.iter().find(|it| it.text == text).unwrap();
             (found.missed_runs, &*found.detail)
         };
-        assert_eq!(["A", "B"].map(result), [(2, "In the worst run: 1"), (0, "In the worst run: 1")]);
+        assert_eq!(["A", "B"].map(result), [2, 0].map(|missed| (missed, "Occurrences in the worst run: 1")));
     }
 
     #[test]

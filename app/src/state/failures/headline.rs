@@ -221,11 +221,7 @@ impl State {
             _ if headline.verdict != Verdict::Violated && self.is_showing_missed_requirement() => {
                 VerdictHeadline::new(Verdict::Violated, "Requirement missed", "", headline.about)
             }
-            _ if headline.verdict != Verdict::Violated
-                && self
-                    .visible_summary()
-                    .is_some_and(|it| it.is_passing_sample && it.is_summary_of(self.playback.run())) =>
-            {
+            _ if headline.verdict != Verdict::Violated && self.is_showing_passing_sample() => {
                 VerdictHeadline::new(Verdict::Holds, "Requirements met", "", headline.about)
             }
             _ => headline,

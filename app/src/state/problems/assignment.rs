@@ -271,6 +271,11 @@ impl State {
             && self.visible_summary().is_some_and(|it| it.is_summary_of(self.playback.run()))
     }
 
+    /// Whether the workbench shows, unchanged, a run from a passed test.
+    pub(crate) fn is_showing_passing_sample(&self) -> bool {
+        self.visible_summary().is_some_and(|it| it.is_passing_sample && it.is_summary_of(self.playback.run()))
+    }
+
     pub(crate) fn apply_problem_action(&mut self, action: ProblemAction) {
         let Some(mut open) = self.assignment.take() else { return };
         let is_passed = open.is_passed();

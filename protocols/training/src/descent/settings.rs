@@ -22,8 +22,8 @@ pub struct Settings {
     /// The number of clients that request training steps.
     #[count(2, 0..=12, "clients")]
     pub clients: u16,
-    /// How gradients are summed: “ring” uses a ring all-reduce among the workers, and “server” sends them to the parameter
-    /// server.
+    /// How gradients are summed: “ring” passes partial sums from worker to worker, and “server” sends whole gradients
+    /// to one node.
     #[choice]
     pub exchange: GradientExchange,
     /// The size of a gradient on the wire. At 0, only latency matters and the server's two hops beat the ring. With large
@@ -58,7 +58,7 @@ pub struct Settings {
     /// How often a worker sends a heartbeat to the server. It sends none while it computes.
     #[span(150ms, 5ms..=60s)]
     pub beat: Span,
-    /// How long the server waits without hearing from a worker before it removes that worker.
+    /// How long the server waits for a worker's next heartbeat before it removes that worker. Other messages do not count.
     #[span(600ms, 10ms..=600s)]
     pub patience: Span,
     /// How long a node waits for a missing message before it asks again. The time needed to transmit gradients is added to

@@ -30,7 +30,7 @@ pub(super) fn show_submission(ui: &mut Ui, investigation: &Investigation, action
         Some(line) => theme::body_text(format!("{}  {}", line.at, line.text)),
         None => theme::muted_text(
             ui,
-            "Under “Clients” or “Logs”, choose any line in which the cause is at work. Under “Nodes”, you can experiment.",
+            "Under “Clients” or “Logs”, choose any line in which the cause is at work. “Nodes” shows each node's state at any time, and lets you experiment. A remedy comes next.",
         ),
     });
     ui.add_space(spacing::STANDARD_GAP);
