@@ -317,7 +317,10 @@ fn faults_that_could_not_be_narrowed_down_are_not_listed() {
     while !builder.advance(u64::MAX) {}
     let story = builder.story();
     let told = story.steps.iter().flat_map(|step| &step.faults).count();
-    assert!(told <= 5 && story.conditions.is_none() && story.unknown[0].contains("budget"), "{story:#?}");
+    assert!(
+        told <= 5 && story.conditions.is_none() && story.unknown[0].contains("limit on events"),
+        "{story:#?}"
+    );
 }
 
 #[test]
