@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::Value;
 
-use super::commit::GitCommit;
+use super::commit::{GitCommit, stamp_build};
 use crate::error::{Error, Result};
 use crate::workspace::{self, Workspace};
 
@@ -59,9 +59,7 @@ impl Executable {
             "--bin",
             "potholes",
         ]);
-        if let Some(commit) = commit {
-            cargo.env("POTHOLES_BUILT_FROM", &commit.revision_label);
-        }
+        stamp_build(&mut cargo, commit);
         let failed = |how: String| Error::SubprocessFailed { program: "the compiler".to_owned(), how };
         let status = cargo.status().map_err(|error| failed(error.to_string()))?;
         if !status.success() {

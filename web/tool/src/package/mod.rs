@@ -99,7 +99,7 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
     match (find_on_path(&["maturin"]), &arguments.program) {
         (Some(maturin), None) => {
             let data = tree::collect_wheel_data(&parts)?;
-            packages.push(wheel::build_wheel(&maturin, workspace, &data, commit.as_ref(), seconds)?);
+            packages.push(wheel::build_wheel(&maturin, workspace, &data, commit.as_ref())?);
         }
         (None, None) => eprintln!(
             "The wheel is left out, because it needs maturin. Install that with `pip install maturin`."

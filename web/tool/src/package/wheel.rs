@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::commit::GitCommit;
+use super::commit::{GitCommit, stamp_build};
 use super::tree::FileTree;
 use super::write_file;
 use crate::error::{Error, Result};
@@ -20,7 +20,6 @@ pub fn build_wheel(
     workspace: &Workspace,
     data: &FileTree,
     commit: Option<&GitCommit>,
-    unix_time: u64,
 ) -> Result<(String, Vec<u8>)> {
     let [data_folder, output] = [DATA_FOLDER, OUTPUT_FOLDER].map(|folder| workspace.root.join(folder));
     for folder in [&data_folder, &output].into_iter().filter(|folder| folder.exists()) {
@@ -34,10 +33,7 @@ pub fn build_wheel(
     }
     let mut command = Command::new(maturin);
     command.current_dir(workspace.root.join("app")).args(["build", "--release", "--out"]).arg(&output);
-    command.env("SOURCE_DATE_EPOCH", unix_time.to_string());
-    if let Some(commit) = commit {
-        command.env("POTHOLES_BUILT_FROM", &commit.revision_label);
-    }
+    stamp_build(&mut command, commit);
     let failed = |how: String| Error::SubprocessFailed { program: "maturin".to_owned(), how };
     let status = command.status().map_err(|error| failed(error.to_string()))?;
     if !status.success() {
