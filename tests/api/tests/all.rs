@@ -1,7 +1,7 @@
 //! Checks the library crates against the newest release with `cargo-semver-checks`.
 
 /// The newest release. This test needs its commit, so it does not work in a shallow clone.
-const RELEASE: &str = "8cd27e8";
+const RELEASE: &str = "a61b44f";
 
 #[testkit::needs(deep, "cargo-semver-checks")]
 #[test]
