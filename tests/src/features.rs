@@ -42,7 +42,7 @@ fn feature_differences(workspace: &BTreeSet<String>, selection: &[&str]) -> Vec<
 #[test]
 fn every_selection_uses_the_same_features() {
     let workspace = resolved_packages_with_features(&["--workspace"]);
-    // What `cargo run` builds: the default members, without their development dependencies.
+    // What `cargo run` builds: all members, without their development dependencies.
     let mut wrong = feature_differences(&workspace, &["--edges", "no-dev"]);
     for package in testkit::every_nth_unless_deep(Workspace::read().packages_that_use("testkit"), 10) {
         wrong.extend(feature_differences(&workspace, &["--package", &package]));
