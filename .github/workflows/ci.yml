@@ -9,7 +9,12 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  check:
+    name: ${{ matrix.job }}
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [tests, page, lints]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -17,4 +22,12 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/rust
-      - run: .ci/run
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          # Without the cache's `checkout` file, `.ci/run` reuses only third-party crates.
+          path: |
+            ~/.cache/potholes-ci/build
+            ~/.cache/potholes-ci/lints
+            ~/.cargo/registry
+          key: ${{ matrix.job }}-${{ hashFiles('Cargo.lock', '**/Cargo.toml', '.cargo/config.toml', '.github/actions/rust/*') }}
+      - run: .ci/run ${{ matrix.job }}

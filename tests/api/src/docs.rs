@@ -42,9 +42,21 @@ pub fn output(command: &mut Command) -> Result<Vec<u8>> {
 
 fn cargo(root: &Path, args: &str) -> Command {
     let mut command = Command::new("cargo");
-    // Two checkouts must not share build artefacts.
-    command.args(args.split(' ')).current_dir(root).env("CARGO_TARGET_DIR", "target");
+    command.args(args.split(' ')).current_dir(root);
+    // A release's checkout must not share build artefacts with ours.
+    if root != crate::root() {
+        command.env("CARGO_TARGET_DIR", "target").env("CARGO_BUILD_BUILD_DIR", "target");
+    }
     command
+}
+
+fn metadata(root: &Path) -> Result<Value> {
+    Ok(serde_json::from_slice(&output(&mut cargo(root, "metadata --no-deps --format-version 1"))?)?)
+}
+
+fn doc_folder(metadata: &Value) -> Result<PathBuf> {
+    let target = metadata["target_directory"].as_str().ok_or("Cargo did not report its target directory")?;
+    Ok(Path::new(target).join("doc"))
 }
 
 /// `cargo doc` for libraries only, with this program in place of rustdoc.
@@ -55,16 +67,14 @@ fn cargo_doc(root: &Path) -> Result<Command> {
 }
 
 /// The package of each published library, by the library's name.
-fn published_libraries(root: &Path) -> Result<BTreeMap<String, String>> {
-    let metadata: Value =
-        serde_json::from_slice(&output(&mut cargo(root, "metadata --no-deps --format-version 1"))?)?;
+fn published_libraries(metadata: &Value) -> BTreeMap<String, String> {
     let published = items(&metadata["packages"]).filter(|package| package["publish"].is_null());
     let libraries = published.filter_map(|package| {
         let library = items(&package["targets"])
             .find(|target| items(&target["kind"]).any(|kind| kind == "lib" || kind == "proc-macro"))?;
         Some((library["name"].as_str()?.to_owned(), package["name"].as_str()?.to_owned()))
     });
-    Ok(libraries.collect())
+    libraries.collect()
 }
 
 /// Documents the workspace at `root`, and returns the JSON file of each published library by the library's name.
@@ -72,14 +82,17 @@ pub fn build(root: &Path, lints: &str) -> Result<BTreeMap<String, PathBuf>> {
     output(
         cargo_doc(root)?.args(["--quiet", "--workspace"]).env("RUSTDOCFLAGS", format!("{FLAGS} {lints}")),
     )?;
-    let names = published_libraries(root)?.into_keys();
-    Ok(names.map(|name| (name.clone(), root.join(format!("target/doc/{name}.json")))).collect())
+    let metadata = metadata(root)?;
+    let folder = doc_folder(&metadata)?;
+    let names = published_libraries(&metadata).into_keys();
+    Ok(names.map(|name| (name.clone(), folder.join(format!("{name}.json")))).collect())
 }
 
 /// Writes the HTML pages of the published libraries, with links between them, and returns whether that succeeded.
 pub fn build_pages(root: &Path) -> Result<bool> {
-    let libraries = published_libraries(root)?;
-    let folders = libraries.keys().map(|name| root.join("target/doc").join(name));
+    let metadata = metadata(root)?;
+    let (libraries, folder) = (published_libraries(&metadata), doc_folder(&metadata)?);
+    let folders = libraries.keys().map(|name| folder.join(name));
     let mut doc = cargo_doc(root)?;
     doc.args(libraries.values().map(|package| format!("--package={package}")));
     Ok(doc.env(PAGE_FOLDERS, std::env::join_paths(folders)?).status()?.success())

@@ -11,7 +11,7 @@ use crate::error::{Error, Result};
 use crate::optimise::{self, WasmOpt};
 use crate::split::{self, Modules};
 use crate::toolchain::{self, HostMachine, Toolchain, WASM_TARGET};
-use crate::workspace::Workspace;
+use crate::workspace::{self, Workspace};
 use crate::{deferred_text, function_order, manual, sources};
 
 /// Selects between an optimised build for publishing and a fast build for development.
@@ -87,7 +87,7 @@ pub fn write_lesson_pages(
     base_url: &str,
     ids: &[&str],
 ) -> Result<()> {
-    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    let mut cargo = workspace::cargo_command();
     cargo.current_dir(&workspace.root).args([
         "run",
         "--quiet",
@@ -140,7 +140,10 @@ fn set_rustflags(cargo: &mut Command, workspace: &Workspace) {
     let home = env::var_os("CARGO_HOME")
         .map(PathBuf::from)
         .or_else(|| env::home_dir().map(|home| home.join(".cargo")));
-    let mut flags = vec![format!("--remap-path-prefix={}=.", workspace.root.display())];
+    // Cargo passes our own sources as relative paths. Naming the checkout here would make every clone rebuild the dependencies.
+    let build_dir =
+        env::var_os("CARGO_BUILD_BUILD_DIR").map_or_else(|| workspace.target_dir.clone(), PathBuf::from);
+    let mut flags = vec![format!("--remap-path-prefix={}=target", build_dir.display())];
     let registry = home.map(|home| home.join("registry").join("src"));
     for index in registry.iter().filter_map(|folder| fs::read_dir(folder).ok()).flatten().flatten() {
         flags.push(format!("--remap-path-prefix={}=crates", index.path().display()));

@@ -77,7 +77,7 @@ fn solve_assignment(page: &Page, student_name: &str) -> Result<()> {
 }
 
 fn submissions_are_graded(env: &TestEnvironment<'_>) -> Result<()> {
-    let program = find_or_build_desktop_executable(env.workspace_root())?;
+    let program = build_desktop_executable(env.workspace_root())?;
     let folder = env::temp_dir().join(format!("potholes-class-{}", process::id()));
     let outcome = check_collected_submissions_are_graded(env, &program, &folder);
     // Clean up whatever the result was.
@@ -135,19 +135,16 @@ impl Drop for KillOnDropServerProcess {
     }
 }
 
-/// The path of the desktop executable. Builds it unless the tests have already done so.
-fn find_or_build_desktop_executable(root: &Path) -> Result<PathBuf> {
-    let program = root.join("target/debug").join(format!("potholes{}", env::consts::EXE_SUFFIX));
-    if !program.is_file() {
-        let built = workspace::cargo_command()
-            .args(["build", "--quiet", "--package", "potholes"])
-            .current_dir(root)
-            .status();
-        ensure(built.is_ok_and(|status| status.success()), || {
-            "the program could not be built: see `cargo build`".to_owned()
-        })?;
-    }
-    Ok(program)
+/// Builds the desktop executable as the quick tests do, so that their build is reused, and returns its path.
+fn build_desktop_executable(root: &Path) -> Result<PathBuf> {
+    let built = workspace::cargo_command()
+        .args(["build", "--quiet", "--profile", "test", "--bin", "potholes"])
+        .current_dir(root)
+        .status();
+    ensure(built.is_ok_and(|status| status.success()), || {
+        "the program could not be built: see `cargo build`".to_owned()
+    })?;
+    Ok(root.join("target/debug").join(format!("potholes{}", env::consts::EXE_SUFFIX)))
 }
 
 type LatestSubmission = Arc<Mutex<Vec<u8>>>;
