@@ -16,7 +16,7 @@ use sim::{Lab, LabList};
 pub const LABS: &LabList = &BUILT_IN_LABS;
 
 /// The array behind [`LABS`]. It must be a `static`: a constant is copied into every crate that names it, and each of those
-/// crates would compile the kernel's generic code for every lab again.
+/// crates would compile every lab's [`Lab`] methods again.
 static BUILT_IN_LABS: [&dyn Lab; 26] = [
     &consensus::raft::LAB,
     &replication::dynamo::LAB,

@@ -27,7 +27,6 @@ use crate::timeline_data::OperationRecord;
 use crate::trace::{Trace, TraceRecorder};
 use crate::view::ClusterView;
 use crate::whiteboard::{TraceSoFar, Whiteboard};
-use crate::world::World;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
@@ -501,7 +500,7 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
         P::population(&P::settings(parameters))
     }
     fn start(&self, setup: RunSetup) -> Box<dyn Running> {
-        Box::new(World::<P>::new(setup))
+        P::new_world(setup)
     }
     fn measure(&self, trace: &Trace, end: Time) -> Vec<f64> {
         P::measure(trace, end)

@@ -20,6 +20,7 @@ use crate::lab::info::{
     Quorum,
 };
 use crate::lab::pothole::Pothole;
+use crate::lab::{RunSetup, Running};
 use crate::names::{DisplayNames, Name};
 use crate::network::Network;
 use crate::parameter::{Parameter, Parameters};
@@ -301,6 +302,13 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     #[doc(hidden)]
     fn variant(_parameters: &Parameters) -> Option<Variant> {
         None
+    }
+
+    /// Implements [`Lab::start`](crate::Lab::start). `#[sim::protocol]` overrides it with a copy that is not generic, so the kernel
+    /// is compiled in the lab's crate, and not again in every crate that turns `LAB` into a `dyn Lab`.
+    #[doc(hidden)]
+    fn new_world(setup: RunSetup) -> Box<dyn Running> {
+        Box::new(crate::World::<Self>::new(setup))
     }
 
     /// Converts the parameters to their typed form.

@@ -45,6 +45,13 @@ pub fn expand_protocol(options: TokenStream, block: TokenStream) -> syn::Result<
     }
     let generated = ProtocolItemGenerator::new(&options, &written).generate(guarantees.as_ref());
     block.items.extend(generated.into_iter().map(ImplItem::Verbatim));
+    // If this were inlined, each calling crate would compile the kernel for the lab again.
+    block.items.push(ImplItem::Verbatim(quote! {
+        #[inline(never)]
+        fn new_world(setup: ::sim::lab::RunSetup) -> ::std::boxed::Box<dyn ::sim::Running> {
+            ::std::boxed::Box::new(::sim::World::<Self>::new(setup))
+        }
+    }));
 
     let this = &block.self_ty;
     Ok(quote! {
