@@ -1,8 +1,10 @@
-//! Chooses the calls that explain the harm, knowing nothing about the program's protocol.
+//! Chooses the calls of a program's handlers that explain the harm.
 //!
 //! It starts from the calls that show the harm and from those that should have prevented it, and works backwards: to the sender of
 //! each call's message, and to the last changes of the entries that the call read. Among the calls that it reaches, it prefers those
-//! that lose or carry the failure's data, that run unusual code, or that show a sign of trouble (`signs` and `raft`).
+//! that lose or carry the failure's data, that run unusual code, or that show a sign of trouble.
+//!
+//! The signs in `signs` apply to any protocol. Those in `raft` apply only to Raft, which they recognise by the names of its fields.
 
 use super::super::links::total;
 use super::super::steps::Narrator;
