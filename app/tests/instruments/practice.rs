@@ -2,6 +2,7 @@
 
 use eframe::egui::{Role, Theme};
 use egui_kittest::kittest::Queryable;
+use lessons::assignment::practice::built_in_text;
 use potholes::action::UiAction;
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
@@ -9,7 +10,9 @@ use sim::{RunPosition, Time};
 
 use super::{DESK, PHONE, harness, snapshot, until};
 
-const PROBLEM: &str = include_str!("../../practice/vanishing-write.md");
+fn problem_text() -> &'static str {
+    built_in_text("vanishing-write").unwrap()
+}
 
 fn play(state: &mut State, moves: &[(u64, &str)]) {
     for &(millis, command) in moves {
@@ -23,7 +26,7 @@ fn play(state: &mut State, moves: &[(u64, &str)]) {
 
 fn won() -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.open_assignment(lessons::Assignment::parse("problem.md", PROBLEM).unwrap());
+    state.open_assignment(lessons::Assignment::parse("problem.md", problem_text()).unwrap());
     state.apply_action(UiAction::Open(None));
     play(&mut state, &[(2_000, "cut n1"), (3_000, "crash n3"), (4_000, "put c1 list=tea")]);
     state
@@ -64,7 +67,7 @@ fn a_win_shows_the_score_and_the_debrief_and_nothing_to_submit() {
 fn a_failed_attempt_is_explained_at_a_desk_and_on_a_phone() {
     for size in [DESK, PHONE] {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.open_assignment(lessons::Assignment::parse("problem.md", PROBLEM).unwrap());
+        state.open_assignment(lessons::Assignment::parse("problem.md", problem_text()).unwrap());
         state.apply_action(UiAction::Open(None));
         play(&mut state, &[(2_000, "put c1 list=tea"), (3_000, "crash n1")]);
         let mut window = harness(size, state);
@@ -79,7 +82,7 @@ fn a_failed_attempt_is_explained_at_a_desk_and_on_a_phone() {
 
 #[test]
 fn the_second_picture_stays_while_the_first_fills_up() {
-    let text = include_str!("../../practice/done-twice.md");
+    let text = built_in_text("done-twice").unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("problem.md", text).unwrap());
     state.apply_action(UiAction::Open(None));

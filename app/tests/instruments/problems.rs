@@ -6,6 +6,7 @@ use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::Assignment;
 use lessons::assignment::audit::marked_incident_log;
 use lessons::assignment::observations::Observations;
+use lessons::assignment::practice::built_in_text;
 use potholes::App;
 use potholes::state::saved_state::SavedState;
 use potholes::state::{State, palette_search};
@@ -14,8 +15,13 @@ use sim::{RunPosition, Time};
 
 use super::{DESK, PHONE, harness, snapshot, until};
 
-const INCIDENT: &str = include_str!("../../practice/incident-old-plan.md");
-const BRIEF: &str = include_str!("../../practice/design-shopping-cart.md");
+fn incident_text() -> &'static str {
+    built_in_text("incident-old-plan").unwrap()
+}
+
+fn brief_text() -> &'static str {
+    built_in_text("design-shopping-cart").unwrap()
+}
 
 fn opened(text: &str) -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
@@ -114,7 +120,7 @@ fn outside_the_page(state: &State) -> String {
 
 #[test]
 fn no_incident_gives_its_answer_away() {
-    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/practice")).unwrap();
+    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/practice")).unwrap();
     let mut count = 0;
     for text in folder.map(|entry| std::fs::read_to_string(entry.unwrap().path()).unwrap()) {
         let assignment = Assignment::parse("problem.md", &text).unwrap();
@@ -143,7 +149,7 @@ fn no_incident_gives_its_answer_away() {
 
 #[test]
 fn the_correct_cause_looks_like_its_rivals() {
-    let swapped = INCIDENT
+    let swapped = incident_text()
         .replace(
             "cause: A replica that had not received the write took over as the leader",
             "rival: A replica that had not received the write took over as the leader | No",
@@ -153,16 +159,16 @@ fn the_correct_cause_looks_like_its_rivals() {
             "cause: A follower served the read from a snapshot that predated the write\nclue:",
             1,
         );
-    assert_ne!(swapped, INCIDENT);
-    assert_eq!(console_text(&swapped), console_text(INCIDENT));
+    assert_ne!(swapped, incident_text());
+    assert_eq!(console_text(&swapped), console_text(incident_text()));
 }
 
 #[test]
 fn an_incident_is_failed_and_then_won() {
-    let assignment = Assignment::parse("problem.md", INCIDENT).unwrap();
+    let assignment = Assignment::parse("problem.md", incident_text()).unwrap();
     let (log, causes) = (marked_incident_log(&assignment).unwrap(), assignment.scheme().incident.causes);
     for size in [DESK, PHONE] {
-        let mut window = harness(size, opened(INCIDENT));
+        let mut window = harness(size, opened(incident_text()));
         window.run_steps(2);
         let show_task =
             |window: &mut Harness<'_, App>| (size == PHONE).then(|| press(window, Role::Tab, "Task"));
@@ -200,7 +206,7 @@ fn an_incident_is_failed_and_then_won() {
 
 #[test]
 fn an_experiment_adds_a_command_but_cannot_repair_anything() {
-    let mut window = harness(DESK, opened(INCIDENT));
+    let mut window = harness(DESK, opened(incident_text()));
     window.run_steps(2);
     press(&mut window, Role::Tab, "Nodes");
     type_in(&mut window, "Time in seconds", "2");
@@ -216,7 +222,7 @@ fn an_experiment_adds_a_command_but_cannot_repair_anything() {
 
 #[test]
 fn a_miss_opens_as_a_run_and_the_design_survives_a_reload() {
-    let mut window = harness(DESK, opened(BRIEF));
+    let mut window = harness(DESK, opened(brief_text()));
     window.run_steps(2);
     type_in(&mut window, "Write quorum (W)", "many");
     window.get_by_label("That value was not accepted");
@@ -240,7 +246,7 @@ fn a_miss_opens_as_a_run_and_the_design_survives_a_reload() {
 
 #[test]
 fn clicking_the_test_button_tests_the_value_that_is_being_typed() {
-    let mut window = harness(DESK, opened(BRIEF));
+    let mut window = harness(DESK, opened(brief_text()));
     window.run_steps(2);
     for (value, reply) in [("many", "That value was not accepted"), ("3", "Not yet")] {
         start_typing(&mut window, "Write quorum (W)", value);
@@ -255,7 +261,7 @@ fn clicking_the_test_button_tests_the_value_that_is_being_typed() {
 
 #[test]
 fn a_puzzles_card_and_task_are_beside_the_run() {
-    let mut window = harness(DESK, opened(include_str!("../../practice/paid-for-nothing.md")));
+    let mut window = harness(DESK, opened(built_in_text("paid-for-nothing").unwrap()));
     window.run_steps(2);
     press(&mut window, Role::Button, "Start");
     let cluster = window.get_by_label("Cluster").rect();
@@ -269,7 +275,7 @@ fn a_puzzles_card_and_task_are_beside_the_run() {
 #[test]
 fn on_a_phone_a_new_selection_starts_in_view_and_moves_no_tab() {
     use potholes::action::{Selection, SidePanelTab, UiAction};
-    let mut state = opened(include_str!("../../practice/free-money.md"));
+    let mut state = opened(built_in_text("free-money").unwrap());
     state.apply_action(UiAction::Open(None));
     let mut window = harness(PHONE, state);
     let select = |window: &mut Harness<'_, App>, selection| {
@@ -290,7 +296,7 @@ fn on_a_phone_a_new_selection_starts_in_view_and_moves_no_tab() {
 #[test]
 fn the_first_tap_on_a_field_places_its_cursor() {
     use eframe::egui::{Event, PointerButton, TouchDeviceId, TouchId, TouchPhase, vec2};
-    let mut window = harness(DESK, opened(include_str!("../../practice/design-failure-detector.md")));
+    let mut window = harness(DESK, opened(built_in_text("design-failure-detector").unwrap()));
     window.run_steps(3);
     let pos = window.get_all_by_role(Role::TextInput).next().unwrap().rect().left_center() + vec2(4.0, 0.0);
     for (phase, pressed) in [(TouchPhase::Start, true), (TouchPhase::End, false)] {
@@ -312,7 +318,7 @@ fn the_first_tap_on_a_field_places_its_cursor() {
 
 #[test]
 fn a_missed_limit_opens_with_its_chart_and_no_green_badge() {
-    let mut window = harness(DESK, opened(BRIEF));
+    let mut window = harness(DESK, opened(brief_text()));
     window.run_steps(2);
     finish_test(&mut window, "Test the design");
     window.query_all_by_label_contains("Open this run").next().unwrap().click_accesskit();
@@ -325,6 +331,6 @@ fn a_missed_limit_opens_with_its_chart_and_no_green_badge() {
 
 #[test]
 fn matches_the_snapshots() {
-    snapshot("incident", DESK, Theme::Dark, opened(INCIDENT));
-    snapshot("design-brief", PHONE, Theme::Light, opened(BRIEF));
+    snapshot("incident", DESK, Theme::Dark, opened(incident_text()));
+    snapshot("design-brief", PHONE, Theme::Light, opened(brief_text()));
 }

@@ -57,7 +57,7 @@ fn scenes() -> Vec<(String, State)> {
 
 /// The practice problems that are solved in the workbench, after a second.
 fn problem_scenes() -> Vec<(String, State)> {
-    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/practice")).unwrap();
+    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/practice")).unwrap();
     let mut texts: Vec<_> =
         folder.map(|entry| std::fs::read_to_string(entry.unwrap().path()).unwrap()).collect();
     texts.sort();

@@ -51,7 +51,7 @@ fn challenge_of(lesson: &'static Lesson) -> Option<Challenge> {
 
 fn find_the_bug_problems() -> Result<Vec<Challenge>, Box<dyn Error>> {
     let mut problems = Vec::new();
-    for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../app/practice"))? {
+    for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/practice"))? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
         let problem = Assignment::parse(&name, &std::fs::read_to_string(entry.path())?)?;

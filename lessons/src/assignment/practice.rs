@@ -1,4 +1,91 @@
 //! The header lines that make an assignment a practice problem, which ends with a score and a debrief instead of a submission.
+//! The built-in problems are the files in `lessons/practice`.
+
+macro_rules! problems {
+    ($($id:literal)*) => {
+        &[$(($id, if cfg!(target_arch = "wasm32") { "" } else { include_str!(concat!("../../practice/", $id, ".md")) })),*]
+    };
+}
+
+/// Each built-in problem's ID and text. The web app downloads the text, so there it is empty.
+const PROBLEMS: &[(&str, &str)] = problems! {
+    "acks-all"
+    "agree-to-differ"
+    "answer-before-question"
+    "back-from-the-dead"
+    "bug-critical-section"
+    "bug-double-append"
+    "bug-duplicate-id"
+    "bug-high-count"
+    "bug-incomplete-replica"
+    "bug-low-count"
+    "bug-missing-message"
+    "bug-paxos-write"
+    "bug-raft-read"
+    "bug-register-read"
+    "bug-reused-offset"
+    "bug-stock-count"
+    "bug-two-holders"
+    "bug-two-leaders"
+    "bug-undelivered"
+    "bug-unexpected-value"
+    "chosen-twice"
+    "committed-and-gone"
+    "creative-accounting"
+    "design-config-store"
+    "design-failure-detector"
+    "design-flash-sale"
+    "design-lose-a-region"
+    "design-one-editor"
+    "design-order-pipeline"
+    "design-read-replicas"
+    "design-retry-policy"
+    "design-seat-bookings"
+    "design-shopping-cart"
+    "design-slow-server"
+    "design-training-run"
+    "done-twice"
+    "free-money"
+    "frozen-accounts"
+    "incident-deleted-card"
+    "incident-healthy-members-dropped"
+    "incident-missing-credit"
+    "incident-missing-list-entry"
+    "incident-old-menu"
+    "incident-old-plan"
+    "incident-old-value-returns"
+    "incident-order-never-stored"
+    "incident-requests-stall"
+    "incident-shop-errors"
+    "incident-slow-checkout"
+    "incident-storage-drains"
+    "last-writer-loses"
+    "lost-in-the-move"
+    "miscount"
+    "musical-chairs"
+    "overdrawn"
+    "paid-for-nothing"
+    "redlock"
+    "rewriting-history"
+    "room-for-one"
+    "tea-for-two"
+    "two-bullies"
+    "two-plus-two"
+    "vanishing-write"
+    "yesterdays-menu"
+};
+
+/// The ID and text of each built-in problem. There are none until the web app has downloaded them.
+pub fn built_in_problems() -> impl Iterator<Item = (&'static str, &'static str)> {
+    PROBLEMS.iter().filter_map(|&(id, text)| {
+        Some((id, crate::embedded_or_downloaded(&format!("practice/{id}.md"), text)?))
+    })
+}
+
+/// The text of the built-in problem with this ID, including its solution.
+pub fn built_in_text(id: &str) -> Option<&'static str> {
+    built_in_problems().find(|(known, _)| *known == id).map(|(_, text)| text)
+}
 
 /// What a practice problem's header says about it.
 #[derive(Clone, Debug, Default, PartialEq)]

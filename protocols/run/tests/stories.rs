@@ -345,7 +345,7 @@ fn a_program_is_explained_by_its_own_lines() {
 
 /// The story of the run with which a find-the-bug problem opens.
 fn story_of_problem(id: &str) -> Story {
-    let file = read(&format!("app/practice/{id}.md"));
+    let file = read(&format!("lessons/practice/{id}.md"));
     let values = |key| file.lines().filter_map(move |line| line.strip_prefix(key));
     let script = String::from_iter(values("at: ").map(|command| format!("at {command}\n")));
     let mut run =

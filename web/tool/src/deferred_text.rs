@@ -1,8 +1,8 @@
 //! Collects the reading matter that is left out of the WebAssembly module. The page downloads it as one file after the first
 //! screen, and `app/src/downloads.rs` reads it.
 //!
-//! Each text is preceded by a form feed and a line with its name: `lesson/ID`, `card/LAB`, `term/NAME` or `app/PATH`. The last
-//! name is `end`, so that the app can recognise an incomplete download.
+//! Each text is preceded by a form feed and a line with its name: `lesson/ID`, `lesson/practice/FILE`, `card/LAB`,
+//! `term/NAME` or `app/PATH`. The last name is `end`, so that the app can recognise an incomplete download.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use crate::error::{Error, Result};
 const BUNDLE_ENTRY_SEPARATOR: char = '\u{c}';
 
 /// The paths, relative to `app`, of text files that the web app downloads after it starts. Every file that the app declares with
-/// its `text_file!` macro must be listed here, except those in `app/gallery` and `app/practice`, which are found automatically.
+/// its `text_file!` macro must be listed here, except those in `app/gallery`, which are found automatically.
 const DOWNLOADABLE_TEXT_FILE_PATHS: [&str; 5] = [
     "reference/things-to-try.txt",
     "reference/rhai.txt",
@@ -41,11 +41,13 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
         let card = read_text(path)?;
         texts.push((format!("card/{}", lab_id_from_card_heading(&card)), card));
     }
-    for (folder, extension) in [("app/gallery", ".txt"), ("app/practice", ".md")] {
+    for (folder, prefix, extension) in
+        [("app/gallery", "app/gallery", ".txt"), ("lessons/practice", "lesson/practice", ".md")]
+    {
         for path in
             list_files_recursively(&root.join(folder))?.iter().filter(|path| name(path).ends_with(extension))
         {
-            texts.push((format!("{folder}/{}", name(path)), read_text(path)?));
+            texts.push((format!("{prefix}/{}", name(path)), read_text(path)?));
         }
     }
     for path in DOWNLOADABLE_TEXT_FILE_PATHS {
@@ -99,7 +101,9 @@ mod tests {
     fn every_text_that_the_app_asks_for_is_collected() {
         let root = Workspace::current().root;
         let file = String::from_utf8(bundle_downloadable_texts(&root).unwrap()).unwrap();
-        let mut names = ["lesson/undoing", "card/raft", "term/fencing token"].map(str::to_owned).to_vec();
+        let mut names = ["lesson/undoing", "lesson/practice/redlock.md", "card/raft", "term/fencing token"]
+            .map(str::to_owned)
+            .to_vec();
         for path in list_files_recursively(&root.join("app/src")).unwrap() {
             let source = fs::read_to_string(path).unwrap_or_default();
             let calls = source.split("text_file!(\"").skip(1);

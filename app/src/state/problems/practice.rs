@@ -6,82 +6,15 @@
 use std::sync::OnceLock;
 
 use lessons::Assignment;
-use lessons::assignment::practice::Practice;
+use lessons::assignment::practice::{Practice, built_in_problems};
 use lessons::assignment::scheme::Scheme;
 use run::Run;
 use sim::Command;
 
 use crate::action::UiAction;
-use crate::downloads::{self, DownloadableText, text_file};
+use crate::downloads;
 use crate::state::links::assignment_params::assignment_link_params;
 use crate::state::storage::saved_state::SavedState;
-
-const FILES: &[DownloadableText] = &[
-    text_file!("practice/acks-all.md"),
-    text_file!("practice/agree-to-differ.md"),
-    text_file!("practice/answer-before-question.md"),
-    text_file!("practice/back-from-the-dead.md"),
-    text_file!("practice/bug-critical-section.md"),
-    text_file!("practice/bug-double-append.md"),
-    text_file!("practice/bug-duplicate-id.md"),
-    text_file!("practice/bug-high-count.md"),
-    text_file!("practice/bug-incomplete-replica.md"),
-    text_file!("practice/bug-low-count.md"),
-    text_file!("practice/bug-missing-message.md"),
-    text_file!("practice/bug-paxos-write.md"),
-    text_file!("practice/bug-raft-read.md"),
-    text_file!("practice/bug-register-read.md"),
-    text_file!("practice/bug-reused-offset.md"),
-    text_file!("practice/bug-stock-count.md"),
-    text_file!("practice/bug-two-holders.md"),
-    text_file!("practice/bug-two-leaders.md"),
-    text_file!("practice/bug-undelivered.md"),
-    text_file!("practice/bug-unexpected-value.md"),
-    text_file!("practice/chosen-twice.md"),
-    text_file!("practice/committed-and-gone.md"),
-    text_file!("practice/creative-accounting.md"),
-    text_file!("practice/design-config-store.md"),
-    text_file!("practice/design-failure-detector.md"),
-    text_file!("practice/design-flash-sale.md"),
-    text_file!("practice/design-lose-a-region.md"),
-    text_file!("practice/design-one-editor.md"),
-    text_file!("practice/design-order-pipeline.md"),
-    text_file!("practice/design-read-replicas.md"),
-    text_file!("practice/design-retry-policy.md"),
-    text_file!("practice/design-seat-bookings.md"),
-    text_file!("practice/design-shopping-cart.md"),
-    text_file!("practice/design-slow-server.md"),
-    text_file!("practice/design-training-run.md"),
-    text_file!("practice/done-twice.md"),
-    text_file!("practice/free-money.md"),
-    text_file!("practice/frozen-accounts.md"),
-    text_file!("practice/incident-deleted-card.md"),
-    text_file!("practice/incident-healthy-members-dropped.md"),
-    text_file!("practice/incident-missing-credit.md"),
-    text_file!("practice/incident-missing-list-entry.md"),
-    text_file!("practice/incident-old-menu.md"),
-    text_file!("practice/incident-old-plan.md"),
-    text_file!("practice/incident-old-value-returns.md"),
-    text_file!("practice/incident-order-never-stored.md"),
-    text_file!("practice/incident-requests-stall.md"),
-    text_file!("practice/incident-shop-errors.md"),
-    text_file!("practice/incident-slow-checkout.md"),
-    text_file!("practice/incident-storage-drains.md"),
-    text_file!("practice/last-writer-loses.md"),
-    text_file!("practice/lost-in-the-move.md"),
-    text_file!("practice/miscount.md"),
-    text_file!("practice/musical-chairs.md"),
-    text_file!("practice/overdrawn.md"),
-    text_file!("practice/paid-for-nothing.md"),
-    text_file!("practice/redlock.md"),
-    text_file!("practice/rewriting-history.md"),
-    text_file!("practice/room-for-one.md"),
-    text_file!("practice/tea-for-two.md"),
-    text_file!("practice/two-bullies.md"),
-    text_file!("practice/two-plus-two.md"),
-    text_file!("practice/vanishing-write.md"),
-    text_file!("practice/yesterdays-menu.md"),
-];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum ProblemKind {
@@ -154,10 +87,9 @@ pub(crate) fn start_action(assignment: &Assignment) -> UiAction {
 /// The built-in problems by kind, with the easiest first. There are none until the web app has downloaded them.
 pub(crate) fn problems() -> &'static [Problem] {
     static PARSED: OnceLock<Vec<Problem>> = OnceLock::new();
-    let parse = |file: &DownloadableText| {
-        let assignment = Assignment::parse(file.path_in_app_folder, file.text()).ok()?;
-        let (id, scheme) =
-            (file.path_in_app_folder.strip_prefix("practice/")?.strip_suffix(".md")?, assignment.scheme());
+    let parse = |(id, text): (&'static str, &'static str)| {
+        let assignment = Assignment::parse(&format!("practice/{id}.md"), text).ok()?;
+        let scheme = assignment.scheme();
         Some(Problem {
             id,
             kind: ProblemKind::of(&assignment, &scheme),
@@ -169,7 +101,7 @@ pub(crate) fn problems() -> &'static [Problem] {
         return &[];
     }
     PARSED.get_or_init(|| {
-        let mut all: Vec<Problem> = FILES.iter().filter_map(parse).collect();
+        let mut all: Vec<Problem> = built_in_problems().filter_map(parse).collect();
         all.sort_by_key(|problem| (problem.kind, problem.practice.minutes));
         all
     })
@@ -231,6 +163,7 @@ mod tests {
     use crate::state::State;
     use lessons::assignment::Grader;
     use lessons::assignment::audit::{DesignRole, check_designs, check_solvable};
+    use lessons::assignment::practice::built_in_text;
     use sim::{RunPosition, Span};
     use testkit::every_nth_unless_deep;
 
@@ -268,8 +201,9 @@ mod tests {
 
     #[test]
     fn every_file_is_a_complete_problem() {
-        let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/practice")).unwrap();
-        assert_eq!((problems().len(), folder.count()), (FILES.len(), FILES.len()));
+        let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/practice")).unwrap();
+        let listed = built_in_problems().count();
+        assert_eq!((problems().len(), folder.count()), (listed, listed));
         for Problem { assignment, practice, .. } in problems() {
             let is_complete = practice.is_problem()
                 && practice.lesson.is_some()
@@ -313,7 +247,7 @@ mod tests {
     fn every_puzzle_explains_its_traps_and_never_discourages_its_solution() {
         for Problem { id, assignment, .. } in every_nth_unless_deep(puzzles(), 6) {
             let name = format!("practice/{id}.md");
-            let text = FILES.iter().find(|file| file.path_in_app_folder == name).unwrap().text();
+            let text = built_in_text(id).unwrap();
             let traps = Vec::from_iter(text.split("\nfeedback:").skip(1).map(|it| it.contains("\ntrap:")));
             assert!(!traps.is_empty() && !traps.contains(&false), "{name} needs feedback, each with a trap");
             assert_eq!(lessons::assignment::feedback::check(assignment, text), [], "{name}");
@@ -399,13 +333,12 @@ mod tests {
 
     #[test]
     fn every_brief_has_two_passing_designs_and_a_trap_and_every_incident_has_one_remedy_that_works() {
-        let files =
-            FILES.iter().filter(|file| Assignment::parse("problem.md", file.text()).unwrap().has_scenarios());
-        for file in every_nth_unless_deep(files, 7) {
-            let (name, assignment) =
-                (file.path_in_app_folder, Assignment::parse("problem.md", file.text()).unwrap());
+        let files = built_in_problems()
+            .filter(|(_, text)| Assignment::parse("problem.md", text).unwrap().has_scenarios());
+        for (name, text) in every_nth_unless_deep(files, 7) {
+            let assignment = Assignment::parse("problem.md", text).unwrap();
             assert_eq!(check_solvable(&assignment), Ok(()), "{name}");
-            let designs = check_designs(file.text());
+            let designs = check_designs(text);
             assert_eq!(designs.iter().find_map(|design| design.error()), None, "{name}");
             let with_role =
                 |role| designs.iter().filter(move |design| design.role == role).map(|design| &design.test);

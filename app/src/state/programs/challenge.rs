@@ -151,6 +151,7 @@ mod tests {
     use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
     use crate::state::learning::lesson::ActiveLesson;
     use crate::state::storage::saved_state::SavedState;
+    use lessons::assignment::practice::built_in_text;
 
     /// The window at the challenge step of a lesson.
     fn at_challenge(lesson: &str) -> State {
@@ -297,11 +298,7 @@ mod tests {
 
     #[test]
     fn a_repair_wins_a_problem_with_a_goal_while_a_counterexample_is_open() {
-        let problem = Assignment::parse(
-            "x.md",
-            include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/practice/bug-double-append.md")),
-        )
-        .unwrap();
+        let problem = Assignment::parse("x.md", built_in_text("bug-double-append").unwrap()).unwrap();
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_assignment(problem.clone());
         for (run, wins) in [(problem.given.unwrap().run, false), (problem.solution.unwrap().run, true)] {
@@ -312,7 +309,7 @@ mod tests {
 
     #[test]
     fn a_failure_in_the_starting_run_is_not_reported_as_no_runs() {
-        let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/practice/bug-incomplete-replica.md"));
+        let text = built_in_text("bug-incomplete-replica").unwrap();
         let problem = Assignment::parse("x.md", text).unwrap();
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_assignment(problem.clone());
