@@ -51,10 +51,16 @@ pub(super) struct Adversary {
     begins_with_revival: bool,
     /// The node to strike at once, before the state from which the run continues has passed.
     first_target: Option<ActorId>,
-    /// The event in which the latest leader was elected. Only a policy that forces failovers tracks it.
+    failover: Failover,
+}
+
+/// The state of a policy that forces failovers. Other policies leave it empty.
+#[derive(Default)]
+struct Failover {
+    /// The event in which the latest leader was elected.
     latest_election: Option<sim::EventId>,
     /// Whether the next fault is a forced failover.
-    is_failover_due: bool,
+    is_due: bool,
     /// The predecessor of the leader that was deposed last.
     previous_leader: Option<ActorId>,
 }
@@ -90,9 +96,7 @@ impl Adversary {
             );
         }
         let mut adversary = Self {
-            latest_election: None,
-            is_failover_due: false,
-            previous_leader: None,
+            failover: Failover::default(),
             begins_with_revival: !is_fresh && classes.contains(&FaultClass::Delay) && rng.one_in(5),
             first_target: latest_actor.filter(|_| rng.random_below(10) < 6),
             policy: Policy::new(plan, &classes),
@@ -116,14 +120,15 @@ impl Adversary {
             return;
         }
         let Some(&(leader, period)) = roles::leaders(execution).first() else { return };
-        if self.latest_election.replace(period.event) != Some(period.event) {
+        if self.failover.latest_election.replace(period.event) != Some(period.event) {
             // A leader that has just been reinstated gets time to act on what it remembers.
-            let (min_ms, max_ms) = match self.previous_leader == Some(leader) && !self.rng.one_in(4) {
+            let (min_ms, max_ms) = match self.failover.previous_leader == Some(leader) && !self.rng.one_in(4)
+            {
                 true => (100, 300),
                 false => (0, self.rng.pick(&[0, 0, 60, 300])),
             };
             self.rests_until = execution.now() + Span::millis(self.rng.random_between(min_ms, max_ms));
-            self.is_failover_due = true;
+            self.failover.is_due = true;
         }
     }
 
@@ -131,17 +136,18 @@ impl Adversary {
     fn force_failover(&mut self, execution: &mut RunExecution) -> Reaction {
         let leaders = roles::leaders(execution);
         let Some((&(leader, _), earlier)) = leaders.split_first() else { return Reaction::Nothing };
-        self.previous_leader = earlier.first().map(|(node, _)| *node);
-        let successor =
-            self.previous_leader.filter(|_| self.classes.contains(&FaultClass::Pause) && self.rng.one_in(2));
+        self.failover.previous_leader = earlier.first().map(|(node, _)| *node);
+        let successor = self
+            .failover
+            .previous_leader
+            .filter(|_| self.classes.contains(&FaultClass::Pause) && self.rng.one_in(2));
         let (kind, requests) = match successor {
             Some(_) if !self.rng.one_in(3) => (Move::EndPartition, self.rng.pick(&[0, 1, 1])),
             Some(_) => (Move::Isolate, self.rng.pick(&[0, 1, 1])),
             None => (Move::Isolate, self.rng.pick(&[0, 1, 4, 8])),
         };
         let at = execution.position_for_new_command();
-        let (classes, rng, reconnect) = (&self.classes[..], &mut self.rng, &mut self.reconnect);
-        let mut aim = Aim { execution, classes, at, target: leader, message: None, rng, reconnect };
+        let mut aim = self.aim(execution, at, leader, None);
         let mut commands = aim.commands(kind);
         if let Some(target) = successor {
             commands.extend(Aim { target, ..aim }.commands(Move::PauseOthers));
@@ -149,6 +155,17 @@ impl Adversary {
         commands.extend(self.prompt_requests(leader, execution, at, requests));
         self.rests_until = execution.now() + MAX_WAIT_FOR_ELECTION;
         Reaction::Commands(commands)
+    }
+
+    fn aim<'a>(
+        &'a mut self,
+        execution: &'a RunExecution,
+        at: RunPosition,
+        target: ActorId,
+        message: Option<usize>,
+    ) -> Aim<'a> {
+        let (classes, rng, reconnect) = (&self.classes[..], &mut self.rng, &mut self.reconnect);
+        Aim { execution, classes, at, target, message, rng, reconnect }
     }
 
     pub fn has_open_partition(&self) -> bool {
@@ -179,7 +196,7 @@ impl Adversary {
         if now < self.rests_until {
             return Reaction::Nothing;
         }
-        if std::mem::take(&mut self.is_failover_due) {
+        if std::mem::take(&mut self.failover.is_due) {
             return self.force_failover(execution);
         }
         let (kind, target, message) =
@@ -198,8 +215,7 @@ impl Adversary {
                 None => return Reaction::Nothing,
             };
         let at = execution.position_for_new_command();
-        let (classes, rng, reconnect) = (&self.classes[..], &mut self.rng, &mut self.reconnect);
-        let mut commands = Aim { execution, classes, at, target, message, rng, reconnect }.commands(kind);
+        let mut commands = self.aim(execution, at, target, message).commands(kind);
         if commands.is_empty() {
             return Reaction::Nothing;
         }
@@ -241,7 +257,7 @@ impl Adversary {
         let mut rule = rng_for(self.policy.seed, "revival", trigger.activity_kind_hash);
         let just_returned = roles::has_returned_to_role(execution, trigger.actor)
             .filter(|(_, event)| event.0 + 1 == execution.event_count().0);
-        if let Some(election) = self.latest_election {
+        if let Some(election) = self.failover.latest_election {
             return just_returned.is_some_and(|(_, event)| event == election);
         }
         let odds = match just_returned {

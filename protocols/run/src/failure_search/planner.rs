@@ -30,10 +30,41 @@ const RUNS_PER_TEST_OF_PROGRAM: u64 = 64;
 const RUNS_PER_TEST_OF_LAB: u64 = 12;
 /// The same for an external program, each of whose events is a step of a real process.
 const RUNS_PER_TEST_OF_EXTERNAL_PROGRAM: u64 = 4;
-/// The maximum duration of the fault phase for each kind of run. A single outage uses the limit for fresh runs.
-const MAX_FRESH_FAULT_PHASE_MS: u64 = 6_000;
-const MAX_LIVENESS_FAULT_PHASE_MS: u64 = 4_000;
-const MAX_RESUMED_FAULT_PHASE_MS: u64 = 3_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ExplorationKind {
+    Fresh,
+    /// Continues an earlier run from a state in the corpus.
+    Resumed,
+    Liveness,
+    /// Tests liveness with one long outage.
+    SingleOutage,
+}
+
+impl ExplorationKind {
+    /// The kind of the job with this number, unless it resumes an earlier run.
+    fn of_job(number: u64) -> Self {
+        match number % RUNS_PER_LIVENESS_RUN {
+            2 if (number / RUNS_PER_LIVENESS_RUN).is_multiple_of(2) => Self::SingleOutage,
+            2 => Self::Liveness,
+            _ => Self::Fresh,
+        }
+    }
+
+    fn tests_liveness(self) -> bool {
+        matches!(self, Self::Liveness | Self::SingleOutage)
+    }
+
+    fn draw_fault_phase(self, rng: &mut KeyedRng) -> Span {
+        let (min_ms, max_ms) = match self {
+            Self::Fresh => (1_500, 6_000),
+            Self::Resumed => (750, 3_000),
+            Self::Liveness => (1_000, 4_000),
+            Self::SingleOutage => (4_000, 6_000),
+        };
+        Span::millis(rng.random_between(min_ms, max_ms))
+    }
+}
 
 /// What the planner must remember about a job until its result arrives.
 enum PendingJob {
@@ -159,32 +190,26 @@ impl SearchJobPlanner {
     fn plan_exploration(&mut self, number: u64, rng: &mut KeyedRng) -> (Arc<BranchPoint>, ExplorationPlan) {
         let base = &self.candidates.base_run;
         let seeded = base.with_seed((base.seed + number) % crate::run::SEED_UPPER_BOUND);
-        let tests_liveness = number % RUNS_PER_LIVENESS_RUN == 2;
-        let run = if tests_liveness { seeded } else { self.candidates.variation.draw(&seeded, rng) };
+        let kind = ExplorationKind::of_job(number);
+        let run = if kind.tests_liveness() { seeded } else { self.candidates.variation.draw(&seeded, rng) };
         let corpus = self.corpora.get_mut(&run.parameters.get_integer("nodes"));
-        let corpus = corpus.filter(|_| !tests_liveness && rng.chance_in_basis_points(MAX_RESUMED_SHARE));
-        let (origin, policy_seed, max_ms) =
-            match corpus.and_then(|corpus| corpus.choose_state_to_explore(rng)) {
-                Some((origin, seed)) => {
-                    (origin, if rng.one_in(2) { seed } else { rng.random_u64() }, MAX_RESUMED_FAULT_PHASE_MS)
-                }
-                None => (
-                    BranchPoint::new(run, RunPosition::START, Vec::new(), None),
-                    rng.random_u64(),
-                    if tests_liveness { MAX_LIVENESS_FAULT_PHASE_MS } else { MAX_FRESH_FAULT_PHASE_MS },
-                ),
-            };
+        let corpus =
+            corpus.filter(|_| !kind.tests_liveness() && rng.chance_in_basis_points(MAX_RESUMED_SHARE));
+        let (kind, origin, policy_seed) = match corpus.and_then(|corpus| corpus.choose_state_to_explore(rng))
+        {
+            Some((origin, seed)) => {
+                (ExplorationKind::Resumed, origin, if rng.one_in(2) { seed } else { rng.random_u64() })
+            }
+            None => (kind, BranchPoint::new(run, RunPosition::START, Vec::new(), None), rng.random_u64()),
+        };
         // A missed deadline proves nothing under a heavier load, so a full recovery is seldom worth its cost there.
         let is_heavier = is_heavier_load(&base.parameters, &origin.run.parameters);
-        let is_single_outage = tests_liveness && (number / RUNS_PER_LIVENESS_RUN).is_multiple_of(2);
-        let (min_ms, max_ms) =
-            if is_single_outage { (max_ms, MAX_FRESH_FAULT_PHASE_MS) } else { (max_ms / 4, max_ms) };
         let plan = ExplorationPlan {
-            is_single_outage,
+            is_single_outage: kind == ExplorationKind::SingleOutage,
             policy_seed,
-            fault_phase: Span::millis(rng.random_between(min_ms, max_ms)),
+            fault_phase: kind.draw_fault_phase(rng),
             seed: rng.random_u64(),
-            recovers_fully: tests_liveness || rng.one_in(if is_heavier { 12 } else { 2 }),
+            recovers_fully: kind.tests_liveness() || rng.one_in(if is_heavier { 12 } else { 2 }),
         };
         (origin, plan)
     }
