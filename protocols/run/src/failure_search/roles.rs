@@ -2,14 +2,26 @@
 
 use crate::report::RunExecution;
 use sim::ids::ActorId;
+use sim::ordered::SortedMap;
 use sim::timeline_data::{ActorStatePeriod, RoleCategory, TimelineActorState};
 
-/// The successive states of `node`. A pause does not interrupt a state.
+/// The states of `node`, latest first. A pause does not interrupt a state.
+fn periods_in_reverse(execution: &RunExecution, node: ActorId) -> impl Iterator<Item = ActorStatePeriod> {
+    let bands = execution.trace().story.lane(node).map_or(&[][..], |lane| &lane.bands);
+    let mut bands = bands.iter().rev().filter(|band| band.state != TimelineActorState::Paused).peekable();
+    std::iter::from_fn(move || {
+        let mut first = bands.next()?;
+        while let Some(earlier) = bands.next_if(|band| band.state == first.state) {
+            first = earlier;
+        }
+        Some(*first)
+    })
+}
+
+/// The states of `node`, earliest first.
 pub(super) fn periods(execution: &RunExecution, node: ActorId) -> Vec<ActorStatePeriod> {
-    let lane = execution.trace().story.lanes.iter().filter(|lane| lane.actor == node);
-    let bands = lane.flat_map(|lane| &lane.bands).filter(|band| band.state != TimelineActorState::Paused);
-    let mut periods = Vec::from_iter(bands.copied());
-    periods.dedup_by_key(|band| band.state);
+    let mut periods = Vec::from_iter(periods_in_reverse(execution, node));
+    periods.reverse();
     periods
 }
 
@@ -18,7 +30,7 @@ pub(super) fn leaders(execution: &RunExecution) -> Vec<(ActorId, ActorStatePerio
     let is_leading = |band: &ActorStatePeriod| matches!(band.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader);
     let nodes = execution.trace().story.lanes.iter().map(|lane| lane.actor).filter(|actor| actor.is_node());
     let mut leaders = Vec::from_iter(
-        nodes.filter_map(|node| Some((node, periods(execution, node).into_iter().rfind(is_leading)?))),
+        nodes.filter_map(|node| Some((node, periods_in_reverse(execution, node).find(is_leading)?))),
     );
     leaders.sort_by_key(|(_, band)| std::cmp::Reverse(band.event));
     leaders
@@ -31,19 +43,18 @@ pub(super) fn has_returned_to_role(execution: &RunExecution, node: ActorId) -> O
     let label = |state: TimelineActorState| {
         if let TimelineActorState::Role(role) = state { Some(role.label) } else { None }
     };
-    let mut bands = periods(execution, node).into_iter().rev();
+    let mut bands = periods_in_reverse(execution, node);
     let current = bands.next()?;
     let role = label(current.state)?;
     bands.find(|band| label(band.state) == Some(role))?;
-    let all = Vec::from_iter(
-        lanes
-            .iter()
-            .filter(|lane| lane.actor.is_node())
-            .flat_map(|lane| periods(execution, lane.actor))
-            .filter_map(|band| label(band.state)),
-    );
-    let count = |role: &str| all.iter().filter(|other| **other == role).count();
-    let roles: sim::ordered::SortedSet<&str> = all.iter().copied().collect();
-    let rarer = roles.iter().filter(|other| count(other) < count(role)).count();
+    let nodes = lanes.iter().map(|lane| lane.actor).filter(|actor| actor.is_node());
+    let mut counts = SortedMap::<&str, u32>::new();
+    for other in
+        nodes.flat_map(|node| periods_in_reverse(execution, node)).filter_map(|band| label(band.state))
+    {
+        *counts.entry(other).or_default() += 1;
+    }
+    let own_count = *counts.get(&role)?;
+    let rarer = counts.values().filter(|count| **count < own_count).count();
     Some((1 + rarer as u32, current.event))
 }
