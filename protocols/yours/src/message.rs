@@ -313,6 +313,15 @@ mod tests {
         assert_eq!(label(r#"{"type": "sync", "full": false, "term": 2}"#), "sync full=false");
     }
 
+    /// This fails if a dependency turns on serde_json's `preserve_order` feature.
+    #[test]
+    fn scalars_are_replaced_in_the_order_of_their_keys() {
+        let mut json = serde_json::json!({"b": 0, "a": [0, false]});
+        let scalars = [python::Value::Int(1), python::Value::Bool(true), python::Value::Int(2)];
+        super::replace_scalars(&mut json, &mut scalars.into_iter());
+        assert_eq!(json, serde_json::json!({"a": [1, true], "b": 2}));
+    }
+
     #[test]
     fn messages_are_unwind_safe() {
         fn assert_unwind_safe<T: UnwindSafe + RefUnwindSafe>() {}

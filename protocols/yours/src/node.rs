@@ -37,6 +37,7 @@ pub struct Node {
     timer_names: Vec<Arc<str>>,
     /// The latest sync in progress. Messages sent after it started wait until it completes.
     latest_pending_sync: Option<SyncId>,
+    /// The role that was last reported. It stays while the program declares none.
     role: Role,
     #[serde(skip)]
     unsynced_writes: UnsyncedWrites,
@@ -79,6 +80,11 @@ impl Sender {
         self.id.is_client() && self.service.is_none()
     }
 
+    /// The name of the handler that gets this sender's messages.
+    fn handler(self) -> &'static str {
+        if self.is_client() { "request" } else { "message" }
+    }
+
     /// The `src` field that the program sees.
     pub fn name(self) -> Value {
         self.service.map_or_else(|| super::host::actor_id_value(self.id), Value::from)
@@ -90,8 +96,7 @@ impl Input {
     pub fn handler(&self) -> &'static str {
         match self {
             Self::Start { .. } => "start",
-            Self::Message { sender, .. } if sender.is_client() => "request",
-            Self::Message { .. } => "message",
+            Self::Message { sender, .. } => sender.handler(),
             Self::Timer(_) | Self::Alarm | Self::Synced => "timer",
         }
     }
@@ -187,7 +192,7 @@ impl Node {
         match event {
             Event::Message { from, message } => {
                 let sender = Sender { id: from, service: context.settings().service_name_of(from) };
-                let handler = if sender.is_client() { "request" } else { "message" };
+                let handler = sender.handler();
                 let rule = context.settings().algorithm().and_then(|it| it.rule_named(message.kind()));
                 context.rule(rule.unwrap_or(handler), || {
                     match self.python.is_some() && message.in_reply_to() >= Some(MIN_RPC_ID) {

@@ -105,19 +105,26 @@ pub struct NativeId {
 }
 
 impl NativeId {
-    pub(crate) const LEN: Self = Self::named("len");
-    pub(crate) const MIN: Self = Self::named("min");
-    pub(crate) const MAX: Self = Self::named("max");
-    pub(crate) const DICT_GET: Self = Self::named("get");
+    pub(crate) const LEN: Self = Self::named(Home::Builtins, "len");
+    pub(crate) const MIN: Self = Self::named(Home::Builtins, "min");
+    pub(crate) const MAX: Self = Self::named(Home::Builtins, "max");
+    pub(crate) const DICT_GET: Self = Self::named(Home::Methods(&[types::DICT]), "get");
 
-    /// The first function or method with this name.
-    const fn named(name: &str) -> Self {
+    /// Finds a built-in function, or a method that belongs to a single class.
+    const fn named(home: Home, name: &str) -> Self {
         let (mut table, mut index) = (0, 0);
-        while !TABLES[table].1[index].name.eq_ignore_ascii_case(name) {
+        loop {
+            let is_home = match (home, TABLES[table].0) {
+                (Home::Builtins, Home::Builtins) => true,
+                (Home::Methods([wanted]), Home::Methods([class])) => wanted.0 == class.0,
+                _ => false,
+            };
+            if is_home && TABLES[table].1[index].name.eq_ignore_ascii_case(name) {
+                return Self { table: table as u8, index: index as u8 };
+            }
             (table, index) =
                 if index + 1 < TABLES[table].1.len() { (table, index + 1) } else { (table + 1, 0) };
         }
-        Self { table: table as u8, index: index as u8 }
     }
 
     pub(super) fn all() -> impl Iterator<Item = Self> {

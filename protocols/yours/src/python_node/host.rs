@@ -346,7 +346,7 @@ fn check_type(body: &Map<String, Json>) -> Result<(), Error> {
 }
 
 /// `names` has the strings for the first nodes.
-fn node_name(machine: &mut Machine, names: &[Value], id: ActorId) -> Result<Value, Error> {
+pub(super) fn node_name(machine: &mut Machine, names: &[Value], id: ActorId) -> Result<Value, Error> {
     match names.get(usize::from(id.number()) - 1) {
         Some(name) => Ok(*name),
         None => machine.new_str(actor_id_value(id).as_str().unwrap_or_default()),

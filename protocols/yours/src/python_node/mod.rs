@@ -21,7 +21,7 @@ use crate::node::Input;
 use crate::program::HandlerResult;
 use crate::storage::Storage;
 use crate::value_conversion::{SerializableValue, to_json};
-use host::{PythonHost, Syncs};
+use host::{PythonHost, Syncs, node_name};
 pub(crate) use invariants::PythonChecker;
 use key_lists::KeyLists;
 use outbox::Outbox;
@@ -66,7 +66,8 @@ pub(crate) struct PythonNode {
     last_handler: Option<(&'static str, Option<Value>)>,
     /// The declared role and term after the latest event.
     role: Option<Role>,
-    /// The interned string from which the role was last read, and that role.
+    /// The interned string from which the role was last read, and that role. Most changes of state keep the role, and
+    /// parsing it again would allocate.
     last_role: Option<(Value, Role)>,
 }
 
@@ -226,10 +227,9 @@ fn dispatch(
         }
         Input::Message { message, sender } => {
             let entry = if sender.is_client() { entries.request } else { entries.message };
-            let known = program.node_names.get(usize::from(sender.id.number()).wrapping_sub(1));
-            let sender = match known.filter(|_| sender.id.is_node()) {
-                Some(name) => *name,
-                None => machine.new_str(sender.name().as_str().unwrap_or_default())?,
+            let sender = match sender.id.is_node() {
+                true => node_name(machine, &program.node_names, sender.id)?,
+                false => machine.new_str(sender.name().as_str().unwrap_or_default())?,
             };
             let source = (program.source_key, sender);
             let body = match message.packet() {
