@@ -3,7 +3,6 @@
 
 use sim::prelude::*;
 use sim::timeline_data::MessageOutcome;
-use sim::trace::EventKind;
 use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes, TraceSoFar};
 
 /// How far before the displayed moment a whiteboard diagram looks for events in the trace.
@@ -175,10 +174,7 @@ impl<'a> SequenceDiagram<'a> {
     /// actor's entry in `actor_activity_times`. For a message that waited for a disk sync, the time when the sync was requested
     /// also counts as its sending.
     fn is_message_part_of_transaction(&self, message: &sim::timeline_data::MessageArrow) -> bool {
-        let events = &self.trace_so_far.trace().events;
-        let synced =
-            events.get(message.sent_by.0 as usize).filter(|event| event.kind == EventKind::DiskSynced);
-        let requested = synced.and_then(|event| events.get(event.trigger.0 as usize)).map(|event| event.at);
+        let requested = self.trace_so_far.sync_request(message.sent_by).map(|event| event.at);
         self.actor_activity_times.iter().any(|&(at, actor)| {
             actor == message.from && (at == message.sent || Some(at) == requested)
                 || actor == message.to && at == message.ended && message.end == MessageOutcome::Delivered

@@ -7,7 +7,6 @@ use sim::command::{ActorSelector, Command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
 use sim::timeline_data::{MessageOutcome, TimelineActorState};
-use sim::trace::EventKind;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// The maximum number of sequence numbers (columns) in the grid that shows each replica's order of requests.
@@ -276,9 +275,7 @@ fn message_lanes(
 /// The time at which a replica decided to send the messages that it sent during `event`. If the event is the completion of an
 /// fsync that held them back, this is when the fsync was requested; otherwise it is the time of the event.
 fn time_of_send_decision(past: &TraceSoFar<'_>, event: EventId) -> Option<Time> {
-    let record = |event: EventId| past.trace().events.get(event.0 as usize);
-    let event = record(event)?;
-    Some(if matches!(event.kind, EventKind::DiskSynced) { record(event.trigger)?.at } else { event.at })
+    past.sync_request(event).or_else(|| past.trace().event(event)).map(|record| record.at)
 }
 
 /// Returns the kind of message that a replica sends on reaching the step that `fact` reports for sequence number `wanted_number`.

@@ -7,7 +7,7 @@ use crate::time::{Span, Time};
 use crate::timeline_data::{
     MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, TimelineActorState,
 };
-use crate::trace::{EventKind, Trace};
+use crate::trace::{EventKind, EventRecord, Trace};
 use std::ops::Range;
 
 /// The first violation of a guarantee or an invariant.
@@ -139,15 +139,19 @@ impl<'a> TraceSoFar<'a> {
         story.arrows.range(range).map(as_of_now).collect()
     }
 
+    /// If `event` completes a disk sync, returns the event that requested the sync.
+    #[doc(hidden)]
+    pub fn sync_request(&self, event: EventId) -> Option<EventRecord> {
+        let synced = self.trace.event(event).filter(|record| record.kind == EventKind::DiskSynced)?;
+        self.trace.event(synced.trigger)
+    }
+
     /// When `sender` sent the message that made `receiver` report a fact at the time `handled`. Returns `handled` if there is none.
     #[doc(hidden)]
     pub fn send_time(&self, sender: ActorId, receiver: ActorId, handled: Time) -> Time {
         let arrows = self.trace.facts.range(self.fact_index_range((handled, handled))).filter_map(|fact| {
-            let mut event = self.trace.event(fact.event)?;
             // The receiver may have waited for its disk before it acted.
-            if matches!(event.kind, EventKind::DiskSynced) {
-                event = self.trace.event(event.trigger)?;
-            }
+            let event = self.sync_request(fact.event).or_else(|| self.trace.event(fact.event))?;
             let EventKind::Deliver(id) = event.kind else { return None };
             self.trace.story.arrow(id)
         });
