@@ -9,6 +9,9 @@ use sim::{ProgramSource, Time};
 use std::path::Path;
 use testkit::every_nth_unless_deep;
 
+/// A step is one sentence. A story with more of them is a log, not an explanation.
+const MAX_STEPS: usize = 19;
+
 fn read(path: &str) -> String {
     std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)).unwrap()
 }
@@ -130,6 +133,9 @@ fn check_form(story: &Story) -> Result<(), String> {
     }
     if story.steps.is_empty() || !story.steps.is_sorted_by_key(|step| step.at) {
         return Err("its steps are missing or out of order".to_owned());
+    }
+    if story.steps.len() > MAX_STEPS {
+        return Err(format!("it has {} steps", story.steps.len()));
     }
     Ok(())
 }
@@ -488,7 +494,7 @@ fn the_victim_is_the_request_that_was_lost_and_not_one_whose_value_it_mentions()
     let run = parse("potholes 1\nlab raft\nset always_truncate=on\nseed 7307\nchaos high\nfor 30s\n");
     let story = tell(&run);
     assert_eq!(story.headline, "Client c1's “swap figs→flour” was acknowledged and then lost.");
-    assert!(says(&story, "swap figs→flour") && story.steps.len() < 20, "{story:#?}");
+    assert!(says(&story, "swap figs→flour") && story.steps.len() <= MAX_STEPS, "{story:#?}");
 }
 
 #[test]
