@@ -29,7 +29,6 @@ pub struct InjectedFault {
 }
 
 /// What a fault does. Nodes are indices into [`RunConfig::nodes`].
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FaultTargets {
     /// Blocks these (receiver, sender) pairs, which form the named shape.
@@ -51,7 +50,6 @@ impl FaultTargets {
 }
 
 /// One fault of a schedule. Times are in nanoseconds since the start of the run.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScheduledFault {
     pub start_ns: u64,
@@ -94,7 +92,6 @@ fn join_names<'a>(nodes: impl IntoIterator<Item = &'a u32>, names: &[String]) ->
 }
 
 /// The faults that a run's seed determines, in order. The last one ends by the time limit.
-#[doc(hidden)]
 pub struct FaultSchedule<'a> {
     config: &'a RunConfig,
     kinds: std::iter::Cycle<std::slice::Iter<'a, FaultKind>>,

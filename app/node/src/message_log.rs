@@ -21,7 +21,6 @@ pub(crate) struct MessageRecord {
 
 /// Whether a logged message is still in flight, has arrived, or was dropped and why.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum MessageOutcome {
     InFlight,
     Arrived,

@@ -19,7 +19,6 @@ use crate::report::FinishedRun;
 use crate::stderr_log::StderrLog;
 
 /// The record of a simulated run, to which the caller adds the events in order.
-#[doc(hidden)]
 pub struct SimulatedRun<'a> {
     config: &'a RunConfig,
     results: RawRunResults,

@@ -5,7 +5,6 @@ use wasmi::TrapCode;
 use crate::{MAX_MEMORY_BYTES, MAX_MODULE_BYTES};
 
 /// Why a file cannot be run. Each message is a clause about the file.
-#[doc(hidden)]
 #[derive(Debug, thiserror::Error)]
 pub enum LoadError {
     #[error(transparent)]
@@ -29,7 +28,6 @@ pub enum LoadError {
 }
 
 /// Why a process was stopped before it could exit.
-#[doc(hidden)]
 #[derive(Debug, thiserror::Error)]
 pub enum StopReason {
     #[error(

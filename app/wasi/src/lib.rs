@@ -13,11 +13,11 @@ mod process;
 mod program;
 
 #[doc(hidden)]
-pub use error::{LoadError, StopReason};
-#[doc(hidden)]
-pub use process::Process;
-#[doc(hidden)]
-pub use program::{MAGIC, Program};
+pub use {
+    error::{LoadError, StopReason},
+    process::Process,
+    program::{MAGIC, Program},
+};
 
 /// The fuel for one step, which lasts for a few seconds. An instruction costs about one unit.
 const FUEL_PER_STEP: u64 = 2_000_000_000;

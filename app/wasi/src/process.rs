@@ -33,7 +33,6 @@ enum State {
 }
 
 /// A running module. It holds only memory: no thread, file or operating system process.
-#[doc(hidden)]
 pub struct Process {
     store: Store<StoreData>,
     memory: Memory,

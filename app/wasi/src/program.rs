@@ -11,7 +11,6 @@ use wasmi::{
 use crate::{LoadError, MAX_MODULE_BYTES, Process};
 
 /// The first bytes of every WebAssembly file.
-#[doc(hidden)]
 pub const MAGIC: [u8; 4] = *b"\0asm";
 
 /// The interpreter keeps its call stack on the heap, so these limits do not depend on the size of a thread's stack.
@@ -21,7 +20,6 @@ const MAX_STACK_BYTES: usize = 64 << 20;
 const GO_MARKER: &[u8] = b"runtime.goexit";
 
 /// A module with its arguments and environment. All of its processes share its compiled code.
-#[doc(hidden)]
 pub struct Program {
     pub(crate) module: Module,
     pub(crate) imports: Vec<(Arc<str>, FuncType)>,

@@ -14,7 +14,6 @@ use crate::{
 };
 
 /// The state of one client. Only the `kafka` workload uses the generator that some methods take.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct MaelstromClient {
     workload: Workload,
@@ -24,7 +23,6 @@ pub struct MaelstromClient {
 }
 
 /// A flaw in a response that Maelstrom accepts.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ToleratedFlaw {
     /// A read of a set returns an element twice.

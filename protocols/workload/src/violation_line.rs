@@ -4,7 +4,6 @@
 const MAX_NAME_CHARS: usize = 60;
 
 /// Returns the name and the text, or `None` for an ordinary log line. The date and time that Go's `log` adds may come first.
-#[doc(hidden)]
 pub fn parse_violation(line: &str) -> Option<(&str, &str)> {
     let line = match line.starts_with(|c: char| c.is_ascii_digit())
         && line.split(' ').next()?.contains(['/', ':'])

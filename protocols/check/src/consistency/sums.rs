@@ -45,7 +45,6 @@ struct CounterRead {
 }
 
 /// The additions to a counter, which bound what a read may return. The `yours` lab's monitor uses it too.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct CounterAdditions {
     /// Running totals of the acknowledged additions, one entry per addition in completion order. Each is (when it was
