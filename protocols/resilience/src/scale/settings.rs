@@ -43,8 +43,8 @@ pub struct Settings {
     /// The number of clients, each with one request in progress at a time.
     #[count(12, 0..=40, "clients")]
     pub clients: u16,
-    /// Which of the monolith's servers serve reads. With “leader”, followers serve none. With “any”, they do too, so a read
-    /// may be stale.
+    /// Where the monolith serves reads. With “leader”, every read goes to the leader. With “any”, followers also serve
+    /// reads, which may be stale.
     #[choice]
     #[live]
     pub reads: ReadPolicy,
