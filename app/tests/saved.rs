@@ -5,9 +5,15 @@
 
 use crate::random as fuzz;
 
+use potholes::persistence::{Place, StatePersister};
 use potholes::state::State;
-use potholes::state::saved_state::{SavedState, UserCausedViolation};
+use potholes::state::saved_state::{
+    STATE_BACKUP_STORAGE_KEY, STATE_STORAGE_KEY, SavedState, UserCausedViolation,
+};
 use proptest::prelude::*;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// A typical visitor's saved state.
 fn saved() -> SavedState {
@@ -57,16 +63,52 @@ fn a_removed_or_shortened_lesson_does_not_prevent_startup() {
     }
 }
 
+/// Storage in memory, which its clones share.
+#[derive(Clone, Default)]
+struct Memory(Rc<RefCell<BTreeMap<String, String>>>);
+
+impl Place for Memory {
+    fn read(&self, name: &str) -> Option<String> {
+        self.0.borrow().get(name).cloned()
+    }
+
+    fn before(&self, _name: &str) -> Option<String> {
+        None
+    }
+
+    fn write(&mut self, name: &str, text: &str) -> Result<(), String> {
+        self.0.borrow_mut().insert(name.to_owned(), text.to_owned());
+        Ok(())
+    }
+
+    fn remove(&mut self, name: &str) {
+        self.0.borrow_mut().remove(name);
+    }
+}
+
+fn assert_restored_or_backed_up(text: &str) {
+    let mut storage = Memory::default();
+    storage.write(STATE_STORAGE_KEY, text).unwrap();
+    let (_, startup) = StatePersister::open(Box::new(storage.clone()), None, false);
+    let backup = storage.read(STATE_BACKUP_STORAGE_KEY);
+    assert_eq!(startup.told.is_some(), backup.is_some(), "a backup comes with a message");
+    match backup {
+        Some(backup) => assert_eq!(backup, text),
+        None if text.is_empty() => assert_eq!(startup.saved, SavedState::default()),
+        None => assert_eq!(SavedState::from_json(text), Ok(startup.saved)),
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 200, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn any_saved_text_is_restored_or_backed_up(text in "\\PC{0,200}", at in any::<prop::sample::Index>(), with in "\\PC{0,8}") {
-        let _ = SavedState::from_json(&text);
+        assert_restored_or_backed_up(&text);
         let mut kept = saved().to_json();
         let at = kept.floor_char_boundary(at.index(kept.len()));
         kept.insert_str(at, &with);
-        let _ = SavedState::from_json(&kept);
+        assert_restored_or_backed_up(&kept);
     }
 }
 
