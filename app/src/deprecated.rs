@@ -192,16 +192,7 @@ macro_rules! aliases {
             const fn needs_somebody(self) -> bool => needs_selected_actor;
         }
     } };
-    (crate) => {
-        pub mod below_canvas { pub use super::shell::cluster_views::*; }
-        pub mod chart_painter { pub use super::plot::chart_painter::*; }
-        pub mod dropped_files { pub use super::files::dropped::*; }
-        pub mod export { pub use super::files::export::*; }
-        #[cfg(not(target_arch = "wasm32"))] pub mod lesson_files { pub use super::files::local_lessons::*; }
-        pub mod persistence { pub use super::files::persistence::*; }
-        pub mod server_requests { pub use super::files::hosted::*; }
-        pub mod strip { pub use super::whiteboard::views::*; }
-        sim::renamed! {
+    (crate) => { sim::renamed! {
         use amount => number_format;
         use dropped => dropped_files;
         use fetched => server_requests;
@@ -256,17 +247,7 @@ macro_rules! aliases {
         fn grouped(number: i64) -> String => format_grouped_digits;
         fn with_unit(value: f64, unit: &str) -> String => format_with_unit;
     } };
-    (panels) => {
-    pub use workbench::{branches, chips, client, commands, inspector, rules, run_until, settings, source};
-    pub use failures::{comparison, failure_forecast, run_summary, verdict, violation_search};
-    pub use learning::{lecture, lesson, shopping_lists};
-    pub use problems::{assignment, submission};
-    pub mod consistency_models { pub use super::pages::consistency_models::*; }
-    pub mod figures { pub use super::pages::figures::*; }
-    pub mod history { pub use super::pages::history::*; }
-    pub mod home { pub use super::pages::home::*; }
-    pub mod welcome { pub use super::pages::welcome::*; }
-    sim::renamed! {
+    (panels) => { sim::renamed! {
         use beside => comparison;
         use break_it => violation_search;
         use first => welcome;

@@ -97,4 +97,31 @@ pub use cli::entry::{main_with_labs, main_with_labs_and_lessons};
 pub use shell::App;
 pub use state::crash_recovery_link;
 
+// The released paths of modules that have moved. Most modules use `deprecated`, so it must not import any of them.
+pub mod below_canvas {
+    pub use super::shell::cluster_views::*;
+}
+pub mod chart_painter {
+    pub use super::plot::chart_painter::*;
+}
+pub mod dropped_files {
+    pub use super::files::dropped::*;
+}
+pub mod export {
+    pub use super::files::export::*;
+}
+#[cfg(not(target_arch = "wasm32"))]
+pub mod lesson_files {
+    pub use super::files::local_lessons::*;
+}
+pub mod persistence {
+    pub use super::files::persistence::*;
+}
+pub mod server_requests {
+    pub use super::files::hosted::*;
+}
+pub mod strip {
+    pub use super::whiteboard::views::*;
+}
+
 crate::deprecated::aliases!(crate);

@@ -256,4 +256,13 @@ impl State {
     }
 }
 
+// The released paths of modules that have moved.
+pub use failures::{alternative_runs, comparison, headline, run_summary, search};
+pub use learning::{lecture, lesson, shopping_lists, user_lessons};
+pub use links::link_params;
+pub use pages::{consistency_models, figures, gallery, history, history_check, home, pothole_demos};
+pub use problems::assignment;
+pub use storage::{backup, deferred, run_navigation, saved_state};
+pub use workbench::{condition, faults, playback_speed, view_tabs};
+
 crate::deprecated::aliases!(state);
