@@ -118,6 +118,26 @@ pub enum EditedRunOutcome {
     FailureAvoided,
 }
 
+/// Where a summarised run comes from, which decides what counts as its failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::state) enum RunOrigin {
+    /// A design's test, in which the run misses the limit on this quantity.
+    MissedLimit(Quantity),
+    /// A design's passed test. An anomaly that the brief tolerates is not a failure.
+    PassedTest,
+    /// Anywhere else, such as a link.
+    Other,
+}
+
+impl RunOrigin {
+    fn missed_quantity(self) -> Option<Quantity> {
+        match self {
+            Self::MissedLimit(quantity) => Some(quantity),
+            Self::PassedTest | Self::Other => None,
+        }
+    }
+}
+
 /// The summary that is shown with the open run, together with the replay that computes it.
 pub struct RunSummaryState {
     /// The original run that the summary describes. It stays the same when the user edits the open run.
@@ -130,10 +150,7 @@ pub struct RunSummaryState {
     /// A second playback of the run, which is advanced in the background to find the harm. `None` once it has arrived.
     background_replay: Option<Box<Playback>>,
     harm: Option<Harm>,
-    /// The quantity whose limit the run misses, if a design's test opened it.
-    missed: Option<Quantity>,
-    /// Whether the run is a sample from a design's passed test. An anomaly that the brief tolerates is then not a failure.
-    pub(in crate::state) is_passing_sample: bool,
+    pub(in crate::state) origin: RunOrigin,
     /// The outline's decisive step, until the playhead has been moved there.
     opening_step: Option<RunPosition>,
     story: Option<StoryBuilder>,
@@ -159,8 +176,7 @@ impl RunSummaryState {
             summarized_until,
             background_replay,
             harm: None,
-            missed: None,
-            is_passing_sample: false,
+            origin: RunOrigin::Other,
             opening_step: None,
             story: None,
             tries: None,
@@ -279,9 +295,12 @@ impl RunSummaryState {
         }
         // A violation may be what a count counts, but it would not explain a latency or a rate.
         let is_count = |index| measures::rises(replay, index, sim::EventId(0)).is_some();
-        let explains = |harm: &&Harm| match self.missed {
-            Some(quantity) => harm.guarantee().is_some() && quantity.measure().is_some_and(is_count),
-            None => !self.is_passing_sample,
+        let explains = |harm: &&Harm| match self.origin {
+            RunOrigin::MissedLimit(quantity) => {
+                harm.guarantee().is_some() && quantity.measure().is_some_and(is_count)
+            }
+            RunOrigin::PassedTest => false,
+            RunOrigin::Other => true,
         };
         self.harm = replay.harm().filter(explains).cloned();
         self.generated_summary = match &self.harm {
@@ -300,7 +319,7 @@ impl RunSummaryState {
                 }
             }
             None => {
-                let outline = outline::outline(replay, self.summarized_until, self.missed);
+                let outline = outline::outline(replay, self.summarized_until, self.origin.missed_quantity());
                 self.opening_step = outline.decisive_step;
                 outline.summary
             }
@@ -329,20 +348,18 @@ impl State {
     /// Starts summarising the run that a link has just opened, up to the moment `until`. `caption` is the text that the link's
     /// author wrote, and may be empty.
     pub(in crate::state) fn start_summarizing_opened_run(&mut self, until: RunPosition, caption: &str) {
-        self.start_summarizing_test_run(until, caption, None, false);
+        self.start_summarizing_test_run(until, caption, RunOrigin::Other);
     }
 
-    /// Does the same for a run from a design's test, which may miss a limit on the quantity `missed`.
+    /// Does the same for a run from a design's test.
     pub(in crate::state) fn start_summarizing_test_run(
         &mut self,
         until: RunPosition,
         caption: &str,
-        missed: Option<Quantity>,
-        is_passing_sample: bool,
+        origin: RunOrigin,
     ) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
-        summary.missed = missed;
-        summary.is_passing_sample = is_passing_sample;
+        summary.origin = origin;
         summary.start_building_summary();
         if summary.should_be_shown() {
             // The story is the only open panel.

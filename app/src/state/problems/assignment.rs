@@ -14,6 +14,7 @@ use super::attempt::Attempt;
 use super::practice::ProblemKind;
 use crate::action::{AppPage, CHARTS_TAB_ID, ProblemAction, SidePanelTab};
 use crate::state::State;
+use crate::state::failures::run_summary::RunOrigin;
 pub use crate::state::links::assignment_params::assignment_link_params;
 
 /// The number of simulation events that the assignment grader may process per frame.
@@ -273,7 +274,8 @@ impl State {
 
     /// Whether the workbench shows, unchanged, a run from a passed test.
     pub(crate) fn is_showing_passing_sample(&self) -> bool {
-        self.visible_summary().is_some_and(|it| it.is_passing_sample && it.is_summary_of(self.playback.run()))
+        self.visible_summary()
+            .is_some_and(|it| it.origin == RunOrigin::PassedTest && it.is_summary_of(self.playback.run()))
     }
 
     pub(crate) fn apply_problem_action(&mut self, action: ProblemAction) {
@@ -281,8 +283,12 @@ impl State {
         let is_passed = open.is_passed();
         if let Some(attempt) = &mut open.attempt {
             if let ProblemAction::OpenRun { run, shown, caption, missed } = action {
-                // The replay of a solved incident has the original settings.
-                let is_passing_sample = is_passed && run.parameters == attempt.design.parameters;
+                let origin = match missed {
+                    Some(quantity) => RunOrigin::MissedLimit(quantity),
+                    // The replay of a solved incident has the original settings.
+                    None if is_passed && run.parameters == attempt.design.parameters => RunOrigin::PassedTest,
+                    None => RunOrigin::Other,
+                };
                 attempt.missed_measure = missed.and_then(|it| it.measure());
                 attempt.is_run_shown = true;
                 // The run is part of the problem, so Back does not stop at it.
@@ -291,7 +297,7 @@ impl State {
                 self.reset_for_new_run();
                 self.saved.layout.reveal_all_panels();
                 self.bring_overview_to_front();
-                self.start_summarizing_test_run(shown, &caption, missed, is_passing_sample);
+                self.start_summarizing_test_run(shown, &caption, origin);
                 // A run that misses a limit on a measure has no violation to picture.
                 if shown.at == self.playback.run().end {
                     self.saved.layout.logs = true;
