@@ -23,7 +23,7 @@ const MAX_MESSAGE_TYPES_TOLD: usize = 3;
 
 /// Finds the first and last events after `start` that increase the measure at `index`. Returns `None` if the measure is not a count.
 pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option<[EventId; 2]> {
-    let value_after = |event: u64| {
+    let compute_value_after = |event: u64| {
         let at = playback.trace().event(EventId(event))?.at;
         playback
             .measure_values_before(EventId(event + 1), at)?
@@ -31,11 +31,14 @@ pub(super) fn rises(playback: &Playback, index: usize, start: EventId) -> Option
             .copied()
             .filter(|it| it.fract() == 0.0)
     };
+    // Each value costs a copy of the trace, and the two bisections share their first steps.
+    let mut known = BTreeMap::new();
+    let mut value_after = |event: u64| *known.entry(event).or_insert_with(|| compute_value_after(event));
     playback.lab().measures().get(index).filter(|it| it.unit.is_empty())?;
     let end = playback.view().events.0.checked_sub(1)?;
     let (before, after) =
         value_after(start.0).zip(value_after(end)).filter(|(before, after)| before < after)?;
-    let first_to_reach = |value: f64| {
+    let mut first_to_reach = |value: f64| {
         let (mut below, mut reached) = (start.0, end);
         while reached - below > 1 {
             let middle = below.midpoint(reached);
