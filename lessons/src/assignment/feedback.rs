@@ -5,11 +5,11 @@
 //! trap: 3s crash n3                                     an attempt that must fail and get the feedback above it
 //! ```
 
+use super::Assignment;
 use super::grading::MAX_EVENTS_PER_RUN;
 use super::programs::LineError;
 use super::scenarios::run_with_script;
 use super::variants::{expand, header_entries};
-use super::{Assignment, Grader};
 use crate::condition::{Condition, ConditionEventWindow};
 use run::{Playback, Run};
 use sim::RunPosition;
@@ -68,8 +68,7 @@ impl Feedback {
 
     /// Checks that `trap` fails, and ends with the feedback that was read last, if there is any.
     fn check_trap(&self, assignment: &Assignment, trap: &Run) -> Result<(), String> {
-        let shown = assignment.goal_reached_at(trap).unwrap_or(RunPosition::START);
-        if Grader::new(assignment, trap, shown).grade_to_completion().done == Some(true) {
+        if assignment.grade_as_submitted(trap, None).done == Some(true) {
             return Err("the trap passes. Add a requirement that it misses".to_owned());
         }
         let Some(expected) = self.rules.last() else { return Ok(()) };

@@ -463,9 +463,13 @@ impl Assignment {
     /// Grades the teacher's solution, if the file has one.
     pub fn grade_solution(&self) -> Option<Grade> {
         let ReferenceSolution { run, shown, .. } = self.solution.as_ref()?;
-        // A student would have submitted as soon as the goal was met.
+        Some(self.grade_as_submitted(run, *shown))
+    }
+
+    /// Grades `run` as if a student had submitted it at `shown`, or by default as soon as it met the goal.
+    pub(super) fn grade_as_submitted(&self, run: &Run, shown: Option<RunPosition>) -> Grade {
         let shown = shown.or_else(|| self.goal_reached_at(run)).unwrap_or(RunPosition::START);
-        Some(Grader::new(self, run, shown).grade_to_completion())
+        Grader::new(self, run, shown).grade_to_completion()
     }
 
     /// Replays `run` and returns the first position at which the assignment's goal holds. Returns `None` if there is no goal, or
