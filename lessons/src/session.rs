@@ -282,10 +282,7 @@ impl LessonSession {
             let program = playback.run().parameters.code().cloned();
             self.restore_checkpoint(self.step_index, playback);
             if self.solution_uses_learner_program() {
-                playback.set_program(program);
-                while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET)
-                    != run::PlaybackProgress::Done
-                {}
+                replay_with_program(playback, program);
             }
         }
         self.queued_actions = self.step().solution.iter().cloned().collect();
@@ -545,10 +542,7 @@ impl LessonSession {
         let Some(tested) = self.base_run_for_testing_program(playback.run()) else { return };
         if tested.parameters != *playback.parameters() || tested.seed != playback.run().seed {
             self.restore_checkpoint(self.step_index, playback);
-            playback.set_program(tested.parameters.code().cloned());
-            while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET) != run::PlaybackProgress::Done
-            {
-            }
+            replay_with_program(playback, tested.parameters.code().cloned());
         }
     }
 
@@ -845,6 +839,12 @@ fn perform_command(command: StepCommand<'_>, playback: &mut Playback) -> Result<
         }
     }
     Ok(())
+}
+
+/// Replaces the run's program, and replays the run up to the position that was shown.
+fn replay_with_program(playback: &mut Playback, program: Option<sim::ProgramSource>) {
+    playback.set_program(program);
+    while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET) != run::PlaybackProgress::Done {}
 }
 
 crate::deprecated::aliases!(session);
