@@ -110,8 +110,7 @@ impl State {
         let is_taken = self.lesson.is_some() || self.visible_summary().is_some() || self.beside.is_some();
         let is_editing = self.has_editor() && self.saved.layout.tab != SidePanelTab::ViolationSearch;
         if !is_taken && (is_editing || !self.is_inspector_shown()) {
-            let layout = &mut self.saved.layout;
-            (layout.inspector, layout.drawer, layout.tab) = (true, true, SidePanelTab::Verdict);
+            self.saved.layout.open_side_panel(SidePanelTab::Verdict);
         }
     }
 

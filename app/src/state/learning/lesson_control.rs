@@ -210,8 +210,7 @@ impl State {
             self.apply_comparison_action(ComparisonAction::EndComparison);
         }
         if shows_story && !self.is_prediction_pending() {
-            let layout = &mut self.saved.layout;
-            (layout.inspector, layout.drawer, layout.tab) = (true, true, SidePanelTab::Verdict);
+            self.saved.layout.open_side_panel(SidePanelTab::Verdict);
         }
     }
 }

@@ -184,6 +184,11 @@ impl PanelLayout {
         }
     }
 
+    /// Opens the side panel at `tab`, and leaves the phone's sheet as it is.
+    pub(in crate::state) fn open_side_panel(&mut self, tab: SidePanelTab) {
+        (self.inspector, self.drawer, self.tab) = (true, true, tab);
+    }
+
     /// Brings a tab to the front, in both the desktop and the phone layout.
     pub(in crate::state) fn show_tab(&mut self, tab: SidePanelTab) {
         self.sheet = tab;
@@ -200,7 +205,7 @@ impl PanelLayout {
             | SidePanelTab::CodeEditor
             | SidePanelTab::Comparison => {
                 self.verdict |= tab == SidePanelTab::Verdict;
-                (self.inspector, self.drawer, self.tab) = (true, true, tab);
+                self.open_side_panel(tab);
             }
         }
     }
