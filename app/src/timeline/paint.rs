@@ -1,8 +1,8 @@
 //! Paints the timeline's lanes, role bands, command flags, playhead and scrubber.
 
 use eframe::egui::{
-    Align2, Color32, CornerRadius, Painter, Pos2, Rect, Shape, Stroke, StrokeKind, epaint::RectShape, pos2,
-    vec2,
+    Align2, Color32, CornerRadius, Painter, Pos2, Rect, Shape, Stroke, StrokeKind, Vec2, epaint::RectShape,
+    pos2, vec2,
 };
 use sim::command::{Command, LinkSelector};
 use sim::kit::join_with;
@@ -477,18 +477,9 @@ impl<'a> TimelinePainter<'a> {
                     |target| format!("{word} {}", target.trim_start_matches('@')),
                 )
             };
-            let word = &match together {
-                [_] => label(mark),
-                [_, second] if has_room => format!("{}, {}", label(mark), label(second)),
-                _ => format!("{}, {} more", label(mark), together.len() - 1),
-            };
+            let word = &flag_text(together.iter().copied().map(label), has_room);
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
-            // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
-            let beside = PLAYHEAD_HANDLE_EXTENTS[0] + MIN_GAP_BETWEEN_LABELS + 1.0;
-            let places = [x - size.x / 2.0, x + beside, x - beside - size.x].map(|left| {
-                let left = left.within(self.room.left(), self.room.right() + 8.0 - size.x);
-                Rect::from_min_size(pos2(left, y - size.y / 2.0), size)
-            });
+            let places = flag_positions(pos2(x, y), size, self.room);
             let free = places.into_iter().find(|rect| self.is_clear_of_labels(*rect));
             if free.is_none() && x < pole_after {
                 flags.push((primitives::centred_rect(pos2(x, y), 6.0, 12.0), mark));
@@ -730,6 +721,25 @@ impl RunScrubber<'_> {
     }
 }
 
+/// The text of a flag that the commands with these labels share.
+fn flag_text(mut labels: impl ExactSizeIterator<Item = String>, has_room: bool) -> String {
+    let first = labels.next().unwrap_or_default();
+    match labels.len() {
+        0 => first,
+        1 if has_room => format!("{first}, {}", labels.next().unwrap_or_default()),
+        others => format!("{first}, {others} more"),
+    }
+}
+
+/// Where a flag can go, best first: centred on its pole, or else beside it, because the playhead is often at the latest command.
+fn flag_positions(pole: Pos2, size: Vec2, lanes: Rect) -> [Rect; 3] {
+    let beside = PLAYHEAD_HANDLE_EXTENTS[0] + MIN_GAP_BETWEEN_LABELS + 1.0;
+    [pole.x - size.x / 2.0, pole.x + beside, pole.x - beside - size.x].map(|left| {
+        let left = left.within(lanes.left(), lanes.right() + 8.0 - size.x);
+        Rect::from_min_size(pos2(left, pole.y - size.y / 2.0), size)
+    })
+}
+
 /// What a command's flag names after its first word. A partition is known by its smaller side, and a single link by both ends.
 fn flag_target(command: &Command) -> Option<String> {
     const MAX_ACTORS: usize = 3;
@@ -777,6 +787,28 @@ crate::deprecated::aliases!(timeline::paint);
 
 #[cfg(test)]
 mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shared_flag_counts_the_commands_that_it_cannot_name() {
+        let labels = ["crash", "pause", "heal"].map(str::to_owned);
+        let text = |count: usize, has_room| flag_text(labels[..count].iter().cloned(), has_room);
+        assert_eq!(text(1, false), "crash");
+        assert_eq!(text(2, true), "crash, pause");
+        assert_eq!(text(2, false), "crash, 1 more");
+        assert_eq!(text(3, true), "crash, 2 more");
+    }
+
+    #[test]
+    fn a_flag_can_avoid_the_playhead_and_never_covers_the_lane_names() {
+        let (size, lanes) = (vec2(40.0, 16.0), Rect::from_min_size(pos2(50.0, 0.0), vec2(400.0, 100.0)));
+        let [centred, right, left] = flag_positions(pos2(200.0, 10.0), size, lanes);
+        assert_eq!(centred.center(), pos2(200.0, 10.0));
+        let clearance = PLAYHEAD_HANDLE_EXTENTS[0] + MIN_GAP_BETWEEN_LABELS;
+        assert!(left.right() < 200.0 - clearance && 200.0 + clearance < right.left());
+        assert!(flag_positions(lanes.left_top(), size, lanes).iter().all(|it| it.left() >= lanes.left()));
+    }
+
     #[test]
     fn a_flag_names_the_target_of_its_command() {
         for (command, target) in [
@@ -786,7 +818,7 @@ mod tests {
             ("drop next 2 n1→* append", Some("n1→*")),
             ("heal", None),
         ] {
-            assert_eq!(super::flag_target(&sim::command::parse_command(command).unwrap()).as_deref(), target);
+            assert_eq!(flag_target(&sim::command::parse_command(command).unwrap()).as_deref(), target);
         }
     }
 }
