@@ -640,8 +640,7 @@ mod tests {
         state.start_summarizing_test_run(
             state.playback.shown_moment(),
             "Too many leaders",
-            measure.map(Quantity::Measure),
-            false,
+            RunOrigin::MissedLimit(Quantity::Measure(measure.unwrap())),
         );
         state.run_frames_until_idle();
         assert!(state.narration_line().contains("leader"), "{}", state.narration_line());
