@@ -185,3 +185,25 @@ fn progress_dots_have_a_text_label() {
 fn widgets_match_their_snapshot() {
     egui_kittest::image_snapshot(&window().render().unwrap(), "controls");
 }
+
+#[test]
+fn the_editor_scrolls_to_a_requested_line() {
+    use eframe::egui::{Context, Id, RawInput, Shape};
+    let context = Context::default();
+    theme::install_theme(&context);
+    let mut program = "pass\n".repeat(200);
+    let [before, .., after] = [None, Some(150), None, None].map(|line| {
+        let output = context.run_ui(RawInput::default(), |ui| {
+            let editor = CodeEditor::new(Id::unique("editor"), "Program").scroll_to_line(line);
+            ui.allocate_ui(vec2(400.0, 200.0), |ui| editor.show(ui, &mut program));
+        });
+        // The gutter numbers only the lines that are in view.
+        let is_in_view = output
+            .shapes
+            .iter()
+            .any(|it| matches!(&it.shape, Shape::Text(text) if text.galley.text() == "150"));
+        output.drop_without_applying_deltas();
+        is_in_view
+    });
+    assert_eq!((before, after), (false, true));
+}

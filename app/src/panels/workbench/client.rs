@@ -313,4 +313,22 @@ mod tests {
         assert_eq!((to_n3("send c1 milk [to p1]"), to_n3("read c1")), (None, None));
         assert_eq!(example_arguments("add c1 milk [top]", None).as_deref(), Some("milk"));
     }
+
+    #[test]
+    fn a_card_keeps_what_was_typed_only_within_one_run() {
+        let context = eframe::egui::Context::default();
+        theme::install_theme(&context);
+        let state = State::at_welcome_screen(Default::default());
+        let show = |form: &mut ClientRequestForm| {
+            let card = |ui: &mut Ui| form.show_for_actor(ui, &state, ActorId::client(1), &mut Vec::new());
+            context.run_ui(eframe::egui::RawInput::default(), card).drop_without_applying_deltas();
+            form.arguments.clone()
+        };
+        let mut form = ClientRequestForm::default();
+        let example = show(&mut form);
+        form.arguments = "cart=oats".to_owned();
+        assert_eq!(show(&mut form), "cart=oats");
+        form.run_index += 1;
+        assert_eq!(show(&mut form), example);
+    }
 }

@@ -593,4 +593,14 @@ mod tests {
         let dial = HashRingLayout::new(rect(1.0, 1.0), &empty, vec2(9.0, 9.0));
         assert!(dial.legend_line_rects.is_empty() && dial.radius > 0.0);
     }
+
+    #[test]
+    fn a_token_that_another_would_hide_moves_inside_the_ring() {
+        let points = [0, 1, 1 << 30].map(|at| HashRingToken { at, actor: ActorId::node(1), up: true });
+        let ring = HashRingView { points: points.into(), keys: vec![] };
+        let layout = HashRingLayout::new(rect(703.0, 150.0), &ring, Vec2::ZERO);
+        let inset = |index| layout.radius - layout.token_position(index).distance(layout.centre);
+        assert!(inset(0).abs() < 0.01 && inset(2).abs() < 0.01);
+        assert!(inset(1) > RING_STROKE_WIDTH);
+    }
 }
