@@ -36,8 +36,7 @@ mod markdown;
 mod multi_lab;
 #[doc(hidden)]
 pub mod notes;
-#[doc(hidden)]
-pub mod proof;
+mod proof;
 pub mod prose;
 #[doc(hidden)]
 pub mod recordings;
