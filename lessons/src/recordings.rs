@@ -16,6 +16,12 @@ const RECORDINGS: &[(&str, &str)] = recordings!("pysyncobj-restart" "raft-rs-spl
 #[doc(hidden)]
 pub const FIXED_BUILD: &str = "build=fixed";
 
+/// Whether `run` has the setting [`FIXED_BUILD`].
+pub fn selects_fixed_build(run: &Run) -> bool {
+    let Ok((index, setting)) = run.parameters.find("build") else { return false };
+    setting.parse_value("fixed").is_ok_and(|fixed| run.parameters.value_at(index) == Some(fixed))
+}
+
 /// Returns the recording's embedded text, or says which names there are.
 pub(crate) fn find(name: &str) -> Result<&'static str, String> {
     let names = || Vec::from_iter(RECORDINGS.iter().map(|(name, _)| *name)).join(", ");
@@ -32,4 +38,17 @@ pub(crate) fn open(name: &str) -> Result<Run, String> {
     let mut run = opened.map_err(|error| error.to_string())?.run;
     run.parameters.set("build", "original").map_err(|error| error.to_string())?;
     Ok(run)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_fixed_build_is_selected_only_by_its_setting() {
+        let mut run = Run::new(catalog::lab("yours").unwrap());
+        assert!(!selects_fixed_build(&run));
+        run.parameters.assign(FIXED_BUILD).unwrap();
+        assert!(selects_fixed_build(&run));
+    }
 }

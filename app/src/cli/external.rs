@@ -49,8 +49,7 @@ pub(super) fn attach_external_program(
     if description.topology != workload::Topology::default() {
         options.extend(["--topology".to_owned(), description.topology_name()]);
     }
-    let mut as_fixed = run.parameters.clone();
-    let is_fix = as_fixed.assign(lessons::recordings::FIXED_BUILD).is_ok() && as_fixed == run.parameters;
+    let is_fix = lessons::recordings::selects_fixed_build(run);
     let source = match run.parameters.code().filter(|it| is_fix && it.recorded_output().is_some()) {
         Some(original) => external::register_fixed_program(original, &description, options, launcher),
         None => external::register_program(&description, options, launcher),
