@@ -1,4 +1,5 @@
-//! The released names of public items that have since been renamed or moved. Do not use them in new code.
+//! The released names of public items that have since been renamed, and released methods that the window no longer calls.
+//! Do not use them in new code.
 //!
 //! Each module expands its own entry, so that the aliases have their released paths and see that module's imports.
 

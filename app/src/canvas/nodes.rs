@@ -115,12 +115,8 @@ impl<'a> CanvasPainter<'a> {
         self.paint_fault_badges(&position, actor);
     }
 
-    /// Dims an actor by painting a translucent cover over it.
-    pub fn dim_actor(&mut self, position: &ActorPosition) {
-        self.dim_actor_and_crown(position, true);
-    }
-
-    /// Without a crown, the space above the actor may hold a message's label, which must not be covered.
+    /// Dims an actor by painting a translucent cover over it. Without a crown, the space above the actor may hold
+    /// a message's label, which must not be covered.
     pub(super) fn dim_actor_and_crown(&mut self, position: &ActorPosition, has_crown: bool) {
         let position = self.position_on_screen(position);
         let veil = self.palette.canvas.gamma_multiply(0.68);

@@ -121,7 +121,14 @@ macro_rules! aliases {
         impl DeliveryState { Moving => InFlight; }
         impl FirstMessageTimeByLink { fn keep_up(&mut self, story: &TimelineData) => scan_new_messages; }
     } };
-    (canvas::nodes) => { sim::renamed! {
+    (canvas::nodes) => {
+    impl CanvasPainter<'_> {
+        /// Dims an actor by painting a translucent cover over it.
+        pub fn dim_actor(&mut self, position: &ActorPosition) {
+            self.dim_actor_and_crown(position, true);
+        }
+    }
+    sim::renamed! {
         const PULSE: Span => STATE_CHANGE_PULSE_DURATION;
         struct Marks => ActorHighlights;
         use Brush => CanvasPainter;

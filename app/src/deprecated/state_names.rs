@@ -233,7 +233,39 @@ macro_rules! aliases {
             fn next_stop(&self) -> Option<Time> => next_lecture_stop;
         }
     } };
-    (state::lesson) => { sim::renamed! {
+    (state::lesson) => {
+    impl ActiveLesson {
+        /// The current step's hints that should be visible, given how long the learner has been idle.
+        pub fn hints_due_after_idle_time(&self) -> Vec<&HintKind> {
+            self.session.due_hints(self.idle_duration()).collect()
+        }
+
+        /// The number of seconds until the next hint is due.
+        pub fn seconds_until_next_hint(&self) -> Option<f64> {
+            if self.session.phase() != StepPhase::AwaitingLearnerAction {
+                return None;
+            }
+            let idle_seconds = self.idle_duration();
+            let next =
+                self.session.step().hints.iter().map(|hint| hint.after).find(|after| *after > idle_seconds)?;
+            Some((next - idle_seconds).seconds())
+        }
+
+        fn idle_duration(&self) -> Span {
+            Span((self.idle_seconds.max(0.0) * 1e9) as u64)
+        }
+
+        /// Adds `seconds` of real time to how long the learner has been idle, which determines when hints appear.
+        pub fn add_learner_idle_seconds(&mut self, seconds: f64) {
+            self.idle_seconds += seconds;
+        }
+
+        /// Restarts the idle timer that determines when hints appear.
+        pub fn reset_idle_time(&mut self) {
+            self.idle_seconds = 0.0;
+        }
+    }
+    sim::renamed! {
         const FIRST: &str => WELCOME_LESSON_ID;
         struct Course => ActiveLesson;
         fn find(name: &str, user_folder: Option<&LessonFolder>) -> Result<LessonHandle, String> => find_lesson;

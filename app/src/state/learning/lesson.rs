@@ -24,6 +24,7 @@ pub const WELCOME_LESSON_ID: &str = "lost-write";
 pub struct ActiveLesson {
     session: LessonSession,
     selected_answer_index: Option<usize>,
+    /// Only the methods in `deprecated` read this, because the window shows hints on request.
     idle_seconds: f64,
     /// Whether the learner skipped this step, which then does not count as progress.
     pub(crate) is_step_skipped: bool,
@@ -349,37 +350,6 @@ impl ActiveLesson {
     /// The feedback on the submitted answer.
     pub fn answer_feedback(&self, playback: &Playback) -> Option<AnswerFeedback> {
         self.session.answer_feedback(playback)
-    }
-
-    /// The current step's hints that should be visible, given how long the learner has been idle. The window does not use
-    /// this, because it shows hints on request.
-    pub fn hints_due_after_idle_time(&self) -> Vec<&HintKind> {
-        self.session.due_hints(self.idle_duration()).collect()
-    }
-
-    /// The number of seconds until the next hint is due.
-    pub fn seconds_until_next_hint(&self) -> Option<f64> {
-        if self.session.phase() != StepPhase::AwaitingLearnerAction {
-            return None;
-        }
-        let idle_seconds = self.idle_duration();
-        let next =
-            self.session.step().hints.iter().map(|hint| hint.after).find(|after| *after > idle_seconds)?;
-        Some((next - idle_seconds).seconds())
-    }
-
-    fn idle_duration(&self) -> Span {
-        Span((self.idle_seconds.max(0.0) * 1e9) as u64)
-    }
-
-    /// Adds `seconds` of real time to how long the learner has been idle, which determines when hints appear.
-    pub fn add_learner_idle_seconds(&mut self, seconds: f64) {
-        self.idle_seconds += seconds;
-    }
-
-    /// Restarts the idle timer that determines when hints appear.
-    pub fn reset_idle_time(&mut self) {
-        self.idle_seconds = 0.0;
     }
 
     /// Advances the run to the time `until`, but stops early if the step is completed or needs the learner, and returns that
