@@ -38,6 +38,7 @@ mod sentences;
 mod sizes;
 mod startup;
 mod stories;
+mod tour;
 mod verdicts;
 mod window;
 mod workloads;
