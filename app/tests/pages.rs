@@ -1,7 +1,7 @@
 //! Runs every command in the user documentation, line by line, with a separate folder for each page.
 //!
-//! A code block labelled with a language and a name is saved as a file with that name. There is no display, so a command that
-//! would open a window passes if it reports that.
+//! A code block labelled with a language and a name is saved as a file with that name. Each test lists the exit codes
+//! that its pages' commands must have, in order.
 
 #![cfg(all(unix, not(target_os = "macos")))]
 
@@ -14,6 +14,14 @@ use crate::support::{Folder, say_if};
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 const PROGRAM: &str = env!("CARGO_BIN_EXE_potholes");
+
+const OK: i32 = 0;
+/// A guarantee is violated, or a submission does not pass.
+const FAILS: i32 = 1;
+/// The command would open a window, and reports that there is no display.
+const WINDOW: i32 = 2;
+/// The result is inconclusive, or a submission needs review.
+const UNDECIDED: i32 = 3;
 
 /// Reads a documentation page by its path in the workspace.
 fn page(path: &str) -> String {
@@ -52,21 +60,26 @@ fn shell(line: &str, folder: &Path) -> Command {
     shell
 }
 
-fn type_in(line: &str, folder: &Path) {
+/// Runs a command and checks its exit code.
+fn type_in(line: &str, folder: &Path, mut expected: i32) {
     if line.starts_with("potholes serve") {
         return serve(line, folder);
     }
-    // These limits are in wall-clock seconds, so shorten them.
-    let mut line = line.replace("--time-limit 20", "--time-limit 1 --rest 0");
+    // These limits are in wall-clock seconds, so shorten them. The seed ensures that so short a test has requests to judge.
+    let mut line = line.replace("--time-limit 20", "--time-limit 1 --rest 1 --seed 1");
     if !testkit::is_deep_test_run() {
-        line = line
-            .replace("--seeds 0..50", "--seeds 0..2")
-            .replace("potholes break ", "potholes break --budget 200ms ");
+        line = line.replace("--seeds 0..50", "--seeds 0..2").replace("--size 1366x650", "--size 320x200");
+        // A search with no budget only checks its arguments and loads its program.
+        if let Some(arguments) = line.strip_prefix("potholes break ") {
+            line = format!("potholes break --budget 0k {arguments}");
+            expected = UNDECIDED;
+        }
     }
     let done = shell(&line, folder).output().unwrap();
     let (out, err) = (String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
-    let is_understood = matches!(done.status.code(), Some(0 | 1 | 3));
-    assert!(is_understood || err.contains("there is no display"), "{line}\n{out}{err}");
+    assert_eq!(done.status.code(), Some(expected), "{line}\n{out}{err}");
+    // Invalid arguments have the same exit code.
+    assert!(expected != WINDOW || err.contains("there is no display"), "{line}\n{err}");
 }
 
 /// Runs a `serve` command on localhost until it reports that it is ready.
@@ -85,23 +98,38 @@ fn serve(line: &str, folder: &Path) {
     assert!(serves, "{line}");
 }
 
-/// Writes the page's files, then runs its commands. Returns the number of commands.
-fn follow(page: &str, folder: &Folder) -> usize {
-    for (info, text) in blocks(page) {
-        if let Some((_, name)) = info.split_once(' ') {
-            std::fs::write(folder.file(name), text).unwrap();
-        }
+/// Writes the files that a page of the manual gives.
+fn write_files(name: &str, folder: &Folder) {
+    for (info, text) in blocks(&page(&format!("web/manual/{name}.md"))) {
+        let file = match (info, info.split_once(' ')) {
+            (_, Some((_, file))) => file.to_owned(),
+            ("lesson", _) => "first.md".to_owned(),
+            ("assignment", _) => "homework.md".to_owned(),
+            ("varied" | "exercise" | "brief" | "incident", _) => format!("{info}.md"),
+            _ => continue,
+        };
+        std::fs::write(folder.file(&file), text).unwrap();
     }
-    let commands = commands(page);
-    commands.iter().for_each(|line| type_in(line, &folder.0));
-    commands.len()
+}
+
+/// Writes the files of a page of the manual, then runs its commands.
+fn follow(name: &str, folder: &Folder, exit_codes: &[i32]) {
+    write_files(name, folder);
+    let commands = commands(&page(&format!("web/manual/{name}.md")));
+    assert_eq!(commands.len(), exit_codes.len(), "list an exit code for each command of {name}.md");
+    for (line, code) in commands.iter().zip(exit_codes) {
+        type_in(line, &folder.0, *code);
+    }
 }
 
 #[test]
 fn for_learners() {
-    assert!(follow(&page("web/manual/command-line.md"), &Folder::new()) >= 9);
-    for name in ["index", "workbench", "practice", "drawing", "limits"] {
-        follow(&page(&format!("web/manual/{name}.md")), &Folder::new());
+    follow("index", &Folder::new(), &[FAILS]);
+    follow("workbench", &Folder::new(), &[WINDOW; 3]);
+    follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK]);
+    follow("practice", &Folder::new(), &[FAILS, FAILS, WINDOW]);
+    for name in ["drawing", "limits"] {
+        follow(name, &Folder::new(), &[]);
     }
 }
 
@@ -109,7 +137,7 @@ fn for_learners() {
 fn for_those_who_judge_histories() {
     let page = page("web/manual/histories.md");
     let folder = Folder::new();
-    assert!(follow(&page, &folder) >= 3);
+    follow("histories", &folder, &[FAILS, FAILS, WINDOW, OK]);
     let told = shell("potholes check stale.edn", &folder.0).output().unwrap();
     let (_, told_there) = blocks(&page).into_iter().find(|(info, _)| *info == "text").unwrap();
     assert!(String::from_utf8_lossy(&told.stdout).contains(&told_there), "{told_there}");
@@ -118,54 +146,47 @@ fn for_those_who_judge_histories() {
 #[testkit::needs("python3")]
 #[test]
 fn for_those_who_write_protocols() {
-    for name in ["first-node", "maelstrom", "algorithms"] {
-        assert!(follow(&page(&format!("web/manual/{name}.md")), &Folder::new()) >= 1, "{name}");
-    }
+    follow("maelstrom", &Folder::new(), &[OK, OK, WINDOW]);
+    follow("algorithms", &Folder::new(), &[FAILS]);
     let folder = Folder::new();
-    let tutorial = page("web/manual/first-node.md");
-    std::fs::write(folder.file("first.py"), &blocks(&tutorial)[0].1).unwrap();
-    assert_eq!(shell(&commands(&tutorial)[0], &folder.0).output().unwrap().status.code(), Some(1));
+    follow("first-node", &folder, &[FAILS, OK]);
+    // The steps that the tutorial quotes from the search.
+    let replay = "potholes run yours -w broadcast --set load=off --for 3s --at '200ms drop next 1 n2->n1 gossip' \
+                  --at '300ms broadcast c2 40' --at '2.4s read c1'";
+    type_in(&format!("{replay} --code first.py"), &folder.0, FAILS);
+    type_in(&format!("{replay} --code gossip.py"), &folder.0, OK);
 }
 
 #[testkit::needs("python3")]
 #[test]
 fn for_those_who_write_python_nodes() {
     let folder = Folder::new();
-    assert!(follow(&page("web/manual/python.md"), &folder) >= 4);
+    write_files("first-node", &folder);
+    follow("python", &folder, &[OK; 3]);
     std::fs::write(folder.file("store.py"), page("protocols/yours/tests/data/async_store.py")).unwrap();
     for line in [
-        "potholes run yours --code node.py --set workload=broadcast --for 5s",
+        "potholes run yours --code gossip.py --set workload=broadcast --for 5s",
         "potholes run yours --code ids.py --set workload=unique-ids --for 5s",
         "potholes node -w lin-kv --bin python3 --node-count 2 --rate 50 \
          --time-limit 1 --rest 0 -- $PWD/potholes.py $PWD/store.py $PWD/disks && grep -q sessions disks/n1.json",
     ] {
-        let done = shell(line, &folder.0).output().unwrap();
-        assert!(done.status.success(), "{line}\n{done:?}");
+        type_in(line, &folder.0, OK);
     }
 }
 
 #[test]
 fn for_teachers() {
-    let page = ["course", "lectures", "lessons", "assignments", "problems", "grading"]
-        .map(|name| page(&format!("web/manual/{name}.md")))
-        .concat();
     let folder = Folder::new();
-    for (info, text) in blocks(&page) {
-        let name = match info {
-            "lesson" => "first.md",
-            "assignment" => "homework.md",
-            "exercise" => "exercise.md",
-            "brief" => "brief.md",
-            "incident" => "incident.md",
-            _ => continue,
-        };
-        std::fs::write(folder.file(name), text).unwrap();
-    }
-    // A student has submitted a run.
+    follow("course", &folder, &[OK]);
+    follow("lessons", &folder, &[WINDOW, OK, OK]);
+    follow("lectures", &folder, &[OK]);
+    follow("assignments", &folder, &[OK, OK, OK, OK, OK, FAILS]);
+    follow("problems", &folder, &[OK; 3]);
+    type_in("potholes lesson check exercise.md incident.md", &folder.0, OK);
+    // A student has submitted a run that misses the goal.
     std::fs::create_dir(folder.file("submissions")).unwrap();
-    type_in("potholes run raft --seed 7 --for 20s --save submissions/ada.txt", &folder.0);
-    type_in("potholes lesson check first.md homework.md exercise.md incident.md", &folder.0);
-    assert!(follow(&page, &folder) >= 2);
+    type_in("potholes run raft --seed 7 --for 20s --save submissions/ada.txt", &folder.0, OK);
+    follow("grading", &folder, &[OK, FAILS]);
 }
 
 /// The commands of a page's `console` block, which need files that the page does not give.
@@ -183,9 +204,17 @@ fn for_those_who_grade_a_class() {
     let [write, link, grade] = &console_commands(&page)[..] else { panic!("the example has changed") };
     let submit = "mkdir submission && potholes run homework/01-retries.md --save submission/ada_1_5_run.txt && \
                   python3 -m zipfile -c submissions.zip submission/*";
-    for line in [write, link, submit, grade] {
-        type_in(line, &folder.0);
+    type_in(write, &folder.0, OK);
+    if !testkit::is_deep_test_run() {
+        // `lesson link` checks the solution in each of 500 variants by default.
+        let file = folder.file("homework/01-retries.md");
+        let text = std::fs::read_to_string(&file).unwrap();
+        std::fs::write(&file, text.replacen("---\n", "---\nvariants: 2\n", 1)).unwrap();
     }
+    type_in(link, &folder.0, OK);
+    type_in(submit, &folder.0, OK);
+    // A saved run does not say whose variant it solves.
+    type_in(grade, &folder.0, UNDECIDED);
     assert!(std::fs::read_to_string(folder.file("grades.csv")).unwrap().contains("Timeouts and retries"));
 
     let (_, autograder) = blocks(&page).into_iter().find(|(info, _)| *info == "bash").unwrap();
