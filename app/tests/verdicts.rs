@@ -89,6 +89,21 @@ fn an_abandoned_request_can_take_the_lock_after_a_restart() {
 }
 
 #[test]
+fn an_abandoned_request_can_take_the_lock_while_its_client_waits_for_a_retry() {
+    let commands = [
+        "1s enter c2 to n3",
+        "1.001s delay c2->n3 by 20ms",
+        "1.002s fire c2 give-up",
+        "1.003s enter c2 to n3",
+        "1.01s crash n3",
+        "1.03s restart n3",
+        "1.5s enter c1 to n2",
+    ];
+    let words = "zookeeper-lock --set load=off --set latency_min=20ms --set latency_max=20ms --for 5s";
+    assert_eq!(report(words, &commands, 0)["operations"]["ok"], 0, "c1 waits behind c2's znode");
+}
+
+#[test]
 fn a_vote_that_is_first_sent_after_a_restart_conserves_money() {
     let commands = [
         "321.914584ms transfer c2 books→trips 10",
