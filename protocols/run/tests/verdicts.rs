@@ -111,7 +111,7 @@ fn a_client_that_gave_up_does_not_violate_liveness() {
 fn site_latency_voids_only_liveness() {
     let sites = ["0s site east n1 n2", "0s site west n3 n4 n5", "0s apart east west 30ms"];
     let far = at(&raft(4_000, &sites), 3_900);
-    let told = "Outside the fault model: messages between sites east and west take an extra 30 ms each way."
+    let told = "Outside the fault model: the one-way latency between sites east and west is set to 30 ms."
         .to_owned();
     assert_eq!(promise(&far, "progress").promised, GuaranteeOfferStatus::Outside(told));
     assert_eq!(promise(&far, "linearizable").promised, GuaranteeOfferStatus::Offered);

@@ -146,7 +146,7 @@ impl CommandDescriber {
                 format!("there is no extra latency between sites {}", join_as_prose_list(sites))
             }
             Command::Apart { sites, by } => {
-                format!("messages between sites {} take an extra {by} each way", join_as_prose_list(sites))
+                format!("the one-way latency between sites {} is set to {by}", join_as_prose_list(sites))
             }
         }
     }
@@ -414,7 +414,7 @@ mod tests {
             ("heal", "all faults are healed"),
             ("put c1 list=tea to n1", "c1 sends “put list=tea” via n1"),
             ("site east n1 n2 c1", "n1, n2 and c1 are placed at a site called east"),
-            ("apart east west 30ms", "messages between sites east and west take an extra 30 ms each way"),
+            ("apart east west 30ms", "the one-way latency between sites east and west is set to 30 ms"),
             ("cut east | west for 43s", "site east is partitioned from site west for 43 s"),
             ("crash @leader in east", "the leader at site east crashes"),
             ("put c1 list=tea to @leader", "c1 sends “put list=tea” via the leader"),

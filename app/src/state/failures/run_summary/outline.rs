@@ -7,7 +7,7 @@ use run::Playback;
 use run::sorting::SharedSort;
 use sim::command::Command;
 use sim::facts::FactRecord;
-use sim::kit::{capitalized, join_as_prose_list, join_with, pluralize};
+use sim::kit::{capitalized, join_with, pluralize};
 use sim::names::NameKind;
 use sim::subject::Subject;
 use sim::timeline_data::{MessageOutcome, OperationOutcome, RoleCategory, TimelineActorState};
@@ -58,14 +58,7 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, missed: Option<Qu
     // Nothing that follows the last rise of a count can explain it.
     let until = rises.map_or(until.at, |[_, last]| time_of(last));
     for (timed, mark) in faults.into_iter().filter(|(_, mark)| mark.at <= until).take(MAX_FAULTS) {
-        let what = match &timed.command {
-            // The usual description calls the latency "extra", but here it replaces an earlier one.
-            Command::Apart { sites, by } => {
-                format!("the one-way latency between {} becomes {by}", join_as_prose_list(sites))
-            }
-            _ => mark.describe(lab.names()),
-        };
-        let clause = format!("at {}, {what}", mark.at);
+        let clause = format!("at {}, {}", mark.at, mark.describe(lab.names()));
         let Some(step) = step((mark.event, clause), true) else { continue };
         summary.faults.push((step.moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
         summary.chapters.push(step);
@@ -299,7 +292,7 @@ mod tests {
     #[test]
     fn a_slower_link_between_regions_is_told_with_its_new_latency() {
         let text = told("lab regions; for 2s; at 1s apart west europe 400ms", "lost");
-        assert!(text.contains("between west and europe becomes 400 ms"), "{text}");
+        assert!(text.contains("between sites west and europe is set to 400 ms"), "{text}");
     }
 
     #[test]
