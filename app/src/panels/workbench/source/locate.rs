@@ -3,7 +3,7 @@
 use sim::code::TokenKind;
 use sim::rules::{RuleFiring, SourceFile};
 
-use super::syntax::{self, TokenizedLine};
+use super::syntax;
 
 /// Space-separated path fragments of the files to skip when searching a lab's source code for a rule or a pothole. By convention,
 /// these files only observe or describe the protocol and do not implement it.
@@ -39,7 +39,7 @@ pub fn find_rule_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Optio
 /// `Context::rule` call.
 pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (literal, call) = (format!("\"{id}\""), format!("rule(\"{id}\""));
-    let mut calls = find_protocol_implementation_lines(files, &call, &|line| line.text.contains(&call));
+    let mut calls = find_protocol_implementation_lines(files, &call, None);
     if let Some(&first) = calls.first() {
         // The lab's own files come first. If they apply the rule, a shared file's rule with this ID belongs to another lab.
         let folder = |position: SourcePosition| {
@@ -48,9 +48,7 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
         calls.retain(|call| folder(*call) == folder(first));
         return calls;
     }
-    let mut mentions = find_protocol_implementation_lines(files, &literal, &|line| {
-        line.tokens.contains(&(literal.as_str(), TokenKind::StringLiteral))
-    });
+    let mut mentions = find_protocol_implementation_lines(files, &literal, Some(TokenKind::StringLiteral));
     mentions.retain(|position| {
         let mut following =
             files[position.file_index].text.lines().skip(position.line_index).take(RULE_ID_LOOKBACK_LINES);
@@ -63,16 +61,14 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
 /// come first. Lines in `settings.rs`, which derive other settings from the field, come last.
 pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (declaration, field) = (format!("pub {id}: bool"), format!(".{id}"));
-    let uses = find_protocol_implementation_lines(files, id, &|line| {
-        let only_names_it = line.text.contains(&declaration) || line.text.contains("Potholes {");
-        !only_names_it && line.tokens.contains(&(id, TokenKind::Identifier))
-    });
+    let uses = find_protocol_implementation_lines(files, id, Some(TokenKind::Identifier));
     let mut by_rank: [Vec<SourcePosition>; 3] = Default::default();
     for position in uses {
         let file = files[position.file_index];
-        let reads_field =
-            file.text.lines().nth(position.line_index).is_some_and(|line| line.contains(&field));
-        let rank = match (file.path.ends_with("/settings.rs"), reads_field) {
+        let line = file.text.lines().nth(position.line_index).unwrap_or_default();
+        let only_names_it = line.contains(&declaration) || line.contains("Potholes {");
+        let rank = match (file.path.ends_with("/settings.rs"), line.contains(&field)) {
+            _ if only_names_it => continue,
             // In such a file, the same word is some other variable.
             _ if !file.text.contains("potholes") => continue,
             (false, _) => 0,
@@ -84,25 +80,27 @@ pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition>
     by_rank.concat()
 }
 
-/// Finds the lines of protocol code that satisfy `matches`, leaving out tests. Only files that contain `required_text` are read.
+/// Finds the lines of protocol code that contain `text`, leaving out tests. If `kind` is given, `text` must be a whole token of
+/// that kind.
 fn find_protocol_implementation_lines(
     files: &[SourceFile],
-    required_text: &str,
-    matches: &dyn Fn(&TokenizedLine) -> bool,
+    text: &str,
+    kind: Option<TokenKind>,
 ) -> Vec<SourcePosition> {
     let mut found = Vec::new();
     for (file_index, source) in files.iter().enumerate() {
-        if !source.text.contains(required_text)
-            || PATH_FRAGMENTS_EXCLUDED_FROM_SEARCH.split(' ').any(|name| source.path.contains(name))
+        if PATH_FRAGMENTS_EXCLUDED_FROM_SEARCH.split(' ').any(|name| source.path.contains(name))
+            || !source.text.contains(text)
         {
             continue;
         }
-        let lines = syntax::tokenize_lines(source.text);
-        let code = lines.iter().take_while(|line| !line.text.ends_with("mod tests {")).enumerate();
-        found.extend(
-            code.filter(|(_, line)| matches(line))
-                .map(|(line_index, _)| SourcePosition { file_index, line_index }),
-        );
+        let tokenized = kind.map(|kind| (kind, syntax::tokenize_lines(source.text)));
+        let code = source.text.lines().take_while(|line| !line.ends_with("mod tests {")).enumerate();
+        let matching = code.filter(|(index, line)| match &tokenized {
+            Some((kind, lines)) => lines[*index].tokens.contains(&(text, *kind)),
+            None => line.contains(text),
+        });
+        found.extend(matching.map(|(line_index, _)| SourcePosition { file_index, line_index }));
     }
     found
 }
