@@ -377,10 +377,11 @@ crate::deprecated::aliases!(check);
 mod tests {
     use super::*;
 
-    /// Fails sooner than replaying every lesson, which makes the same check.
+    /// A replay makes the same check, but the quick tests replay only a sample of the lessons.
     #[test]
     fn every_name_in_every_lesson_exists() {
-        let wrong: Vec<String> = testkit::every_nth_unless_deep(crate::all(), 20)
+        let wrong: Vec<String> = crate::all()
+            .iter()
             .flat_map(|lesson| {
                 let wrong = check_referenced_names(lesson);
                 wrong.into_iter().map(|wrong| format!("{}.md:{}: {wrong}", lesson.id, wrong.line))

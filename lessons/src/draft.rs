@@ -212,12 +212,13 @@ pub(crate) mod tests {
 
     #[test]
     fn a_generated_lesson_passes_the_check() {
-        for (lab, set, commands) in [
+        let runs = [
             ("raft", &["nodes=3", "load=off", "ack_before_fsync=on"][..], &LOST[..]),
             ("raft", &[], &["1.5s cut n1 n2 | n3 n4 n5", "1.5s crash n5", "4s heal"]),
             ("2pc", &[], &["500ms crash n1", "2s restart n1"]),
             ("dynamo", &[], &["0.5s cut n1→n2", "1s link n3→n4 loss 10%", "2s pause n5 for 1s"]),
-        ] {
+        ];
+        for (lab, set, commands) in testkit::every_nth_unless_deep(runs, 2) {
             let text = written(lab, set, commands).unwrap();
             let lesson =
                 Lesson::parse("my-first.md", &text).unwrap_or_else(|wrong| panic!("{wrong}\n{text}"));

@@ -6,6 +6,7 @@ use lessons::{Assignment, LessonSession};
 use run::Run;
 use run::failure_search::{FailureSearch, SearchBudget};
 use sim::{ProgramSource, RunPosition};
+use testkit::{every_nth_unless_deep, pick_by_test_depth};
 
 /// The run that a built-in lesson's challenge tests if the learner's run has no program, and the number of tests.
 fn challenge(id: &str) -> (Run, u64) {
@@ -36,7 +37,7 @@ fn with_program(run: &Run, program: Option<ProgramSource>) -> Run {
 
 #[test]
 fn trivial_programs_fail_the_replication_challenges() {
-    for id in [
+    let ids = [
         "one-leader",
         "more-than-half",
         "tell-everybody",
@@ -45,7 +46,8 @@ fn trivial_programs_fail_the_replication_challenges() {
         "build-raft-log",
         "build-raft-persistence",
         "build-raft-store",
-    ] {
+    ];
+    for id in every_nth_unless_deep(ids, ids.len()) {
         let (run, tests) = challenge(id);
         assert!(run.parameters.code().is_some(), "{id} would test the built-in solution");
         let programs = run.lab().trivial_programs(&run.parameters);
@@ -62,7 +64,7 @@ fn trivial_programs_fail_the_replication_challenges() {
 
 #[test]
 fn the_case_studies_bugs_fail_their_challenges() {
-    for id in ["real-raft-rs-votes", "real-foca", "real-yrs"] {
+    for id in every_nth_unless_deep(["real-raft-rs-votes", "real-foca", "real-yrs"], 3) {
         let (run, tests) = challenge(id);
         assert!(run.parameters.code().is_some() && fails_challenge(&run, tests), "{id}");
     }
@@ -83,7 +85,7 @@ fn plausible_wrong_answers_fail_the_textbook_exercises() {
             r#"or all(s == "precommitted" for s in states)"#,
         ),
     ];
-    for (id, right, wrong) in testkit::every_nth_unless_deep(answers, 3) {
+    for (id, right, wrong) in every_nth_unless_deep(answers, 3) {
         let (run, tests) = challenge(id);
         let solution = run.lab().code(&run.parameters).unwrap();
         let run = with_program(&run, Some(ProgramSource::new(&solution.replacen(right, wrong, 1))));
@@ -114,7 +116,7 @@ fn passes(assignment: &Assignment, run: &Run) -> bool {
 
 #[test]
 fn the_manuals_assignments_need_a_real_program() {
-    for assignment in examples() {
+    for assignment in every_nth_unless_deep(examples(), 2) {
         let start = starting_run(&assignment);
         let [rhai, python] = ["rhai", "python"].map(|language| {
             let mut parameters = start.parameters.clone();
@@ -133,8 +135,8 @@ fn correct_programs_pass_the_manuals_assignments() {
     let [_, store, election] = examples();
     let election_source = starting_run(&election).lab().code(&starting_run(&election).parameters).unwrap();
     let raft = lessons::find("build-raft-store").unwrap().node_program_source("model").unwrap();
-    for (mut assignment, program) in [(store, raft), (election, election_source)] {
-        assignment.survives = testkit::pick_by_test_depth(6, assignment.survives);
+    for (mut assignment, program) in every_nth_unless_deep([(election, election_source), (store, raft)], 2) {
+        assignment.survives = pick_by_test_depth(2, assignment.survives);
         let program = ProgramSource::new(&format!("# A student's copy.\n{program}"));
         let run = with_program(starting_run(&assignment), Some(program));
         assert!(passes(&assignment, &run), "{}", assignment.title);

@@ -1,4 +1,4 @@
-//! Replays every built-in lesson to check that its statements about the run are true and that each of its actions is necessary.
+//! Replays the built-in lessons to check that their statements about the run are true and that each of their actions is necessary.
 
 use lessons::file::StepAction;
 use lessons::session::LearnerAnswer;
@@ -6,6 +6,28 @@ use lessons::{Condition, Lesson, LessonSession, StepPhase, check, editions};
 use sim::code::Language;
 use testkit::{is_deep_test_run, pick_by_test_depth};
 use tests::parallel::run_seeds_in_parallel;
+
+/// The lessons that the quick tests replay. They include every family of labs, a proof, a review, a textbook algorithm, a
+/// programming challenge and a recording.
+const QUICK_SAMPLE: &[&str] = &[
+    "all-wait-for-one",
+    "bully-election",
+    "coordinator-gone",
+    "first-program",
+    "lock-expired",
+    "lost-write",
+    "moving-picture",
+    "old-phone",
+    "one-bad-order",
+    "one-liar",
+    "real-pysyncobj",
+    "review-time",
+    "sent-again",
+    "slow-or-dead",
+    "the-ring",
+    "two-proposers",
+    "write-skew",
+];
 
 /// Leaks a lesson to give it the `'static` lifetime of a built-in one.
 fn keep(lesson: Lesson) -> &'static Lesson {
@@ -19,10 +41,20 @@ fn chosen() -> Option<String> {
 
 /// The chosen lesson, or else all lessons, followed by their Rhai editions.
 fn asked_for() -> Vec<&'static Lesson> {
-    let lessons = match chosen() {
-        Some(id) => vec![lessons::find(&id).unwrap_or_else(|| panic!("LESSON: there is no lesson “{id}”"))],
-        None => lessons::all().iter().collect(),
-    };
+    chosen_or(lessons::all().iter().collect())
+}
+
+/// Like [`asked_for`], but the quick tests take only the lessons in `sample`.
+pub(crate) fn sample_unless_deep(sample: &[&str]) -> Vec<&'static Lesson> {
+    if is_deep_test_run() { asked_for() } else { chosen_or(sample.iter().copied().map(find).collect()) }
+}
+
+fn find(id: &str) -> &'static Lesson {
+    lessons::find(id).unwrap_or_else(|| panic!("there is no lesson “{id}”"))
+}
+
+fn chosen_or(default: Vec<&'static Lesson>) -> Vec<&'static Lesson> {
+    let lessons = chosen().map_or(default, |id| vec![find(&id)]);
     let translated = lessons.iter().filter(|lesson| editions::has_editions(&lesson.id));
     let in_rhai = translated.map(|lesson| editions::find(&lesson.id, Language::Rhai).unwrap());
     lessons.iter().copied().chain(in_rhai).collect()
@@ -40,32 +72,15 @@ fn assert_no_problems(lessons: &[&'static Lesson], problems: impl Fn(&'static Le
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// The lesson with each challenge's search cut down to a few runs.
-fn with_short_searches(lesson: &Lesson) -> Lesson {
-    const RUNS: u64 = 4;
-    let mut lesson = lesson.clone();
-    for step in &mut lesson.steps {
-        for action in &mut step.solution {
-            let StepAction::Search(runs) = action else { continue };
-            let shorten = |until: &Condition| {
-                until.text().replace(&format!("survived() >= {runs}"), &format!("survived() >= {RUNS}"))
-            };
-            step.until = step.until.as_ref().map(|until| Condition::parse(&shorten(until)).unwrap());
-            *runs = RUNS;
-        }
-    }
-    lesson
-}
-
-/// Quick depth replays each lesson once. Full depth also leaves out each action in turn.
+/// Quick depth replays each lesson of the sample once. Full depth takes all lessons, and also leaves out each action in turn.
 #[test]
 fn every_lesson_holds() {
-    assert_no_problems(&asked_for(), |lesson| {
+    assert_no_problems(&sample_unless_deep(QUICK_SAMPLE), |lesson| {
         let in_full = is_deep_test_run() || chosen().is_some();
         let checked = if in_full {
             check::check_lesson(lesson)
         } else {
-            check::check_lesson_allowing_redundant_actions(with_short_searches(lesson))
+            check::check_lesson_allowing_redundant_actions(lesson)
         };
         assert!(checked.events > 0 || !checked.has_passed(), "{}: nothing was replayed", lesson.id);
         let is_rhai = editions::has_editions(&lesson.id) && editions::language_of(lesson) == Language::Rhai;
@@ -93,7 +108,7 @@ fn follow(lesson: &'static Lesson) -> Result<(), String> {
 /// learner would.
 #[test]
 fn a_lesson_without_any_one_of_its_actions_fails() {
-    let sample: Vec<_> = asked_for().into_iter().step_by(pick_by_test_depth(80, 8)).collect();
+    let sample: Vec<_> = sample_unless_deep(&["two-proposers"]).into_iter().step_by(8).collect();
     assert_no_problems(&sample, |lesson| {
         let mut wrong = Vec::new();
         for (step, at) in
@@ -178,7 +193,8 @@ fn the_examples_of_the_manual_hold() {
     let checked = check::check_lesson(Lesson::parse("example.md", example("lesson")).expect("it reads"));
     assert!(checked.has_passed() && checked.steps == 2, "{:?}", checked.wrong);
     for name in ["assignment", "varied", "exercise"] {
-        let asked = lessons::Assignment::parse("example.md", example(name)).expect("it reads");
+        let mut asked = lessons::Assignment::parse("example.md", example(name)).expect("it reads");
+        asked.survives = pick_by_test_depth(asked.survives.min(1), asked.survives);
         assert_eq!(asked.check_not_already_solved(), Ok(()), "{name}");
         let mark = asked.grade_solution().expect("it has one");
         assert_eq!((mark.done, mark.why), (Some(true), Vec::<String>::new()), "{name}");

@@ -76,18 +76,44 @@ fn winning_strategies(questions: &[Question]) -> Vec<String> {
         .collect()
 }
 
+/// The correct choice of each step, as a replay finds it.
+fn replayed_answers(lesson: &'static Lesson) -> Vec<Option<usize>> {
+    let answers = guessability::correct_choices(lesson);
+    assert_eq!(answers.len(), lesson.steps.len(), "{} does not replay", lesson.id);
+    answers
+}
+
+/// The correct choice of each step whose answer does not depend on the run.
+fn marked_answers(lesson: &Lesson) -> Vec<Option<usize>> {
+    lesson
+        .steps
+        .iter()
+        .map(|step| step.predict.as_ref()?.choices.iter().position(|choice| choice.right))
+        .collect()
+}
+
 #[test]
-fn no_question_has_a_tell_and_no_strategy_beats_chance() {
-    let (mut questions, mut warnings) = (Vec::new(), Vec::new());
+fn no_question_has_a_tell() {
+    let replayed = crate::lessons::sample_unless_deep(&["two-proposers", "lock-expired"]);
+    let mut warnings = Vec::new();
     for lesson in lessons::all() {
-        let answers = guessability::correct_choices(lesson);
-        assert_eq!(answers.len(), lesson.steps.len(), "{} does not replay", lesson.id);
+        let is_replayed = replayed.iter().any(|other| other.id == lesson.id);
+        let answers = if is_replayed { replayed_answers(lesson) } else { marked_answers(lesson) };
         warnings.extend(
             guessability::guessability_warnings(lesson, &answers)
                 .iter()
                 .map(|warning| format!("{}: {warning}", lesson.id)),
         );
-        for (step, correct) in lesson.steps.iter().zip(answers) {
+    }
+    assert!(warnings.is_empty(), "{}", warnings.join("\n"));
+}
+
+#[testkit::needs(deep)]
+#[test]
+fn no_strategy_beats_chance() {
+    let mut questions = Vec::new();
+    for lesson in lessons::all() {
+        for (step, correct) in lesson.steps.iter().zip(replayed_answers(lesson)) {
             let Some(prediction) = &step.predict else { continue };
             let order = guessability::choice_display_order(lesson, step);
             let choices = order.iter().map(|index| prediction.choices[*index].text.as_str()).collect();
@@ -97,7 +123,6 @@ fn no_question_has_a_tell_and_no_strategy_beats_chance() {
             });
         }
     }
-    assert!(warnings.is_empty(), "{}", warnings.join("\n"));
     println!("{} questions", questions.len());
     assert_eq!(winning_strategies(&questions), Vec::<String>::new());
 }

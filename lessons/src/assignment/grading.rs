@@ -633,9 +633,12 @@ mod tests {
 
     #[test]
     fn a_program_is_tried_in_other_runs() {
-        let text = "---\ntitle: T\nlab: yours workload=echo nodes=1 clients=2\nsurvives: 10\n---\n\
-            ```program\nfn request(r) {\n    reply(r);\n}\n```\n";
-        let echo = Assignment::parse("x.md", text).unwrap();
+        let tests = testkit::pick_by_test_depth(2, 10);
+        let text = format!(
+            "---\ntitle: T\nlab: yours workload=echo nodes=1 clients=2\nsurvives: {tests}\n---\n\
+            ```program\nfn request(r) {{\n    reply(r);\n}}\n```\n"
+        );
+        let echo = Assignment::parse("x.md", &text).unwrap();
         assert_eq!(echo.check_not_already_solved(), Ok(()));
         let marked = |program: &str| {
             let mut run = echo.given.as_ref().unwrap().run.clone();
