@@ -547,9 +547,31 @@ mod tests {
     use crate::action::UiAction;
     use crate::state::storage::saved_state::SavedState;
 
-    fn state(assignment: &str) -> State {
-        let mut run = Run::new(catalog::LABS[0]);
-        run.end = Time::millis(8_000);
+    /// A planted bug to search for, and a guarantee that it violates.
+    struct Bug {
+        lab: &'static str,
+        run_millis: u64,
+        pothole: &'static str,
+        guarantee: &'static str,
+    }
+
+    /// This bug is found almost at once, in short runs.
+    const EASY: Bug = Bug {
+        lab: "snapshot",
+        run_millis: 1_000,
+        pothole: "ignore_channels=on",
+        guarantee: "consistent-cut",
+    };
+    /// This bug takes dozens of attempts to find.
+    const MEDIUM: Bug =
+        Bug { lab: "raft", run_millis: 8_000, pothole: "ack_before_majority=on", guarantee: "linearizable" };
+    /// This bug takes thousands of attempts to find.
+    const HARD: Bug = Bug { pothole: "ack_before_fsync=on", ..MEDIUM };
+
+    /// The window in the bug's lab, with only the setting in `assignment` changed.
+    fn state(bug: &Bug, assignment: &str) -> State {
+        let mut run = Run::new(catalog::lab(bug.lab).unwrap());
+        run.end = Time::millis(bug.run_millis);
         run.parameters.assign(assignment).unwrap();
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
@@ -558,9 +580,10 @@ mod tests {
         state
     }
 
-    /// The pothole to search for. The first takes dozens of attempts to find, and the second thousands.
-    fn pothole() -> &'static str {
-        testkit::pick_by_test_depth("ack_before_majority=on", "ack_before_fsync=on")
+    fn choose_goal(state: &mut State, bug: &Bug) -> SearchGoal {
+        let goal = SearchGoal::parse(state.playback.run(), bug.guarantee).unwrap();
+        state.apply_action(UiAction::Search(action::ViolationSearchAction::Choose(goal)));
+        goal
     }
 
     fn until_ended(state: &mut State) {
@@ -572,12 +595,11 @@ mod tests {
 
     #[test]
     fn a_planted_bug_is_found_shrunk_and_opened_at_the_violation() {
-        let mut state = state(pothole());
+        let bug = testkit::pick_by_test_depth(EASY, HARD);
+        let mut state = state(&bug, bug.pothole);
         let had = state.playback.run().clone();
         state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Choose(SearchGoal::Guarantee(
-            "linearizable",
-        ))));
+        let goal = choose_goal(&mut state, &bug);
         state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         assert!(state.search.is_running());
         until_ended(&mut state);
@@ -591,7 +613,7 @@ mod tests {
         while state.tick(0.1) {}
         assert_eq!(*state.playback.run(), found);
         assert_eq!(state.playback.shown_moment(), RunPosition::end_of(at));
-        assert!(state.playback.violation_time_and_event("linearizable").is_some());
+        assert!(state.playback.violation_time_and_event(goal.guarantee_id(state.lab())).is_some());
         state.apply_action(UiAction::Search(action::ViolationSearchAction::PlayFoundRun));
         let mut frames = 0;
         while state.tick(0.1) {
@@ -607,7 +629,8 @@ mod tests {
 
     #[test]
     fn the_first_failure_is_opened_while_it_is_still_being_shrunk() {
-        let mut state = state("ack_before_majority=on");
+        let bug = testkit::pick_by_test_depth(EASY, MEDIUM);
+        let mut state = state(&bug, bug.pothole);
         let own = state.playback.run().clone();
         state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
         let mut chase = run::failure_search::FailureSearch::new(&own, SearchGoal::AnyViolation);
@@ -637,7 +660,7 @@ mod tests {
 
     #[test]
     fn an_unsuccessful_search_reports_its_attempts_and_can_be_stopped() {
-        let mut state = state("nodes=3");
+        let mut state = state(&MEDIUM, "nodes=3");
         state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         while state.search.latest_search().is_some_and(|search| search.status.tried.0 < 3) {
             state.tick(0.1);
@@ -657,22 +680,21 @@ mod tests {
 
     #[test]
     fn changing_a_setting_or_the_goal_restarts_the_search() {
-        let mut state = state(testkit::pick_by_test_depth("nodes=5", "nodes=3"));
+        let bug = testkit::pick_by_test_depth(EASY, HARD);
+        let mut state = state(&bug, "nodes=3");
         state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         state.tick(0.1);
         assert!(state.search.is_running());
-        state.apply_action(UiAction::Edit(action::RunEdit::Parameter(pothole().to_owned())));
-        state.apply_action(UiAction::Search(action::ViolationSearchAction::Choose(SearchGoal::Guarantee(
-            "linearizable",
-        ))));
+        state.apply_action(UiAction::Edit(action::RunEdit::Parameter(bug.pothole.to_owned())));
+        let goal = choose_goal(&mut state, &bug);
         until_ended(&mut state);
         let (found, broken, _) = state
             .search
             .latest_search()
             .and_then(ViolationSearch::smallest_failing_run)
             .expect("it is found");
-        assert!(found.parameters.non_default_assignments().contains(&pothole().to_owned()));
-        assert_eq!(broken.goal, SearchGoal::Guarantee("linearizable"));
+        assert!(found.parameters.non_default_assignments().contains(&bug.pothole.to_owned()));
+        assert_eq!(broken.goal, goal);
     }
 
     #[test]

@@ -254,8 +254,12 @@ mod tests {
     #[test]
     fn each_still_shows_its_violation() {
         assert_eq!(all_gallery_failures().count(), GALLERY_FILES.len());
-        for failure in all_gallery_failures() {
+        let runs = all_gallery_failures().map(|failure| {
             let run = failure.parse_run().unwrap_or_else(|wrong| panic!("{}: {wrong}", failure.title));
+            (failure, run)
+        });
+        let is_short = |run: &Run| run.end <= sim::Time::millis(6_000);
+        for (failure, run) in runs.filter(|(_, run)| testkit::is_deep_test_run() || is_short(run)) {
             let breaks = match failure.outcome {
                 FailureSymptom::Breaks(name) => name,
                 FailureSymptom::Shows(measure) => {

@@ -102,10 +102,15 @@ mod tests {
         for lab in catalog::LABS {
             let id = lab.about().id;
             assert_eq!(demos_for_lab(*lab).len(), 3, "{id}: write three into app/src/state/mistakes.txt");
+            for mistake in demos_for_lab(*lab) {
+                assert!(mistake.hint.ends_with(['.', '?']), "{}", mistake.hint);
+            }
+        }
+        for lab in testkit::every_nth_unless_deep(catalog::LABS, 6) {
+            let id = lab.about().id;
             let mut state = State::at_welcome_screen(SavedState::default());
             state.apply_action(UiAction::OpenLab(id));
             for (at, mistake) in demos_for_lab(*lab).iter().enumerate() {
-                assert!(mistake.hint.ends_with(['.', '?']), "{}", mistake.hint);
                 state.apply_action(UiAction::Search(action::ViolationSearchAction::Ready(at)));
                 while state.playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
                 assert!(

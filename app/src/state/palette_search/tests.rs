@@ -54,11 +54,13 @@ fn realistic_searches_find_a_fitting_result_among_the_first_three() {
     let searches: Vec<_> =
         include_str!("searches.txt").lines().filter_map(|line| line.split_once(" => ")).collect();
     assert!(searches.len() >= 100);
-    let mut misses = Vec::new();
-    for (query, fitting) in searches {
+    for (query, fitting) in &searches {
         for result in fitting.split("; ") {
             assert!(all.iter().any(|entry| is(entry, result)), "{query}: there is no {result}");
         }
+    }
+    let mut misses = Vec::new();
+    for (query, fitting) in testkit::every_nth_unless_deep(searches, 4) {
         let found = search(query);
         if !found.iter().take(3).any(|entry| fitting.split("; ").any(|result| is(entry, result))) {
             misses.push(format!("{query}: {:?}", first_three(&found)));
@@ -141,7 +143,7 @@ fn the_exact_title_of_a_lesson_a_failure_or_a_command_finds_it_first() {
             SearchEntryKind::Lesson | SearchEntryKind::FailureGalleryEntry | SearchEntryKind::AppCommand
         )
     };
-    for entry in all_entries(&state()).into_iter().filter(titled) {
+    for entry in testkit::every_nth_unless_deep(all_entries(&state()).into_iter().filter(titled), 20) {
         let found = search(&entry.label);
         let first = found.iter().find(|found| found.kind != SearchEntryKind::TypedCommand);
         assert_eq!(first.map(|first| &first.label), Some(&entry.label), "{:?}", first_three(&found));

@@ -165,7 +165,15 @@ mod tests {
     use lessons::assignment::audit::{DesignRole, check_designs, check_solvable};
     use lessons::assignment::practice::built_in_text;
     use sim::{RunPosition, Span};
-    use testkit::every_nth_unless_deep;
+    use testkit::{every_nth_unless_deep, pick_by_test_depth};
+
+    /// The problems that `sample` names at quick depth, and all problems of a kind at full depth.
+    fn sample_unless_deep(sample: &[&str], is_of_kind: fn(&Assignment) -> bool) -> Vec<&'static Problem> {
+        pick_by_test_depth(
+            sample.iter().map(|id| find(id).unwrap()).collect(),
+            problems().iter().filter(|problem| is_of_kind(&problem.assignment)).collect(),
+        )
+    }
 
     fn puzzles() -> impl Iterator<Item = &'static Problem> {
         problems().iter().filter(|problem| problem.practice.par.is_some())
@@ -238,7 +246,7 @@ mod tests {
 
     #[test]
     fn no_puzzle_is_won_by_waiting() {
-        puzzles().for_each(|problem| {
+        every_nth_unless_deep(puzzles(), 4).for_each(|problem| {
             assert_eq!(check_solvable(&problem.assignment), Ok(()), "{}", problem.assignment.title)
         });
     }
@@ -256,15 +264,14 @@ mod tests {
 
     #[test]
     fn a_buggy_program_fails_and_so_does_one_that_does_nothing_but_the_repaired_one_passes() {
-        // The sample leaves the last two, Paxos and Raft, to the deep tests, because they take minutes.
-        for Problem { assignment, .. } in
-            every_nth_unless_deep(problems().iter().filter(|it| it.assignment.survives > 0), 6)
-        {
-            assert_eq!(check_solvable(assignment), Ok(()), "{}", assignment.title);
+        for problem in sample_unless_deep(&["bug-duplicate-id"], |it| it.survives > 0) {
+            let mut assignment = problem.assignment.clone();
+            assignment.survives = pick_by_test_depth(2, assignment.survives);
+            assert_eq!(check_solvable(&assignment), Ok(()), "{}", assignment.title);
             let mut run = assignment.given.as_ref().unwrap().run.clone();
             for trivial in run.lab().trivial_programs(&run.parameters) {
                 run.parameters.set_code(Some(trivial.source));
-                let grade = Grader::new(assignment, &run, RunPosition::START).grade_to_completion();
+                let grade = Grader::new(&assignment, &run, RunPosition::START).grade_to_completion();
                 assert_eq!(grade.done, Some(false), "{}", assignment.title);
             }
         }
@@ -310,7 +317,7 @@ mod tests {
 
     #[test]
     fn the_story_of_a_buggy_program_has_the_decisive_step() {
-        for (id, parts) in [
+        let stories = [
             ("bug-critical-section", ["from n1: `clock`", "it answers with `reply`"]),
             ("bug-critical-section", ["c3's request “enter”", "c3 sends “leave”"]),
             ("bug-double-append", ["has applied the “cas” that timed out", "[77, 77]"]),
@@ -320,7 +327,8 @@ mod tests {
             ("bug-reused-offset", ["`logs[0]` becomes `[77]`", "n1 restarts: `logs[0]`"]),
             ("bug-stock-count", ["add{delta: -300}", "`versions[n3]` goes from `4` to `0`"]),
             ("bug-undelivered", ["deliver n1.1 milk", "stays in `held`"]),
-        ] {
+        ];
+        for (id, parts) in every_nth_unless_deep(stories, 3) {
             let run = &find(id).unwrap().assignment.given.as_ref().unwrap().run;
             let mut execution = run::report::RunExecution::new(run);
             execution.poll_run_ended(u64::MAX);
@@ -333,12 +341,10 @@ mod tests {
 
     #[test]
     fn every_brief_has_two_passing_designs_and_a_trap_and_every_incident_has_one_remedy_that_works() {
-        let files = built_in_problems()
-            .filter(|(_, text)| Assignment::parse("problem.md", text).unwrap().has_scenarios());
-        for (name, text) in every_nth_unless_deep(files, 7) {
-            let assignment = Assignment::parse("problem.md", text).unwrap();
-            assert_eq!(check_solvable(&assignment), Ok(()), "{name}");
-            let designs = check_designs(text);
+        let sample = ["design-one-editor", "incident-missing-list-entry"];
+        for Problem { id: name, assignment, .. } in sample_unless_deep(&sample, Assignment::has_scenarios) {
+            assert_eq!(check_solvable(assignment), Ok(()), "{name}");
+            let designs = check_designs(built_in_text(name).unwrap());
             assert_eq!(designs.iter().find_map(|design| design.error()), None, "{name}");
             let with_role =
                 |role| designs.iter().filter(move |design| design.role == role).map(|design| &design.test);

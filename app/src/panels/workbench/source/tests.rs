@@ -65,8 +65,8 @@ fn every_rule_and_pothole_of_every_lab_has_a_location() {
         let rules = RuleCard::parse(lab.card()).unwrap().rules;
         let rules = rules.iter().filter(|rule| locate::find_rule_lines(files, &rule.id).is_empty());
         missing.extend(rules.map(|rule| format!("{id}: rule {}", rule.id)));
-        let potholes =
-            lab.potholes().iter().filter(|pothole| locate::find_pothole_lines(files, pothole.id).is_empty());
+        let potholes = testkit::every_nth_unless_deep(lab.potholes(), 8)
+            .filter(|pothole| locate::find_pothole_lines(files, pothole.id).is_empty());
         missing.extend(potholes.map(|pothole| format!("{id}: pothole {}", pothole.id)));
     }
     assert!(missing.is_empty(), "{missing:#?}");
