@@ -195,7 +195,7 @@ fn nothing_comes_before_it_is_needed() {
 
 #[test]
 fn a_phone_shows_title_question_choices_and_cluster() {
-    for size in PHONES {
+    for &size in testkit::pick_by_test_depth(&PHONES[1..2], &PHONES[..]) {
         let screen = Rect::from_min_size(eframe::egui::Pos2::ZERO, size);
         for step in 0..steps(WELCOME_LESSON_ID) {
             let mut window = window(size, at_step(WELCOME_LESSON_ID, step));

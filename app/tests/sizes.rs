@@ -17,6 +17,8 @@ use run::{Playback, Run};
 use sim::{ActorId, RunPosition, Time};
 use testkit::{every_nth_unless_deep, pick_by_test_depth};
 
+use crate::support::sample_labs;
+
 /// Window sizes in pixels: the smallest phone, a typical phone, a laptop and a 4K display.
 const SIZES: [Vec2; 4] = [vec2(320.0, 480.0), vec2(390.0, 844.0), vec2(1280.0, 800.0), vec2(3840.0, 2160.0)];
 /// Further sizes that cover the remaining layouts, including a phone in landscape.
@@ -103,7 +105,8 @@ fn every_lab_at_every_size() {
 #[test]
 fn every_step_of_every_lesson_at_every_size() {
     let (mut steps, mut done) = (0, 0);
-    for lesson in every_nth_unless_deep(lessons::all(), 27) {
+    let sample = ["lost-write", "lock-expired", "ask-the-tail"].map(|id| lessons::find(id).unwrap());
+    for lesson in pick_by_test_depth(sample.to_vec(), lessons::all().iter().collect()) {
         let mut state = State::new(Playback::new(Run::new(catalog::LABS[0])), SavedState::default());
         state.apply_action(UiAction::Lesson(LessonAction::Begin(lesson.id.clone())));
         let mut window = Window::new(state);
@@ -269,8 +272,8 @@ fn nothing_overlaps_on_the_canvas() {
 #[test]
 fn every_lab_shows_its_parts_and_groups() {
     let mut wrong = Vec::new();
-    for about in catalog::LABS {
-        let mut window = Window::new(lab(*about, Time::millis(600)));
+    for about in sample_labs(catalog::LABS, &["raft", "2pc", "chain", "regions", "sharding"]) {
+        let mut window = Window::new(lab(about, Time::millis(600)));
         for fault in ["link all delay 90ms", "slow n1 10x", "pause n1", "crash n2"] {
             window.app.state_mut().apply_action(UiAction::Do(sim::command::parse_command(fault).unwrap()));
         }

@@ -216,7 +216,7 @@ fn the_palette_opens_what_is_typed_by_its_exact_title() {
     assert_eq!(open("Commands").state().state().saved.layout.tab, SidePanelTab::Commands);
     open("Create an assignment").get_by_label("Task description");
     assert_eq!(open("Gallery of failures").state().state().home, Some(AppPage::FailureGallery));
-    for id in ["first-program", "one-copy"] {
+    for id in testkit::every_nth_unless_deep(["first-program", "one-copy"], 2) {
         let window = open(&lessons::find(id).expect("the lesson exists").title);
         assert_eq!(window.state().state().lesson.as_ref().map(ActiveLesson::lesson_id), Some(id));
     }
@@ -391,13 +391,8 @@ fn finish(name: &str) {
 }
 
 #[test]
-fn the_first_lesson_is_finished_by_doing_its_steps() {
-    finish("lost-write");
-}
-
-#[test]
-fn the_second_lesson_is_finished_by_doing_its_steps() {
-    finish("leader-nobody-hears");
+fn the_first_lessons_are_finished_by_doing_their_steps() {
+    testkit::every_nth_unless_deep(["lost-write", "leader-nobody-hears"], 2).for_each(finish);
 }
 
 #[test]

@@ -125,9 +125,11 @@ const WITHOUT_MODEL: [&str; 6] = ["documents", "saga", "clocks", "snapshot", "bl
 #[test]
 fn every_labs_history_gets_the_verdict_of_its_run_in_all_three_formats() {
     let folder = Folder::new();
-    let labs = catalog::LABS.iter().map(|lab| vec![lab.about().id]);
+    let labs =
+        support::sample_labs(catalog::LABS, &["raft", "dynamo", "log", "percolator", "lock", "clocks"]);
+    let labs = labs.iter().map(|lab| vec![lab.about().id]);
     let workloads = yours::settings::WorkloadKind::WORDS.iter().map(|it| vec!["yours", "-w", it]);
-    for lab in labs.chain(workloads) {
+    for lab in labs.chain(testkit::every_nth_unless_deep(workloads, 3)) {
         for seed in 0..testkit::pick_by_test_depth(1, 10) {
             let verdicts = ["h.jsonl", "h.edn", "h.json"].map(|name| {
                 let chaos = if seed == 0 { "none" } else { "high" };

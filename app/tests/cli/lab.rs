@@ -11,6 +11,9 @@ fn lab_listings_have_the_expected_format() {
             assert!(lab[name].is_string(), "{lab}");
         }
         assert_eq!(lab["schema"], 1);
+    }
+    // `pages::the_reference_is_up_to_date` compares every lab's text at both depths.
+    for lab in labs.as_array().unwrap().iter().take(testkit::pick_by_test_depth(1, usize::MAX)) {
         let text = say(&["lab", lab["id"].as_str().unwrap()]);
         assert_eq!((text.code, text.err.as_str()), (EXIT_OK, ""));
         assert!(text.out.contains(lab["title"].as_str().unwrap()));

@@ -1,4 +1,4 @@
-//! Runs the command line in-process and captures its output and exit code.
+//! Runs the command line in-process and captures its output and exit code. Also has other helpers that the tests share.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -37,6 +37,12 @@ pub fn say_to(words: &[&str], out: &mut dyn Write, err: &mut dyn Write, interrup
     };
     let args = std::iter::once("potholes").chain(words.iter().copied()).map(OsString::from);
     run_with_environment(args, &mut surroundings)
+}
+
+/// All of `labs` at full depth, and those with these IDs at quick depth.
+pub fn sample_labs(labs: &sim::LabList, ids: &[&str]) -> Vec<&'static dyn sim::Lab> {
+    let find = |id: &&str| *labs.iter().find(|lab| lab.about().id == *id).expect(id);
+    testkit::pick_by_test_depth(ids.iter().map(find).collect(), labs.to_vec())
 }
 
 /// A temporary folder for one test, which is deleted when dropped.

@@ -351,7 +351,7 @@ fn the_reference_opens_beside_the_editor_and_on_a_phone() {
 
 #[test]
 fn search_finds_the_reference_from_any_lab() {
-    for query in ["rhai", "python", "language"] {
+    for query in testkit::every_nth_unless_deep(["rhai", "python", "language"], 3) {
         let mut window = harness(DESK, lab("raft", 5, &[]));
         apply(&mut window, UiAction::Window(Command::OpenCommandPalette));
         window.get_by_role(Role::TextInput).type_text(query);

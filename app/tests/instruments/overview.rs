@@ -34,7 +34,7 @@ fn overlaps(name: &str, mut state: State) -> Vec<String> {
 #[test]
 fn no_text_overlaps_in_a_healthy_lab() {
     let mut found = Vec::new();
-    for about in every_nth_unless_deep(catalog::LABS, 3).map(|lab| lab.about()) {
+    for about in every_nth_unless_deep(catalog::LABS, 6).map(|lab| lab.about()) {
         let mut state = lab(about.id, 8, &[]);
         state.playback.jump_to(RunPosition::end_of(Time::millis(8_000)));
         found.extend(overlaps(about.id, state));
@@ -48,7 +48,7 @@ fn every_gallery_failure_is_marked_in_its_picture_without_overlaps() {
     let mut files: Vec<_> = folder.map(|entry| entry.unwrap().path()).collect();
     files.sort();
     let mut found = Vec::new();
-    for file in every_nth_unless_deep(&files, 5) {
+    for file in every_nth_unless_deep(&files, 10) {
         let (name, text) =
             (file.file_name().unwrap().to_string_lossy(), std::fs::read_to_string(file).unwrap());
         let opened = run::Run::parse(&text, catalog::LABS).unwrap();

@@ -121,13 +121,12 @@ fn outside_the_page(state: &State) -> String {
 #[test]
 fn no_incident_gives_its_answer_away() {
     let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/practice")).unwrap();
-    let mut count = 0;
-    for text in folder.map(|entry| std::fs::read_to_string(entry.unwrap().path()).unwrap()) {
+    let mut incidents =
+        Vec::from_iter(folder.map(|entry| std::fs::read_to_string(entry.unwrap().path()).unwrap()));
+    incidents.retain(|text| Assignment::parse("problem.md", text).unwrap().scheme().incident.is_defined());
+    assert_eq!(incidents.len(), 12);
+    for text in testkit::pick_by_test_depth(vec![incident_text().to_owned()], incidents) {
         let assignment = Assignment::parse("problem.md", &text).unwrap();
-        if !assignment.scheme().incident.is_defined() {
-            continue;
-        }
-        count += 1;
         let (title, on_screen) = (&assignment.title, console_text(&text));
         let mut observations = Observations::of_incident(&assignment, &[]).unwrap();
         let seconds = (0..=observations.end().seconds() as u64).map(|second| Time::millis(1_000 * second));
@@ -144,7 +143,6 @@ fn no_incident_gives_its_answer_away() {
         );
         assert_eq!(outside_the_page(&opened(&text)), outside_the_page(&opened(&decoy)), "{title}");
     }
-    assert_eq!(count, 12);
 }
 
 #[test]

@@ -7,6 +7,7 @@ use potholes::canvas::overlap::{self, ElementOutline, PaintedElementKind};
 use potholes::state::headline::VerdictHeadline;
 
 use super::*;
+use crate::support::sample_labs;
 
 const LAPTOP: Vec2 = vec2(1366.0, 650.0);
 const MAX_WORDS: usize = 120;
@@ -34,16 +35,16 @@ fn scenes() -> Vec<(String, State)> {
     let runs: Vec<_> = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
     let runs: Vec<_> = runs.iter().map(|text| Run::parse(text, catalog::LABS).unwrap()).collect();
     let mut scenes = Vec::new();
-    for about in catalog::labs() {
+    for about in sample_labs(catalog::labs(), &["raft", "dynamo", "yours", "chord"]) {
         let (id, mut state) = (about.about().id, lab());
         state.apply_action(UiAction::OpenLab(id));
         state.apply_action(UiAction::Window(Command::Pause));
         state.playback.jump_to(RunPosition::end_of(Time::millis(3_000)));
         scenes.push((id.to_owned(), state));
     }
-    for about in testkit::every_nth_unless_deep(catalog::LABS, 5) {
+    for about in sample_labs(catalog::LABS, &["raft", "yours"]) {
         let failure = runs.iter().find(|it| it.run.lab_id() == about.about().id);
-        let link = failure.map_or_else(|| failing_program_link(*about), |it| it.run.to_link(it.shown, None));
+        let link = failure.map_or_else(|| failing_program_link(about), |it| it.run.to_link(it.shown, None));
         let mut state = State::restore(SavedState::default());
         state.open_startup_link(&format!("#{link}"), false);
         state.run_frames_until_idle();

@@ -85,7 +85,8 @@ fn a_link_is_cut_and_a_message_dropped_from_their_cards() {
 
 #[test]
 fn every_lab_offers_a_valid_request_on_a_client_s_card() {
-    for lab in catalog::LABS.iter().filter(|lab| lab.about().id != "yours") {
+    let labs = crate::support::sample_labs(catalog::LABS, &["raft", "2pc", "log", "clocks"]);
+    for lab in labs.iter().filter(|lab| lab.about().id != "yours") {
         let mut state = super::lab();
         state.playback = Playback::new(Run::new(*lab));
         state.playback.jump_to(RunPosition::end_of(Time::millis(500)));
