@@ -17,8 +17,8 @@ use crate::support;
 
 use std::cell::RefCell;
 use std::io::{self, Write};
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, LazyLock};
 
 use potholes::cli::{
     CliEnvironment, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, LaunchTarget,
@@ -60,6 +60,19 @@ fn json(words: &[&str]) -> (u8, Value) {
 fn lines(said: &Said) -> Vec<Value> {
     said.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
+
+/// What one successful search printed, and the text of the run file that it saved.
+static FOUND: LazyLock<(String, String)> = LazyLock::new(|| {
+    let folder = Folder::new();
+    let file = folder.file("small.potholes");
+    let search = testkit::pick_by_test_depth(
+        "break chain --set ok_from_head=on --for 1s --guarantee linearizable",
+        "break raft --set ack_before_majority=on --for 4s",
+    );
+    let said = say(&Vec::from_iter(search.split(' ').chain(["--save", file.as_str()])));
+    assert_eq!(said.code, EXIT_VIOLATION, "{}{}", said.out, said.err);
+    (said.out, std::fs::read_to_string(&file).unwrap())
+});
 
 /// The arguments of a sweep that quickly finds a violation.
 const BREAKS: &[&str] =

@@ -92,6 +92,8 @@ fn nodes_without_a_client_are_read() {
     run(words, &[&code, "--set", "read_all_nodes=off"], 0);
 }
 
+/// The story reruns the storm to find its causes. At quick depth, `runaways` stops a storm without explaining it.
+#[testkit::needs(deep)]
 #[test]
 fn a_message_storm_is_stopped() {
     let report = run("--set workload=broadcast --for 3s --code", &[&input("storm.rhai")], 1);

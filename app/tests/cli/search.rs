@@ -5,11 +5,13 @@ use super::*;
 #[test]
 fn a_violation_is_found_shrunk_and_replayable() {
     let folder = Folder::new();
-    let (pothole, length) =
-        testkit::pick_by_test_depth(("ack_before_majority=on", "4s"), ("read_without_asking=on", "30s"));
+    let (lab, pothole, length) = testkit::pick_by_test_depth(
+        ("chain", "ok_from_head=on", "1s"),
+        ("raft", "read_without_asking=on", "30s"),
+    );
     // The budget is long enough that a busy machine cannot cut the search short.
     let words =
-        ["break", "raft", "--guarantee", "linearizable", "--set", pothole, "--for", length, "--budget", "1h"];
+        ["break", lab, "--guarantee", "linearizable", "--set", pothole, "--for", length, "--budget", "1h"];
     let save = folder.file("small.potholes");
     let (code, found) = json(&[&words[..], &["--json", "--save", &save]].concat());
     assert_eq!(
@@ -22,6 +24,7 @@ fn a_violation_is_found_shrunk_and_replayable() {
         (small["commands_before"].as_u64().unwrap(), small["commands"].as_array().unwrap().len());
     assert!(after <= 8 && before as usize >= after, "{before} commands, shrunk to {after}");
     assert!(small["blame"].as_str().unwrap().contains("pothole"), "{small}");
+    crate::stories::assert_replay_exports(&small["story"], &save);
     let replay = shell(small["replay"].as_str().unwrap());
     let replay: Vec<&str> = replay.iter().skip(1).map(String::as_str).collect();
     for again in [replay, vec!["replay", &save], vec!["replay", small["link"].as_str().unwrap()]] {
@@ -34,9 +37,15 @@ fn a_violation_is_found_shrunk_and_replayable() {
 fn the_result_is_reported_even_if_saving_fails() {
     let folder = Folder::new();
     let save = folder.file("no such folder/small.potholes");
-    let said = say(&["break", "raft", "--set", "ack_before_majority=on", "--for", "4s", "--save", &save]);
+    let code = folder.file("broken.rhai");
+    std::fs::write(&code, "fn start() { throw \"broken\"; } fn request(r) {}").unwrap();
+    let (lab, options) = testkit::pick_by_test_depth(
+        ("yours", vec!["-w", "echo", "--set", "nodes=1", "--for", "10ms", "--code", &code]),
+        ("raft", vec!["--set", "ack_before_majority=on", "--for", "4s"]),
+    );
+    let said = say(&[vec!["break", lab, "--save", &save], options].concat());
     assert_eq!(said.code, EXIT_INVALID_REQUEST);
-    assert!(said.out.contains("Replay:  potholes run raft"), "{}", said.out);
+    assert!(said.out.contains(&format!("Replay:  potholes run {lab}")), "{}", said.out);
     assert!(said.err.contains("no such folder"), "{}", said.err);
 }
 
@@ -44,11 +53,10 @@ fn the_result_is_reported_even_if_saving_fails() {
 fn edits_to_a_saved_failure_are_detected() {
     let folder = Folder::new();
     let save = folder.file("small.run");
-    let said = say(&["break", "raft", "--set", "ack_before_majority=on", "--for", "4s", "--save", &save]);
-    assert_eq!(said.code, EXIT_VIOLATION, "{}{}", said.out, said.err);
+    let (_, text) = &*FOUND;
+    std::fs::write(&save, text).unwrap();
     assert_eq!(say(&["replay", &save]).err, "");
-    let text = std::fs::read_to_string(&save).unwrap();
-    let put = text.lines().find(|line| line.contains(" put ")).expect("a write is lost").to_owned();
+    let put = text.lines().find(|line| line.contains(" put ")).expect("the failure needs a write").to_owned();
     std::fs::write(&save, text.replace(&put, &format!("{put}x"))).unwrap();
     let said = say(&["replay", &save]);
     assert!(said.err.contains("changed since it was saved"), "{}", said.err);

@@ -31,15 +31,16 @@ fn counts_are_whole_numbers() {
 fn a_shrunken_failure_has_a_sentence_beside_each_command() {
     let folder = Folder::new();
     let file = folder.file("small.potholes");
-    let text = say(&["break", "raft", "--set", "ack_before_majority=on", "--for", "4s", "--save", &file]).out;
-    let run = run::Run::parse(&std::fs::read_to_string(&file).unwrap(), catalog::LABS).unwrap().run;
+    let (text, saved) = &*FOUND;
+    std::fs::write(&file, saved).unwrap();
+    let run = run::Run::parse(saved, catalog::LABS).unwrap().run;
     let names = run.lab().names();
     let gives_verdict = |text: &str| text.lines().nth(1).unwrap().starts_with("Violation at ");
-    assert!(gives_verdict(&text) && !run.commands.is_empty(), "{text}");
+    assert!(gives_verdict(text) && !run.commands.is_empty(), "{text}");
     for timed in &run.commands {
         let sentence = sim::kit::capitalized(&names.describe_command(&timed.command));
         assert!(
-            rows(&text, &names.format_with_aliases(&timed.command)).iter().any(|row| row.contains(&sentence)),
+            rows(text, &names.format_with_aliases(&timed.command)).iter().any(|row| row.contains(&sentence)),
             "{text}"
         );
     }

@@ -10,8 +10,12 @@ use sim::RunPosition;
 
 #[test]
 fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
-    let pothole = testkit::pick_by_test_depth("ack_before_majority=on", "ack_before_fsync=on");
-    let mut window = harness(DESK, lab("raft", 8, &[pothole]));
+    let (id, seconds, pothole, headline) = testkit::pick_by_test_depth(
+        ("chain", 1, "ok_from_head=on", "Stale read"),
+        // The headline names the most serious problem. Here the read misses a write because that write was lost.
+        ("raft", 8, "ack_before_fsync=on", "Lost write"),
+    );
+    let mut window = harness(DESK, lab(id, seconds, &[pothole]));
     window.run();
     window.key_press(Key::B);
     window.run();
@@ -32,9 +36,8 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
         state.search.latest_search().and_then(ViolationSearch::smallest_failing_run).expect("it is found");
     assert_eq!(state.playback.run(), found);
     assert_eq!(state.playback.shown_moment(), RunPosition::end_of(broken.at));
-    // The headline names the most serious problem. The read missed a write because that write was lost.
     assert_eq!(state.verdict_headline().verdict, potholes::theme::Verdict::Violated);
-    assert!(state.verdict_headline().words.starts_with("Lost write"), "{}", state.verdict_headline().words);
+    assert!(state.verdict_headline().words.starts_with(headline), "{}", state.verdict_headline().words);
     window.get_by_label("Not linearizable");
     window.get_by_role_and_label(Role::Button, "Replay the failure");
     // Below a long list of commands, the button has to be scrolled to.
@@ -99,7 +102,8 @@ fn a_ready_made_bug_violates_a_guarantee_in_two_clicks() {
 
 #[test]
 fn one_click_searches_a_correct_lab_and_then_offers_a_pothole() {
-    let mut window = harness(DESK, lab("raft", 8, &[]));
+    let (id, seconds) = testkit::pick_by_test_depth(("chain", 1), ("raft", 8));
+    let mut window = harness(DESK, lab(id, seconds, &[]));
     window.run_steps(3);
     window.get_by_label("Break it for me").click();
     window.run_steps(3);

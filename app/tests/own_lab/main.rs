@@ -85,6 +85,12 @@ fn run_json(folder: &Path, args: &[&str], code: i32) -> Value {
     serde_json::Deserializer::from_str(&text).into_iter().next().unwrap().unwrap()
 }
 
+/// Runs `break`, which must find a violation. At quick depth, it searches short runs.
+fn search(folder: &Path, args: &[&str]) -> String {
+    let length = testkit::pick_by_test_depth(vec!["--for", "500ms"], Vec::new());
+    run(folder, &[&["break"][..], args, &length[..]].concat(), 1)
+}
+
 fn commands(folder: &Path) {
     let list = run(folder, &["labs"], 0);
     assert!(["raft", "backup", "Primary-backup register"].iter().all(|lab| list.contains(lab)), "{list}");
@@ -93,7 +99,7 @@ fn commands(folder: &Path) {
     let sweep = |lab, code| run(folder, &["sweep", lab, "--seeds", "0..3", "--chaos", "high"], code);
     assert!(sweep("backup", 1).contains("run backup --seed"));
     sweep("primary", 0);
-    run(folder, &["break", "backup", "--save", "broken.txt"], 1);
+    search(folder, &["backup", "--save", "broken.txt"]);
     run(folder, &["replay", "broken.txt"], 1);
     let report = run(folder, &["run", "backup", "--for", "2s", "--at", "1s partition n1 | n2"], 1);
     assert!(report.contains("a bug in the lab “backup”") && !report.contains("bug in Potholes"), "{report}");
@@ -105,7 +111,10 @@ fn commands_of_the_guide(folder: &Path) {
     std::fs::create_dir_all(folder.join("src")).unwrap();
     std::fs::write(folder.join("src/stale-read.md"), LESSON).unwrap();
     let guide = concat!(env!("CARGO_MANIFEST_DIR"), "/../web/manual/rust-lab.md");
-    let guide = std::fs::read_to_string(guide).unwrap();
+    let mut guide = std::fs::read_to_string(guide).unwrap();
+    if !testkit::is_deep_test_run() {
+        guide = guide.replace("--seeds 0..50", "--seeds 0..3").replace("-- break ", "-- break --for 500ms ");
+    }
     let run = |arguments: &str| {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("unset DISPLAY WAYLAND_DISPLAY WAYLAND_SOCKET; \"$0\" {arguments}")]);
@@ -146,7 +155,7 @@ fn lessons_and_grading(folder: &Path) {
 
 /// A pothole that is declared with `#[more(…)]` is found, blamed and shared like any other.
 fn added_pothole(folder: &Path) {
-    let story = run(folder, &["break", "extended", "--set", "read_from_backup=on", "--save", "added.txt"], 1);
+    let story = search(folder, &["extended", "--set", "read_from_backup=on", "--save", "added.txt"]);
     assert!(story.contains("Read from the backup") && story.contains("The backup may lag"), "{story}");
     let saved = run::Run::parse(&std::fs::read_to_string(folder.join("added.txt")).unwrap(), LABS).unwrap();
     run(folder, &["replay", &format!("#{}", saved.run.to_link(saved.shown, saved.digest))], 1);
