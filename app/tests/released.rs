@@ -3,11 +3,12 @@
 //! Each folder in `tests/released` was written by the release that it is named after. Never edit those files: if a test here
 //! fails, fix the program.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
+use run::Run;
 use serde_json::Value;
 
 use crate::support::{Said, say_if};
@@ -53,9 +54,12 @@ fn potholes(args: &[&str]) -> Said {
     say_if(args, false)
 }
 
-fn potholes_json(args: &[&str]) -> Value {
+/// Returns a command's JSON report and its standard error.
+fn potholes_json(args: &[&str]) -> (Value, String) {
     let said = potholes(&[args, &["--json"]].concat());
-    serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{args:?}: {}{}", said.out, said.err))
+    let report =
+        serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{args:?}: {}{}", said.out, said.err));
+    (report, said.err)
 }
 
 fn assert_succeeds(args: &[&str]) {
@@ -125,17 +129,23 @@ fn run_files_and_links_keep_their_verdicts_and_keys() {
         for file in files(release, "", "", ".run") {
             let old = read_json(&file.with_extension("json"));
             let link = format!("#{}", old["link"].as_str().unwrap().trim_start_matches('#'));
-            for source in [file.to_str().unwrap(), &link] {
-                let new = potholes_json(&["replay", source]);
+            let from_file = Run::parse(&read(&file), catalog::labs()).unwrap();
+            let from_link = Run::from_link(&link, catalog::labs()).unwrap();
+            let is_same = from_file.run == from_link.run && from_file.warning == from_link.warning;
+            let mut sources = vec![file.to_str().unwrap()];
+            if !is_same || testkit::is_deep_test_run() {
+                sources.push(&link);
+            }
+            for source in sources {
+                let (new, warnings) = potholes_json(&["replay", source]);
                 assert_eq!((&new["lab"], &new["seed"]), (&old["lab"], &old["seed"]), "{source}");
                 if is_unchanged(release, old["lab"].as_str().unwrap()) {
                     assert_eq!(new["trace_hash"], old["trace_hash"], "{source}");
                 } else {
-                    let said = potholes(&["replay", source]);
-                    assert!(
-                        format!("{}{}", said.out, said.err).contains("revision"),
-                        "{source} has no notice"
-                    );
+                    assert!(warnings.contains("revision"), "{source} has no notice");
+                    if testkit::is_deep_test_run() {
+                        assert!(potholes(&["replay", source]).err.contains("revision"), "{source} as text");
+                    }
                 }
                 assert_eq!(missing_keys(&old, &new, ""), [""; 0], "{source}");
                 let name = format!("{release}/{}", file.file_name().unwrap().display());
@@ -152,12 +162,15 @@ fn labs_keep_every_name() {
         let name = |item: &Value| item.get("id").or(item.get("name")).unwrap_or(item).to_string();
         list.as_array().into_iter().flatten().map(name).collect()
     };
+    // Describing a lab simulates it, so each lab is described once.
+    let mut descriptions = BTreeMap::new();
     for release in RELEASES {
         for file in files(release, "", "cli-lab-", ".json") {
             let old = read_json(&file);
             let id = old["id"].as_str().unwrap();
-            let new = potholes_json(&["lab", id]);
-            assert_eq!(missing_keys(&old, &new, ""), [""; 0], "{release}: {id}");
+            let new: &Value =
+                descriptions.entry(id.to_owned()).or_insert_with(|| potholes_json(&["lab", id]).0);
+            assert_eq!(missing_keys(&old, new, ""), [""; 0], "{release}: {id}");
             let mut lists = vec!["parameters", "potholes", "guarantees", "measures"];
             // The names that goals use were first published together with the list of facts.
             if old.get("facts").is_some() {
@@ -231,7 +244,9 @@ fn lesson_files_still_hold() {
     for release in &RELEASES[1..] {
         let files = files(release, "lessons", "", ".md");
         files.iter().for_each(|file| _ = lessons::Lesson::parse("released", &read(file)).unwrap());
-        for file in testkit::every_nth_unless_deep(files, 12) {
+        let sample = ["ask-the-tail", "lock-expired", "moving-picture"]
+            .map(|id| path(release, &format!("lessons/{id}.md")));
+        for file in testkit::pick_by_test_depth(&sample[..], &files[..]) {
             assert_succeeds(&["lesson", "check", file.to_str().unwrap()]);
         }
     }
