@@ -9,7 +9,7 @@ macro_rules! with_store_names {
             Name::setting("cas_share", "Share of compare-and-sets"),
             Name::coverage("a retry is recognised", "A duplicate request is detected").with_alias("duplicate-detected"),
             Name::coverage("a client gives up", "A client gives up"),
-            Name::measure("availability", "Availability"),
+            Name::measure("availability", "Availability").success_rate(),
             Name::measure("messages", "Messages per operation"),
             Name::fact("asked", "Request sent").with_alias("request-sent"),
             Name::fact("retried", "Request retried"),

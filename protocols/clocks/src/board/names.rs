@@ -105,7 +105,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("duplicate-request-detected"),
     Name::coverage("a client gives up", "A client gives up"),
     // Measures
-    Name::measure("availability", "Availability"),
+    Name::measure("availability", "Availability").success_rate(),
     Name::measure("wait", "Time to publish").with_alias("publish_delay"),
     Name::measure("doubt", "Mean clock uncertainty").with_alias("uncertainty"),
     Name::measure("doubt_most", "Maximum clock uncertainty").with_alias("max_uncertainty"),

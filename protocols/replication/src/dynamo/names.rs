@@ -114,7 +114,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::coverage("an unsynced write is lost", "An unsynced write is lost"),
     Name::coverage("a client gives up", "A client gives up"),
     // Measures
-    Name::measure("availability", "Availability"),
+    Name::measure("availability", "Availability").success_rate(),
     Name::measure("fresh", "Fresh reads").higher_is_better(),
     Name::measure("siblings", "Reads with siblings"),
     Name::measure("hints", "Hints stored"),

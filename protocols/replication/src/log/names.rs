@@ -93,7 +93,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::coverage("a commit of an old generation is refused", "A stale offset commit is rejected"),
     Name::coverage("a client gives up", "A client gives up"),
     // Measures
-    Name::measure("availability", "Availability"),
+    Name::measure("availability", "Availability").success_rate(),
     Name::measure("ok_p50", "Median produce latency").with_alias("ack_p50"),
     Name::measure("ok_p99", "99th percentile produce latency").with_alias("ack_p99"),
     Name::measure("lost", "Lost records"),

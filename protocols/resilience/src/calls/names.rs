@@ -88,7 +88,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("devices-reconnect"),
     // Measures
     Name::measure("goodput", "Goodput"),
-    Name::measure("good", "Success rate").with_alias("success_rate").higher_is_better(),
+    Name::measure("good", "Success rate").with_alias("success_rate").success_rate(),
     Name::measure("good_late", "Final success rate").with_alias("final_success_rate").higher_is_better(),
     Name::measure("latency_p999", "99.9th percentile latency"),
     Name::measure("busy", "Service utilisation").with_alias("utilisation"),

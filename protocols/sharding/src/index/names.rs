@@ -44,7 +44,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("late-response"),
     Name::coverage("a line is full", "An index server's queue is full").with_alias("queue-full"),
     Name::coverage("a client fails", "A client request fails").with_alias("request-failed"),
-    Name::measure("availability", "Availability"),
+    Name::measure("availability", "Availability").success_rate(),
     Name::measure("outage", "Longest outage"),
     Name::measure("questions", "Lookup rate").with_alias("lookups"),
     Name::measure("wasted", "Wasted lookups"),

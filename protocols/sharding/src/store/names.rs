@@ -81,7 +81,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("plan-recovery"),
     Name::coverage("a retry is recognised", "A retry is recognised"),
     Name::coverage("a client gives up", "A client gives up"),
-    Name::measure("availability", "Availability"),
+    Name::measure("availability", "Availability").success_rate(),
     Name::measure("moves", "Shard moves"),
     Name::measure("needless", "Unnecessary moves").with_alias("unnecessary_moves"),
     Name::measure("splits", "Range splits"),

@@ -66,6 +66,7 @@ enum NameDetails {
         paper_name: &'static str,
     },
     HigherIsBetter,
+    SuccessRate,
 }
 
 impl Name {
@@ -312,7 +313,20 @@ impl Name {
 
     /// Whether this is a metric for which higher values are better, as declared with [`Name::higher_is_better`].
     pub fn is_higher_value_better(&self) -> bool {
-        self.detail == NameDetails::HigherIsBetter
+        matches!(self.detail, NameDetails::HigherIsBetter | NameDetails::SuccessRate)
+    }
+
+    /// Declares that this metric is the share of requests that succeed, so that a failed request explains a low value.
+    ///
+    /// # Panics
+    /// At compile time, if this is not a measure.
+    pub const fn success_rate(self) -> Self {
+        Self { detail: NameDetails::SuccessRate, ..self.higher_is_better() }
+    }
+
+    /// Whether this metric was declared with [`Name::success_rate`].
+    pub fn is_success_rate(&self) -> bool {
+        self.detail == NameDetails::SuccessRate
     }
 
     /// The kind of thing that this entry names, such as a setting or a timer.

@@ -25,7 +25,7 @@ pub(crate) const BANK_DISPLAY_NAMES: &[Name] = &[
     Name::coverage("there is not enough money", "An account has insufficient funds")
         .with_alias("insufficient-funds"),
     Name::coverage("an unsynced record is lost", "An unsynced log record is lost"),
-    Name::measure("availability", "Availability"),
+    Name::measure("availability", "Availability").success_rate(),
     Name::fact("keeps", "Participant started").with_alias("participant-started"),
     Name::fact("recognised", "Retry recognised"),
     Name::field("records", "Log records"),

@@ -6,7 +6,7 @@ use lessons::assignment::design_test::Quantity;
 use run::Playback;
 use run::sorting::SharedSort;
 use sim::kit::{join_as_prose_list, pluralize};
-use sim::names::NameKind;
+use sim::names::{Name, NameKind};
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, EventRecord};
 use sim::{EventId, Span, Time};
@@ -54,12 +54,14 @@ pub(super) fn account_for(playback: &Playback, quantity: Quantity) -> Option<Tol
     if quantity == Quantity::Messages {
         return traffic(playback);
     }
+    let is_success_rate =
+        |id| playback.lab().names().get(NameKind::Measure, id).is_some_and(Name::is_success_rate);
     match *playback.measure_values().get(quantity.measure()?)? {
         (measure, value) if measure.unit == "ms" => {
             outage_of(playback, value).or_else(|| request_that_took(playback, value))
         }
         (measure, _) if measure.id == "messages" => traffic(playback),
-        (measure, _) if matches!(measure.id, "availability" | "good") => first_failure(playback),
+        (measure, _) if is_success_rate(measure.id) => first_failure(playback),
         _ => None,
     }
 }
