@@ -58,7 +58,7 @@ fn two_byzantine_nodes_of_four_are_outside_the_fault_model_of_pbft() {
     let mut run = Run::new(catalog::lab("pbft").unwrap());
     run.parameters.assign("clients=4").unwrap();
     run.parameters.assign("signatures=tags").unwrap();
-    run.end = Time::millis(20_000);
+    run.end = Time::millis(pick_by_test_depth(4_000, 20_000));
     run.commands = ["1s lie n1 equivocate", "1s lie n2 swap to n3"]
         .iter()
         .map(|text| sim::command::parse_timed_command(text).unwrap())

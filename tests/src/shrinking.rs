@@ -181,9 +181,8 @@ fn shrinking_preserves_the_cause() {
 
 #[test]
 fn a_shrunken_run_is_at_most_twice_as_large_as_the_handwritten_one() {
-    let look_for = |at: u64| {
-        let planted = &PLANTED_BUGS[usize::try_from(at).unwrap()];
-        let mut chase = FailureSearch::new(&planted.default_run_with_bug(), planted.search_goal());
+    let look_for = |planted: &PlantedBug, base: Run| {
+        let mut chase = FailureSearch::new(&base, planted.search_goal());
         while !chase.advance_and_check_done(u64::MAX) {}
         let (small, broken, made) = chase.smallest_failure().unwrap();
         let (name, most) = (planted.pothole, 2 * planted.handwritten_commands.len());
@@ -202,10 +201,16 @@ fn a_shrunken_run_is_at_most_twice_as_large_as_the_handwritten_one() {
             assert_eq!(quiet, small.parameters, "{name}: {set}");
         }
     };
-    // Quick depth shrinks only the failure that is cheapest to find.
+    // One bug in a short run is enough for the quick test.
+    let saga = PLANTED_BUGS.iter().find(|planted| planted.lab == "saga").unwrap();
+    let mut short = saga.default_run_with_bug();
+    short.end = sim::Time::millis(1_000);
+    look_for(saga, short);
     if testkit::is_deep_test_run() {
-        run_seeds_in_parallel(PLANTED_BUGS.len() as u64, look_for, |()| false)
-    } else {
-        look_for(1)
+        let at_full_length = |at: u64| {
+            let planted = &PLANTED_BUGS[usize::try_from(at).unwrap()];
+            look_for(planted, planted.default_run_with_bug());
+        };
+        run_seeds_in_parallel(PLANTED_BUGS.len() as u64, at_full_length, |()| false);
     }
 }

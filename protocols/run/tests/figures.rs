@@ -61,7 +61,7 @@ fn assert_near_paper(curves: &[SimulatedCurve], name: &str, mean: f64, median: f
 #[testkit::needs(deep)]
 #[test]
 fn randomness_ends_elections_as_in_the_paper() {
-    // At quick depth, the next test compares the other half of this figure.
+    // At quick depth, the next test compares a curve from the other half of this figure.
     let (lab, figure) = figure("raft", "election-randomness");
     let curves = compute(lab, figure, Some(150));
     let mean = |name| spread(&curves, name).mean().unwrap();
@@ -79,14 +79,21 @@ fn randomness_ends_elections_as_in_the_paper() {
 #[test]
 fn short_timeouts_make_short_outages_as_in_the_paper() {
     let (lab, figure) = figure("raft", "election-timeout");
-    let curves = compute(lab, figure, Some(150));
-    for (name, mean, median) in [
+    // The quick test computes only the last curve, which has the fewest heartbeats.
+    let (mut figure, first) = (*figure, pick_by_test_depth(4, 0));
+    let FigureReproductionMethod::Distribution { settings, .. } = &mut figure.ours else {
+        panic!("a distribution")
+    };
+    *settings = &settings[first..];
+    let curves = compute(lab, &figure, Some(150));
+    let published = [
         ("12–24", 35.0, 30.0),
         ("25–50", 48.0, 43.0),
         ("50–100", 71.0, 67.0),
         ("100–200", 125.0, 120.0),
         ("150–300", 181.0, 171.0),
-    ] {
+    ];
+    for &(name, mean, median) in &published[first..] {
         assert_near_paper(&curves, name, mean, median);
     }
 }

@@ -226,7 +226,9 @@ fn a_run_stopped_by_too_many_messages_can_be_rewound() {
 fn commands_are_rejected_once_the_link_would_be_too_long() {
     let long = format!("put c1 list={}", "é".repeat(59));
     let mut playback = Playback::new(Run::new(catalog::lab("raft").unwrap()));
-    let list = MAX_RUN_TEXT_BYTES / (long.len() + 12);
+    // Each command formats the whole run, so the quick test leaves room for only a few.
+    let nearly_full = (MAX_RUN_TEXT_BYTES - 700) / format!("at 1s {long}\n").len();
+    let list = testkit::pick_by_test_depth(nearly_full, MAX_RUN_TEXT_BYTES / (long.len() + 12));
     playback.set_commands(vec![
         sim::TimedCommand::new(
             RunPosition::at(Time::millis(1_000)),

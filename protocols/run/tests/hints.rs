@@ -41,6 +41,8 @@ fn failure(program: &str) -> (Run, Harm) {
     (run, harm)
 }
 
+/// Each case is a search over edits of the program. The quick tests search only [`COUNTER`].
+#[testkit::needs(deep)]
 #[test]
 fn hints_find_the_line_of_a_common_mistake() {
     let cases = [
@@ -54,7 +56,7 @@ fn hints_find_the_line_of_a_common_mistake() {
         ("write-instead-of-cas", 23),
         ("wrong-value-stored", 14),
     ];
-    for (name, line) in testkit::every_nth_unless_deep(cases, 7) {
+    for (name, line) in cases {
         let path = format!("{}/tests/learner_bugs/{name}.txt", env!("CARGO_MANIFEST_DIR"));
         let run = Run::parse(&std::fs::read_to_string(path).unwrap(), catalog::LABS).unwrap().run;
         let hints = Hints::find(&run, &harm_of(&run).unwrap());

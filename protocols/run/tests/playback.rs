@@ -187,7 +187,10 @@ fn keyframe_interval() -> impl Strategy<Value = u64> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { max_shrink_iters: 400, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: testkit::pick_by_test_depth(24, ProptestConfig::default().cases),
+        max_shrink_iters: 400, failure_persistence: None, ..ProptestConfig::default()
+    })]
 
     #[test]
     fn what_is_shown_is_a_function_of_the_run_and_the_moment(
@@ -394,6 +397,9 @@ fn every_claimed_guarantee_is_checked() {
         assert_eq!(claim["holds"], false);
         assert!(!claim["evidence"]["because"].as_array().unwrap().is_empty(), "{claim}");
         assert!(claim["blame"].as_str().unwrap().contains("pothole"), "{claim}");
+        if !testkit::is_deep_test_run() {
+            break;
+        }
     }
     assert!(found > 0, "no seed read what was overwritten");
 }

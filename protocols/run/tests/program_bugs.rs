@@ -128,12 +128,16 @@ fn the_search_finds_and_shrinks_figure_8() {
 }
 
 #[test]
-fn the_search_finds_the_bugs() {
+fn the_tests_use_the_default_budget() {
     let default = run::failure_search::SearchBudget::default_for(&other_raft_with_figure_8_bug());
     assert_eq!(default, run::failure_search::SearchBudget::Events(BUDGET));
-    let is_tried =
-        |bug: &Bug| pick_by_test_depth(bug.value("bug") == "last-promise-wins", bug.value("bug") != HARDEST);
-    for bug in Bug::all().into_iter().filter(is_tried) {
+}
+
+/// The quick tests replay each bug's script, and search only [`TWO_STEP_CHECKPOINT`].
+#[testkit::needs(deep)]
+#[test]
+fn the_search_finds_the_bugs() {
+    for bug in Bug::all().into_iter().filter(|bug| bug.value("bug") != HARDEST) {
         let [_, buggy] = bug.runs();
         assert!(search(&buggy, BUDGET).smallest_failure().is_some(), "{}", bug.name());
     }

@@ -140,8 +140,16 @@ fn check_form(story: &Story) -> Result<(), String> {
     Ok(())
 }
 
-/// A failing run with random faults for each pothole, with its line of `tests/potholes.txt`. Only the deep tests take them all.
-fn pothole_runs(nth: usize) -> Vec<(String, Run)> {
+/// A failing run with random faults for each pothole, with its line of `tests/potholes.txt`. The quick tests take only a few that are
+/// cheap to explain.
+fn pothole_runs() -> Vec<(String, Run)> {
+    let quick = [
+        "2pc abort_in_doubt=",
+        "paxos forget_promise=",
+        "raft ack_before_majority=",
+        "snapshot late_markers=",
+    ];
+    let is_taken = |line: &&str| testkit::is_deep_test_run() || quick.iter().any(|it| line.starts_with(*it));
     let run_of = |line: &str| {
         let [lab, set, seed] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
@@ -149,7 +157,7 @@ fn pothole_runs(nth: usize) -> Vec<(String, Run)> {
         run.lab().quick().iter().chain([&set]).for_each(|set| run.parameters.assign(set).unwrap());
         (line.to_owned(), run)
     };
-    every_nth_unless_deep(read("tests/potholes.txt").lines(), nth).map(run_of).collect()
+    read("tests/potholes.txt").lines().filter(is_taken).map(run_of).collect()
 }
 
 #[test]
@@ -162,7 +170,7 @@ fn scrambling_a_labs_wording_changes_neither_the_events_nor_the_blame() {
         (steps, story.mechanism.clone(), conditions, story.fix.clone().map(|fix| fix.set))
     };
     let mut reworded = 0;
-    for (line, run) in pothole_runs(13) {
+    for (line, run) in pothole_runs() {
         let [plain, scrambled] = [None, Some(scramble)].map(|rewording| {
             let (harm, card) = (harm_of(&run).unwrap(), RuleCard::parse(run.lab().card()).unwrap());
             let mut builder = StoryBuilder::with_rewording(&run, harm, card, DEFAULT_BUDGET, rewording);
@@ -172,13 +180,13 @@ fn scrambling_a_labs_wording_changes_neither_the_events_nor_the_blame() {
         assert_eq!(findings(&plain), findings(&scrambled), "{line}");
         reworded += usize::from(plain.steps != scrambled.steps);
     }
-    assert!(reworded > 8, "the scrambled sentences must reach the stories");
+    assert!(reworded > testkit::pick_by_test_depth(2, 8), "the scrambled sentences must reach the stories");
 }
 
 #[test]
 fn reruns_confirm_the_story_of_every_pothole() {
     let mut wrong = Vec::new();
-    for (line, run) in pothole_runs(20) {
+    for (line, run) in pothole_runs() {
         let (story, pothole) = (tell(&run), line.split([' ', '=']).nth(1).unwrap());
         let card = RuleCard::parse(run.lab().card()).unwrap();
         let rule = story.mechanism.as_ref().filter(|it| it.step.is_some()).and_then(|it| card.rule(&it.rule));
@@ -489,6 +497,7 @@ fn a_fault_that_is_not_necessary_is_not_blamed() {
     assert!(story.cause.contains("n4's clock") && !says(&story, "n1's clock"), "{story:#?}");
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn the_victim_is_the_request_that_was_lost_and_not_one_whose_value_it_mentions() {
     let run = parse("potholes 1\nlab raft\nset always_truncate=on\nseed 7307\nchaos high\nfor 30s\n");
@@ -526,6 +535,7 @@ fn a_question_gets_no_full_stop() {
     assert!(story.cause.ends_with("infinite loop?") && !says(&story, "?."), "{story:#?}");
 }
 
+/// The story of 30 s of random faults. Narrowing those down is a search, so the costliest cases are deep tests.
 fn chaotic(lab: &str, seed: u64, pothole: &str) -> Story {
     let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed);
     (run.chaos, run.end) = (ChaosLevel::High, Time::millis(30_000));
@@ -540,6 +550,7 @@ fn a_story_says_when_its_guarantee_also_fails_without_faults() {
     assert!(!says_so(chaotic("saga", 14293, "outbox_apart=on")));
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn a_stale_read_is_told_with_the_write_that_it_missed() {
     let story = chaotic("dynamo", 21253, "weak_quorum=on");
@@ -605,6 +616,7 @@ fn a_service_changes_when_a_message_arrives_and_not_when_it_is_sent() {
     assert!(position("`set-n1` gains `10`") < position("`set-n1` loses `10`"), "{story:#?}");
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn a_busy_run_is_not_replaced_by_another_busy_one() {
     let story = chaotic("log", 55966, "unclean_election=on");
@@ -618,6 +630,7 @@ fn a_condition_that_is_still_waiting_has_no_outcome() {
     assert!(quotes(&story, "== hi:  # 4 == 4 → True") && !quotes(&story, "== hi:  # False"), "{story:#?}");
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn an_election_long_before_a_stale_read_is_not_blamed() {
     let story = chaotic("spanner", 94739, "old_lease_ignored=on");
@@ -663,6 +676,7 @@ fn a_request_that_is_applied_twice_is_not_said_to_be_undone() {
     assert!(!restart.text.contains("undoes"), "{restart:#?}");
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn a_lost_write_is_blamed_on_a_strike_that_concerns_it() {
     for (seed, pothole, subject) in [(40465, "no_flush=on", "flour"), (10560, "unclean_election=on", "p1")] {
@@ -739,6 +753,7 @@ fn a_default_setting_does_not_stand_in_for_the_users_fault() {
     assert!(story.smaller_run.is_none() && says(&story, "n2 pauses"), "{story:#?}");
 }
 
+#[testkit::needs(deep)]
 #[test]
 fn the_write_that_overwrites_is_blamed_and_not_its_victim() {
     let story = story_of("dynamo", "set no_dots=on; seed 28965; chaos high; for 15s");

@@ -20,7 +20,8 @@ fn a_sweep_of_a_sound_lab_finds_nothing_and_is_deterministic() {
     let mut run = short();
     run.chaos = sim::chaos::ChaosLevel::High;
     let mut summary = SweepSummary::new(&run);
-    for seed in 0..120 {
+    let seeds: u64 = testkit::pick_by_test_depth(40, 120);
+    for seed in 0..seeds {
         let result = sweep::execute_with_seed(&run, seed);
         assert_eq!(result.violations, [], "seed {seed}");
         assert_eq!(result.stopped, None);
@@ -34,7 +35,7 @@ fn a_sweep_of_a_sound_lab_finds_nothing_and_is_deterministic() {
     assert_eq!(summary.unreached_coverage_goals(), [] as [&str; 0]);
     let json = summary.to_json(7);
     assert_eq!(json["schema"], 1);
-    assert_eq!(json["summary"]["seeds"], 120);
+    assert_eq!(json["summary"]["seeds"], seeds);
     assert!(json["summary"]["measures"]["answers"]["p50"].as_f64().unwrap() > 10.0);
     assert!(json["summary"]["measures"]["nothing"].is_null());
 }
@@ -44,6 +45,7 @@ fn a_sweep_finds_the_pothole_and_its_replay_shows_it_again() {
     let mut run = short();
     run.chaos = sim::chaos::ChaosLevel::High;
     run.parameters.assign("ack_early=on").unwrap();
+    let expected = ["linearizable", "no-lost-write", "what was acknowledged is kept"];
     let mut broken = std::collections::BTreeSet::new();
     for seed in 0..200 {
         for violation in sweep::execute_with_seed(&run, seed).violations {
@@ -53,8 +55,11 @@ fn a_sweep_finds_the_pothole_and_its_replay_shows_it_again() {
                 "potholes run notebook --seed {seed} --for 3s --set ack_early=on --chaos high"
             )));
         }
+        if !testkit::is_deep_test_run() && expected.iter().all(|it| broken.contains(it)) {
+            break;
+        }
     }
-    for guarantee in ["linearizable", "no-lost-write", "what was acknowledged is kept"] {
+    for guarantee in expected {
         assert!(broken.contains(guarantee), "{guarantee} never broke: {broken:?}");
     }
 }

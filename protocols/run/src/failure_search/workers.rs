@@ -212,9 +212,13 @@ mod tests {
 
     /// Searches with `count` workers, of which the first is lost after `lifetime` messages. Returns the failing run and the work done.
     fn search_with(count: usize, lifetime: usize) -> (Run, (u64, u64), usize) {
-        let mut run = Run::new(catalog::lab("raft").unwrap());
-        run.parameters.assign("ack_before_majority=on").unwrap();
-        run.end = sim::Time::millis(3_000);
+        let (lab, pothole, millis) = testkit::pick_by_test_depth(
+            ("lock", "release_any=on", 1_000),
+            ("raft", "ack_before_majority=on", 3_000),
+        );
+        let mut run = Run::new(catalog::lab(lab).unwrap());
+        run.parameters.assign(pothole).unwrap();
+        run.end = sim::Time::millis(millis);
         let variation = Variation::around(&run, &[]);
         let search =
             FailureSearch::within(&run, SearchGoal::AnyViolation, variation, SearchBudget::Unlimited);
@@ -242,7 +246,9 @@ mod tests {
     #[test]
     fn workers_change_neither_the_failure_nor_the_work_that_is_counted() {
         let (alone, work, _) = search_with(0, 0);
-        for (count, lifetime) in [(1, usize::MAX), (3, usize::MAX), (2, 5), (1, 3)] {
+        for (count, lifetime) in
+            testkit::every_nth_unless_deep([(3, usize::MAX), (1, usize::MAX), (1, 3), (2, 5)], 2)
+        {
             let (run, shared_work, responses) = search_with(count, lifetime);
             assert!(responses > count, "the workers ran no job");
             assert!(lifetime == usize::MAX || responses >= lifetime, "no worker was lost");

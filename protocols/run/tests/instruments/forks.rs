@@ -66,9 +66,21 @@ fn lost_write() -> Playback {
     run.end = Time::millis(3_000);
     run.parameters.assign("ack_early=on").unwrap();
     let goal = SearchGoal::parse(&run, "linearizable").unwrap();
-    let mut search = FailureSearch::new(&run, goal);
-    while !search.advance_and_check_done(u64::MAX) {}
-    let (found, broken, _) = search.smallest_failure().unwrap();
+    let failure = if testkit::is_deep_test_run() {
+        let mut search = FailureSearch::new(&run, goal);
+        while !search.advance_and_check_done(u64::MAX) {}
+        search.smallest_failure().map(|(found, broken, _)| (found, broken))
+    } else {
+        run.commands = ["1s crash n1 keep 0", "1.01s restart n1"]
+            .map(|it| sim::command::parse_timed_command(it).unwrap())
+            .into();
+        (1..60).find_map(|seed| {
+            let seeded = run.with_seed(seed);
+            let broken = run::failure_search::run_until_violation(&seeded, goal).0?;
+            Some((seeded, broken))
+        })
+    };
+    let (found, broken) = failure.unwrap();
     let mut playback = Playback::new(found);
     playback.jump_to(RunPosition::end_of(broken.at));
     while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
