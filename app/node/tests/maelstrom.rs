@@ -44,7 +44,12 @@ fn assert_lists(findings: &Value, kind: &str, text: &str) {
 fn saved_bodies(run: &FinishedRun, message_type: &str) -> Vec<Value> {
     let mut file = Vec::new();
     run.write_run_as_json_lines(&mut file).unwrap();
-    let lines = serde_json::Deserializer::from_slice(&file).into_iter::<Value>().map(Result::unwrap);
+    // Parsing every line of a long run would take longer than the run.
+    let (text, quoted) = (String::from_utf8(file).unwrap(), format!("\"{message_type}\""));
+    let lines = text
+        .lines()
+        .filter(|line| line.contains(&quoted))
+        .map(|line| serde_json::from_str::<Value>(line).unwrap());
     let messages = lines.filter(|line| line["message"] == message_type);
     messages.map(|line| serde_json::from_str(line["body"].as_str().unwrap()).unwrap()).collect()
 }

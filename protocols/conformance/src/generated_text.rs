@@ -97,17 +97,23 @@ fn runs_for_text_sampling(lab: &'static dyn Lab, golden_folder: GoldenFilesFolde
 #[derive(Default)]
 struct TextExamplesBySource(BTreeMap<String, TextExamples>);
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 struct TextExamples {
     by_template: BTreeMap<String, String>,
     /// Most texts recur word for word, and recognising one is much cheaper than finding its template again.
     seen: BTreeSet<String>,
+    /// Most of the others differ only in their numbers.
+    seen_without_numbers: BTreeSet<Vec<u8>>,
 }
 
 impl TextExamplesBySource {
     fn add(&mut self, source: &str, text: &str, limit: usize) {
         let examples = self.0.entry(source.to_owned()).or_default();
-        if !text.is_empty() && examples.by_template.len() < limit && examples.seen.insert(text.to_owned()) {
+        if !text.is_empty()
+            && examples.by_template.len() < limit
+            && examples.seen.insert(text.to_owned())
+            && examples.seen_without_numbers.insert(mask_numbers(text))
+        {
             examples.by_template.entry(text_template_key(text)).or_insert_with(|| text.replace('\n', " "));
         }
     }
@@ -119,6 +125,19 @@ impl TextExamplesBySource {
         }
         out
     }
+}
+
+/// Replaces each run of digits with one zero, which does not change the text's template.
+fn mask_numbers(text: &str) -> Vec<u8> {
+    let mut masked = Vec::with_capacity(text.len());
+    for &byte in text.as_bytes() {
+        match byte {
+            b'0'..=b'9' if masked.last() == Some(&b'0') => {}
+            b'0'..=b'9' => masked.push(b'0'),
+            _ => masked.push(byte),
+        }
+    }
+    masked
 }
 
 /// Reduces a text to its distinct words in sorted order, without numbers, actor names or sample values, so that two texts from
@@ -140,7 +159,8 @@ fn text_template_key(text: &str) -> String {
 #[derive(Default)]
 struct LabTextSample {
     sentence_examples: TextExamplesBySource,
-    sampled_goal_texts: TextExamplesBySource,
+    /// The sources and texts of `all_goal_texts`, in the order in which they first occurred.
+    goal_texts_in_order: Vec<(String, String)>,
     /// Every text from the sample runs that a lesson may match to detect that its goal was reached. The key says where the text
     /// appeared: `field lock` is the state field named `lock`.
     all_goal_texts: BTreeMap<String, BTreeSet<String>>,
@@ -191,10 +211,8 @@ impl LabTextSample {
     }
 
     fn add_lesson_goal_text(&mut self, source: &str, text: &str) {
-        if self.all_goal_texts.entry(source.to_owned()).or_default().insert(text.replace('\n', " "))
-            && !text_template_key(text).is_empty()
-        {
-            self.sampled_goal_texts.add(source, text, MAX_GOAL_TEXTS_PER_SOURCE);
+        if self.all_goal_texts.entry(source.to_owned()).or_default().insert(text.replace('\n', " ")) {
+            self.goal_texts_in_order.push((source.to_owned(), text.to_owned()));
         }
     }
 
@@ -318,8 +336,14 @@ impl LabTextSample {
                 examples.add(source, old, usize::MAX);
             }
         }
-        for (source, sampled) in &self.sampled_goal_texts.0 {
-            examples.0.entry(source.clone()).or_insert_with(|| sampled.clone());
+        let mut sampled = TextExamplesBySource::default();
+        for (source, text) in &self.goal_texts_in_order {
+            if !text_template_key(text).is_empty() {
+                sampled.add(source, text, MAX_GOAL_TEXTS_PER_SOURCE);
+            }
+        }
+        for (source, texts) in sampled.0 {
+            examples.0.entry(source).or_insert(texts);
         }
         examples.to_golden_file_text()
     }

@@ -10,6 +10,7 @@ use sim::trace::TraceRecorder;
 use sim::{RunPosition, Time};
 
 use crate::run_helpers::{build_run_setup, high_chaos_run};
+use crate::test_depth::are_deep_tests_requested;
 
 /// The simulated end time of each run that checks which pseudocode rules are executed. If a rule comes with its own example run,
 /// that run continues for this long after its last command.
@@ -83,13 +84,14 @@ fn find_rule_card_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
 }
 
 /// Builds the setup of an example run that should execute the pseudocode rule `rule`. It comes from `rule.example_setup`, whose
-/// entries are commands if they start with a time, and settings otherwise.
+/// entries are commands if they start with a time, and settings otherwise. Quick tests add the lab's settings for faster runs.
 fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
     let (commands, settings): (Vec<&str>, Vec<&str>) = rule
         .example_setup
         .iter()
         .map(String::as_str)
         .partition(|part| part.starts_with(|c: char| c.is_ascii_digit()));
+    let settings = if are_deep_tests_requested() { settings } else { [lab.quick(), &settings[..]].concat() };
     let mut setup = build_run_setup(lab, 1, ChaosLevel::None, RULE_FIRING_RUN_DURATION, &settings, &commands);
     setup.end = setup
         .commands

@@ -258,7 +258,6 @@ pub fn assert_full_scan_detects_violations(
 ) {
     let assignments = &[lab.quick(), assignments].concat();
     for name in invariant_names {
-        let mut seen = false;
         let look = |seed| {
             let mut running =
                 lab.start(build_run_setup(lab, seed, ChaosLevel::High, SWEEP_RUN_DURATION, assignments, &[]));
@@ -268,11 +267,8 @@ pub fn assert_full_scan_detects_violations(
                 running.scan().iter().any(|(found, _)| found == name)
             })
         };
-        run_seeds_in_parallel(100, look, |found| {
-            seen |= found;
-            seen
-        });
-        assert!(seen, "no scan saw that {name} is broken");
+        // One of the first seeds usually succeeds, so other threads would only waste their runs.
+        assert!((0..100).any(look), "no scan saw that {name} is broken");
     }
 }
 
