@@ -56,7 +56,8 @@ fn explains(all: &[(u64, u64, QueueOp)], done: &mut Vec<usize>, queue: &[i64], u
 fn a_drain_is_a_series_of_dequeues() {
     let mut random = Random(41);
     let mut broken = 0;
-    for round in 0..400 {
+    let rounds: u32 = testkit::pick_by_test_depth(100, 400);
+    for round in 0..rounds {
         let mut all: Vec<(u64, u64, QueueOp)> = Vec::new();
         let mut waiting: Vec<i64> = (0..1 + random.below(4) as i64).collect();
         let mut begins = 0;
@@ -114,7 +115,7 @@ fn a_drain_is_a_series_of_dequeues() {
             assert!(evidence.operations.iter().all(|shown| shown.line.is_some()), "{evidence:?}");
         }
     }
-    assert!((40..360).contains(&broken), "{broken}");
+    assert!((rounds / 10..rounds * 9 / 10).contains(&broken), "{broken}");
 }
 
 #[test]

@@ -234,7 +234,7 @@ fn long_histories_of_unique_values_agree() {
 
 #[test]
 fn long_histories_of_repeated_values_agree() {
-    long_batch(true, 5, 400);
+    long_batch(true, 5, testkit::pick_by_test_depth(120, 400));
 }
 
 /// Among identical indeterminate operations, the first invoked must be used first, not the first to time out. The

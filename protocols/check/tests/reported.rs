@@ -68,7 +68,7 @@ fn every_reported_history_gets_its_expected_verdict() {
 
 #[test]
 fn one_wrong_read_is_found_and_explained_among_thousands_of_calls() {
-    for calls in [1_600, 7_000] {
+    for calls in testkit::every_nth_unless_deep([1_600, 7_000], 2) {
         assert_eq!(plainly(&long_register_history(calls, false), "linearizable").0, "holds");
         let (found, said) = plainly(&long_register_history(calls, true), "linearizable");
         assert!(found == "broken" && said.contains("explains"), "{calls}: {said}");

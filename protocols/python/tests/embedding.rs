@@ -144,7 +144,9 @@ fn tests_are_recorded_with_their_values() {
 
 #[test]
 fn recording_changes_neither_a_programs_output_nor_its_cost() {
-    for (path, source) in ["tests/language", "tests/corpus"].into_iter().flat_map(programs) {
+    for (path, source) in
+        testkit::every_nth_unless_deep(["tests/language", "tests/corpus"].into_iter().flat_map(programs), 5)
+    {
         let [plain, recorded] =
             [false, true].map(|it| run_recording(&source, it)).map(|it| (it.0.usage(), it.1));
         assert_eq!(plain.0, recorded.0, "{}", path.display());

@@ -74,7 +74,7 @@ const MISTAKES: [(&str, &str, &str, &str); 19] = [
 
 #[test]
 fn what_learners_get_wrong_is_found() {
-    for (workload, right, wrong, promise) in testkit::every_nth_unless_deep(MISTAKES, 3) {
+    for (workload, right, wrong, promise) in testkit::every_nth_unless_deep(MISTAKES, 7) {
         let mut run = high_chaos_run(&LAB);
         run.parameters.assign(&format!("workload={workload}")).unwrap();
         run.parameters.assign("think=100ms").unwrap();

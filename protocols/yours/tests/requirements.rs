@@ -84,12 +84,13 @@ fn a_proxy_passes_only_while_services_are_allowed() {
 
 #[test]
 fn correct_programs_meet_the_requirements_under_random_faults() {
-    for (program, settings) in [
+    let cases = [
         (Some(RAFT), "workload=lin-kv services=off majority_progress=on survive_node_loss=on"),
         (Some(RAFT), "workload=lin-kv nodes=5 majority_progress=on survive_node_loss=on"),
         (None, "workload=election nodes=5"),
         (None, "workload=pn-counter majority_progress=on"),
-    ] {
+    ];
+    for (program, settings) in testkit::every_nth_unless_deep(cases, 3) {
         let mut run = run_of(program, settings);
         assert_eq!(violated_by_losing_a_node(&run), BTreeSet::new(), "{settings}");
         run.chaos = high_chaos_run(&LAB).chaos;

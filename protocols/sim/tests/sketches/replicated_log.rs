@@ -298,7 +298,7 @@ fn under_chaos(seed: u64, settings: &[&str]) -> Run<Ledger> {
 #[test]
 fn members_agree_under_chaos_and_make_progress_after_it() {
     for nodes in ["nodes=1", "nodes=2", "nodes=3", "nodes=5"] {
-        for seed in 0..testkit::pick_by_test_depth(20, 500) {
+        for seed in 0..testkit::pick_by_test_depth(5, 500) {
             let run = under_chaos(seed, &[nodes]);
             let standings = sim::Running::standings(&run.world);
             assert_eq!(standings[Invariant::Agreement.place()].broken, None, "{nodes}, seed {seed}");

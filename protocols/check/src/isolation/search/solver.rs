@@ -399,7 +399,8 @@ mod tests {
             (random >> 33) as u32 % below
         };
         let mut possible = 0;
-        for _ in 0..3000 {
+        let rounds: u32 = testkit::pick_by_test_depth(600, 3_000);
+        for _ in 0..rounds {
             let nodes = 3 + draw(5);
             let order: Vec<u32> = (0..nodes).collect();
             let graph = Graph::new(nodes, EdgeList::default());
@@ -441,6 +442,6 @@ mod tests {
                 solver.restart();
             }
         }
-        assert!(possible > 500, "{possible}");
+        assert!(possible > rounds / 6, "{possible}");
     }
 }
