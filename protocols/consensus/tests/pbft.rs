@@ -190,7 +190,10 @@ fn long_signatures_need_timers_that_fit_the_link() {
     let by_hand = [small, "status=4s", "patience=2s", "patience_max=16s"];
     let real = ["signatures=ml-dsa-44", "bandwidth=125"];
     let played = ["signatures=ml-dsa-65", "bandwidth=169"];
-    assert!(last_answer(0, &real, &[small]) < Time::millis(6_000));
+    // Real post-quantum signatures are slow to compute.
+    if testkit::is_deep_test_run() {
+        assert!(last_answer(0, &real, &[small]) < Time::millis(6_000));
+    }
     for seed in 0..pick_by_test_depth(1, 5) {
         assert!(last_answer(seed, &played, &[small]) < Time::millis(6_000), "seed {seed}");
         assert!(last_answer(seed, &played, &[]) > Time::millis(28_000), "seed {seed}");

@@ -64,19 +64,20 @@ fn a_scan_finds_violations_and_agrees_with_the_monitor() {
 /// Each pothole must break the specific guarantee that it is known for, not just any guarantee.
 #[test]
 fn potholes_break_what_they_are_known_for() {
-    let breaks = |set: &str, invariant: Invariant| {
+    let breaks = |set: &str, known_seed: u64, invariant: Invariant| {
         let one = |seed| run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::High, END, &[set], &[]));
-        let found =
-            (0..300).any(|seed| one(seed).violations().iter().any(|(name, _)| *name == invariant.name()));
+        let found = std::iter::once(known_seed)
+            .chain(0..300)
+            .any(|seed| one(seed).violations().iter().any(|(name, _)| *name == invariant.name()));
         assert!(found, "{set} never broke “{}”", invariant.name());
     };
-    breaks("weak_quorum=on", Invariant::FreshReadsDespiteFaults);
-    breaks("fallbacks_count=on", Invariant::FreshReadsDespiteFaults);
-    breaks("newest_wins=on", Invariant::AckedWriteSurvives);
-    breaks("no_repair=on", Invariant::ReplicasConverge);
-    breaks("no_tombstones=on", Invariant::NoResurrectedVersion);
-    breaks("no_dots=on", Invariant::AckedWriteSurvives);
-    breaks("ack_before_fsync=on", Invariant::AckedWriteSurvives);
+    breaks("weak_quorum=on", 0, Invariant::FreshReadsDespiteFaults);
+    breaks("fallbacks_count=on", 1, Invariant::FreshReadsDespiteFaults);
+    breaks("newest_wins=on", 0, Invariant::AckedWriteSurvives);
+    breaks("no_repair=on", 0, Invariant::ReplicasConverge);
+    breaks("no_tombstones=on", 0, Invariant::NoResurrectedVersion);
+    breaks("no_dots=on", 0, Invariant::AckedWriteSurvives);
+    breaks("ack_before_fsync=on", 33, Invariant::AckedWriteSurvives);
 }
 
 /// With a sloppy quorum, any three of five nodes keep serving requests without the other two.

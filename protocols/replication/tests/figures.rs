@@ -33,7 +33,8 @@ fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
             let after: f64 = value.trim_end_matches("ms").parse().unwrap();
             let lag = format!("lag={value}");
             let set = [setting.set, &[lag.as_str()]].concat();
-            let ours = point(&set, measure, seeds.min(3), Time::ZERO + length);
+            let ours =
+                point(&set, measure, seeds.min(testkit::pick_by_test_depth(1, 3)), Time::ZERO + length);
             let exact = 100.0 * model.fresh_fraction_after(after);
             assert!(
                 (ours - exact).abs() < 0.5,

@@ -98,19 +98,22 @@ mod tests {
 
     #[test]
     fn pbft_tolerates_the_lies_that_break_raft() {
-        let ours: Vec<CurvePoint> =
-            (0..COMPARISON_CASE_COUNT).flat_map(raft_pbft_comparison_points).collect();
-        let value = |curve: usize, row: usize| {
-            let found = ours.iter().find(|(at, x, _)| (*at, *x) == (curve, row as f64));
-            found.map_or(f64::NAN, |(.., y)| *y)
-        };
-        for (row, name) in BYZANTINE_BEHAVIOUR_LABELS.iter().enumerate() {
-            assert_eq!(value(2, row), 0.0, "PBFT, whoever leads {name}: {ours:?}");
-            assert!(value(3, row) > 95.0, "PBFT, whoever leads {name}: {ours:?}");
+        // The quick test takes only the leader that equivocates.
+        for row in testkit::pick_by_test_depth(2..3, 0..COMPARISON_CASE_COUNT / 2) {
+            let ours = [2 * row, 2 * row + 1].map(raft_pbft_comparison_points).concat();
+            let [raft_differs, raft_answers, pbft_differs, pbft_answers] = [0_usize, 1, 2, 3].map(|curve| {
+                let found = ours.iter().find(|(at, x, _)| (*at, *x) == (curve, f64::from(row)));
+                found.map_or(f64::NAN, |(.., y)| *y)
+            });
+            let context = format!("the leader {}: {ours:?}", BYZANTINE_BEHAVIOUR_LABELS[row as usize]);
+            assert!(pbft_differs == 0.0 && pbft_answers > 95.0, "{context}");
+            match row {
+                0 => assert!(raft_differs == 0.0 && raft_answers > 95.0, "{context}"),
+                1 => assert!(raft_differs == 0.0 && raft_answers > 80.0, "{context}"),
+                2 | 3 => assert_eq!(raft_differs, 100.0, "{context}"),
+                _ => {}
+            }
         }
-        assert_eq!((value(0, 0), value(0, 1)), (0.0, 0.0), "{ours:?}");
-        assert_eq!((value(0, 2), value(0, 3)), (100.0, 100.0), "{ours:?}");
-        assert!(value(1, 0) > 95.0 && value(1, 1) > 80.0, "{ours:?}");
     }
 
     #[test]

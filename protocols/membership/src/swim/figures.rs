@@ -38,7 +38,9 @@ mod tests {
 
     #[test]
     fn pings_fail_as_often_as_probability_says() {
-        for (helpers, (_, expected)) in (0..4).zip(FIGURES[0].published[0].points) {
+        for (helpers, (_, expected)) in
+            testkit::every_nth_unless_deep((0..4).zip(FIGURES[0].published[0].points), 2)
+        {
             let [(_, _, counted)] = measure_probe_failure_rate(helpers)[..] else {
                 panic!("one point a part")
             };

@@ -319,7 +319,7 @@ mod tests {
         let (mut list, mut all, mut closed) =
             (ListCrdt::default(), ListCrdt::default(), VersionVector::default());
         let mut word = 7_u64;
-        for number in 1..1_000 {
+        for number in 1..testkit::pick_by_test_depth(300, 1_000) {
             word = word.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
             let (device, chance) = (1 + (word >> 40) as u16 % 3, (word >> 50) as usize);
             let shown = list.visible_items();

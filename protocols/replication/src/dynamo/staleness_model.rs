@@ -267,9 +267,10 @@ mod tests {
 
     #[test]
     fn table_4_is_reproduced() {
+        let quorums = &QUORUMS[..testkit::pick_by_test_depth(1, QUORUMS.len())];
         for (which, rows) in testkit::every_nth_unless_deep(TABLE.iter().enumerate(), 4) {
             for ((trials, quorum), (read, write, after)) in
-                simulate_staleness(which, &QUORUMS, 200_000).iter().zip(QUORUMS).zip(rows)
+                simulate_staleness(which, quorums, 200_000).iter().zip(QUORUMS).zip(rows)
             {
                 let name = format!("{} {quorum:?}", NAMES[which]);
                 let (r, w) = (quantile(&trials.reads, 0.999), quantile(&trials.writes, 0.999));
@@ -287,10 +288,18 @@ mod tests {
     /// §5: the fraction of reads that are fresh immediately after the commit, with R = W = 1.
     #[test]
     fn immediate_freshness_matches_the_paper() {
-        for (which, published) in [0.974, 0.439, 0.893, 0.33].into_iter().enumerate() {
+        for (which, published) in
+            testkit::every_nth_unless_deep([0.974, 0.439, 0.893, 0.33].into_iter().enumerate(), 3)
+        {
             let ours = simulate_staleness(which, &[(1, 1)], 100_000)[0].fresh_fraction_after(0.0);
             assert!((ours - published).abs() <= 0.007, "{}: {ours}, not {published}", NAMES[which]);
         }
+    }
+
+    /// §5: the same fraction a few milliseconds later.
+    #[testkit::needs(deep)]
+    #[test]
+    fn later_freshness_matches_the_paper() {
         let disk = &simulate_staleness(1, &[(1, 1)], 100_000)[0];
         assert!(
             (disk.fresh_fraction_after(10.0) - 0.925).abs() <= 0.005,
@@ -325,9 +334,8 @@ mod tests {
             pareto_shape: 1.0,
             exponential_rate_per_ms,
         };
-        for (exponential_rate_per_ms, exact) in
-            [(4.0, 0.943), (2.0, 0.867), (1.0, 0.752), (0.5, 0.625), (0.2, 0.487), (0.1, 0.4196)]
-        {
+        let cases = [(4.0, 0.943), (2.0, 0.867), (1.0, 0.752), (0.5, 0.625), (0.2, 0.487), (0.1, 0.4196)];
+        for (exponential_rate_per_ms, exact) in testkit::every_nth_unless_deep(cases, 6) {
             let fit = LatencyModel {
                 write_delay: exponential(exponential_rate_per_ms),
                 ack_or_read_delay: exponential(1.0),

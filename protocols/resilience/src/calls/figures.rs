@@ -288,6 +288,15 @@ mod tests {
     }
 
     #[test]
+    fn the_tipping_point_is_at_half_the_capacity() {
+        for (part, load, published) in [(1, 140.0, 100.0), (2, 160.0, 0.0)] {
+            let (_, at, ours) = metastable_failure_points(part)[0];
+            assert!(at == load && f64::abs(ours - published) <= 2.0, "at {at}: {ours} %");
+        }
+    }
+
+    #[testkit::needs(deep)]
+    #[test]
     fn overload_persists_above_half_the_capacity() {
         for (name, load, published, ours) in compare_with_published("metastable") {
             assert!((ours - published).abs() <= 2.0, "{name} at {load}: {ours} %");

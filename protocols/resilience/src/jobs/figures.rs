@@ -85,7 +85,9 @@ mod tests {
 
     #[test]
     fn redeliveries_follow_the_geometric_distribution() {
-        for (part, (lost, published)) in (0..8).zip(FIGURES[1].published[0].points) {
+        for (part, (lost, published)) in
+            testkit::every_nth_unless_deep((0..8).zip(FIGURES[1].published[0].points), 4)
+        {
             let [(_, at, ours)] = deliveries_per_task_points(part)[..] else {
                 panic!("no run in part {part}")
             };

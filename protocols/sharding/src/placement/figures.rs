@@ -238,11 +238,10 @@ mod tests {
 
     #[test]
     fn maglev_disruption_matches_the_reference_simulation() {
-        let ours = ours("resilience");
-        for (x, mean) in
-            [(0.1, 0.68), (0.5, 2.32), (1.0, 3.33), (2.0, 4.68), (3.0, 5.81), (4.0, 7.14), (5.0, 8.27)]
-        {
-            let value = at(&ours, 0, x);
+        let expected =
+            [(0.1, 0.68), (0.5, 2.32), (1.0, 3.33), (2.0, 4.68), (3.0, 5.81), (4.0, 7.14), (5.0, 8.27)];
+        for (part, (x, mean)) in testkit::every_nth_unless_deep((0..).zip(expected), 7) {
+            let value = at(&measure_maglev_slot_changes(part), 0, x);
             assert!((value / mean - 1.0).abs() < 0.1, "{x} %: {value}, not {mean}");
         }
     }

@@ -50,10 +50,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn without_staleness_the_largest_stable_rate_is_two() {
+        assert!(training_converges(0, 197) && !training_converges(0, 204));
+    }
+
+    #[testkit::needs(deep)]
+    #[test]
     fn the_largest_stable_rate_matches_the_theory() {
-        for (part, (late, published)) in
-            testkit::every_nth_unless_deep((0..4).zip(FIGURES[0].published[0].points), 4)
-        {
+        for (part, (late, published)) in (0..4).zip(FIGURES[0].published[0].points) {
             let [(_, at, ours)] = find_max_stable_learning_rate(part)[..] else { panic!("no point") };
             assert_eq!(at, *late);
             assert!(
