@@ -4,7 +4,6 @@ use replication::dynamo::{LAB, staleness_model};
 use sim::chaos::ChaosLevel;
 use sim::figure::FigureReproductionMethod;
 use sim::{Lab, Time};
-use testkit::every_nth_unless_deep;
 use tests::run_helpers::{build_run_setup, run_to_end};
 
 /// Returns the mean of `measure` over `seeds` runs with the settings `set`.
@@ -20,21 +19,21 @@ fn point(set: &[&str], measure: &str, seeds: u64, length: Time) -> f64 {
 }
 
 /// A probe run simulates the WARS model with real messages, so it must match the model and any published values.
+#[testkit::needs(deep)]
 #[test]
 fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
     let figure = LAB.figures().iter().find(|figure| figure.id == "freshness").unwrap();
     let FigureReproductionMethod::Along { values, measure, settings, seeds, length, .. } = figure.ours else {
         panic!()
     };
-    for (setting, quorum) in every_nth_unless_deep(settings.iter().zip([(1, 1), (1, 2), (2, 1), (2, 2)]), 4) {
+    for (setting, quorum) in settings.iter().zip([(1, 1), (1, 2), (2, 1), (2, 2)]) {
         let model = &staleness_model::simulate_staleness(0, &[quorum], 100_000)[0];
         let curve = figure.published.iter().find(|curve| curve.name == setting.name);
-        for value in every_nth_unless_deep(values.iter().step_by(2).chain(values.last()), 10) {
+        for value in values.iter().step_by(2).chain(values.last()) {
             let after: f64 = value.trim_end_matches("ms").parse().unwrap();
             let lag = format!("lag={value}");
             let set = [setting.set, &[lag.as_str()]].concat();
-            let ours =
-                point(&set, measure, seeds.min(testkit::pick_by_test_depth(1, 3)), Time::ZERO + length);
+            let ours = point(&set, measure, seeds.min(3), Time::ZERO + length);
             let exact = 100.0 * model.fresh_fraction_after(after);
             assert!(
                 (ours - exact).abs() < 0.5,
@@ -51,4 +50,14 @@ fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
             }
         }
     }
+}
+
+#[test]
+fn probes_find_stale_reads_unless_the_quorums_overlap() {
+    let figure = LAB.figures().iter().find(|figure| figure.id == "freshness").unwrap();
+    let FigureReproductionMethod::Along { measure, settings, .. } = figure.ours else { panic!() };
+    let fresh =
+        |curve: usize| point(&[settings[curve].set, &["lag=0ms"]].concat(), measure, 1, Time::millis(500));
+    let (disjoint, overlapping) = (fresh(0), fresh(3));
+    assert!((90.0..100.0).contains(&disjoint) && overlapping == 100.0, "{disjoint}, {overlapping}");
 }
