@@ -53,7 +53,8 @@ fn embedded_run_honours_pause_points(env: &TestEnvironment<'_>) -> Result<()> {
         env.retain_server_until_teardown(server).port()
     ))?;
     let at = |name: &str| format!("frames[0].potholes?.locate({})", json!(name));
-    for (number, words) in words.iter().enumerate() {
+    // The run plays in real time, so the quick test leaves after two stops.
+    for (number, words) in words.iter().enumerate().take(testkit::pick_by_test_depth(2, words.len())) {
         let next = page.wait_until(&at("Next"), PLAY_TO_PAUSE_POINT_TIMEOUT, "the way to the next stop")?;
         let frame =
             page.eval_js("(({ x, y }) => [x, y])(document.querySelector('iframe').getBoundingClientRect())")?;

@@ -26,7 +26,10 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
     },
 ];
 
-/// Evaluates to the page's links within the site that lead to no page, or to no element of it.
+/// The pages that the quick test audits, which have pictures, tables and code. It checks the links of all pages.
+const QUICK_SAMPLE: [&str; 3] = ["index", "workbench", "python"];
+
+/// Evaluates to the page's links within the site that lead to no page, or to no element of it, and its missing pictures.
 const BROKEN_LINKS: &str = "(async () => {
     const pages = new Map(), broken = [];
     const load = async (path) => {
@@ -39,6 +42,7 @@ const BROKEN_LINKS: &str = "(async () => {
         const page = pages.get(link.pathname);
         if (!page || link.hash && !page.getElementById(decodeURIComponent(link.hash.slice(1)))) broken.push(link.href);
     }
+    for (const image of document.querySelectorAll('main img')) await image.decode().catch(() => broken.push(image.src));
     return broken;
 })()";
 
@@ -68,18 +72,22 @@ fn pages_pass_audit(env: &TestEnvironment<'_>) -> Result<()> {
     let sources = fs::read_dir(&folder).map_err(Error::for_file_operation("reading", &folder))?.flatten();
     let names = sources.filter_map(|file| Some(file.file_name().to_str()?.strip_suffix(".md")?.to_owned()));
     let names = Vec::from_iter(names.filter(|name| name != "SUMMARY"));
-    ensure(!names.is_empty(), || "the manual has no pages".to_owned())?;
+    let has_sample = QUICK_SAMPLE.iter().all(|page| names.iter().any(|name| name == page));
+    ensure(has_sample, || format!("the manual lacks one of {QUICK_SAMPLE:?}"))?;
+    let is_audited = |name: &str| testkit::is_deep_test_run() || QUICK_SAMPLE.contains(&name);
     let (axe, mut failures) = (load_axe(env)?, Vec::new());
     for screen in [
         EmulatedScreen { prefers_dark: false, ..EmulatedScreen::DESKTOP },
         EmulatedScreen { prefers_dark: true, ..EmulatedScreen::PHONE },
     ] {
         let page = env.open_blank_page(screen)?;
-        for name in &names {
+        for name in names.iter().filter(|name| is_audited(name) || !screen.has_touch_screen) {
             page.navigate_to(&format!("{}{FOLDER}/{name}.html", env.app_url()))?;
             let broken = page.eval_js(BROKEN_LINKS)?;
             failures.extend((broken != json!([])).then(|| format!("{name} links to {broken}")));
-            failures.extend(audit(&page, &axe, name).err().map(|error| error.to_string()));
+            if is_audited(name) {
+                failures.extend(audit(&page, &axe, name).err().map(|error| error.to_string()));
+            }
         }
     }
     ensure(failures.is_empty(), || failures.join("\n        "))
