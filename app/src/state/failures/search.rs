@@ -559,7 +559,7 @@ mod tests {
     const EASY: Bug = Bug {
         lab: "snapshot",
         run_millis: 1_000,
-        pothole: "ignore_channels=on",
+        pothole: "forget_channels=on",
         guarantee: "consistent-cut",
     };
     /// This bug takes dozens of attempts to find.
@@ -595,7 +595,7 @@ mod tests {
 
     #[test]
     fn a_planted_bug_is_found_shrunk_and_opened_at_the_violation() {
-        let bug = testkit::pick_by_test_depth(EASY, HARD);
+        let bug = testkit::pick_by_test_depth(MEDIUM, HARD);
         let mut state = state(&bug, bug.pothole);
         let had = state.playback.run().clone();
         state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
