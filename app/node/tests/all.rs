@@ -33,10 +33,16 @@ fn program(words: &str) -> (PathBuf, Vec<String>) {
     (program, words.collect())
 }
 
-/// An example, which `cargo test` builds beside the tests.
+/// An example, which `cargo test` builds beside the tests. With a separate build directory, it stays in the target directory.
 fn example(name: &str) -> PathBuf {
     let tests = std::env::current_exe().unwrap();
-    tests.parent().unwrap().with_file_name("examples").join(name)
+    let mut profile = tests.ancestors().nth(2).unwrap().to_owned();
+    if std::env::var_os("CARGO_BUILD_BUILD_DIR").is_some() {
+        let root = PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+        let target = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
+        profile = root.join(target).join(profile.file_name().unwrap());
+    }
+    profile.join("examples").join(name)
 }
 
 /// The maximum number of concurrent runs, so that CPU contention does not cause timeouts.
