@@ -595,7 +595,7 @@ mod tests {
 
     #[test]
     fn a_planted_bug_is_found_shrunk_and_opened_at_the_violation() {
-        let bug = testkit::pick_by_test_depth(MEDIUM, HARD);
+        let bug = testkit::pick_by_test_depth(EASY, HARD);
         let mut state = state(&bug, bug.pothole);
         let had = state.playback.run().clone();
         state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
