@@ -41,8 +41,7 @@ pub fn say_to(words: &[&str], out: &mut dyn Write, err: &mut dyn Write, interrup
 
 /// All of `labs` at full depth, and those with these IDs at quick depth.
 pub fn sample_labs(labs: &sim::LabList, ids: &[&str]) -> Vec<&'static dyn sim::Lab> {
-    let find = |id: &&str| *labs.iter().find(|lab| lab.about().id == *id).expect(id);
-    testkit::pick_by_test_depth(ids.iter().map(find).collect(), labs.to_vec())
+    testkit::sample_unless_deep(labs.iter().copied(), ids, |lab, id| lab.about().id == id)
 }
 
 /// A temporary folder for one test, which is deleted when dropped.

@@ -15,8 +15,7 @@ use sim::{Lab, LabList};
 /// The built-in labs, in the order in which menus show them.
 pub const LABS: &LabList = &BUILT_IN_LABS;
 
-/// The array behind [`LABS`]. It must be a `static`: a constant is copied into every crate that names it, and each of those
-/// crates would compile every lab's [`Lab`] methods again.
+/// The array behind [`LABS`]. It is a `static`, so that crates that name it do not compile every lab's vtable again.
 static BUILT_IN_LABS: [&dyn Lab; 26] = [
     &consensus::raft::LAB,
     &replication::dynamo::LAB,

@@ -18,6 +18,8 @@ fn nothing_breaks_with_other_sort_orders() {
     assert_guarantees_hold_under_chaos(&LAB, 60, &["order=commit", "clients=8", "think=50ms"]);
 }
 
+/// `faulty_clock_tests` checks the scan on small cases.
+#[testkit::needs(deep)]
 #[test]
 fn a_scan_finds_what_is_broken() {
     assert_full_scan_detects_violations(

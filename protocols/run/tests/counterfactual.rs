@@ -101,8 +101,7 @@ fn every_pothole_has_a_verified_decisive_step() {
     let text = std::fs::read_to_string(root().join("tests/potholes.txt")).unwrap();
     let mut all = Vec::new();
     let quick = ["2pc abort_in_doubt=", "snapshot late_markers="];
-    let is_taken = |line: &&str| testkit::is_deep_test_run() || quick.iter().any(|it| line.starts_with(*it));
-    for line in text.lines().filter(is_taken) {
+    for line in testkit::sample_unless_deep(text.lines(), &quick, |line, it| line.starts_with(it)) {
         let [lab, set, seed] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
         run.chaos = ChaosLevel::High;

@@ -226,16 +226,15 @@ fn a_run_stopped_by_too_many_messages_can_be_rewound() {
 fn commands_are_rejected_once_the_link_would_be_too_long() {
     let long = format!("put c1 list={}", "é".repeat(59));
     let mut playback = Playback::new(Run::new(catalog::lab("raft").unwrap()));
-    // Each command formats the whole run, so the quick test leaves room for only a few.
+    // Each command formats the whole run, so leave room for only a few.
     let nearly_full = (MAX_RUN_TEXT_BYTES - 700) / format!("at 1s {long}\n").len();
-    let list = testkit::pick_by_test_depth(nearly_full, MAX_RUN_TEXT_BYTES / (long.len() + 12));
+    let at = Time::millis(1_000);
     playback.set_commands(vec![
-        sim::TimedCommand::new(
-            RunPosition::at(Time::millis(1_000)),
-            parse_command(&long).unwrap()
-        );
-        list
+        sim::TimedCommand::new(RunPosition::at(at), parse_command(&long).unwrap());
+        nearly_full
     ]);
+    // An earlier command would start a branch without them.
+    playback.jump_to(RunPosition::end_of(at));
     let mut given = 0;
     let refused = loop {
         match playback.issue_command(parse_command(&long).unwrap()) {
@@ -244,7 +243,7 @@ fn commands_are_rejected_once_the_link_would_be_too_long() {
         }
     };
     assert_eq!(refused, RunEditError::RunTooLong);
-    assert!(given > 0, "it was full from the start");
+    assert!((1..10).contains(&given), "{given} commands fitted");
     assert!(Run::from_link(&playback.shareable_link(), catalog::LABS).is_ok());
 }
 

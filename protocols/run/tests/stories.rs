@@ -149,7 +149,6 @@ fn pothole_runs() -> Vec<(String, Run)> {
         "raft ack_before_majority=",
         "snapshot late_markers=",
     ];
-    let is_taken = |line: &&str| testkit::is_deep_test_run() || quick.iter().any(|it| line.starts_with(*it));
     let run_of = |line: &str| {
         let [lab, set, seed] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
         let mut run = Run::new(catalog::lab(lab).unwrap()).with_seed(seed.parse().unwrap());
@@ -157,7 +156,9 @@ fn pothole_runs() -> Vec<(String, Run)> {
         run.lab().quick().iter().chain([&set]).for_each(|set| run.parameters.assign(set).unwrap());
         (line.to_owned(), run)
     };
-    read("tests/potholes.txt").lines().filter(is_taken).map(run_of).collect()
+    let text = read("tests/potholes.txt");
+    let lines = testkit::sample_unless_deep(text.lines(), &quick, |line, it| line.starts_with(it));
+    lines.into_iter().map(run_of).collect()
 }
 
 #[test]

@@ -169,10 +169,8 @@ mod tests {
 
     /// The problems that `sample` names at quick depth, and all problems of a kind at full depth.
     fn sample_unless_deep(sample: &[&str], is_of_kind: fn(&Assignment) -> bool) -> Vec<&'static Problem> {
-        pick_by_test_depth(
-            sample.iter().map(|id| find(id).unwrap()).collect(),
-            problems().iter().filter(|problem| is_of_kind(&problem.assignment)).collect(),
-        )
+        let of_kind = problems().iter().filter(|problem| is_of_kind(&problem.assignment));
+        testkit::sample_unless_deep(of_kind, sample, |problem, id| problem.id == id)
     }
 
     fn puzzles() -> impl Iterator<Item = &'static Problem> {
