@@ -433,9 +433,9 @@ impl Run {
     }
 
     /// Whether the run's text would stay within [`MAX_RUN_TEXT_BYTES`] after adding a command of `extra_bytes` bytes. Pass the
-    /// command's length as saved, which can exceed the typed length (`a|b` becomes `a | b`).
+    /// length of its whole line as saved, including its time.
     pub fn has_room_for_command(&self, extra_bytes: usize) -> bool {
-        // Space for the new command's moment and for the `shown` and `digest` lines.
+        // Space for the `shown` and `digest` lines.
         const BYTES_RESERVED_FOR_FINAL_LINES: usize = 200;
         self.to_text(None, None).len() + extra_bytes + BYTES_RESERVED_FOR_FINAL_LINES <= MAX_RUN_TEXT_BYTES
     }

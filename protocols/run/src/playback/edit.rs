@@ -121,12 +121,12 @@ impl Playback {
             return Err(RunEditError::TooManyCommands);
         }
         let text = self.lab().names().format_with_aliases(&command);
-        if !self.run.has_room_for_command(command.to_string().len()) {
-            return Err(RunEditError::RunTooLong);
-        }
         let mut at = self.position_for_new_command();
         if let Some(step) = max_rounding.filter(|step| at.at > self.shown_moment.at + *step) {
             at = RunPosition::at(sim::Time((self.shown_moment.at.0 / step.0 + 1) * step.0));
+        }
+        if !self.run.has_room_for_command(format!("at {at} {command}\n").len()) {
+            return Err(RunEditError::RunTooLong);
         }
         let later = self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment);
         let branched = later || self.is_showing_past();
