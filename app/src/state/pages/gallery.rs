@@ -343,6 +343,7 @@ mod tests {
         let mut frames = 0;
         // Playback pauses at each violation, so resume it until the expected one is reached.
         while !broken(&state) {
+            assert!(state.playback.shown_moment().at < state.playback.run().end, "{name} is never violated");
             state.pace.motion = PlaybackDirection::Forwards;
             while state.tick(0.1) {
                 frames += 1;
