@@ -153,7 +153,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::role("backup", "backup"),
     Name::role("replica", "replica"),
     Name::state_panel("What nodes remember", "Node state"),
-    Name::timer("own", "program"),
+    Name::timer("own", "program").with_alias("timer"),
     // Commands
     Name::command("broadcast", "Broadcast", "{who} broadcasts {1}"),
     Name::command("add", "Add", "{who} adds {1}"),
