@@ -234,14 +234,29 @@ pub(crate) fn for_link(a: ActorId, b: ActorId) -> Vec<Control> {
     ]
 }
 
+/// A short and a long delay, both of which let later messages overtake one that takes `latency` to arrive.
+fn delays_for(latency: Span) -> [Span; 2] {
+    let scales = [50, 500, 5_000].map(Span::millis);
+    let short = scales.into_iter().find(|delay| *delay >= latency).unwrap_or(scales[2]);
+    [short, short * 10]
+}
+
 pub(crate) fn for_message(flight: &InFlightMessageView, lab: LabFaults<'_>) -> Vec<Control> {
     let which = || message_selector(flight);
-    let delay = |millis| control(Command::Delay { which: which(), by: Span::millis(millis) });
+    let delay = |by| control(Command::Delay { which: which(), by });
+    let [short, long] = delays_for(Span(flight.arrives.0.saturating_sub(flight.sent.0)));
+    let link = LinkSelector::Directed(ActorSelector::Actor(flight.from), ActorSelector::Actor(flight.to));
     let mut controls = vec![
         control(Command::Drop(which())).card_and_menu(Icon::Close, "Drop"),
         control(Command::Deliver(which())).card_and_menu(Icon::NextEvent, "Deliver now"),
-        delay(50).card_and_menu(Icon::Clock, "Delay by 50 ms"),
-        delay(500).card("Delay by 500 ms"),
+        delay(short).card_and_menu(Icon::Clock, &format!("Delay by {short}")),
+        delay(long).card(&format!("Delay by {long}")),
+        match flight.held {
+            true => control(Command::Release(link)).card("Release held messages"),
+            false => {
+                control(Command::Hold(link)).card(&format!("Hold all from {} to {}", flight.from, flight.to))
+            }
+        },
         control(Command::Duplicate(which())).card_and_menu(Icon::Copy, "Duplicate"),
         control(Command::DropNext { count: 3, which: which() }).card("Drop the next 3 messages of this type"),
     ];

@@ -291,6 +291,19 @@ mod tests {
     }
 
     #[test]
+    fn a_message_on_a_slow_network_can_be_held_or_delayed_for_long_enough() {
+        let mut state = started("creative-accounting");
+        issue(&mut state, "snapshot c1 at n1");
+        let later = state.playback.shown_moment().at + sim::Span::millis(500);
+        state.playback.jump_to(sim::RunPosition::end_of(later));
+        let flight = &state.playback.view().flights[0];
+        let menu = crate::state::workbench::faults::message_fault_menu(flight, state.lab());
+        let offered = Vec::from_iter(menu.iter().map(|it| &it.command).filter(|it| state.offers_command(it)));
+        assert!(offered.iter().any(|it| matches!(it, Command::Hold(_))));
+        assert!(offered.iter().any(|it| matches!(it, Command::Delay { by, .. } if by.seconds() > 2.0)));
+    }
+
+    #[test]
     fn a_card_offers_the_labs_own_commands_but_no_forbidden_fault_or_needless_repair() {
         let state = started("lost-in-the-move");
         let menu =
