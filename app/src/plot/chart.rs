@@ -79,6 +79,23 @@ fn data_source_label(source: Option<CurveDataSource>) -> String {
     format!("reference ({})", provenance::provenance_label(source))
 }
 
+/// What the badges that tell curves apart show.
+#[derive(Clone, Copy)]
+pub(crate) enum Badges {
+    Numbers,
+    /// For a chart beside others in which the numbers are those of nodes.
+    Letters,
+}
+
+impl Badges {
+    fn label(self, series_index: usize) -> String {
+        match (self, ('A'..='Z').nth(series_index)) {
+            (Badges::Letters, Some(letter)) => letter.to_string(),
+            _ => (series_index + 1).to_string(),
+        }
+    }
+}
+
 /// The data and axes of a chart.
 #[derive(Debug, Clone)]
 pub struct Chart<'a> {
@@ -285,6 +302,17 @@ impl Chart<'_> {
         height: f32,
         sources: DataSourceByCurve<'_>,
     ) {
+        self.show_with_badges(ui, labels, height, sources, Badges::Numbers);
+    }
+
+    pub(crate) fn show_with_badges(
+        &self,
+        ui: &mut Ui,
+        labels: &mut LabelCache,
+        height: f32,
+        sources: DataSourceByCurve<'_>,
+        badges: Badges,
+    ) {
         let width = ui.available_width();
         let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::hover());
         response.widget_info(|| WidgetInfo::labeled(Role::Figure, true, self.title));
@@ -299,7 +327,7 @@ impl Chart<'_> {
         let outer = paint.painter.clone();
         paint.clip_to(layout.room.expand(2.0));
         for (series, bars) in self.bar_rects(&layout) {
-            paint_bars(&mut paint, series, &bars, self.curves_need_number_badges());
+            paint_bars(&mut paint, series, &bars, self.curves_need_number_badges().then_some(badges));
         }
         for published in [true, false] {
             let curves = self.series.iter().zip(&layout.curves).filter(|_| self.categories.is_empty());
@@ -317,11 +345,11 @@ impl Chart<'_> {
         paint.painter = outer;
         for (series, at) in self.series.iter().zip(&layout.discs) {
             if let Some(at) = at {
-                paint_curve_number_badge(&mut paint, *at, series.number);
+                paint_curve_number_badge(&mut paint, *at, series.number, badges);
             }
         }
         paint.flush_shapes();
-        self.show_legend(ui, labels, sources);
+        self.show_legend(ui, labels, sources, badges);
         let pointed = ui.input(|input| input.pointer.hover_pos()).filter(|at| layout.room.contains(*at));
         if let Some(at) = pointed.filter(|_| response.contains_pointer()) {
             let line = Stroke::new(spacing::HAIRLINE_WIDTH, palette.link);
@@ -476,7 +504,13 @@ impl Chart<'_> {
 
     /// Paints the legend, with each series' name and line style, wrapped to the available width. `sources` says where the data of
     /// each reference curve comes from.
-    fn show_legend(&self, ui: &mut Ui, labels: &mut LabelCache, sources: DataSourceByCurve<'_>) {
+    fn show_legend(
+        &self,
+        ui: &mut Ui,
+        labels: &mut LabelCache,
+        sources: DataSourceByCurve<'_>,
+        badges: Badges,
+    ) {
         let references = self.data_source_legend_entries(sources);
         if self.series.len() < 2 && references.is_empty() {
             return;
@@ -515,6 +549,7 @@ impl Chart<'_> {
                         paint,
                         at + vec2(line_style::LEGEND_SAMPLE_LENGTH / 2.0, 0.0),
                         number,
+                        badges,
                     );
                 }
             });
@@ -652,7 +687,7 @@ fn screen_points(series: &Series<'_>, x: &AxisScale, y: &AxisScale) -> Vec<Pos2>
 }
 
 /// Paints a series' bars: hollow for a reference, and filled (and optionally numbered) for a simulated result.
-fn paint_bars(paint: &mut ChartPainter<'_>, series: &Series<'_>, bars: &[Rect], is_numbered: bool) {
+fn paint_bars(paint: &mut ChartPainter<'_>, series: &Series<'_>, bars: &[Rect], badges: Option<Badges>) {
     let colour = paint.palette.series_colour(series.number);
     for bar in bars {
         let bar = paint.round_to_pixels(*bar);
@@ -661,11 +696,14 @@ fn paint_bars(paint: &mut ChartPainter<'_>, series: &Series<'_>, bars: &[Rect], 
             paint.stroke_dashed_rect(bar, Stroke::new(1.4, colour));
         } else {
             paint.fill_rect(bar, 1, blend_colours(colour, paint.palette.canvas, SIMULATED_BAR_FADE_256THS));
-            if is_numbered && bar.width() >= 2.0 * CURVE_NUMBER_BADGE_RADIUS {
+            if let Some(badges) = badges
+                && bar.width() >= 2.0 * CURVE_NUMBER_BADGE_RADIUS
+            {
                 paint_curve_number_badge(
                     paint,
                     pos2(bar.center().x, bar.bottom() - CURVE_NUMBER_BADGE_RADIUS - 3.0),
                     series.number,
+                    badges,
                 );
             }
         }
@@ -673,7 +711,7 @@ fn paint_bars(paint: &mut ChartPainter<'_>, series: &Series<'_>, bars: &[Rect], 
 }
 
 /// Paints a curve's number on a coloured disc.
-fn paint_curve_number_badge(paint: &mut ChartPainter<'_>, centre: Pos2, series_index: usize) {
+fn paint_curve_number_badge(paint: &mut ChartPainter<'_>, centre: Pos2, series_index: usize, badges: Badges) {
     let palette = paint.palette;
     paint.shapes.push(Shape::circle_filled(centre, CURVE_NUMBER_BADGE_RADIUS + 1.0, palette.panel));
     paint.shapes.push(Shape::circle_filled(
@@ -682,7 +720,7 @@ fn paint_curve_number_badge(paint: &mut ChartPainter<'_>, centre: Pos2, series_i
         palette.series_colour(series_index),
     ));
     let style = LabelStyle::proportional(TextSize::Small, FontWeight::Semibold);
-    paint.draw_text(centre, Align2::CENTER_CENTER, style, &(series_index + 1).to_string(), palette.panel);
+    paint.draw_text(centre, Align2::CENTER_CENTER, style, &badges.label(series_index), palette.panel);
 }
 
 impl fmt::Display for ChartLayout {

@@ -8,7 +8,7 @@ use super::{announce, show_step_heading};
 use crate::action::ProblemAction;
 use crate::canvas::labels::LabelCache;
 use crate::number_format::format_number;
-use crate::plot::chart::{Chart, ChartAxis, Series, SeriesInterpolation};
+use crate::plot::chart::{Badges, Chart, ChartAxis, Series, SeriesInterpolation};
 use crate::state::problems::attempt::Attempt;
 use crate::state::problems::investigation::Investigation;
 use crate::theme::{self, Verdict, spacing};
@@ -112,7 +112,10 @@ impl Console {
             series: series.collect(),
             bins: Vec::new(),
         };
-        let whole = ui.scope(|ui| drawn.show(ui, &mut self.labels, CHART_HEIGHT)).response;
+        let is_per_node = chart.curves.iter().all(|curve| curve.actor.is_some_and(sim::ActorId::is_node));
+        let badges = if is_per_node { Badges::Numbers } else { Badges::Letters };
+        let whole =
+            ui.scope(|ui| drawn.show_with_badges(ui, &mut self.labels, CHART_HEIGHT, &[], badges)).response;
         whole.widget_info(|| WidgetInfo::labeled(Role::Group, true, describe_chart(chart)));
     }
 
