@@ -120,7 +120,7 @@ fn link_to_lab_or_lesson(id: &str) -> Option<String> {
         if lab.code(&run.parameters).is_some() {
             _ = run.parameters.assign(::lessons::editions::PYTHON_SETTING);
         }
-        run.to_link(sim::RunPosition::START, None)
+        run.to_link(sim::RunPosition::START, None) + "&explore=on"
     });
     lab.or_else(|| ::lessons::lesson_exists(id).then(|| format!("lesson={id}.1")))
 }
@@ -182,6 +182,14 @@ fn has_display() -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_lab_opens_playing_with_its_things_to_try() {
+        let mut state = crate::state::State::at_welcome_screen(Default::default());
+        state.open_startup_link(&link_to_lab_or_lesson("raft").unwrap(), false);
+        (0..3).for_each(|_| _ = state.tick(0.1));
+        assert_eq!((state.pace.is_playing(), state.things_to_try().len()), (true, 3));
+    }
 
     #[test]
     fn a_reason_omits_the_source_location() {

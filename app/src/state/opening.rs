@@ -21,6 +21,11 @@ impl State {
     pub fn open_lab(&mut self, lab: &'static dyn Lab) {
         self.open_run(Playback::new(self.saved_or_default_run(lab)));
         self.reset_for_new_run();
+        self.start_exploring();
+    }
+
+    /// Plays the open run, with its lab's things to try.
+    pub(in crate::state) fn start_exploring(&mut self) {
         self.narration.things_to_try = Some(Default::default());
         self.saved.layout.reveal_all_panels();
         self.bring_overview_to_front();

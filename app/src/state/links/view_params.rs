@@ -162,6 +162,7 @@ impl State {
             "select" => self.apply_action(UiAction::Select(parse_selection(text)?)),
             "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
             "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
+            "explore" => (text == "on").then(|| self.start_exploring())?,
             "lanes" => self.are_lanes_open = (text == "open").then_some(true)?,
             "range" => {
                 (

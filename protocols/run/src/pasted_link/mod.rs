@@ -42,6 +42,7 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "panel=",
     "range=",
     "lanes=",
+    "explore=",
     "picture=",
 ];
 /// The link options whose value is a sentence. Punctuation at the end of such a value may be part of it rather than of the
