@@ -16,7 +16,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "A database replicates its rows across three regions, as CockroachDB does. The placement of the \
          replicas determines how long a write takes and whether it survives the loss of a region. Follower reads \
          are fast but slightly stale, and data residency rules require some rows to stay in Europe.",
-    revision: 3,
+    revision: 4,
     lesson: "may-not-leave",
     model: "kv",
     version: "epoch",

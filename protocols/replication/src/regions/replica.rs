@@ -236,7 +236,14 @@ impl Replica {
             || self.lease_expires_at(context).is_some_and(|until| now < until)
     }
 
-    /// Votes for `candidate` to lead `epoch`, unless that epoch is stale or a leader may still hold a lease.
+    /// Returns the epoch that this replica is a candidate for, unless that election has timed out.
+    fn campaign_epoch(&self, context: &Context<'_>) -> Option<Epoch> {
+        let election = self.own_election.as_ref()?;
+        (context.monotonic_time() < self.election_deadline).then_some(election.epoch)
+    }
+
+    /// Votes for `candidate` to lead `epoch`, unless that epoch is stale, this replica is a candidate for a newer one, or a
+    /// leader may still hold a lease.
     /// `outgoing_leader_epoch` is the epoch of a leader that gave up its lease to hand over to the candidate, or 0 in an ordinary
     /// election.
     pub fn on_vote_request(
@@ -261,6 +268,13 @@ impl Replica {
         if !again && !is_released && self.may_leader_lease_be_active(context) {
             return context.rule("vote", || {
                 format!("refuses to vote for {candidate}, because it has heard from the leader recently")
+            });
+        }
+        if !again && let Some(own) = self.campaign_epoch(context).filter(|own| *own > epoch) {
+            // The rival will vote for the newer epoch, so yielding would end both elections. No rejection is sent, because it
+            // would depose a rival that has won without this vote.
+            return context.rule("vote", || {
+                format!("refuses to vote for {candidate} in epoch {epoch}, because it is a candidate for epoch {own}")
             });
         }
         if !again {
