@@ -290,6 +290,10 @@ impl OutboundCallManager {
 
     /// Fails the call at its deadline, and returns its result unless it had already ended.
     pub fn on_deadline(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
+        for unanswered in &self.open_calls.get(&call_id)?.attempts_in_flight {
+            let guard = self.callee_overload_guards.entry(unanswered.target).or_default();
+            guard.count_finished_request(context.settings());
+        }
         let done = self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)?;
         context.rule("deadline", || {
             format!("abandons the call for {} at its deadline, after {}", done.key, done.took.rounded())

@@ -14,7 +14,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Devices call a front end, which calls services, which read from a store on a cache miss. Naive \
          retries can turn a brief outage into a metastable failure. Retry budgets, backoff with jitter, \
          circuit breakers, deadlines and load shedding, as in gRPC and Envoy, keep the outage brief.",
-    revision: 3,
+    revision: 4,
     lesson: "retries-that-kill",
     model: "",
     version: "",

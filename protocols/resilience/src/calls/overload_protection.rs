@@ -149,7 +149,7 @@ impl CalleeOverloadGuard {
         u32::try_from(over * 10_000 / (requests + 1)).unwrap_or(10_000)
     }
 
-    /// Decides whether an attempt may be sent now and, if so, counts it as sent. Returns `None` if it is blocked. Otherwise
+    /// Decides whether an attempt may be sent now. Returns `None` if it is blocked. Otherwise
     /// returns the circuit breaker's generation (a count of its state changes), which the caller must pass to
     /// [`CalleeOverloadGuard::record_outcome`].
     pub fn try_admit(&mut self, now: Time, settings: &Settings, rng: &mut KeyedRng) -> Option<u32> {
@@ -157,10 +157,8 @@ impl CalleeOverloadGuard {
             OverloadGuardKind::Unguarded => true,
             OverloadGuardKind::AdaptiveThrottle => {
                 let refused = rng.chance_in_basis_points(self.throttle_basis_points());
-                self.throttle_request_count += 1;
-                if self.throttle_request_count > THROTTLE_REQUESTS_BEFORE_HALVING {
-                    self.throttle_request_count /= 2;
-                    self.throttle_callee_accepted_count /= 2;
+                if refused {
+                    self.count_finished_request(settings);
                 }
                 !refused
             }
@@ -174,6 +172,19 @@ impl CalleeOverloadGuard {
             },
         };
         is_admitted.then_some(self.breaker_generation)
+    }
+
+    /// Counts a request that was answered, timed out or was blocked, for the adaptive throttle. A request in flight does not
+    /// count yet, because it would look like a rejection.
+    pub(super) fn count_finished_request(&mut self, settings: &Settings) {
+        if settings.effective_overload_guard() != OverloadGuardKind::AdaptiveThrottle {
+            return;
+        }
+        self.throttle_request_count += 1;
+        if self.throttle_request_count > THROTTLE_REQUESTS_BEFORE_HALVING {
+            self.throttle_request_count /= 2;
+            self.throttle_callee_accepted_count /= 2;
+        }
     }
 
     /// Returns the values that `recent_failure_bitmap` and `recent_outcome_count` would have after recording one more attempt,
@@ -229,6 +240,9 @@ impl CalleeOverloadGuard {
         settings: &Settings,
     ) -> BreakerTransition {
         self.throttle_callee_accepted_count += u64::from(is_success);
+        if generation.is_some() {
+            self.count_finished_request(settings);
+        }
         if settings.effective_overload_guard() != OverloadGuardKind::CircuitBreaker {
             self.breaker_state = BreakerState::Closed;
             return BreakerTransition::Unchanged;
