@@ -68,6 +68,14 @@ fn program_digest(text: &str) -> String {
 }
 
 impl SavedState {
+    /// The backups of the text that is stored under `key`, newest first.
+    pub(crate) fn backups_of(&self, key: &str) -> Vec<&str> {
+        let mut backups: Vec<&SavedUserProgram> =
+            (0..MAX_DRAFT_BACKUPS).filter_map(|slot| self.programs.get(&backup_key(key, slot))).collect();
+        backups.order_by(|backup| std::cmp::Reverse(backup.edition));
+        backups.into_iter().map(|backup| backup.run.as_str()).collect()
+    }
+
     /// Keeps `old` in place of the draft's oldest backup, unless it is a backup already.
     fn back_up_draft(&mut self, draft_key: &str, old: SavedUserProgram) {
         let slots = || (0..MAX_DRAFT_BACKUPS).map(|slot| backup_key(draft_key, slot));
@@ -165,12 +173,7 @@ impl State {
     /// Returns the backups of the current draft, newest first. A backup is made when another program takes the draft's place, or a
     /// single edit replaces most of the text.
     pub fn draft_backups(&self) -> Vec<&str> {
-        let Some(key) = self.editor_draft_storage_key() else { return Vec::new() };
-        let mut backups: Vec<&SavedUserProgram> = (0..MAX_DRAFT_BACKUPS)
-            .filter_map(|slot| self.saved.programs.get(&backup_key(&key, slot)))
-            .collect();
-        backups.order_by(|backup| std::cmp::Reverse(backup.edition));
-        backups.into_iter().map(|backup| backup.run.as_str()).collect()
+        self.editor_draft_storage_key().map_or_else(Vec::new, |key| self.saved.backups_of(&key))
     }
 
     /// The learner's programs that the editor can load: the draft if another program hides it, and then the backups.
