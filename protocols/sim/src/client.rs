@@ -5,6 +5,7 @@
 //! so that a node can tell a retry from a new request. [`LeaderSearch`] adds redirects, and [`crate::kit::open_loop`] has a
 //! client that does not wait for responses.
 
+use crate::command::GoalOutcome;
 use crate::context::Context;
 use crate::ids::{ActorId, OperationId};
 use crate::protocol::{Event, Protocol};
@@ -22,6 +23,9 @@ pub use crate::kit::routing::{LeaderSearch, next_node, random_actor_among, rando
 
 /// The maximum number of user requests that can wait at one client. Further ones are dropped.
 const MAX_QUEUED_REQUESTS: usize = 100;
+
+/// The goal of a user's request in this client's queue: the client must send it.
+struct Sending(ActorId);
 
 /// The three timers that a [`Client`] sets and handles, as values of the lab's timer type `T`.
 #[derive(Clone, Copy, Debug)]
@@ -236,6 +240,17 @@ impl<M: Requests> Client<M> {
                 if let Ok(request) = M::read_under(context.settings(), &verb, &words) {
                     if self.queued_requests.len() < MAX_QUEUED_REQUESTS {
                         self.queued_requests.push_back(request);
+                        if self.outstanding_request.is_some() {
+                            let me = context.me();
+                            context.await_goal(
+                                Sending(me),
+                                format!(
+                                    "{me} has not sent the request, because it was busy with an earlier one"
+                                ),
+                            );
+                        }
+                    } else {
+                        context.refuse_command(&format!("{MAX_QUEUED_REQUESTS} requests are already queued"));
                     }
                     self.start_next_request(context);
                 }
@@ -286,7 +301,14 @@ impl<M: Requests> Client<M> {
             return;
         }
         match self.queued_requests.pop_front() {
-            Some(request) => self.start_request(request, context),
+            Some(request) => {
+                // The user's newest requests are the ones that stay in the queue.
+                let (me, mut staying) = (context.me(), self.queued_requests.iter());
+                context.settle_goals(|goal: &Sending| {
+                    (goal.0 == me && staying.next().is_none()).then_some(GoalOutcome::Reached)
+                });
+                self.start_request(request, context);
+            }
             None => self.schedule_next_request(context),
         }
     }

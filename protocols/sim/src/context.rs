@@ -3,6 +3,7 @@
 
 use crate::budget::{BudgetBalance, ResourceBudget};
 use crate::code::ProgramError;
+use crate::command::GoalOutcome;
 use crate::ids::{ActorId, EventId, OperationId, SyncId};
 use crate::kernel::transmission::OutgoingMessage;
 use crate::kernel::{ActorIndex, Kernel};
@@ -268,6 +269,33 @@ impl<P: Protocol> Context<'_, P> {
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
             trace.facts.annotations.push((self.current_event, std::sync::Arc::new(value)));
         }
+    }
+
+    /// Records that the user's command, which this handler accepts, is incomplete until `goal` is [settled](Self::settle_goals).
+    /// `missing` says what is true until then, such as `n2 has not become the leader`.
+    #[doc(hidden)]
+    pub fn await_goal(&mut self, goal: impl std::any::Any + Send + Sync, missing: String) {
+        let me = self.me();
+        if let Some(trace) = self.recorder.trace.as_deref_mut() {
+            trace.add_goal(self.current_event, me, Arc::new(goal), missing);
+        }
+    }
+
+    /// Ends each open goal of type `G`, whichever actor set it, for which `judge` returns an outcome. It is given the newest goal
+    /// first. It is not called in a replay, so it must not change the actor.
+    #[doc(hidden)]
+    pub fn settle_goals<G: std::any::Any>(&mut self, judge: impl FnMut(&G) -> Option<GoalOutcome>) {
+        if let Some(trace) = self.recorder.trace.as_deref_mut() {
+            trace.facts.goals.settle(self.current_event, self.kernel.now(), judge);
+        }
+    }
+
+    /// Reports that the user's command has no effect. Unlike a `declined` fact, this is outside the trace hash.
+    #[doc(hidden)]
+    pub fn refuse_command(&mut self, reason: &str) {
+        struct Acceptance;
+        self.await_goal(Acceptance, String::new());
+        self.settle_goals(|_: &Acceptance| Some(GoalOutcome::Refused(reason.to_owned())));
     }
 
     /// Records a note for the user that explains a decision of this handler, such as the rule it applied and the values it

@@ -187,6 +187,7 @@ pub struct FactLog {
     pub(crate) violation_subjects: crate::ordered::SortedMap<usize, Vec<Subject>>,
     /// The values passed to [`Context::annotate`](crate::Context::annotate), in the order of their events.
     pub(crate) annotations: Vec<(EventId, Arc<dyn Any + Send + Sync>)>,
+    pub(crate) goals: crate::command::progress::GoalLog,
     rewording: Option<fn(String) -> String>,
 }
 
@@ -361,6 +362,7 @@ impl Clone for FactLog {
             display_names: self.display_names,
             violation_subjects: self.violation_subjects.clone(),
             annotations: self.annotations.clone(),
+            goals: self.goals.clone(),
             rewording: self.rewording,
         }
     }

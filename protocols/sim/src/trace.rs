@@ -437,6 +437,7 @@ impl Trace {
         self.events.truncate(usize::try_from(event_count.0).unwrap_or(usize::MAX));
         self.facts.truncate(self.facts.first_fact_index_from_event(event_count));
         self.facts.annotations.retain(|(event, _)| before(*event));
+        self.facts.goals.truncate(event_count);
         self.violations.truncate(self.violations.partition_point(|v| before(v.event)));
         self.history.truncate(self.history.partition_point(|(event, _)| before(*event)));
         let story = &mut self.story;

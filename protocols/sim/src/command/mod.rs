@@ -9,6 +9,7 @@ mod describe;
 mod error;
 mod limits;
 pub(crate) mod parse;
+pub(crate) mod progress;
 pub(crate) mod syntax;
 mod validate;
 mod word_cursor;
@@ -22,6 +23,8 @@ pub use limits::{
     MAX_LINK_BYTES_PER_SECOND, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR,
 };
 pub use parse::{parse_command, parse_timed_command};
+#[doc(hidden)]
+pub use progress::{CommandGoal, GoalOutcome};
 pub(crate) use syntax::resolve_roles_in_args;
 pub use syntax::{
     ActorSelector, COMMAND_ALIASES, ClockChange, Command, DiskFaultOrRepair, KERNEL_COMMAND_IDS,

@@ -138,6 +138,12 @@ impl Trace {
         times.windows(2).map(|pair| pair[1].since(pair[0])).max().unwrap_or(Span::ZERO)
     }
 
+    /// [`Self::longest_outage`], or `None` if no client attempted a relevant operation.
+    #[doc(hidden)]
+    pub fn observed_outage(&self, end: Time, is_relevant: fn(&OperationRecord) -> bool) -> Option<Span> {
+        self.story.operations.iter().any(is_relevant).then(|| self.longest_outage(end, is_relevant))
+    }
+
     /// The total time before `end` during which no node considered itself a leader.
     pub fn time_without_leader(&self, end: Time) -> Span {
         let mut tenures: Vec<(Time, Time)> = Vec::new();

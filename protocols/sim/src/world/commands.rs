@@ -2,6 +2,7 @@
 
 use super::World;
 use crate::Time;
+use crate::command::progress::Delivery;
 use crate::command::{ActorSelector, Command, LinkSelector, MessageSelector, built_in_program_refusal};
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
@@ -267,6 +268,15 @@ impl<P: Protocol> World<P> {
         let asked =
             IssuedLabCommand { command_name: Arc::clone(verb), args: all.into(), triggering_event: event };
         let input = self.kernel.store_lab_command(asked);
+        if let Some(trace) = recorder.trace.as_deref_mut() {
+            let actor = self.kernel.actor_id(slot);
+            trace.add_goal(
+                event,
+                actor,
+                Arc::new(Delivery(event)),
+                format!("{actor} has not handled the command"),
+            );
+        }
         self.handle_or_enqueue_input(slot, input, recorder);
         true
     }

@@ -7,6 +7,7 @@ mod views;
 pub use crate::protocol::storage::ProtocolTypedStorage;
 
 use crate::chaos;
+use crate::command::progress::{Delivery, GoalOutcome};
 use crate::command::{ActorSelector, Command, TimedCommand};
 use crate::compare::FieldComparison;
 use crate::context::Context;
@@ -316,6 +317,11 @@ impl<P: Protocol> World<P> {
                     content,
                     recorder,
                 );
+                if let Some(trace) = recorder.trace.as_deref_mut() {
+                    trace.facts.goals.settle(event, self.kernel.now(), |goal: &Delivery| {
+                        (goal.0 == triggering_event).then_some(GoalOutcome::Reached)
+                    });
+                }
                 (event, Event::Verb { verb: command_name, words: args.to_vec() })
             }
         };
