@@ -7,6 +7,7 @@ mod common;
 mod consistency;
 mod isolation;
 
+mod anomaly_names;
 mod append_rewrite;
 mod claims;
 mod drains;

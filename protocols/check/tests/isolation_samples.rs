@@ -154,7 +154,7 @@ fn ambiguous_or_untimed_histories_stay_undecided() {
 }
 
 #[test]
-fn a_case_analysis_is_explained_case_by_case() {
+fn a_case_that_fails_at_once_becomes_a_step_of_the_proof() {
     let text = "1: w x 1, w y 1\n 2: w x 2, w z 2\n 3: r x 1, r z 2\n 4: r x 2, r y 1";
     let history = Arc::new(history(text));
     let ModelVerdict::Broken(finding) =
@@ -164,19 +164,28 @@ fn a_case_analysis_is_explained_case_by_case() {
     };
     audit::finding(&history, &finding).unwrap();
     let expected = "\
-No order of the versions satisfies serializability.
+Read skew (G-single): a transaction missed a write by a transaction that must precede it.
   T1  process 1: write x 1, write y 1
   T2  process 2: write x 2, write z 2
   T3  process 3: read x 1, read z 2
   T4  process 4: read x 2, read y 1
-Suppose that T1 wrote key x before T2 did.
-  T2 wrote z=2 and T3 read z=2, so T2 must precede T3 (write-read dependency).
-  T3 read x=1 and missed T2's write of x=2, so T3 must precede T2 (anti-dependency).
-  This is a dependency cycle: T2 before T3 before T2. No order of the transactions can satisfy all of these dependencies.
-Suppose that T2 wrote key x before T1 did.
-  T1 wrote y=1 and T4 read y=1, so T1 must precede T4 (write-read dependency).
-  T4 read x=2 and missed T1's write of x=1, so T4 must precede T1 (anti-dependency).
-  This is a dependency cycle: T1 before T4 before T1. No order of the transactions can satisfy all of these dependencies.
+T1 wrote y=1 and T4 read y=1, so T1 must precede T4 (write-read dependency). Since T4 read x=2 from T2, T1's writes are older than T2's.
+T2 wrote z=2 and T3 read z=2, so T2 must precede T3 (write-read dependency).
+T3 read x=1 and missed T2's write of x=2, so T3 must precede T2 (anti-dependency).
+This is a dependency cycle: T2 before T3 before T2. No order of the transactions can satisfy all of these dependencies.
 ";
     assert_eq!(format_finding(&history, &finding), expected);
+}
+
+#[test]
+fn a_case_analysis_is_explained_case_by_case() {
+    let history = Arc::new(history("1: r x nil, w x 1\n 2: r x nil, w x 2"));
+    let report = report(&history, RequestedModels::All);
+    let mut stories = report.findings.iter().map(|finding| format_finding(&history, finding));
+    let story =
+        stories.find(|story| story.contains("Suppose that T1 wrote key x before T2 did.\n  ")).unwrap();
+    assert!(
+        story.starts_with("Lost update") && story.contains("Suppose that T2 wrote key x before T1 did."),
+        "{story}"
+    );
 }

@@ -7,8 +7,9 @@ use std::sync::Arc;
 
 use crate::isolation::lattice::{Model, OperationGranularity};
 use crate::isolation::{
-    AnomalyFinding, IsolationCheck, IsolationReport, KeyDataType, LevelsRequiringSessionOrder, ModelVerdict,
-    RequestedModels, TransactionHistory, UndecidedReason, WitnessOrder as Found, explain_finding,
+    AnomalyFinding, AnomalyProof, IsolationCheck, IsolationReport, KeyDataType, LevelsRequiringSessionOrder,
+    ModelVerdict, RequestedModels, TransactionHistory, UndecidedReason, WitnessOrder as Found,
+    explain_finding,
 };
 use crate::names::Guarantee;
 use crate::read::ImportedHistory;
@@ -44,12 +45,79 @@ pub(super) fn plan_transaction_jobs(
         .with_memory_limit(request.memory.unwrap_or(DEFAULT_MEMORY_LIMIT_BYTES));
     let mut jobs: Vec<Box<dyn CheckJob>> = vec![Box::new(IsolationJob { requested_models, isolation_check })];
     if history.data_type() == KeyDataType::Registers && history.has_real_time() {
-        jobs.extend(
-            RealTimeOrderCheckJob::for_transactions(history, request)
-                .map(|job| Box::new(job) as Box<dyn CheckJob>),
-        );
+        jobs.extend(RealTimeOrderCheckJob::for_transactions(history, request).map(|search| {
+            let job = SerialOrderJob { search, history: Arc::clone(history), needs_name: true, naming: None };
+            Box::new(job) as Box<dyn CheckJob>
+        }));
     }
     jobs
+}
+
+/// The steps allowed for naming a violation that is already proved.
+const NAMING_STEP_BUDGET: u64 = 5_000_000;
+
+/// The job that searches for a serial order. If there is none, it looks for a dependency cycle, which names the anomaly.
+struct SerialOrderJob {
+    search: RealTimeOrderCheckJob,
+    history: Arc<TransactionHistory>,
+    /// False if an earlier job has already explained the violation.
+    needs_name: bool,
+    naming: Option<IsolationCheck>,
+}
+
+impl SerialOrderJob {
+    fn named_counterexample(&self, imported: &ImportedHistory) -> Option<Counterexample> {
+        let naming = self.naming.as_ref()?;
+        let ModelVerdict::Broken(finding) = naming.report()?.verdict_for(Model::StrictSerializable) else {
+            return None;
+        };
+        matches!(
+            finding.proof,
+            AnomalyProof::Cycle(_) | AnomalyProof::Cases(_) | AnomalyProof::LostUpdate { .. }
+        )
+        .then(|| {
+            let mut explanation = explain_finding(naming.history(), &finding);
+            let premise =
+                "Where a value was written more than once, real-time order shows which write was read.";
+            explanation.because.insert(0, premise.to_owned());
+            counterexample_from_explanation(imported, explanation)
+        })
+    }
+}
+
+impl CheckJob for SerialOrderJob {
+    fn skip_already_decided_checks(
+        &mut self,
+        imported: &ImportedHistory,
+        finished: &[GuaranteeResult],
+    ) -> bool {
+        self.needs_name = !has_violation(finished);
+        self.search.skip_already_decided_checks(imported, finished)
+    }
+
+    fn advance(&mut self, imported: &ImportedHistory, steps: u64) -> bool {
+        if self.naming.is_none() {
+            if !self.search.advance(imported, steps) {
+                return false;
+            }
+            if self.needs_name && has_violation(&self.search.guarantee_results(imported)) {
+                let resolved = Arc::new(self.history.with_reads_resolved_by_real_time());
+                let goal = RequestedModels::One(Model::StrictSerializable);
+                self.naming = Some(IsolationCheck::new(resolved, goal, NAMING_STEP_BUDGET));
+            }
+        }
+        self.naming.as_mut().is_none_or(|naming| naming.advance(steps))
+    }
+
+    fn guarantee_results(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
+        let results = self.search.guarantee_results(imported);
+        let Some(named) = self.named_counterexample(imported) else { return results };
+        results.iter().map(|result| GuaranteeResult::violated(result.guarantee, named.clone())).collect()
+    }
+}
+
+fn has_violation(results: &[GuaranteeResult]) -> bool {
+    results.iter().any(|result| result.holds == Some(false))
 }
 
 /// The job that checks isolation levels.

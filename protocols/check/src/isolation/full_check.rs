@@ -129,10 +129,16 @@ impl IsolationReport {
         match self.statuses.get(model) {
             ModelStatus::Violated => {
                 let shows = self.findings.iter().zip(&self.ruled_out_models_by_finding);
-                // Prefer the shortest proof, and then the anomaly that rules out the fewest models.
+                // Prefer the shortest proof that gives its reasons, and then the anomaly that rules out the fewest models.
                 let best = shows.filter(|(_, ruled_out)| ruled_out.contains(model)).min_by_key(
                     |(finding, ruled_out)| {
-                        (finding.proof.transactions().len(), ruled_out.count(), finding.anomaly)
+                        let lacks_reasons = matches!(finding.proof, AnomalyProof::Exhausted { .. });
+                        (
+                            lacks_reasons,
+                            finding.proof.transactions().len(),
+                            ruled_out.count(),
+                            finding.anomaly,
+                        )
                     },
                 );
                 match best {

@@ -5,6 +5,8 @@ use super::evidence::{
     AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ExpectedInternalRead,
     VersionOrderCaseAnalysis,
 };
+use super::forced_orders::{ForcedOrder, split_off_forced_orders};
+use super::headline::headline;
 use super::history::{KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use crate::english::{
     capitalized, describe_part_of_total, format_key_value, format_value_or_nil, join_with_and,
@@ -22,11 +24,10 @@ pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -
         mentioned_txns: finding.proof.transactions(),
         sentences: Vec::new(),
         supposition_nesting_depth: 0,
+        proved_write_orders: Vec::new(),
     };
     narrator.explain(&finding.proof);
-    let headline = narrator
-        .well_known_anomaly_headline(&finding.proof)
-        .map_or_else(|| finding.anomaly.description(), str::to_owned);
+    let headline = headline(history, finding);
     let part = |txn: &u32| {
         let transaction = history.get(*txn);
         let is_completed = matches!(transaction.outcome, Outcome::Ok | Outcome::Failed);
@@ -49,24 +50,14 @@ pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -
     ViolationExplanation { headline, counted, proof, between: None, because: narrator.sentences }
 }
 
-const LOST_UPDATE_HEADLINE: &str = "Lost update: a transaction read a key and then overwrote it, missing another transaction's update in between.";
-const LONG_FORK_HEADLINE: &str = "Long fork: two transactions saw two independent writes in opposite orders.";
-const WRITE_SKEW_HEADLINE: &str = "Write skew: two transactions each missed the other's write.";
-
-/// Whether `links` is a cycle in which each of two readers saw one writer and missed the other.
-fn is_long_fork(links: &[Dependency]) -> bool {
-    let is_saw = |index: usize| matches!(links[index % 4].because, DependencyReason::Saw { .. });
-    let is_missed = |index: usize| matches!(links[index % 4].because, DependencyReason::Missed { .. });
-    links.len() == 4
-        && (0..2).any(|at| is_saw(at) && is_missed(at + 1) && is_saw(at + 2) && is_missed(at + 3))
-}
-
 struct AnomalyNarrator<'a> {
     history: &'a TransactionHistory,
     mentioned_txns: Vec<u32>,
     sentences: Vec<String>,
     /// How many "Suppose that" cases enclose the next sentence. Each indents it by two spaces.
     supposition_nesting_depth: usize,
+    /// The (earlier, later) writers whose order the sentences so far have proved.
+    proved_write_orders: Vec<(u32, u32)>,
 }
 
 impl AnomalyNarrator<'_> {
@@ -162,71 +153,18 @@ impl AnomalyNarrator<'_> {
             .collect()
     }
 
-    /// Returns the "Lost update", "Write skew" or "Long fork" headline if `proof` shows that pattern, whichever model it
-    /// violates. Otherwise returns `None`.
-    fn well_known_anomaly_headline(&self, proof: &AnomalyProof) -> Option<&'static str> {
-        match proof {
-            AnomalyProof::Cycle(links) | AnomalyProof::Cases(VersionOrderCaseAnalysis::Circle(links))
-                if is_long_fork(links) =>
-            {
-                Some(LONG_FORK_HEADLINE)
-            }
-            AnomalyProof::Cycle(links) => {
-                let [one, other] = links.as_slice() else { return None };
-                match (&one.because, &other.because) {
-                    (
-                        DependencyReason::Missed { written, .. },
-                        DependencyReason::Missed { written: back, .. },
-                    ) if self.history.key_of_version(*written) != self.history.key_of_version(*back) => {
-                        Some(WRITE_SKEW_HEADLINE)
-                    }
-                    _ => self.is_lost_update(links).then_some(LOST_UPDATE_HEADLINE),
-                }
-            }
-            // It is a lost update whichever of the two wrote first.
-            AnomalyProof::Cases(VersionOrderCaseAnalysis::Either { if_first, if_second, .. }) => {
-                match (&**if_first, &**if_second) {
-                    (VersionOrderCaseAnalysis::Circle(one), VersionOrderCaseAnalysis::Circle(other)) => {
-                        let both = self.is_lost_update(one) && self.is_lost_update(other);
-                        both.then_some(LOST_UPDATE_HEADLINE)
-                    }
-                    _ => None,
-                }
-            }
-            _ => None,
-        }
-    }
-
-    /// Whether `links` is a two-edge cycle that shows a lost update: one transaction read a key, missed the other's write to it,
-    /// and then overwrote that write.
-    fn is_lost_update(&self, links: &[Dependency]) -> bool {
-        let [one, other] = links else { return false };
-        let (missed, written, second) = match (&one.because, &other.because) {
-            (DependencyReason::Missed { written, .. }, second) => (one, *written, second),
-            (second, DependencyReason::Missed { written, .. }) => (other, *written, second),
-            _ => return false,
-        };
-        let key = self.history.key_of_version(written);
-        match second {
-            DependencyReason::Overwrote { later, .. } => self.history.key_of_version(*later) == key,
-            // Its write to the key is assumed to follow the write that it missed.
-            DependencyReason::AssumedWriteOrder => {
-                let writes = |mop: MicroOp| match mop {
-                    MicroOp::Write { key: other, .. } | MicroOp::Append { key: other, .. } => other == key,
-                    MicroOp::Read { .. } => false,
-                };
-                self.history.micro_ops(missed.from).any(writes)
-            }
-            _ => false,
-        }
-    }
-
     fn explain(&mut self, proof: &AnomalyProof) {
         match proof {
             AnomalyProof::Cycle(links) => {
                 self.explain_cycle(links);
             }
-            AnomalyProof::Cases(cases) => self.explain_version_order_cases(cases),
+            AnomalyProof::Cases(cases) => {
+                let (forced, rest) = split_off_forced_orders(self.history, cases);
+                for order in &forced {
+                    self.explain_forced_order(order);
+                }
+                self.explain_version_order_cases(rest);
+            }
             AnomalyProof::Exhausted { transactions } => {
                 let names: Vec<String> = transactions.iter().map(|txn| self.transaction_name(*txn)).collect();
                 self.push_sentence(format!(
@@ -239,6 +177,25 @@ impl AnomalyNarrator<'_> {
             }
             plain => self.explain_non_cycle_anomaly(plain),
         }
+    }
+
+    fn explain_forced_order(&mut self, order: &ForcedOrder<'_>) {
+        for link in &order.path {
+            self.explain_dependency(link);
+        }
+        let (earlier, later) = (self.transaction_name(order.earlier), self.transaction_name(order.later));
+        let conclusion = match order.read {
+            Some((reader, seen)) => format!(
+                " Since {} {} from {later}, {earlier}'s writes are older than {later}'s.",
+                self.transaction_name(reader),
+                self.describe_read(reader, seen)
+            ),
+            None => format!(" {earlier}'s writes are therefore older than {later}'s."),
+        };
+        if let Some(last) = self.sentences.last_mut() {
+            last.push_str(&conclusion);
+        }
+        self.proved_write_orders.push((order.earlier, order.later));
     }
 
     fn explain_cycle(&mut self, links: &[Dependency]) {
@@ -296,6 +253,11 @@ impl AnomalyNarrator<'_> {
                     read_value = self.describe_read(*reader, *seen),
                     reader = self.transaction_name(*reader)
                 )
+            }
+            DependencyReason::AssumedWriteOrder
+                if self.proved_write_orders.contains(&(link.from, link.to)) =>
+            {
+                format!("{from} precedes {to}, as shown above (write-write dependency).")
             }
             DependencyReason::AssumedWriteOrder => format!("{from} precedes {to} by assumption."),
         };

@@ -21,6 +21,7 @@
 
 mod builder;
 mod draft;
+mod repeated_values;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

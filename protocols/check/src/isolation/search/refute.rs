@@ -173,7 +173,10 @@ impl RefutationBuilder {
                     return Some(self.join_write_order_cases(variable, if_first.into(), if_second.into()));
                 }
                 (Some(cycle), None) => half = half.or(Some((first, cycle))),
-                (None, Some(cycle)) => half = half.or(Some((second, cycle))),
+                // Settle the writers that ran in history order first, so that the last cycle is the anomaly itself.
+                (None, Some(cycle)) => {
+                    half = half.filter(|(literal, _)| literal & 1 == 1).or(Some((second, cycle)))
+                }
                 (None, None) => {}
             }
         }
