@@ -1,7 +1,9 @@
 //! Formats the checker's verdicts and proofs for `potholes check` and `potholes node`.
 
+mod locations;
+
 use crate::text_format::{is_read_of_unwritten_value, violation_name};
-use ::check::check::{Counterexample, CounterexampleOperation, GuaranteeResult};
+use ::check::check::{Counterexample, GuaranteeResult};
 use ::check::names::Guarantee;
 use ::run::guarantees;
 use console::Table;
@@ -86,14 +88,15 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
         })
     };
     let mut operations = Table::new();
-    for operation in evidence.operations.iter().take(MAX_PRINTED_COUNTEREXAMPLE_ENTRIES) {
+    let shown = &evidence.operations[..evidence.operations.len().min(MAX_PRINTED_COUNTEREXAMPLE_ENTRIES)];
+    for (operation, [position, times]) in shown.iter().zip(locations::locate(shown)) {
         let name = operation.name.as_deref().unwrap_or_default();
         operations.add_row([
             name,
             &operation.client,
             &elide_label_middle(&operation.label),
-            &format_line_range(operation),
-            &format_time_range(operation),
+            &position,
+            &times,
         ]);
     }
     let mut lines = vec![console::punctuate_as_sentence(&evidence.sentence)];
@@ -108,23 +111,4 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
 /// as lists, differ.
 fn elide_label_middle(label: &str) -> String {
     shorten::middle(label, MAX_OPERATION_LABEL_CHARS, " … ")
-}
-
-/// Formats the line numbers at which the history file records an operation, such as `lines 3 to 7`. Returns an empty string if
-/// they are unknown.
-fn format_line_range(operation: &CounterexampleOperation) -> String {
-    match (operation.line, operation.completed_line) {
-        (Some(from), Some(to)) if from != to => format!("lines {from} to {to}"),
-        (Some(from), Some(_)) => format!("line {from}"),
-        (Some(from), None) => format!("line {from}, no response"),
-        (None, _) => String::new(),
-    }
-}
-
-/// Formats when an operation started and ended, such as `1.200 s to 1.250 s`. Returns an empty string unless the history records
-/// both times.
-fn format_time_range(operation: &CounterexampleOperation) -> String {
-    let seconds = |nanos: i64| nanos as f64 / 1e9;
-    let both = operation.invoked.zip(operation.answered);
-    both.map(|(from, to)| format!("{:.3} s to {:.3} s", seconds(from), seconds(to))).unwrap_or_default()
 }

@@ -493,6 +493,12 @@ pub fn show_counterexample_text(ui: &mut Ui, counterexample: &check::check::Coun
                 let name = shown.name.as_deref().unwrap_or(&shown.client);
                 ui.label(theme::secondary_text(ui, name));
                 ui.label(theme::mono_text(shown.label.as_str()));
+                let alike = counterexample.operations.iter().filter(|it| {
+                    (&it.name, &it.client, &it.label) == (&shown.name, &shown.client, &shown.label)
+                });
+                if alike.count() > 1 {
+                    ui.label(theme::secondary_text(ui, format!("operation {}", shown.operation)));
+                }
             });
         }
         if counterexample.operations.len() > MAX_OPERATIONS_LISTED_AS_TEXT {
