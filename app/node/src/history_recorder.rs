@@ -68,6 +68,8 @@ pub(crate) struct HistoryRecorder {
     /// Each step that injected or healed a fault, as its time in nanoseconds since the start of the run and a description such as
     /// `kill n1`.
     pub nemesis_actions: Vec<(u64, String)>,
+    /// Whether any response in the election workload named a leader.
+    pub has_named_leader: bool,
     event_count: u64,
 }
 
@@ -80,6 +82,7 @@ impl HistoryRecorder {
             requests: Vec::new(),
             node_by_event_index: BTreeMap::new(),
             nemesis_actions: Vec::new(),
+            has_named_leader: false,
             event_count: 0,
         }
     }
@@ -128,7 +131,15 @@ impl HistoryRecorder {
             RequestOutcome::Failed(code, _) => ("fail", Some(*code)),
             RequestOutcome::Unknown(code, _) => ("info", Some(*code)),
         };
-        self.write_client_event(at, client, outcome, request, Some(answer));
+        let output: &[Value] = if let RequestOutcome::Ok(output) = answer { output } else { &[] };
+        self.has_named_leader |= request.function == "leader" && workload::named_leader(output).is_some();
+        // A set or a counter that "does not exist" is empty, but the checker would take null for an unknown result.
+        let empty = match (self.workload.checker_model_name(), output) {
+            ("set", [Value::Null]) => Some(RequestOutcome::Ok(vec![Value::Array(Vec::new())])),
+            ("counter", [Value::Null]) => Some(RequestOutcome::Ok(vec![0.into()])),
+            _ => None,
+        };
+        self.write_client_event(at, client, outcome, request, empty.as_ref().or(Some(answer)));
         if matches!(answer, RequestOutcome::Unknown(..)) {
             client.restart();
         }

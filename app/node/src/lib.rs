@@ -38,7 +38,9 @@ mod results_edn;
 mod rng;
 mod simulated;
 mod statistics;
+mod stderr_excerpts;
 mod stderr_log;
+mod transaction_reads;
 mod verdict;
 
 use std::path::PathBuf;
@@ -58,6 +60,8 @@ pub use models::guarantee_for_model;
 pub use report::{ClusterRunReport, FinishedRun, OutcomeCounts, OverallVerdict};
 pub use results_edn::format_latencies;
 pub use statistics::{LatencyQuantiles, RequestStats, SetElementStats};
+#[doc(hidden)]
+pub use stderr_excerpts::StderrLine;
 pub use verdict::ModelVerdict;
 #[doc(hidden)]
 pub use {

@@ -187,7 +187,7 @@ impl FinishedRun {
         let timed = |(at, line)| (Duration::from_nanos(at), line);
         let stderr_by_node = stderr_by_node.into_iter().map(|lines| lines.into_iter().map(timed).collect());
         let stderr_by_node = participant_names.iter().cloned().zip(stderr_by_node).collect();
-        Self {
+        let mut run = Self {
             report,
             history: history.edn_text,
             said: stderr_by_node,
@@ -199,13 +199,22 @@ impl FinishedRun {
             node_by_event_index: history.node_by_event_index,
             participant_names,
             message_log,
+        };
+        if let Some(imported) = &parsed_history {
+            run.check_transaction_reads(imported);
         }
+        run
     }
 
     /// Returns the name of the node that received `operation`, which is part of a counterexample to a guarantee. Returns `None`
     /// if the node is not known.
     pub fn node_that_received(&self, operation: &CounterexampleOperation) -> Option<&str> {
-        let node = self.node_by_event_index.get(&u64::try_from(operation.index?).ok()?)?;
+        self.node_of_event(operation.index?)
+    }
+
+    /// Returns the name of the node that received the request whose invocation has this `:index`.
+    pub(crate) fn node_of_event(&self, index: i64) -> Option<&str> {
+        let node = self.node_by_event_index.get(&u64::try_from(index).ok()?)?;
         Some(&self.participant_names[*node as usize])
     }
 
@@ -225,6 +234,10 @@ impl FinishedRun {
         let mut document = json!(self.report);
         document["seed"] = self.seed.into();
         document["faults"] = json!(self.faults);
+        let stderr = self.stderr_excerpts();
+        if !stderr.is_empty() {
+            document["stderr"] = json!(stderr);
+        }
         if !self.model_verdicts.is_empty() {
             document["models"] = json!(self.model_verdicts);
         }

@@ -31,12 +31,15 @@ pub(crate) fn check_history(
     interrupted: &AtomicBool,
 ) -> HistoryCheckResult {
     let workload = config.workload;
+    let open =
+        |why: String| HistoryCheckResult { undecided_reason: Some(why), ..HistoryCheckResult::default() };
+    if workload == workload::Workload::Election && !recorder.has_named_leader {
+        return open("no response named a leader, so there was no election to check".to_owned());
+    }
     let Ok(model) = workload.checker_model_name().parse() else { return HistoryCheckResult::default() };
     let (text, lines) = recorder.history_text_for_checker();
     let options =
         HistoryReadOptions { format: Some(Format::Edn), model: Some(model), ..HistoryReadOptions::default() };
-    let open =
-        |why: String| HistoryCheckResult { undecided_reason: Some(why), ..HistoryCheckResult::default() };
     if recorder.requests.is_empty() {
         return open("no requests were sent".to_owned());
     }

@@ -98,7 +98,7 @@ fn misbehaviour_is_reported_with_node_and_line() {
             ("die", "exit", "exited unexpectedly (exit status: 1)", "ValueError: three is too many"),
             ("die-at-once", "exit", "exited unexpectedly", "there is no configuration"),
             ("hang-at-once", "hang", "did not reply with init_ok within 2 s", ""),
-            ("flood", "flood", "faster than they could be handled", "flood to n"),
+            ("flood", "flood", "More than 5000 messages", "flood to n"),
         ] {
             all.spawn(move || {
                 let change = |plan: &mut RunConfig| {
@@ -171,7 +171,7 @@ fn a_node_that_hangs_leaves_requests_unanswered() {
     assert!(finding.kind == "unavailable" && finding.sentence.contains("did not succeed"), "{}", told(&ran));
     assert!(ran.report.functions["echo"].failed > 0);
     let note = &ran.report.notes[0];
-    assert!(note.sentence.starts_with("appears to hang. It wrote nothing after"), "{}", told(&ran));
+    assert!(note.sentence.starts_with("appears to hang. It sent no message after"), "{}", told(&ran));
     assert!(note.node.is_some() && note.line.as_deref() == Some("let me think"), "{}", told(&ran));
 }
 
@@ -213,4 +213,75 @@ fn an_interrupted_run_stops_and_reports_what_it_has() {
     assert!(ran.report.operations.ok < 500, "{}", told(&ran));
     assert_eq!(ran.report.overall_verdict(), OverallVerdict::Undecided);
     assert!(ran.report.operations.ok > 5 && ran.report.open[0].contains("interrupted"), "{}", told(&ran));
+}
+
+/// Runs one node that logs each request's type, and adds the fields of the Python expression `answer` to its reply to request `b`.
+fn answering(workload: &str, answer: &str, change: impl Fn(&mut RunConfig)) -> FinishedRun {
+    let source = format!(
+        "import json, sys, time
+for line in sys.stdin:
+    m = json.loads(line); b = m['body']; t = b['type']
+    print('got', t, file=sys.stderr, flush=True)
+    body = dict(type=t + '_ok', in_reply_to=b['msg_id'])
+    body.update({answer} or ())
+    print(json.dumps(dict(src=m['dest'], dest=m['src'], body=body)), flush=True)"
+    );
+    ran(workload, 1, "bad.py", |plan| {
+        (plan.program, plan.arguments) = ("python3".into(), vec!["-Sc".into(), source.as_str().into()]);
+        (plan.time, plan.rest) = (Duration::from_millis(600), Duration::from_millis(50));
+        plan.levels = vec![check::names::Guarantee::ReadUncommitted];
+        change(plan);
+    })
+}
+
+#[testkit::needs("python3")]
+#[test]
+fn a_late_node_is_reported_with_the_limit() {
+    let ran = answering("echo", "time.sleep(0.2)", |plan| plan.limits.start = Duration::from_millis(10));
+    let sentence = &ran.report.findings[0].sentence;
+    // On a busy machine, the reply may also miss the grace period.
+    let is_late = sentence.starts_with("was late") && sentence.ends_with("the limit is 0.01 s");
+    assert!(is_late || sentence.contains("within 0.01 s"), "{sentence}");
+}
+
+#[testkit::needs("python3")]
+#[test]
+fn a_node_that_stops_reading_is_blamed_instead_of_its_clients() {
+    let ran = answering("echo", "t == 'echo' and time.sleep(60)", |plan| {
+        (plan.rate, plan.clients, plan.time) = (10_000.0, 20, Duration::from_secs(60));
+        (plan.limits.waiting, plan.limits.answer) = (500, Some(Duration::from_millis(5)));
+    });
+    let finding = &ran.report.findings[0];
+    assert_eq!((finding.kind, finding.node.as_deref()), ("hang", Some("n0")), "{}", told(&ran));
+}
+
+#[testkit::needs("python3")]
+#[test]
+fn made_up_answers_do_not_pass_and_the_report_quotes_standard_error() {
+    use OverallVerdict::{GuaranteesHeld, Undecided, Violated};
+    let reads = |value: &str| {
+        format!("t == 'txn' and dict(txn=[[f, k, {value} if f == 'r' else v] for f, k, v in b['txn']])")
+    };
+    let leads = |name: &str| format!("t == 'leader' and dict(leader={name}, term=1)");
+    let is_absent = "t == 'read' and dict(type='error', code=20)";
+    std::thread::scope(|all| {
+        for (workload, answer, verdict) in [
+            ("txn-rw-register", reads("-7"), Violated),
+            ("txn-list-append", reads("[-7]"), Violated),
+            ("txn-rw-register", reads("None"), GuaranteesHeld),
+            ("election", leads("'n77'"), Violated),
+            ("election", leads("None"), Undecided),
+            ("election", leads("'n0'"), GuaranteesHeld),
+            ("g-set", is_absent.to_owned(), Violated),
+            ("g-counter", is_absent.to_owned(), Violated),
+        ] {
+            all.spawn(move || {
+                let ran = answering(workload, &answer, |_| {});
+                assert_eq!(ran.report.overall_verdict(), verdict, "{answer}: {}", told(&ran));
+                assert_eq!(ran.to_json()["stderr"][0]["node"] == "n0", verdict != GuaranteesHeld, "{answer}");
+                let is_warned = ran.report.notes.iter().any(|note| note.kind == "empty");
+                assert_eq!(is_warned, workload != "election" && verdict == GuaranteesHeld, "{answer}");
+            });
+        }
+    });
 }

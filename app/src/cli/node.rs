@@ -266,6 +266,11 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
         operation.line = operation.line.filter(|_| has_history_file);
     }
     verdicts::append_counterexample_lines(&claims, &mut lines);
+    let mut stderr = Table::new().with_right_aligned_columns(0..1);
+    for logged in finished_run.stderr_excerpts() {
+        stderr.add_row([format!("{:.3} s", logged.at), logged.node.to_owned(), logged.line]);
+    }
+    stderr.append_to(&mut lines, "Standard error (excerpts)");
     append_fault_lines(&finished_run.faults, &mut lines);
     append_misbehaviour_lines(&report.notes, "Warnings", &mut lines);
     if !report.functions.is_empty() {
@@ -306,7 +311,7 @@ fn format_verdict(report: &ClusterRunReport) -> String {
         return match finding.kind {
             "noise" => format!("Failed: {node} wrote invalid output."),
             "exit" => format!("Failed: {node} stopped running."),
-            "hang" => format!("Failed: {node} did not respond."),
+            "hang" => format!("Failed: {node} did not respond in time."),
             "flood" => format!("Failed: {node} flooded the network."),
             "answer" => format!("Failed: {node} sent an incorrect response."),
             "violation" if finding.node.is_some() => format!("Failed: {node} {}.", finding.sentence),

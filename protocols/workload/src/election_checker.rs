@@ -23,6 +23,11 @@ impl LeaderByTerm {
     }
 }
 
+/// The leader that the result of a `leader` request names. Like null, an empty string names none.
+pub fn named_leader(output: &[Value]) -> Option<&str> {
+    output.first()?.as_str().filter(|name| !name.is_empty())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

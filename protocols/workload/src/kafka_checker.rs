@@ -152,9 +152,10 @@ impl KafkaLogChecker {
                     let pairs = pairs.as_array().map(Vec::as_slice).unwrap_or_default();
                     self.check_poll(response, log, pairs, must_be_visible, &mut violations);
                 }
-                // A response that names no log at all says that every polled log is empty.
-                if steps[0][1].as_object().is_none_or(Map::is_empty) {
-                    for (log, _) in response.request.body["offsets"].as_object().into_iter().flatten() {
+                // A response that names none of the polled logs says that they are all empty.
+                let polled = || response.request.body["offsets"].as_object().into_iter().flat_map(Map::keys);
+                if polled().all(|log| steps[0][1].get(log).is_none()) {
+                    for log in polled() {
                         self.check_poll(response, log, &[], must_be_visible, &mut violations);
                     }
                 }

@@ -63,6 +63,8 @@ use serde::{Serialize, Serializer};
 
 pub use client::{LogEndOffsets, WorkloadClient, WorkloadOptions};
 pub use election_checker::LeaderByTerm;
+#[doc(hidden)]
+pub use election_checker::named_leader;
 pub use error::{ErrorCode, error_code};
 pub use kafka_checker::{KafkaLogChecker, LogAnomaly, SuccessfulResponse};
 pub use kafka_generator::{KafkaConsumer, KafkaGenerator};

@@ -74,6 +74,7 @@ mod trivial;
 mod value_conversion;
 mod view;
 mod whiteboard;
+mod written_keys;
 
 use client::WorkloadClient;
 pub use fact::Fact;

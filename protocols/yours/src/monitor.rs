@@ -9,6 +9,7 @@ use super::own_invariants::OwnInvariants;
 use super::registers::KnownRegisters;
 use super::requirements::Requirement;
 use super::settings::{Settings, WorkloadKind};
+use super::written_keys::WrittenKeys;
 use super::{Actor, UserProgramProtocol, errors};
 use check::consistency::CounterAdditions;
 use serde_json::Value as Json;
@@ -146,8 +147,9 @@ impl AcknowledgedSends {
     ) {
         let Some(steps) = response.output.first() else { return };
         let logs = &steps[0][1];
-        let names_no_log = logs.as_object().is_none_or(|logs| logs.is_empty());
-        for (log, from) in response.request.body["offsets"].as_object().into_iter().flatten() {
+        let polled = || response.request.body["offsets"].as_object().into_iter().flatten();
+        let names_no_log = polled().all(|(log, _)| logs.get(log).is_none());
+        for (log, from) in polled() {
             let pairs = logs.get(log.as_str());
             let Some(sends) = self.0.get(log).filter(|_| pairs.is_some() || names_no_log) else { continue };
             let pairs = pairs.and_then(Json::as_array).map(Vec::as_slice).unwrap_or_default();
@@ -194,8 +196,8 @@ pub struct Monitor {
     /// For each request type, the number of consecutive failures and timeouts since all faults healed.
     failure_streak_by_request_type: SortedMap<&'static str, u32>,
     registers: KnownRegisters,
-    /// When a transaction's write to each key was first acknowledged and by which node, if the task requires replicas to converge.
-    first_write_by_key: Option<BTreeMap<Arc<str>, (Time, ActorId)>>,
+    /// What transactions have written, if the task requires replicas to converge.
+    written_keys: Option<WrittenKeys>,
     log_checker: KafkaLogChecker,
     acknowledged_sends: AcknowledgedSends,
     majority: MajorityMonitor,
@@ -224,7 +226,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             elected_by_term: settings.more().election_safety.then(SortedMap::new),
             failure_streak_by_request_type: SortedMap::new(),
             registers: KnownRegisters::default(),
-            first_write_by_key: settings.more().replicate_writes.then(BTreeMap::new),
+            written_keys: settings.more().replicate_writes.then(WrittenKeys::default),
             log_checker: KafkaLogChecker::default(),
             acknowledged_sends: AcknowledgedSends::default(),
             majority: MajorityMonitor::new(settings),
@@ -473,6 +475,11 @@ impl Monitor {
             }
             (task, "add", _) if task.is_counter_workload() => self.counter_adds.invoke(delta(request)),
             (WorkloadKind::LinKv, "write" | "cas", _) => self.registers.begin_update(request),
+            (_, "txn", _) => {
+                if let Some(keys) = &mut self.written_keys {
+                    keys.begin(&request.input);
+                }
+            }
             (WorkloadKind::Kafka, ..) => self.log_checker.record_invocation(request),
             (WorkloadKind::Lock, "release", _) if self.lock_holder == Some(client) => self.lock_holder = None,
             _ => {}
@@ -503,7 +510,7 @@ impl Monitor {
         }
     }
 
-    /// Checks that no step of a transaction finds a key empty long after it was written, which weak isolation alone would allow.
+    /// Checks that a key holds a written value once it has had time to spread, which weak isolation alone does not require.
     fn check_writes_are_replicated(
         &mut self,
         completed: CompletedRequest,
@@ -512,20 +519,27 @@ impl Monitor {
     ) {
         let CompletedRequest { client, node, sent_at, response_received_at } = completed;
         let convergence = self.convergence(client);
-        let Some(first_writes) = &mut self.first_write_by_key else { return };
+        let Some(keys) = &mut self.written_keys else { return };
         for step in steps {
-            let (key, is_empty) =
-                (to_json_text(&step[1]), step[2].is_null() || step[2].as_array().is_some_and(Vec::is_empty));
+            let (key, value) = (&step[1], &step[2]);
             if step[0] != "r" {
-                first_writes.entry(key).or_insert((response_received_at, node));
-            } else if let Some((at, writer)) =
-                first_writes.get(&key).filter(|(at, _)| is_empty && convergence.must_see(*at, sent_at))
+                keys.acknowledge(key, response_received_at, node);
+            } else if let Some((at, writer)) = keys.write_missed_by(key, value)
+                && convergence.must_see(at, sent_at)
             {
+                let found = if value.is_null() || value.as_array().is_some_and(Vec::is_empty) {
+                    "has no value".to_owned()
+                } else {
+                    format!(
+                        "holds {}, which no client wrote to it",
+                        truncate_for_violation_message(&value.to_string())
+                    )
+                };
                 let sentence = format!(
-                    "a write to key {key} was acknowledged at {at}, but {node} told {client} that the key has no value"
+                    "a write to key {key} was acknowledged at {at}, but {node} told {client} that the key {found}"
                 );
                 convergence.report_miss(Invariant::NoLostWrites, sentence, report);
-                report.concerns(&(to_plain_text(&step[1]), client, node, *writer));
+                report.concerns(&(to_plain_text(key), client, node, writer));
             }
         }
     }
@@ -580,6 +594,10 @@ impl Monitor {
         }
     }
 
+    fn existing_node(&self, name: &str) -> Option<ActorId> {
+        self.majority.node_named(name).filter(|node| node.number() <= self.node_count)
+    }
+
     fn convergence(&self, client: ActorId) -> Convergence {
         let (lost_node, lost_at) = self.majority.lost_node(client).unzip();
         Convergence {
@@ -606,7 +624,9 @@ impl Monitor {
             (task, "add", _) if task.is_counter_workload() => {
                 self.counter_adds.acknowledge(delta(request), now.0)
             }
-            (task, "read", Some(Json::Array(seen))) if task.is_set_workload() => {
+            (task, "read", Some(seen)) if task.is_set_workload() => {
+                // The error "key does not exist" reads as null, and says that the set is empty.
+                let seen = seen.as_array().map(Vec::as_slice).unwrap_or_default();
                 self.check_returned_set_elements(completed, seen, report);
             }
             (task, "read", Some(sum)) if task.is_counter_workload() => {
@@ -637,10 +657,7 @@ impl Monitor {
             (WorkloadKind::Election, "leader", _) => {
                 let conflict = self.leader_by_term.record_leader_returning_conflict(output);
                 if let Some((term, leader, first)) = conflict {
-                    // A program may name a leader that does not exist.
-                    let leaders = [leader, &*first].map(|name| {
-                        self.majority.node_named(name).filter(|it| it.number() <= self.node_count)
-                    });
+                    let leaders = [leader, &*first].map(|name| self.existing_node(name));
                     let (leader, first) =
                         (truncate_for_violation_message(leader), truncate_for_violation_message(&first));
                     let sentence = format!(
@@ -653,6 +670,15 @@ impl Monitor {
                         leaders,
                         u64::try_from(term).ok().map(|version| Term { version }),
                     ));
+                } else if let Some(name) = workload::named_leader(output)
+                    && self.existing_node(name).is_none()
+                {
+                    let name = truncate_for_violation_message(name);
+                    let sentence = format!(
+                        "{node} told {client} that “{name}” is the leader, but there is no such node"
+                    );
+                    report.violation(Invariant::ValidResponses, sentence);
+                    report.concerns(&[client, node]);
                 }
             }
             _ => {}

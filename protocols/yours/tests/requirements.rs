@@ -118,3 +118,31 @@ fn a_log_that_forgets_its_commits_is_caught() {
     assert_eq!(violated_guarantees(&correct, 1), BTreeSet::new());
     assert_eq!(violated_guarantees(&run_of(Some(&forgetful), "workload=kafka"), 1).len(), 1);
 }
+
+#[test]
+fn a_made_up_answer_is_no_substitute_for_a_stored_one() {
+    let reads = |value: &str| {
+        format!("reply(r, {{'txn': [[f, k, {value} if f == 'r' else v] for f, k, v in r['txn']]}})")
+    };
+    let registers = "workload=txn-rw-register consistency=read-uncommitted replicate_writes=on";
+    let lists = "workload=txn-list-append consistency=read-uncommitted replicate_writes=on";
+    let is_absent = "fail(r, 20, 'no') if r['type'] == 'read' else reply(r, {})";
+    let polls_another_log = "reply(r, {'send': {'offset': r.get('msg')}, 'poll': {'msgs': {'other': []}}, \
+                             'list_committed_offsets': {'offsets': {}}}.get(r['type'], {}))";
+    for (settings, answer, guarantee) in [
+        (registers, reads("0"), "nothing lost"),
+        (registers, reads("1"), "nothing lost"),
+        (lists, reads("[0]"), "nothing lost"),
+        (lists, reads("[1]"), "nothing lost"),
+        ("workload=g-set", is_absent.to_owned(), "nothing lost"),
+        ("workload=kafka list_commits=off", polls_another_log.to_owned(), "nothing lost"),
+        ("workload=election nodes=2", "reply(r, {'leader': 'n7', 'term': 1})".to_owned(), "answers fit"),
+    ] {
+        let program = format!("class Node:\n    def request(self, r):\n        {answer}\n");
+        let violated = violated_guarantees(&run_of(Some(&program), settings), 1);
+        assert!(violated.contains(guarantee), "{answer}: {violated:?}");
+    }
+    for settings in [registers, lists] {
+        assert_eq!(violated_guarantees(&run_of(None, settings), 1), BTreeSet::new(), "{settings}");
+    }
+}

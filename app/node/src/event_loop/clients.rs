@@ -111,14 +111,17 @@ impl EventLoop<'_> {
             return;
         }
         let missed_seconds = seconds * (1.0 - achieved / rate);
-        let cause = if self.delay_from_busy_clients_ns as f64 / 1e9 >= missed_seconds / 2.0 {
-            "they were all waiting for responses. Either the nodes or this machine are too slow for that rate; a \
-             higher --concurrency may help"
+        let busy_seconds = self.delay_from_busy_clients_ns as f64 / 1e9;
+        let advice = if busy_seconds >= missed_seconds / 2.0 {
+            format!(
+                "They were all waiting for responses for {busy_seconds:.1} s, so a higher --concurrency may help"
+            )
         } else {
-            "this machine could not keep up"
+            "Waiting for responses explains less than half of that gap, so this machine may be overloaded"
+                .to_owned()
         };
         let sentence =
-            format!("the clients sent {achieved:.1} requests per second instead of {rate}, because {cause}");
+            format!("the clients sent {achieved:.1} requests per second instead of {rate}. {advice}");
         self.record_warning("rate", None, sentence, None);
     }
 
@@ -228,8 +231,15 @@ impl EventLoop<'_> {
     }
 
     /// Records the term and leader in `output`, an election response from node `from`. Adds a finding if an earlier response
-    /// named a different leader for that term.
+    /// named a different leader for that term, or if the leader is not a node.
     fn check_one_leader_per_term(&mut self, from: ParticipantIndex, output: &[Value]) {
+        if let Some(leader) = workload::named_leader(output)
+            && !self.config.nodes.iter().any(|node| node == leader)
+        {
+            let sentence =
+                format!("reported “{}” as the leader, but there is no such node", shorten::after(leader, 40));
+            self.record_finding("answer", Some(from), sentence, None);
+        }
         if let Some((term, leader, known)) = self.leader_by_term.record_leader_returning_conflict(output) {
             let sentence = format!(
                 "reported {leader} as the leader of term {term}, but {known} had already been reported as \

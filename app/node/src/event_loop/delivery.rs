@@ -80,6 +80,11 @@ impl EventLoop<'_> {
             };
             if unread > self.config.limits.waiting {
                 let (limit, receiver) = (self.config.limits.waiting, &self.participant_names[to as usize]);
+                if self.is_client(from) {
+                    let sentence = format!("left more than {limit} messages unread");
+                    self.record_finding("hang", Some(to), sentence, self.stderr_tail(to));
+                    return self.end_run_early("a node fell too far behind its input");
+                }
                 let cause = format!("More than {limit} messages were waiting to be read by {receiver}");
                 self.abort_on_message_flood(from, &cause);
             }
@@ -99,7 +104,7 @@ impl EventLoop<'_> {
     /// exceeded.
     pub(super) fn abort_on_message_flood(&mut self, from: ParticipantIndex, cause: &str) {
         let wrote = self.nodes.get(from as usize).map_or(0, |node| node.sent_message_count);
-        let sentence = format!("sent {wrote} messages, faster than they could be handled. {cause}");
+        let sentence = format!("had sent {wrote} messages when the run was stopped. {cause}");
         let last = self.message_log.records.iter().rev().find(|sent| sent.from == from);
         let line = last.map(|last| {
             let (kind, to) = (

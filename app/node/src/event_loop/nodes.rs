@@ -78,7 +78,7 @@ impl EventLoop<'_> {
             if program.is_some() && *timed_out_request_count > 0 {
                 let since = *last_sent_at as f64 / 1e9;
                 let sentence = format!(
-                    "appears to hang. It wrote nothing after {since:.1} s and did not respond to \
+                    "appears to hang. It sent no message after {since:.1} s and did not respond to \
                      {timed_out_request_count} of its requests"
                 );
                 let line = self.stderr_tail(node_index);

@@ -16,8 +16,9 @@ const TOPOLOGY_MESSAGE_ID: u64 = 2;
 /// its first message lacks a newline, or if it waits for input without having written anything. This ends a hopeless run sooner
 /// than the setup timeout would.
 const SETUP_STALL_TIMEOUT_NS: u64 = 1_500_000_000;
-/// How long to wait for buffered output after closing the standard input of a node that has not replied to `init` or `topology`.
-const FLUSH_TIMEOUT_AFTER_STDIN_CLOSES: Duration = Duration::from_secs(1);
+/// How long to keep listening for a missing `init_ok` or `topology_ok`: after the time limit, and again after closing the node's
+/// standard input.
+const MISSING_REPLY_GRACE: Duration = Duration::from_secs(1);
 
 /// A setup message that a node has not answered yet. Times are in nanoseconds since the start of the run.
 #[derive(Clone, Copy)]
@@ -101,11 +102,11 @@ impl EventLoop<'_> {
             awaited.unable_to_reply_since = is_stuck.then(|| awaited.unable_to_reply_since.unwrap_or(now));
             let has_timed_out =
                 Duration::from_nanos(now.saturating_sub(awaited.sent_at)) >= self.config.limits.start;
-            if has_timed_out
-                || awaited.unable_to_reply_since.is_some_and(|since| since + SETUP_STALL_TIMEOUT_NS <= now)
-            {
-                let reply_type = awaited.reply_type;
-                self.report_missing_setup_reply(node_index, reply_type, has_timed_out, on_progress);
+            let has_stalled =
+                awaited.unable_to_reply_since.is_some_and(|since| since + SETUP_STALL_TIMEOUT_NS <= now);
+            if has_timed_out || has_stalled {
+                let awaited = *awaited;
+                self.report_missing_setup_reply(node_index, awaited, has_stalled, on_progress);
                 return self.end_run_early("a node failed to start");
             }
         }
@@ -114,8 +115,8 @@ impl EventLoop<'_> {
     fn report_missing_setup_reply(
         &mut self,
         node_index: ParticipantIndex,
-        reply_type: &str,
-        has_timed_out: bool,
+        AwaitedSetupReply { reply_type, sent_at, .. }: AwaitedSetupReply,
+        has_stalled: bool,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
     ) {
         if let Some(output) = self.nodes[node_index as usize].first_message_without_newline.take() {
@@ -123,32 +124,46 @@ impl EventLoop<'_> {
                 "wrote a message without a newline after it. End every message with \\n".to_owned();
             return self.record_finding("noise", Some(node_index), sentence, Some(output));
         }
+        let limit = self.config.limits.start.as_secs_f64();
+        let is_late = !has_stalled && self.await_missing_reply(node_index, reply_type, on_progress);
+        // What the node logs about its closed input says nothing about the missing reply.
         let stderr = self.stderr_tail(node_index);
-        let sentence = if self.try_flush_by_closing_stdin(node_index, reply_type, on_progress) {
-            format!(
-                "left {reply_type} in its output buffer until its standard input was closed. Flush standard \
-                 output after every message"
-            )
-        } else if has_timed_out {
-            format!("did not reply with {reply_type} within {} s", self.config.limits.start.as_secs_f64())
-        } else {
-            format!("did not reply with {reply_type}, and is waiting for its next message")
+        if is_late {
+            let delay = self.elapsed_ns().saturating_sub(sent_at) as f64 / 1e9;
+            let sentence =
+                format!("was late: its {reply_type} came after {delay:.2} s, and the limit is {limit} s");
+            return self.record_finding("hang", Some(node_index), sentence, stderr);
+        }
+        // This makes most programs exit and flush their output.
+        if let Some(program) = &mut self.nodes[node_index as usize].program {
+            program.close_stdin();
+        }
+        let sentence = match (has_stalled, self.await_missing_reply(node_index, reply_type, on_progress)) {
+            (true, true) => format!(
+                "waited for more input, and sent {reply_type} only when its standard input was closed. Flush \
+                 standard output after every message, and handle each line as it arrives"
+            ),
+            (true, false) => format!("did not reply with {reply_type}, and is waiting for its next message"),
+            (false, true) => format!(
+                "did not reply with {reply_type} within {limit} s. The reply came after its standard input was \
+                 closed, so the node may be slow, or may be holding its output back. Flush standard output after \
+                 every message"
+            ),
+            (false, false) => format!("did not reply with {reply_type} within {limit} s"),
         };
         self.record_finding("hang", Some(node_index), sentence, stderr);
     }
 
-    /// Closes a node's standard input, which makes most programs exit and flush their output. Returns true if a message of type
-    /// `reply_type` then appears, which shows that the program had only failed to flush it. The run cannot continue afterwards.
-    fn try_flush_by_closing_stdin(
+    /// Returns true if the node writes a message of type `reply_type` within [`MISSING_REPLY_GRACE`]. All other messages are
+    /// discarded, so the run cannot continue afterwards.
+    fn await_missing_reply(
         &mut self,
         node_index: ParticipantIndex,
         reply_type: &str,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
     ) -> bool {
-        let Some(program) = &mut self.nodes[node_index as usize].program else { return false };
-        program.close_stdin();
-        let (incarnation, closed_at) = (self.nodes[node_index as usize].incarnation, Instant::now());
-        while let Some(remaining) = FLUSH_TIMEOUT_AFTER_STDIN_CLOSES.checked_sub(closed_at.elapsed()) {
+        let (incarnation, started_at) = (self.nodes[node_index as usize].incarnation, Instant::now());
+        while let Some(remaining) = MISSING_REPLY_GRACE.checked_sub(started_at.elapsed()) {
             let Ok(event) = self.program_event_channel.1.recv_timeout(remaining) else { break };
             match event.output {
                 ProgramOutput::StderrLine(line) => self.on_stderr_line(event.node, line, on_progress),
