@@ -41,6 +41,10 @@ impl State {
         self.recovery_link_refresh_timer.refresh_link_if_due(frame_seconds, &self.playback);
         self.shown_alerts.warn_of_version_mismatch(&self.playback, &mut self.toasts);
         self.shown_alerts.warn_of_stopped_program(&self.playback, &mut self.toasts);
+        // A lesson tells its own story, and an incident hides its commands.
+        if self.lesson.is_none() && (self.assignment.is_none() || self.unsolved_puzzle().is_some()) {
+            self.shown_alerts.warn_of_failed_command(&self.playback, &mut self.toasts);
+        }
         self.open_tab_named_in_link();
         self.check_things_to_try(frame_seconds);
         let working = self.poll_background_work(frame_seconds);

@@ -2,7 +2,7 @@
 
 use crate::blame;
 use crate::guarantee_status::{self, GuaranteeStatus, InvariantGuaranteeStatus, ViolationCause};
-use crate::ineffective_commands::{self, IneffectiveCommand};
+use crate::ineffective_commands::{self, IncompleteCommand, IneffectiveCommand};
 use crate::live_checker::{CounterexampleOperation, LiveChecker, LiveVerdict};
 use crate::measures;
 use crate::run::Run;
@@ -315,6 +315,7 @@ impl RunExecution {
             report,
             titles,
             notes: crate::warnings::warnings_for_finished_run(&self.run, &self.trace),
+            incomplete_commands: ineffective_commands::incomplete_commands(&self.trace, self.event_count()),
         }
     }
 
@@ -462,6 +463,9 @@ pub struct JsonReportDocument {
     /// Warnings about contradictory settings and commands; see [`crate::warnings`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// The commands that were accepted, but failed later or were unfinished at the end.
+    #[doc(hidden)]
+    pub incomplete_commands: Vec<IncompleteCommand>,
 }
 
 /// Display titles for the IDs in a [`RunReport`] or in a sweep's summary.

@@ -13,6 +13,7 @@ mod figure_tolerances;
 mod figures;
 mod fuzz;
 mod hints;
+mod incomplete_commands;
 mod instruments;
 mod marked_failures;
 mod names;

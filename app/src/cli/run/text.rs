@@ -151,6 +151,15 @@ pub(super) fn format_report(
         ]);
     }
     ignored.append_to(&mut lines, "Commands that had no effect");
+    let mut incomplete = Table::new();
+    for command in &document.incomplete_commands {
+        incomplete.add_row([
+            command.issued.at.clone(),
+            names.reformat_with_aliases(&command.issued.command),
+            format!("It {}.", command.describe()),
+        ]);
+    }
+    incomplete.append_to(&mut lines, "Commands that did not complete");
 
     let (required, mut others): (Vec<_>, Vec<_>) = outcomes.iter().partition(|outcome| {
         outcome.applies_under_injected_faults || outcome.is_failure() || outcome.is_undecided()

@@ -89,12 +89,17 @@ impl CommandListPanel {
             theme::secondary_text(ui, capitalized(&names.describe_command(&timed.command))),
         );
         let (when, command) = (RunPosition::at(timed.at.at).to_string(), timed.command.to_string());
-        let did_nothing = |idle: &&IneffectiveCommand| idle.command == command && idle.at == when;
+        let is_this = |idle: &&IneffectiveCommand| idle.command == command && idle.at == when;
         let idle = playback
             .ineffective_commands()
             .iter()
-            .find(did_nothing)
-            .map(|idle| format!("This command had no effect: {}", idle.why));
+            .find(is_this)
+            .map(|idle| format!("This command had no effect: {}", idle.why))
+            .or_else(|| {
+                let incomplete =
+                    playback.incomplete_commands().into_iter().find(|it| is_this(&&it.issued))?;
+                Some(format!("This command {}", incomplete.describe()))
+            });
         // Before the command has run, its kind of message may not have been sent yet.
         let trace = (playback.shown_moment() > timed.at).then(|| playback.trace());
         let note = idle.or_else(|| run::warnings::command_warning(playback.run(), &timed.command, trace));

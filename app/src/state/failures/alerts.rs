@@ -1,5 +1,6 @@
 //! Interruptions that must happen only once: the pause at each violation, and warnings about a run that cannot play as it was saved.
 
+use run::ineffective_commands::{IncompleteCommand, IncompleteStatus};
 use run::{LiveVerdict, Playback};
 use sim::EventId;
 use sim::ordered::SortedSet;
@@ -13,6 +14,7 @@ use crate::state::toast::ToastQueue;
 pub(in crate::state) struct AlertsAlreadyShown {
     /// The violating events at which playback has paused.
     reported_violations: SortedSet<EventId>,
+    failed_commands: Vec<IncompleteCommand>,
     pub has_warned_version_mismatch: bool,
     pub has_warned_stopped_program: bool,
 }
@@ -35,6 +37,17 @@ impl AlertsAlreadyShown {
             toasts.show_message(sim::kit::capitalized(reason));
         }
         self.has_warned_stopped_program = reason.is_some();
+    }
+
+    /// Shows a toast, once, when a command fails after it was accepted. If a seek passes several, it names the last.
+    pub fn warn_of_failed_command(&mut self, playback: &Playback, toasts: &mut ToastQueue) {
+        let mut failed = playback.incomplete_commands();
+        failed.retain(|it| it.status != IncompleteStatus::Unfinished && !self.failed_commands.contains(it));
+        if let Some(last) = failed.last() {
+            let command = playback.lab().names().reformat_with_aliases(&last.issued.command);
+            toasts.show_message(format!("“{command}” {}", last.describe()));
+        }
+        self.failed_commands.extend(failed);
     }
 
     /// The earliest violating event from `since_event` up to the current moment. Each event is returned only once.
@@ -124,3 +137,30 @@ impl State {
 }
 
 crate::deprecated::aliases!(state::alerts);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::action::UiAction;
+    use sim::{RunPosition, Time};
+
+    #[test]
+    fn a_command_that_fails_later_gets_one_toast() {
+        let mut state = State::at_welcome_screen(SavedState::default());
+        state.apply_action(UiAction::OpenLab("derived"));
+        let toasts_at = |state: &mut State, millis| {
+            state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(millis))));
+            state.run_frames_until_idle();
+            state.toasts.visible_toasts().iter().filter(|toast| toast.text.contains("upgrade n4")).count()
+        };
+        toasts_at(&mut state, 1_000);
+        for command in ["upgrade n4", "pause n4"] {
+            state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+        }
+        assert_eq!(toasts_at(&mut state, 1_100), 0);
+        for command in ["crash n4", "restart n4"] {
+            state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+        }
+        assert_eq!([1_500, 1_050, 1_600].map(|millis| toasts_at(&mut state, millis)), [1; 3]);
+    }
+}

@@ -10,6 +10,7 @@ use super::{
     Timer, View, Vote, VotePhase, keys,
 };
 use crate::store::KeyValueStore;
+use sim::command::GoalOutcome;
 use sim::prelude::*;
 use smallvec::SmallVec;
 
@@ -173,6 +174,7 @@ impl Replica {
         self.is_outside_replica_group = !context.settings().is_member(self.id);
         if self.is_outside_replica_group {
             if let Event::Verb { verb, .. } = &event {
+                context.refuse_command(&format!("{} is left out of the cluster", self.id));
                 context.note_decision(|| format!("ignores the command “{verb}”, because it is left out of the cluster, which has only 3f replicas"));
             }
             return;
@@ -216,6 +218,7 @@ impl Replica {
         } else if context.settings().primary(view) == self.id {
             self.role = Role::Primary(self.recover_primary_state());
             context.report_fact(Fact::Primary { view });
+            context.settle_goals(|wanted: &View| (*wanted <= view).then_some(GoalOutcome::Reached));
         } else {
             self.role = Role::Backup;
             context.report_fact(Fact::Backup { view, led });

@@ -68,7 +68,9 @@ impl Replica {
 
     /// Handles the user's `suspect` command by starting a view change to the next view, as if the primary had failed.
     pub(super) fn on_suspect_primary_command(&mut self, context: &mut Context<'_>) {
-        self.start_view_change(self.view().next(), UserSuspectedPrimary, context);
+        let view = self.view().next();
+        context.await_goal(view, format!("no primary has started view {view}"));
+        self.start_view_change(view, UserSuspectedPrimary, context);
     }
 
     /// Stops taking part in earlier views and broadcasts a VIEW-CHANGE for `view`. The timeout doubles if nothing was executed

@@ -43,6 +43,8 @@ impl RaftNode {
             let reason: Arc<str> = format!("{verb} {node}: {reason}").into();
             context.rule(explaining_rule_id(command), || describe_admin_command_refusal(&reason));
             context.report_fact(Fact::Declined { reason });
+        } else {
+            self.await_admin_command(command, node, context);
         }
     }
 
@@ -170,6 +172,12 @@ impl RaftNode {
         let may = if took > timeout { too_slow() } else { may };
         if let Err(reason) = may {
             leader.progress.remove(&node);
+            let why = if took > timeout {
+                format!("{node} did not catch up in {MAX_CATCH_UP_ROUNDS} rounds")
+            } else {
+                format!("another change was in progress when {node} caught up")
+            };
+            self.fail_admin_command(AdminCommand::AddServer, node, &why, context);
             return context.report_fact(Fact::Declined { reason: format!("add {node}: {reason}").into() });
         }
         self.propose_configuration(self.configuration().with_voter(node), context);
@@ -184,6 +192,8 @@ impl RaftNode {
         if leader.progress.get(&joining.node).is_none_or(|progress| now.since(progress.heard) > timeout) {
             leader.joining = None;
             leader.progress.remove(&joining.node);
+            let why = format!("{} did not respond", joining.node);
+            self.fail_admin_command(AdminCommand::AddServer, joining.node, &why, context);
             let reason = format!("add {}: it is not heard", joining.node).into();
             context.report_fact(Fact::Declined { reason });
         }
@@ -192,6 +202,7 @@ impl RaftNode {
     /// Reacts to a configuration that was committed after index `previous_commit_index`. The leader stops replicating to removed servers, and
     /// steps down if it was removed itself (§4.2.2).
     pub(super) fn on_config_committed(&mut self, previous_commit_index: LogIndex, context: &mut Context<'_>) {
+        self.settle_membership_changes(context);
         let Some((index, members)) = self.durable_state.latest_configuration() else { return };
         if !self.is_leader() || index <= previous_commit_index || index > self.commit_index {
             return;

@@ -199,6 +199,7 @@ impl RaftNode {
         }
         self.role = Role::Leader(Box::new(leader));
         context.report_fact(Fact::Leader { term: self.term(), last: self.last_entry_id() });
+        self.settle_transfers(context); // Extension: leadership transfer.
 
         // Announce the result before another node times out and starts a new election (§5.2).
         context.cancel_timer(Timer::Election);

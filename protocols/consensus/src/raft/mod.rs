@@ -83,6 +83,7 @@
 //! configuration, and clients are few and never restart, so the lab needs no chunking, joint consensus or session expiry.
 
 mod admin_commands;
+mod admin_outcomes;
 mod byzantine;
 pub mod client;
 pub mod configuration;

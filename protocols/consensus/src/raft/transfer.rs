@@ -3,6 +3,7 @@
 
 use super::admin_commands::AdminResult;
 use super::election::ElectionCause;
+use super::message::AdminCommand;
 use super::node::{Role, WaitingClient};
 use super::{ClientResponse, Context, Fact, MessageBody, RaftNode, Timer, narrate};
 use sim::prelude::*;
@@ -77,6 +78,8 @@ impl RaftNode {
         let Role::Leader(leader) = &mut self.role else { return };
         if let Some(LeadershipTransfer { to, .. }) = leader.transfer.take() {
             context.report_fact(Fact::TransferFailed { to });
+            let why = format!("{to} did not take over in time");
+            self.fail_admin_command(AdminCommand::TransferLeadership, to, &why, context);
         }
     }
 }

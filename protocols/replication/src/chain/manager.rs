@@ -6,7 +6,11 @@
 
 use super::settings::PromotionPolicy;
 use super::{ChainConfig, Context, DiskRecord, Durable, Event, Fact, Message, Timer, Topology};
+use sim::command::GoalOutcome;
 use sim::prelude::*;
+
+/// The goal of a `promote` command: this standby takes over.
+pub(super) struct Promotion(pub ActorId);
 
 /// A server's latest heartbeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -100,6 +104,7 @@ impl ConfigManager {
             self.report_promotion(node, old_leader, context);
             let others = self.config.members.iter().copied().filter(|member| *member != node);
             let members = [node].into_iter().chain(others).collect();
+            context.await_goal(Promotion(node), format!("{node} has not taken over as the primary"));
             return self.install_config(members, self.config.fresh, context);
         };
         context.report_fact(Fact::Declined { reason: reason.into() });
@@ -181,6 +186,10 @@ impl ConfigManager {
 
     fn install_config(&mut self, members: Vec<ActorId>, fresh: Option<ActorId>, context: &mut Context<'_>) {
         self.config = ChainConfig { number: self.config.number + 1, members: members.into(), fresh };
+        context.settle_goals(|&Promotion(node): &Promotion| {
+            let primary = self.config.head_or_primary().filter(|primary| *primary != node)?;
+            Some(GoalOutcome::Failed(format!("the manager chose {primary} before {node} had taken over")))
+        });
         self.persist_config(context);
         context.report_fact(Fact::Configures { config: self.config.clone() });
         context.settings().server_ids().for_each(|node| self.send_config(node, None, context));

@@ -8,12 +8,14 @@
 //! At the start of each configuration, followers report their log positions. A follower whose log matches continues from there,
 //! and any other follower receives a snapshot.
 
+use super::manager::Promotion;
 use super::message::ClientOperation::{Get, Put};
 use super::reads::PendingRead;
 use super::write_log::MAX_RETAINED_LOG_ENTRIES;
 use super::{ChainConfig, ClientResponse, Context, DiskRecord, Durable, Event, Fact, LogEntry, Message};
 use super::{ReplicaRole, StandbyAckPolicy, Timer, Topology, WriteId, WriteLog};
 use crate::caller::ReplyTo;
+use sim::command::GoalOutcome;
 use sim::prelude::*;
 use std::cmp::Ordering;
 
@@ -175,6 +177,9 @@ impl Server {
         self.role = self.config().role_of(me, topology);
         let (config, last) = (self.config().number, self.log().last_write_id());
         context.report_fact(Fact::Stands { post: self.role, config, last });
+        context.settle_goals(|goal: &Promotion| {
+            (goal.0 == me && self.role.is_leader()).then_some(GoalOutcome::Reached)
+        });
         if !self.is_caught_up() {
             self.pending_reads.clear();
         }

@@ -4,7 +4,11 @@ use super::document::{DocumentId, VersionedRow, toy_title_embedding};
 use super::lab::UPGRADE_EMBEDDING_MODEL_COMMAND;
 use super::store::{DiskRecord, DurableState};
 use super::{Context, Event, Fact, Message, SearchIndex, ServiceKind, Timer};
+use sim::command::GoalOutcome;
 use sim::prelude::*;
+
+/// The goal of an `upgrade` command: the assistant switches to the next model.
+struct Upgrade;
 
 /// The search vectors (embeddings) in which the AI assistant looks for the document that matches a question. They all
 /// come from one version of the embedding model, the function that turns text into a vector.
@@ -60,6 +64,9 @@ impl RetrievalAugmentedAssistant {
     pub fn start(stored: &DurableState, context: &mut Context<'_>) -> Self {
         let vectors = EmbeddingIndex { model: stored.model.max(1), of: SortedMap::new() };
         let index = SearchIndex::start(ServiceKind::AiAssistant, context);
+        context.settle_goals(|_: &Upgrade| {
+            Some(GoalOutcome::Failed("the assistant lost its new vectors in a crash".to_owned()))
+        });
         Self { index, vectors, next: None, given: Vec::new() }
     }
 
@@ -93,6 +100,7 @@ impl RetrievalAugmentedAssistant {
         }
         let model = self.vectors.model + 1;
         context.report_fact(Fact::Embeds { model });
+        context.await_goal(Upgrade, format!("the assistant has not switched to model {model}"));
         context.rule("upgrade", || format!("starts building a second vector index with model {model}"));
         self.next = Some(EmbeddingIndex { model, of: SortedMap::new() });
         context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
@@ -109,6 +117,7 @@ impl RetrievalAugmentedAssistant {
         }
         let Some(next) = self.next.take() else { return };
         context.report_fact(Fact::Switches { model: next.model });
+        context.settle_goals(|_: &Upgrade| Some(GoalOutcome::Reached));
         context.rule("upgrade", || {
             format!("switches to model {}, because every document has been re-embedded", next.model)
         });

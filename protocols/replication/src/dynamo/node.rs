@@ -9,7 +9,22 @@ use super::{
     Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Settings, Timer, narrate,
 };
 use DeferredAction::{AckLocalReplicaWrite, DeliverLocalReplicaRead};
+use sim::command::GoalOutcome;
 use sim::prelude::*;
+
+/// The goal of a `join` or `leave` command: the change spreads beyond the node that accepted it.
+struct RingChange {
+    node: ActorId,
+    joins: bool,
+    accepted_by: ActorId,
+}
+
+impl RingChange {
+    /// The node that must learn of the change, or `None` if any will do. A node can leave without knowing it.
+    fn must_reach(&self) -> Option<ActorId> {
+        (self.joins && self.node != self.accepted_by).then_some(self.node)
+    }
+}
 
 /// The interval at which a node checks whether a disabled background task has been enabled.
 const TASK_ENABLED_CHECK_INTERVAL: Span = Span::millis(300);
@@ -272,6 +287,11 @@ impl Node {
         let mut members = MembershipView::clone(&self.members);
         let changed = members.merge(view);
         self.adopt_membership(members, &changed, context);
+        context.settle_goals(|change: &RingChange| {
+            let is_awaited =
+                self.id != change.accepted_by && change.must_reach().is_none_or(|node| node == self.id);
+            (is_awaited && self.members.contains(change.node) == change.joins).then_some(GoalOutcome::Reached)
+        });
         if !is_reply {
             self.send_gossip(from, true, context);
         }
@@ -296,6 +316,16 @@ impl Node {
         }
         let mut members = MembershipView::clone(&self.members);
         if members.try_change_membership(node, joins) {
+            context.settle_goals(|earlier: &RingChange| {
+                (earlier.node == node && earlier.joins != joins)
+                    .then(|| GoalOutcome::Failed("a later command reversed it".to_owned()))
+            });
+            let change = RingChange { node, joins, accepted_by: self.id };
+            let missing = match change.must_reach() {
+                Some(node) => format!("{node} has not learned that it is in the ring"),
+                None => format!("the change has not spread beyond {}", self.id),
+            };
+            context.await_goal(change, missing);
             self.adopt_membership(members, &[node], context);
         } else {
             let status = if joins { "is already a member" } else { "is not a member" };

@@ -1,6 +1,7 @@
 //! A broker: its replicas of all partitions, its disk, and the metadata from the controller. For each partition it acts as the
 //! leader ([`super::leader`]) or as a follower (`follower`).
 
+use super::controller::Takeover;
 use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinatorState};
 use super::leader_state::LeaderState;
 use super::message::{BrokerHeartbeat, DivergingEpoch, FetchResponse};
@@ -9,6 +10,7 @@ use super::monitor::RecordPosition;
 use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, narrate};
 use super::{PartitionLog, Timer};
 use crate::caller::ReplyTo;
+use sim::command::GoalOutcome;
 use sim::prelude::*;
 
 /// What a broker does for one partition.
@@ -287,6 +289,8 @@ impl Broker {
                 }
                 let watermark = replica.watermark;
                 context.report_fact(Fact::Leads { partition, epoch, end, watermark, role });
+                let takeover = Takeover { broker: context.me(), partition };
+                context.settle_goals(|goal: &Takeover| (*goal == takeover).then_some(GoalOutcome::Reached));
                 self.advance_watermark(partition, context);
             }
             Some(leader) => {

@@ -4,7 +4,15 @@
 use super::message::{AlterPartition, BrokerHeartbeat};
 use super::metadata::BrokerRegistration;
 use super::{ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, Timer, narrate};
+use sim::command::GoalOutcome;
 use sim::prelude::*;
+
+/// A goal of an `elect` command: the broker takes over the partition.
+#[derive(PartialEq)]
+pub(super) struct Takeover {
+    pub broker: ActorId,
+    pub partition: u16,
+}
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Controller {
@@ -81,6 +89,14 @@ impl Controller {
         }
         let mut metadata = ClusterMetadata::clone(&self.metadata);
         metadata.elect_preferred_leader(broker);
+        for (&partition, new) in &metadata.partitions {
+            if self.metadata.partitions.get(&partition).is_some_and(|old| old.leader != new.leader) {
+                context.await_goal(
+                    Takeover { broker, partition },
+                    format!("{broker} has not taken over as the leader"),
+                );
+            }
+        }
         self.elect_and_publish_metadata(metadata, context);
     }
 
@@ -144,6 +160,11 @@ impl Controller {
 
     /// Tells the app about the elections and ISR changes in `metadata`.
     fn report_changes(&self, metadata: &ClusterMetadata, context: &mut Context<'_>) {
+        context.settle_goals(|&Takeover { broker, partition }: &Takeover| {
+            (metadata.partitions.get(&partition)?.leader != Some(broker)).then(|| {
+                GoalOutcome::Failed(format!("{broker} lost the leadership before it had taken over"))
+            })
+        });
         for (&partition, new) in &metadata.partitions {
             let Some(old) = self.metadata.partitions.get(&partition) else { continue };
             match new.leader {

@@ -162,6 +162,7 @@ impl Node {
     /// Handles the `flush` command by emptying a service's cache.
     pub fn flush_cache(&mut self, context: &mut Context<'_>) {
         if self.tier != Tier::Service {
+            context.refuse_command("only services have a cache");
             let reason = "ignores the flush command because only services have a cache";
             return context.note_decision(|| reason.to_owned());
         }

@@ -9,7 +9,16 @@ use super::settings::{ReplayMismatchPolicy, RetryPolicy};
 use super::{Context, DiskWrite, DurableJobStore, Event, Fact, Message, ReplayOutcome, Timer};
 use PendingTask::{NoTask, ReplayWorkflow, Step, WaitForTimer};
 use TaskState::{Acknowledged, BackingOff, Queued, Sleeping, With};
+use sim::command::GoalOutcome;
 use sim::prelude::*;
+
+/// The goal of a `deploy` or `blank` command: this fsync makes the change durable.
+struct PendingChange(Change, Option<SyncId>);
+
+enum Change {
+    CodeVersion(u32),
+    PoisonJob(JobId),
+}
 
 /// The maximum number of open poison orders, which crash the workers that run them. Each does so several times, so hundreds would
 /// starve all other workflows.
@@ -57,6 +66,15 @@ impl WorkflowService {
     pub fn start(store: &DurableJobStore, context: &mut Context<'_>) -> Self {
         let mut service = Self { store: store.clone(), ..Self::default() };
         context.report_fact(Fact::Keeps { open: store.open_jobs().count() as u64 });
+        context.settle_goals(|goal: &PendingChange| {
+            Some(match goal.0 {
+                Change::CodeVersion(version) if store.workflow_code_version() >= version => {
+                    GoalOutcome::Reached
+                }
+                Change::PoisonJob(job) if store.job(job).is_some() => GoalOutcome::Reached,
+                _ => GoalOutcome::Failed("the workflow service lost the change in a crash".to_owned()),
+            })
+        });
         for (id, job) in store.open_jobs() {
             context.rule("recover", || {
                 let (workflow, task) = (id.describe(), job.pending_task());
@@ -127,21 +145,34 @@ impl WorkflowService {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Job(job)) => self.on_job_timer(JobId(job), context),
-            Event::Synced(sync) => return self.unsynced_writes.on_synced(sync),
+            Event::Synced(sync) => {
+                context.settle_goals(|goal: &PendingChange| {
+                    (goal.1 == Some(sync)).then_some(GoalOutcome::Reached)
+                });
+                return self.unsynced_writes.on_synced(sync);
+            }
             Event::Verb { verb, .. } if &*verb == "deploy" => {
                 self.apply_and_persist(DiskWrite::Deploy, context);
                 context.report_fact(Fact::Deploys { version: self.store.workflow_code_version() });
+                self.await_fsync(Change::CodeVersion(self.store.workflow_code_version()), context);
             }
             Event::Verb { verb, .. } if &*verb == "blank" => {
                 if self.task_states.keys().filter(|job| job.is_poison()).count() >= MAX_OPEN_POISON_JOBS {
                     let reason = format!("{MAX_OPEN_POISON_JOBS} blank orders are already open").into();
                     return context.report_fact(Fact::CommandIgnored { reason });
                 }
-                self.start_job(self.store.next_poison_job_id(), None, context);
+                let job = self.store.next_poison_job_id();
+                self.start_job(job, None, context);
+                self.await_fsync(Change::PoisonJob(job), context);
             }
             _ => {}
         }
         self.deliver_tasks(context);
+    }
+
+    fn await_fsync(&self, change: Change, context: &mut Context<'_>) {
+        let goal = PendingChange(change, self.unsynced_writes.pending_sync());
+        context.await_goal(goal, "the change has not been synced to disk".to_owned());
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {

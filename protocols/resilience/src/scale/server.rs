@@ -9,7 +9,11 @@ use super::{
     Architecture, ClientResponse, Context, DiskWrite, DurableState, Event, Fact, GroupCommitJournal, Message,
     NodeRole, Order, OrderId, OrderStep, ReadPolicy, ServerSet, Settings, ShopState, Timer, UtilisationMeter,
 };
+use sim::command::GoalOutcome;
 use sim::prelude::*;
+
+/// The goal of an `add` command: this server catches up with the leader.
+struct CatchUp(ActorId);
 
 pub use super::settings::MAX_ENTRIES_APPLIED_PER_BATCH;
 
@@ -238,6 +242,7 @@ impl Server {
     fn add_server(&mut self, server: ActorId, context: &mut Context<'_>) {
         let Some(leader) = &mut self.leader_state else { return };
         if server == context.me() || leader.followers.contains_key(&server) {
+            context.refuse_command(&format!("{server} is already in the cluster"));
             return context
                 .rule("join", || format!("does not add {server}, which is already in the cluster"));
         }
@@ -248,6 +253,11 @@ impl Server {
             )
         });
         context.report_fact(Fact::Joins { who: server });
+        context.settle_goals(|earlier: &CatchUp| {
+            (earlier.0 == server)
+                .then(|| GoalOutcome::Failed("the leader lost the change in a crash".to_owned()))
+        });
+        context.await_goal(CatchUp(server), format!("{server} has not caught up with the leader"));
         self.append_to_log(EntryPayload::Joins(server), context);
     }
 
@@ -383,6 +393,9 @@ impl Server {
             peer.match_index = peer.match_index.max(index);
             peer.resend_from_index = peer.resend_from_index.max(peer.match_index + 1);
             peer.next_index = peer.next_index.max(peer.resend_from_index);
+            context.settle_goals(|goal: &CatchUp| {
+                (goal.0 == server && peer.match_index >= committed).then_some(GoalOutcome::Reached)
+            });
             if !peer.counts_towards_quorum && peer.match_index >= committed {
                 peer.counts_towards_quorum = true;
                 context.rule("join", || format!("counts {server} towards the quorum, because its log ({}) has reached the commit index ({committed})", peer.match_index));

@@ -36,7 +36,7 @@ use crate::failure_search::SearchGoal;
 use crate::guarantee_status::{
     GuaranteeStatus, GuaranteeViolation, InvariantGuaranteeStatus, ViolationCause,
 };
-use crate::ineffective_commands::IneffectiveCommand;
+use crate::ineffective_commands::{IncompleteCommand, IneffectiveCommand};
 use crate::live_checker::{Counterexample, LiveChecker, LiveVerdict};
 use crate::outage::Outage;
 use crate::run::{ParsedRun, Run, enabled_commands, short_digest};
@@ -459,6 +459,12 @@ impl Playback {
     pub fn ineffective_commands(&self) -> Vec<IneffectiveCommand> {
         let ended = self.shown_moment >= RunPosition::end_of(self.run.end);
         crate::ineffective_commands::ineffective_commands(&self.run, &self.trace, self.shown_moment, ended)
+    }
+
+    /// Returns the commands that were accepted, but have failed or are unfinished at the moment shown.
+    #[doc(hidden)]
+    pub fn incomplete_commands(&self) -> Vec<IncompleteCommand> {
+        crate::ineffective_commands::incomplete_commands(&self.trace, self.view().events)
     }
 
     /// Returns the outage at the current playback position, if there is one. In an outage, clients have been waiting for a

@@ -6,7 +6,11 @@
 
 use super::Message::{Report, Restart};
 use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings, Timer};
+use sim::command::GoalOutcome;
 use sim::prelude::*;
+
+/// A goal of a `planned-restart` command: this index server restarts.
+pub(super) struct PlannedRestart(pub ActorId);
 
 /// How often index servers report their status to the console, and how often the console resends a restart command that has not
 /// completed.
@@ -34,6 +38,11 @@ impl OperatorConsole {
         context.report_fact(Fact::Watches { unsure: durable.last_command.is_some() });
         context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
         let last_restart = durable.last_command;
+        context.settle_goals(|&PlannedRestart(node): &PlannedRestart| {
+            last_restart
+                .is_none_or(|command| command.target_server != node)
+                .then(|| GoalOutcome::Failed(format!("the console crashed before it restarted {node}")))
+        });
         Self { last_restart, is_last_restart_done: last_restart.is_none(), ..Self::default() }
     }
 
@@ -64,12 +73,14 @@ impl OperatorConsole {
     /// Handles a user's planned restart of `node`, or of all index servers if `node` is the console itself.
     fn on_planned_restart(&mut self, node: ActorId, context: &mut Context<'_>) {
         if node != Settings::CONSOLE_NODE && !context.settings().is_index_server(node) {
+            context.refuse_command(&format!("{node} is not an index server"));
             context.rule("plan", || {
                 format!("ignores the planned restart because {node} is not an index server")
             });
         }
         let is_wanted = |index: &ActorId| node == Settings::CONSOLE_NODE || *index == node;
         for index in context.settings().index_server_ids().filter(is_wanted) {
+            context.await_goal(PlannedRestart(index), format!("{index} has not been restarted"));
             if context.settings().potholes.all_at_once {
                 context.rule("plan", || {
                     format!("restarts {index} without checking that the other index servers are serving")

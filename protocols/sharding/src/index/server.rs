@@ -7,8 +7,10 @@
 //! console has already moved on to the next server.
 
 use super::Message::{Answer, Ask, Report, Restart};
+use super::console::PlannedRestart;
 use super::console::STATUS_REPORT_INTERVAL;
 use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings, Timer};
+use sim::command::GoalOutcome;
 use sim::prelude::*;
 
 /// A storage server's lookup that an index server has received but not yet answered.
@@ -113,6 +115,8 @@ impl IndexServer {
         let Some((_, number)) = synced else { return };
         self.last_executed_restart_number = number;
         self.start_loading(true, context);
+        let me = context.me();
+        context.settle_goals(|goal: &PlannedRestart| (goal.0 == me).then_some(GoalOutcome::Reached));
         self.send_status_report(context);
     }
 

@@ -9,6 +9,7 @@
 
 use super::client::parse_key;
 use super::fact::ShardIdWithRange;
+use super::map_change::MapChange;
 use super::message::ShardCommand;
 use super::settings::MAX_SHARDS;
 use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
@@ -48,6 +49,9 @@ impl MetadataService {
             request_count_by_server: SortedMap::new(),
         };
         keeper.report_shard_map_epoch(context);
+        context.settle_goals(|change: &MapChange| {
+            change.outcome(&keeper.shard_map, "the metadata service lost the change in a crash")
+        });
         context.set_timer(Timer::AdvanceReconfigurations, context.settings().drive);
         context.set_timer(Timer::LoadWindowEnd, context.settings().window);
         keeper
@@ -81,7 +85,14 @@ impl MetadataService {
                 self.split_hottest_range(context);
                 context.set_timer(Timer::LoadWindowEnd, context.settings().window);
             }
-            Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
+            Event::Synced(sync) => {
+                self.unsynced_writes.on_synced(sync);
+                if self.unsynced_writes.pending_sync().is_none() {
+                    context.settle_goals(|change: &MapChange| {
+                        change.outcome(&self.shard_map, "a later command reversed it")
+                    });
+                }
+            }
             Event::Verb { verb, words: arguments } => self.on_user_command(&verb, &arguments, context),
             _ => {}
         }
@@ -212,6 +223,11 @@ impl MetadataService {
         let before: Vec<ActorId> = map.shards.iter().map(|shard| shard.wanted).collect();
         plan::replan_owners(&mut map, node, is_join, context.settings());
         let moved = before.iter().zip(&map.shards).filter(|(before, shard)| **before != shard.wanted);
+        let moving = moved.clone().map(|(_, shard)| shard.id).collect();
+        context.await_goal(
+            MapChange::Membership { node, is_join, moving },
+            "the shards have not finished moving".to_owned(),
+        );
         let is_needless =
             |(old, shard): &(&ActorId, &Shard)| node != if is_join { shard.wanted } else { **old };
         let (moves, needless) = (moved.clone().count() as u64, moved.filter(is_needless).count() as u64);
@@ -307,8 +323,10 @@ impl MetadataService {
         let can_split = context.settings().is_range_partitioned() && self.shard_map.shards.len() < MAX_SHARDS;
         if !(can_split && shard.is_some_and(|shard| self.try_begin_split(shard, key, context))) {
             let reason = format!("no range can be split before k{key} now").into();
-            context.report_fact(Fact::Declined { reason });
+            return context.report_fact(Fact::Declined { reason });
         }
+        context
+            .await_goal(MapChange::Split { key }, "the range's owner has not confirmed the split".to_owned());
     }
 
     /// Picks the server that gets the upper half when `shard` is split at `split_position`. It is the server with the fewest

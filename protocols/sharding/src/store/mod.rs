@@ -30,6 +30,7 @@
 pub mod client;
 mod durable;
 mod lab;
+mod map_change;
 mod measure;
 pub mod metadata_service;
 mod names;
