@@ -14,6 +14,7 @@ mod selection_card;
 mod side_by_side;
 mod side_panel;
 mod stage;
+mod web_page;
 
 pub use screenshot::SCREENSHOT_SETTLE_FRAMES;
 
@@ -162,6 +163,8 @@ pub struct App {
     last_frame_at_seconds: Option<f64>,
     /// Persists the state between visits. `None` in tests and screenshots.
     persister: Option<StatePersister>,
+    /// Whether this visit has yet to look for corrections to hosted lessons and assignments.
+    is_correction_check_due: bool,
     /// Watches the lesson or assignment file that was opened from disk, so that it is reloaded when it changes. `None` if no file
     /// is being watched.
     #[cfg(not(target_arch = "wasm32"))]
@@ -203,6 +206,8 @@ impl App {
         persister.record_startup_attempt();
         let mut state = State::restore(startup.saved);
         persister.clear_startup_attempt();
+        let here = files::platform_capabilities();
+        (state.clipboard, state.collects, state.page_address) = (here.clipboard, here.collects, here.page);
         if let Some(link) = link {
             state.open_startup_link(link, had_run);
         }
@@ -213,9 +218,11 @@ impl App {
                 state.aside = backup;
             }
         }
-        let here = files::platform_capabilities();
-        (state.clipboard, state.collects, state.page_address) = (here.clipboard, here.collects, here.page);
-        App { persister: Some(persister), ..App::from_state(state) }
+        App {
+            persister: Some(persister),
+            is_correction_check_due: cfg!(target_arch = "wasm32"),
+            ..App::from_state(state)
+        }
     }
 
     /// Opens a lesson or assignment from disk, and reloads it whenever the file is saved.
@@ -245,6 +252,7 @@ impl App {
             panel_states: PanelStates::default(),
             last_frame_at_seconds: None,
             persister: None,
+            is_correction_check_due: false,
             #[cfg(not(target_arch = "wasm32"))]
             file_watcher: None,
         }
@@ -333,6 +341,11 @@ impl App {
 
     /// Handles finished server requests, and opens dropped files such as runs and histories.
     fn open_downloaded_or_dropped_files(&mut self, context: &Context) {
+        // Parsing a lesson needs its lab, which arrives with the texts.
+        if self.is_correction_check_due && crate::downloads::are_downloaded_texts_ready() {
+            self.is_correction_check_due = false;
+            self.state.check_for_corrections();
+        }
         for arrived in hosted::take_fetch_results() {
             match arrived {
                 ServerResponse::File { name, bytes } => self.state.on_file_fetched(&name, bytes),
@@ -374,7 +387,8 @@ impl App {
 
     /// Passes a user's action to [`State::apply_action`], after updating the panels that it affects. For example, opening the
     /// client request form gives that form the keyboard focus.
-    fn apply_action(&mut self, action: UiAction) {
+    fn apply_action(&mut self, mut action: UiAction) {
+        files::eviction::refresh_backup(&self.state, &mut action);
         if matches!(action, UiAction::Window(command::Command::SendRequest)) {
             self.panel_states.request_form.request_focus();
         }
@@ -706,9 +720,7 @@ impl eframe::App for App {
     }
 
     fn save(&mut self, _: &mut dyn eframe::Storage) {
-        if let Some(persister) = &mut self.persister {
-            persister.save(&mut self.state);
-        }
+        self.save_now();
     }
 
     fn auto_save_interval(&self) -> Duration {

@@ -412,9 +412,16 @@
     });
   }
 
+  // Resolves to whether the browser agrees never to evict the page's storage. Without HTTPS, there is no way to ask.
+  async function persistStorage() {
+    try { return await navigator.storage.persist(); } catch { return false; }
+  }
+
   // Polls the app a few times per second for a crash and for changes to the accessibility tree, the theme or the run.
   function watch(program, mirror, loadReading) {
     let stopped = false;
+    // Each visit asks once, because a browser that has refused may agree when the site has been used more.
+    let hasAskedToPersist = false;
     const followRun = followRuns(program);
     const loadSource = sourceLoader(program);
     const stop = (cause) => {
@@ -433,7 +440,15 @@
       followRun();
       if (program.wants_reading()) loadReading();
       loadSource();
+      if (!hasAskedToPersist && program.wants_persistent_storage()) {
+        hasAskedToPersist = true;
+        persistStorage().then((isGranted) => { if (!isGranted && !stopped) program.persistent_storage_refused(); });
+      }
     }, TICK_MS);
+    // eframe saves only every few seconds and when it loses the focus. A phone may discard a hidden tab without another event.
+    const save = () => { if (!stopped) program.save_now(); };
+    addEventListener('pagehide', save);
+    document.addEventListener('visibilitychange', () => { if (document.hidden) save(); });
     // A screen reader should hear at once where a key has moved the focus. The app takes up to two frames to move it.
     addEventListener('keyup', () => requestAnimationFrame(() => requestAnimationFrame(() => {
       if (!stopped && !program.crash_json()) mirror.update();

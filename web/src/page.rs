@@ -46,6 +46,13 @@ fn with_accessibility_state<T>(f: impl FnOnce(&mut SharedAccessibilityState) -> 
     Some(f(&mut shared))
 }
 
+/// Returns `None` if the app has not started or has crashed.
+fn with_app<T>(f: impl FnOnce(&mut PotholesApp) -> T) -> Option<T> {
+    let window = running_app()?;
+    let mut shell = window.runner.app_mut::<WebShell<PotholesApp>>()?;
+    Some(f(shell.workbench_mut()))
+}
+
 /// Starts the app on this canvas. Resolves when it is ready to draw.
 ///
 /// # Errors
@@ -199,6 +206,25 @@ pub fn open_link(link: String) {
 #[wasm_bindgen]
 pub fn address() -> Option<String> {
     running_app()?.runner.app_mut::<WebShell<PotholesApp>>()?.take_fragment_for_address_bar()
+}
+
+/// Saves the learner's work at once.
+#[wasm_bindgen]
+pub fn save_now() {
+    with_app(PotholesApp::save_now);
+}
+
+/// Whether the page should now ask the browser for persistent storage.
+#[wasm_bindgen]
+pub fn wants_persistent_storage() -> bool {
+    with_app(|app| app.wants_persistent_storage()).unwrap_or(false)
+}
+
+/// Tells the app that the browser has refused persistent storage, or does not offer it.
+#[wasm_bindgen]
+pub fn persistent_storage_refused() {
+    with_app(PotholesApp::on_persistent_storage_refused);
+    repaint();
 }
 
 /// Whether the app must wait for the lesson texts to download before it starts, because `link` or the saved state opens a lesson

@@ -80,6 +80,12 @@ impl<W: Workbench> WebShell<W> {
         }
     }
 
+    /// The wrapped app.
+    #[cfg(target_arch = "wasm32")]
+    pub(crate) fn workbench_mut(&mut self) -> &mut W {
+        &mut self.workbench
+    }
+
     /// Returns a JSON snapshot of the app's state. See [`Workbench::state_json`].
     pub fn state_json(&self) -> String {
         self.workbench.state_json()

@@ -118,7 +118,12 @@ mod inner {
                 init.set_body(&JsValue::from_str(&body));
                 window.fetch_with_str_and_init(address, &init)
             }
-            None => window.fetch_with_str(address),
+            None => {
+                // Without revalidation, the browser's cache could hide a teacher's correction for days.
+                let init = RequestInit::new();
+                js_sys::Reflect::set(&init, &JsValue::from_str("cache"), &JsValue::from_str("no-cache"))?;
+                window.fetch_with_str_and_init(address, &init)
+            }
         };
         let response: Response = JsFuture::from(asked).await?.dyn_into()?;
         let buffer = JsFuture::from(response.array_buffer()?).await?;

@@ -8,9 +8,11 @@
 //! | `export` | pictures and logs of a run |
 //! | `saving` | any file that the user saves or downloads |
 //! | `persistence` | the state that is kept between visits |
+//! | `eviction` | the backup that is offered if a browser may delete that state |
 //! | `web_app` | the web app and the manual that come with the program |
 
 pub(crate) mod dropped;
+pub(crate) mod eviction;
 pub(crate) mod export;
 pub(crate) mod hosted;
 #[cfg(not(target_arch = "wasm32"))]

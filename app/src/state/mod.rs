@@ -141,7 +141,7 @@ pub struct State {
     /// The learner's progress on unsolved briefs and incidents, keyed by the problem file's text.
     unfinished_attempts: sim::ordered::SortedMap<String, problems::attempt::Checkpoint>,
     /// The progress of downloading the lesson, assignment or course files that a link refers to.
-    linked_file_download: LinkedFileDownload,
+    linked_file_downloads: Vec<LinkedFileDownload>,
     /// A user action that has been postponed until the lessons' text has been downloaded.
     deferred_action: Option<ActionAwaitingDownload>,
     /// Whether a clipboard is available. A page served without HTTPS has none.
@@ -211,7 +211,7 @@ impl State {
             narration: NarrationState::default(),
             stage: WindowLayoutMode::AllPanels,
             assignment: None,
-            linked_file_download: LinkedFileDownload::default(),
+            linked_file_downloads: Vec::new(),
             deferred_action: None,
             clipboard: true,
             collects: false,

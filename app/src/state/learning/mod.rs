@@ -1,5 +1,6 @@
 //! Lessons and lectures.
 
+mod corrections;
 pub mod lecture;
 pub mod lesson;
 pub(super) mod lesson_control;

@@ -49,6 +49,10 @@ fn validate_referenced_names(lesson: &Lesson) -> Result<(), String> {
 /// The download of a lesson, an assignment or a course that a link names. The files are fetched one at a time.
 #[derive(Debug, Default)]
 pub(in crate::state) struct LinkedFileDownload {
+    /// The name of the first file: the lesson, the assignment or the course's list.
+    source: String,
+    /// Whether the download only looks for corrections to a saved copy. If it fails, the learner is not told.
+    is_background: bool,
     /// The zero-based index of the step at which to open the lesson once it has been downloaded.
     start_step_index: usize,
     /// The files that have not arrived yet, in download order.
@@ -61,10 +65,7 @@ pub(in crate::state) struct LinkedFileDownload {
 enum LessonDownloadProgress {
     /// The course also needs the file with this name.
     AwaitingCourseFile(String),
-    /// The file is a standalone lesson. Holds a folder with just that lesson, and the zero-based index of the step to open.
-    StandaloneLessonReady(LessonFolder, usize),
-    /// The download has finished, and produced an assignment or a whole course. A single lesson is reported as
-    /// [`Self::StandaloneLessonReady`] instead.
+    /// The download has finished.
     Complete(UserLessonContent),
 }
 
@@ -77,11 +78,7 @@ impl LinkedFileDownload {
             self.lessons_downloaded_so_far.title = list.title;
             self.remaining_files = list.files.into_iter().map(|(_, name)| name).collect();
         } else if self.lessons_downloaded_so_far.title.is_empty() {
-            let step = std::mem::take(self).start_step_index;
             return match UserLessonContent::parse(name, text)? {
-                Some(UserLessonContent::Lessons(folder)) => {
-                    Ok(LessonDownloadProgress::StandaloneLessonReady(folder, step))
-                }
                 Some(content) => Ok(LessonDownloadProgress::Complete(content)),
                 None => Err("this file is neither a lesson nor an assignment".to_owned()),
             };
@@ -90,9 +87,9 @@ impl LinkedFileDownload {
         }
         Ok(match self.remaining_files.front() {
             Some(next) => LessonDownloadProgress::AwaitingCourseFile(next.clone()),
-            None => LessonDownloadProgress::Complete(UserLessonContent::Lessons(
-                std::mem::take(self).lessons_downloaded_so_far,
-            )),
+            None => LessonDownloadProgress::Complete(UserLessonContent::Lessons(std::mem::take(
+                &mut self.lessons_downloaded_so_far,
+            ))),
         })
     }
 }
@@ -124,29 +121,30 @@ impl State {
         let UserLessonContent::Lessons(folder) = content else {
             return self.open_user_lesson_content(content);
         };
-        let open = self
-            .lesson
-            .as_ref()
-            .map(|course| (course.lesson_id().to_owned(), course.current_step().id.clone()));
-        let Some((name, id)) = open.filter(|(name, _)| folder.find_file(name).is_some()) else {
+        let open = self.lesson.as_ref().map(|open| open.lesson_id().to_owned());
+        let Some(name) = open.filter(|name| folder.find_file(name).is_some()) else {
             return self.open_user_lesson_content(UserLessonContent::Lessons(folder));
         };
-        let step = folder.find_file(&name).and_then(|file| file.parse().ok()?.step_index(&id));
-        let step = step.unwrap_or_else(|| self.lesson.as_ref().map_or(0, ActiveLesson::step_index));
         self.saved.folder = Some(folder);
-        match lesson::find_lesson(&name, self.saved.folder.as_ref())
-            .and_then(|found| ActiveLesson::resume(found, step))
-        {
-            Ok((course, playback)) => {
-                self.switch_to_resumed_lesson(course, playback);
-                self.toasts.show_message(format!("Reloaded {name}"));
-            }
+        match self.replay_edited_lesson() {
+            Ok(()) => self.toasts.show_message(format!("Reloaded {name}")),
             Err(error) => self.toasts.show_message(error),
         }
     }
 
+    /// Replays the saved version of the open lesson, up to the step that the user has reached.
+    pub(super) fn replay_edited_lesson(&mut self) -> Result<(), String> {
+        let Some(open) = &self.lesson else { return Ok(()) };
+        let edited = lesson::find_lesson(open.lesson_id(), self.saved.folder.as_ref())?;
+        let same_position = open.step_index().min(edited.steps.len().saturating_sub(1));
+        let step = edited.step_index(&open.current_step().id).unwrap_or(same_position);
+        let (resumed, playback) = ActiveLesson::resume(edited, step)?;
+        self.switch_to_resumed_lesson(resumed, playback);
+        Ok(())
+    }
+
     /// Opens the lesson `name` from a link, at the zero-based `step`. `text` is the lesson's source, if the link embeds it.
-    /// Otherwise the lesson is looked up by name, and downloaded if it is neither built in nor saved.
+    /// Otherwise the lesson is looked up by name, and downloaded unless it is built in. A saved copy opens in the meantime.
     pub(in crate::state) fn open_linked_lesson(&mut self, name: &str, step: usize, text: Option<String>) {
         let is_saved = self.saved.folder.as_ref().is_some_and(|folder| folder.find_file(name).is_some());
         match text {
@@ -157,7 +155,15 @@ impl State {
                 Ok(_) => self.toasts.show_message(format!("The file {name} in this link is not a lesson")),
                 Err(error) => self.toasts.show_message(error),
             },
-            None if is_saved || !name.ends_with(".md") => self.resume_lesson(name, step),
+            None if !name.ends_with(".md") => self.resume_lesson(name, step),
+            None if is_saved => {
+                self.resume_lesson(name, step);
+                let is_course = self.saved.folder.as_ref().is_some_and(|folder| !folder.title.is_empty());
+                let source = if is_course { COURSE_FILE_NAME } else { name };
+                // The link says that the lesson is hosted, which earlier releases did not record.
+                self.record_folder_source(source);
+                self.start_background_download(source);
+            }
             None => self.start_lesson_download(name, step),
         }
     }
@@ -170,33 +176,79 @@ impl State {
                 .toasts
                 .show_message("This link refers to a file that is not in the same folder as the page");
         }
-        self.linked_file_download = LinkedFileDownload {
-            start_step_index,
-            remaining_files: VecDeque::from([name.to_owned()]),
-            lessons_downloaded_so_far: LessonFolder::default(),
-        };
+        self.linked_file_downloads.retain(|other| other.is_background && other.source != name);
+        self.start_download(name, LinkedFileDownload { start_step_index, ..LinkedFileDownload::default() });
+    }
+
+    /// Starts downloading the hosted file `name` to look for corrections, unless it is being downloaded already.
+    pub(super) fn start_background_download(&mut self, name: &str) {
+        if is_sibling_markdown_name(name)
+            && self.linked_file_downloads.iter().all(|other| other.source != name)
+        {
+            self.start_download(
+                name,
+                LinkedFileDownload { is_background: true, ..LinkedFileDownload::default() },
+            );
+        }
+    }
+
+    fn start_download(&mut self, name: &str, download: LinkedFileDownload) {
+        let remaining_files = VecDeque::from([name.to_owned()]);
+        self.linked_file_downloads.push(LinkedFileDownload {
+            source: name.to_owned(),
+            remaining_files,
+            ..download
+        });
         self.requests.push(AppShellRequest::Fetch(name.to_owned()));
     }
 
     /// Continues a lesson download with the result of an [`AppShellRequest::Fetch`]: the contents of the file `name`, or an error
-    /// message. A file that the download is not waiting for is ignored.
+    /// message. A file that no download is waiting for is ignored.
     pub fn on_file_fetched(&mut self, name: &str, bytes: Result<Vec<u8>, String>) {
-        if self.linked_file_download.remaining_files.front().is_none_or(|download| download != name) {
-            return;
-        }
-        self.linked_file_download.remaining_files.pop_front();
+        let is_waiting =
+            |it: &LinkedFileDownload| it.remaining_files.front().is_some_and(|next| next == name);
+        let Some(index) = self.linked_file_downloads.iter().position(is_waiting) else { return };
+        let mut download = self.linked_file_downloads.remove(index);
+        download.remaining_files.pop_front();
         let text = bytes.and_then(|bytes| lessons::text_decoding::decode_text_file(&bytes));
-        match text.and_then(|text| self.linked_file_download.receive_file(name, &text)) {
+        match text.and_then(|text| download.receive_file(name, &text)) {
             Ok(LessonDownloadProgress::AwaitingCourseFile(next)) => {
-                self.requests.push(AppShellRequest::Fetch(next))
+                self.linked_file_downloads.push(download);
+                self.requests.push(AppShellRequest::Fetch(next));
             }
-            Ok(LessonDownloadProgress::StandaloneLessonReady(folder, step)) => {
-                self.open_lesson_in_folder(folder, name, step)
+            Ok(LessonDownloadProgress::Complete(content)) if download.is_background => {
+                self.apply_correction(&download.source, content)
             }
-            Ok(LessonDownloadProgress::Complete(content)) => self.open_user_lesson_content(content),
+            Ok(LessonDownloadProgress::Complete(content)) => self.open_download(&download, content),
+            Err(_) if download.is_background => {}
             Err(error) => {
-                self.linked_file_download = LinkedFileDownload::default();
+                if self.folder_source() == Some(download.source.as_str())
+                    && let Some(saved) = self.saved.folder.clone()
+                {
+                    self.open_download(&download, UserLessonContent::Lessons(saved));
+                }
                 self.toasts.show_message(format!("{name}: {error}"));
+            }
+        }
+    }
+
+    fn open_download(&mut self, download: &LinkedFileDownload, content: UserLessonContent) {
+        let source = download.source.as_str();
+        match content {
+            UserLessonContent::Lessons(folder) => {
+                if folder.title.is_empty() {
+                    self.open_lesson_in_folder(folder, source, download.start_step_index);
+                } else {
+                    self.open_user_lesson_content(UserLessonContent::Lessons(folder));
+                }
+                self.record_folder_source(source);
+            }
+            UserLessonContent::Assignment(assignment) => {
+                if self.try_correct_assignment(source, &assignment) {
+                    self.show_assignment_task();
+                } else {
+                    self.open_assignment(*assignment);
+                }
             }
         }
     }

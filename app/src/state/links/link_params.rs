@@ -154,8 +154,12 @@ impl State {
     /// Applies a link's parameters to the open run.
     pub(in crate::state) fn apply_link_params(&mut self, linked: ParsedLinkParams) {
         self.set_window_mode(linked.stage);
-        self.assignment =
-            linked.assignment.map(|assignment| ActiveAssignment::resumed(assignment, self.playback.run()));
+        // A hosted assignment stays open while its file is downloaded again.
+        if linked.file.is_none() || linked.file.as_deref() != self.assignment_source() {
+            self.assignment = linked
+                .assignment
+                .map(|assignment| ActiveAssignment::resumed(assignment, self.playback.run()));
+        }
         if let Some(file) = &linked.file {
             self.start_lesson_download(file, 0);
         }
