@@ -58,6 +58,19 @@ mod tests {
     }
 
     #[test]
+    fn more_throughput_is_better_in_every_lab() {
+        for lab in catalog::LABS {
+            for measure in lab.measures() {
+                let title = lab.names().title(NameKind::Measure, measure.id).to_lowercase();
+                assert!(
+                    !title.contains("throughput") || is_higher_measure_better(*lab, measure.id),
+                    "{title}"
+                );
+            }
+        }
+    }
+
+    #[test]
     fn tail_percentiles_need_enough_responses() {
         let figures = |end: Time| {
             let mut run = crate::Run::new(catalog::lab("raft").unwrap());

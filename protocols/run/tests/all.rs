@@ -16,6 +16,7 @@ mod hints;
 mod incomplete_commands;
 mod instruments;
 mod marked_failures;
+mod measures;
 mod names;
 mod playback;
 mod program_bugs;

@@ -24,10 +24,12 @@ sim::measures! {
 /// The time that each completed snapshot took, in milliseconds.
 fn snapshot_durations_ms(trace: &Trace) -> Samples {
     let (mut begun, mut times) = (SortedMap::new(), Samples::default());
-    for (at, node, fact) in trace.facts_of_type() {
+    for (at, _, fact) in trace.facts_of_type() {
         match fact {
-            Fact::Begins { .. } => _ = begun.insert(node, at),
-            Fact::Taken { .. } => times.push(begun.get(&node).map_or(0.0, |it| at.since(*it).milliseconds())),
+            Fact::Begins { snapshot } => _ = begun.insert(*snapshot, at),
+            Fact::Taken { snapshot, .. } => {
+                times.push(begun.get(snapshot).map_or(0.0, |it| at.since(*it).milliseconds()))
+            }
             _ => {}
         }
     }

@@ -33,10 +33,15 @@ sim::measures! {
 /// view, and ends when a replica becomes the primary.
 fn view_change_intervals(trace: &Trace) -> IntervalTracker<()> {
     let mut changes = IntervalTracker::default();
+    // A replica that lags or restarts may name a view that has already begun.
+    let mut current = 0;
     for (at, _, fact) in trace.facts_of_type() {
         match fact {
-            Fact::Changing { .. } => changes.open((), at),
-            Fact::Primary { .. } => changes.close((), at),
+            Fact::Changing { view, .. } if view.0 > current => changes.open((), at),
+            Fact::Primary { view } if view.0 > current => {
+                current = view.0;
+                changes.close((), at);
+            }
             _ => {}
         }
     }

@@ -33,12 +33,21 @@ sim::measures! {
 /// The longest failover in the run, in milliseconds. As in Ongaro 2014, §9.3, a failover lasts from a leader's crash until
 /// another node hears from the next leader. Returns NaN if no leader crashed or the run ends during a failover.
 fn longest_failover_ms(trace: &Trace) -> f64 {
-    let mut longest = f64::NAN;
-    for (index, crash) in trace.facts.iter().enumerate().filter(|(_, record)| record.is_crash()) {
-        let Some(led) = leader_term_at_crash(trace, &crash) else { continue };
+    let (mut longest, mut newest_followed) = (f64::NAN, 0);
+    for (index, record) in trace.facts.iter().enumerate() {
+        if let Some(Fact::Follows { term, .. }) = record.downcast::<Fact>() {
+            newest_followed = term.0.max(newest_followed);
+        }
+        if !record.is_crash() {
+            continue;
+        }
+        // A stale leader has been replaced already, so its crash causes no failover.
+        let Some(led) = leader_term_at_crash(trace, &record).filter(|led| *led >= newest_followed) else {
+            continue;
+        };
         let follows_successor = |record: &FactRecord| matches!(record.downcast(), Some(Fact::Follows { term, .. }) if term.0 > led);
         let Some(heard) = trace.facts.range(index..).find(follows_successor) else { return f64::NAN };
-        longest = longest.max(heard.at.since(crash.at).milliseconds());
+        longest = longest.max(heard.at.since(record.at).milliseconds());
     }
     longest
 }

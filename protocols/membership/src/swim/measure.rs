@@ -8,12 +8,11 @@ use sim::prelude::*;
 
 sim::measures! {
     |trace, end|
-    let probes = count_facts!(trace, Fact::Pings { .. });
 
     /// Requests completed per second.
     answered in "1/s" = ResponseStats::from_successes(trace, end).successes_per_second();
     /// The share of probes that got neither a direct nor an indirect ack.
-    unanswered in "%" = percent(probes - count_facts!(trace, Fact::Reaches { .. }), probes);
+    unanswered in "%" = failed_probe_percent(trace);
     /// How many times a member suspected another member after its own probe failed.
     suspicions = count_facts!(trace, Fact::Suspects { .. });
     /// How many times a member declared another member dead after a timeout.
@@ -22,6 +21,27 @@ sim::measures! {
     refuted = count_facts!(trace, Fact::Refutes { .. });
     /// The longest time from a member's crash until every other running member considered it dead, or until the run ended.
     detection_time in "ms" = longest_detection_time(trace, end).map_or(f64::NAN, |span| span.seconds() * 1_000.0);
+}
+
+/// A probe has failed once its sender suspects the target or moves on. One that a crash or the end of the run cuts short has no
+/// outcome.
+fn failed_probe_percent(trace: &Trace) -> f64 {
+    let mut targets: SortedMap<ActorId, ActorId> = SortedMap::new();
+    let mut failed = 0u32;
+    for (_, member, fact) in trace.facts_of_type::<Fact>() {
+        match fact {
+            Fact::Pings { about } => failed += u32::from(targets.insert(member, *about).is_some()),
+            Fact::Suspects { about, .. } | Fact::Buries { about, .. }
+                if targets.get(&member) == Some(about) =>
+            {
+                targets.remove(&member);
+                failed += 1;
+            }
+            Fact::Reaches { .. } | Fact::Begins { .. } => _ = targets.remove(&member),
+            _ => {}
+        }
+    }
+    percent(failed.into(), f64::from(failed) + count_facts!(trace, Fact::Reaches { .. }))
 }
 
 /// A pending detection is discarded if the observer crashes or the crashed member restarts.

@@ -13,7 +13,7 @@ sim::measures! {
     /// The number of acknowledged writes that a later head or primary did not have.
     lost = count_lost_writes(trace) as f64;
     /// The longest period in which no write was acknowledged.
-    unanswered in "ms" = trace.longest_outage(end, |operation| operation.function == "write").milliseconds();
+    unanswered in "ms" = trace.observed_outage(end, |it| it.function == "write").map_or(f64::NAN, Span::milliseconds);
     /// The average time that a write takes to get from the head or primary to another replica.
     lag in "ms" = replication_lags_ms(trace).mean();
     /// Requests completed per second.

@@ -8,7 +8,7 @@ use sim::prelude::*;
 sim::measures! {
     |trace, end|
     let answers = ResponseStats::from_successes(trace, end);
-    let is_read = |operation: &OperationRecord| operation.function == "get";
+    let is_read = |operation: &OperationRecord| operation.function == "get" && operation.answered_by.is_some();
     let store = Some(node_id_of(ServiceKind::PrimaryStore));
     let store_reads = trace.count_operations(|read| is_read(read) && read.answered_by == store);
 

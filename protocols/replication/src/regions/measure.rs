@@ -11,7 +11,7 @@ sim::measures! {
     /// The number of acknowledged writes that a later leader did not have.
     lost = RangeId::ALL.into_iter().map(|rows| count_lost_writes(trace, rows)).sum::<u64>() as f64;
     /// The longest period in which no write was acknowledged.
-    unanswered in "ms" = trace.longest_outage(end, |operation| operation.function == "write").milliseconds();
+    unanswered in "ms" = trace.observed_outage(end, |it| it.function == "write").map_or(f64::NAN, Span::milliseconds);
     /// The median latency of writes from clients in the east region.
     write_east in "ms" = median_write_latency_ms(trace, end, Region::East);
     /// The median latency of writes from clients in the west region.

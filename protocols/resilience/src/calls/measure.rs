@@ -1,6 +1,6 @@
 //! The summary measures of a run, and its plots over time.
 
-use super::{FRONT_END_NODE, Fact};
+use super::{FRONT_END_NODE, Fact, Tier};
 use sim::figure::PlottedQuantity;
 use sim::kit::percentile_ms;
 use sim::prelude::*;
@@ -65,6 +65,7 @@ fn service_utilisation_percent(trace: &Trace, end: Time) -> f64 {
     for record in &trace.facts {
         let busy = match record.downcast() {
             Some(Fact::Works { busy }) => *busy,
+            Some(Fact::Serves { part: Tier::Service }) => false,
             None if record.is_crash() && services.contains_key(&record.actor) => false,
             _ => continue,
         };

@@ -25,7 +25,7 @@ sim::measures! {
     /// The 99th percentile of the time to complete an order.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// Messages sent per completed request.
-    messages = answers.messages_per_success();
+    messages = ResponseStats::from_successes(trace, end).messages_per_success();
 }
 
 sim::plots! {

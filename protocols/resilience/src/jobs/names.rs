@@ -71,7 +71,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::coverage("a job is set aside", "A workflow is dead-lettered").with_alias("workflow-dead-lettered"),
     Name::coverage("a client gives up", "A client gives up"),
     // Measures
-    Name::measure("done", "Workflow throughput").with_alias("completed"),
+    Name::measure("done", "Workflow throughput").with_alias("completed").higher_is_better(),
     Name::measure("aside", "Dead-lettered workflows").with_alias("dead_lettered"),
     Name::measure("paid_again", "Duplicate payments").with_alias("duplicate_payments"),
     Name::measure("mailed_again", "Duplicate emails").with_alias("duplicate_emails"),

@@ -60,8 +60,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         .with_alias("follower-truncates-log"),
     Name::coverage("a client gives up", "A client gives up"),
     // Measures
-    Name::measure("orders", "Order throughput"),
-    Name::measure("reads", "Read throughput"),
+    Name::measure("orders", "Order throughput").higher_is_better(),
+    Name::measure("reads", "Read throughput").higher_is_better(),
     Name::measure("latency_p50", "Median order latency"),
     Name::measure("latency_p99", "99th percentile order latency"),
     Name::measure("late", "Late orders"),

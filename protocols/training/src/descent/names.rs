@@ -55,7 +55,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::coverage("steps are done again", "Steps are repeated after a failure"),
     Name::coverage("a request is refused", "A request is rejected"),
     Name::coverage("a client gives up", "A client gives up"),
-    Name::measure("steps", "Steps per second"),
+    Name::measure("steps", "Steps per second").higher_is_better(),
     Name::measure("off", "Final loss").with_alias("loss"),
     Name::measure("lost", "Steps lost").with_alias("steps_lost"),
     Name::measure("waits", "Gradient timeouts").with_alias("gradient_timeouts"),
