@@ -39,6 +39,13 @@ fn a_command_that_the_lab_declines_is_listed_with_the_reason() {
 }
 
 #[test]
+fn a_command_that_fails_later_is_in_the_text() {
+    let said = say_if(&["run", "log", "--for", "4s", "--at", "1s crash n2", "--at", "1s elect n2"], false);
+    let mut section = said.out.lines().skip_while(|line| !line.starts_with("Commands that did not complete"));
+    assert!(section.nth(1).is_some_and(|row| row.contains("elect n2")), "{}", said.out);
+}
+
+#[test]
 fn sensible_runs_get_no_note() {
     let options =
         ["--at", "1s drop next 3 n1->n2 append", "--at", "1s cut n1 | n2", "--at", "1s put c1 a=b to n5"];

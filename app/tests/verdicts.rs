@@ -167,3 +167,22 @@ fn a_program_that_prints_its_messages_gets_a_hint() {
     let said = say("yours -w echo --for 100ms --json --code", &[&folder.file("node.py")]);
     assert!(serde_json::from_str::<Value>(&said.out).unwrap()["notes"].to_string().contains("--bin"));
 }
+
+#[test]
+fn a_violation_outside_the_fault_model_is_not_guaranteed_but_fails_the_run() {
+    let mut args = vec!["run", "raft", "--set", "nodes=1", "--set", "load=off", "--for", "5s"];
+    for command in ["1s put c1 list=milk", "2s crash n1", "2.1s disk n1 wipe", "2.2s restart n1", "4s get c1"]
+    {
+        args.extend(["--at", command]);
+    }
+    let said = say_if(&args, false);
+    let (above, below) = said.out.split_once("Not guaranteed in this run").unwrap();
+    assert!(!above.contains("  violated  ") && below.contains("  violated  "), "{}", said.out);
+    assert!(above.lines().nth(1).unwrap().ends_with("(outside the fault model)"), "{above}");
+    assert_eq!(said.code, 1);
+    args.push("--json");
+    let report: Value = serde_json::from_str(&say_if(&args, false).out).unwrap();
+    let flags =
+        ["holds", "promised", "affects_exit_code"].map(|key| report["claims"][0][key].as_bool().unwrap());
+    assert_eq!(flags, [false, false, true]);
+}

@@ -671,7 +671,7 @@ pub struct GuaranteeVerdictReport {
     pub blame: Option<String>,
     /// Whether a violation of this guarantee fails the run. It is false if the lab does not promise the guarantee under the run's
     /// settings, or promises it only once the current faults have healed.
-    #[serde(skip)]
+    #[serde(rename = "affects_exit_code")]
     pub counts: bool,
 }
 
@@ -712,7 +712,7 @@ pub struct InvariantReport {
     pub sentence: Option<String>,
     /// Whether a violation of this invariant fails the run. It does not if the invariant is a guarantee that the lab does not
     /// promise under the run's settings.
-    #[serde(skip)]
+    #[serde(rename = "affects_exit_code")]
     pub counts: bool,
 }
 

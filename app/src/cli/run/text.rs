@@ -161,12 +161,19 @@ pub(super) fn format_report(
     }
     incomplete.append_to(&mut lines, "Commands that did not complete");
 
-    let (required, mut others): (Vec<_>, Vec<_>) = outcomes.iter().partition(|outcome| {
-        outcome.applies_under_injected_faults || outcome.is_failure() || outcome.is_undecided()
+    let (required, mut others): (Vec<_>, Vec<_>) =
+        outcomes.iter().partition(|outcome| outcome.applies_under_injected_faults);
+    others.retain(|outcome| {
+        outcome.is_satisfied.is_some() || outcome.is_undecided() || is_relevant(run, outcome.id)
     });
-    others.retain(|outcome| outcome.is_satisfied.is_some() || is_relevant(run, outcome.id));
     guarantee_table(lab, &required).append_to(&mut lines, "Guarantees");
     guarantee_table(lab, &others).append_to(&mut lines, "Not guaranteed in this run");
+    if others.iter().any(|outcome| outcome.is_failure() || outcome.is_undecided()) {
+        lines.push(
+            "  A guarantee that these settings offer affects the exit code even outside the fault model."
+                .to_owned(),
+        );
+    }
     if show_coverage {
         coverage_table(lab, report).append_to(&mut lines, "Coverage goals");
     }
@@ -219,7 +226,9 @@ fn format_verdict(
     let anomaly =
         story.filter(|story| story.guarantee.is_some()).map(|it| format!(" at {}: {}", it.at, it.anomaly));
     if report.has_violation() {
-        return format!("Violation{}", anomaly.unwrap_or_default());
+        let is_inside = outcomes.iter().any(|it| it.is_failure() && it.applies_under_injected_faults);
+        let qualifier = if is_inside { "" } else { " (outside the fault model)" };
+        return format!("Violation{}{qualifier}", anomaly.unwrap_or_default());
     }
     if report.stopped.is_some() {
         return "Inconclusive: the run stopped early.".to_owned();
