@@ -2,8 +2,9 @@
 
 use super::Fact;
 use sim::figure::PlottedQuantity;
-use sim::kit::{ResponseStats, percent};
-use sim::{count_facts, sample_facts};
+use sim::kit::{ResponseStats, Samples, percent};
+use sim::{Time, Trace, count_facts, sample_facts};
+use std::collections::BTreeMap;
 
 sim::measures! {
     |trace, end|
@@ -30,6 +31,35 @@ sim::measures! {
     given = batch_sizes.sum();
     /// The number of orders moved to the dead-letter queue.
     set_aside = count_facts!(trace, Fact::SetAside { .. });
+    /// The mean time from accepting an order to storing it in the database, among the orders that were stored.
+    storage_delay in "ms" = storage_delays_ms(trace).mean();
+    /// The mean number of running instances, whether busy or idle.
+    mean_instances = instance_seconds(trace, end) / end.seconds();
+}
+
+fn storage_delays_ms(trace: &Trace) -> Samples {
+    let mut accepted = BTreeMap::new();
+    let delays = trace.facts_of_type::<Fact>().filter_map(|(at, _, fact)| match fact {
+        Fact::Accepts { order, .. } => {
+            accepted.entry(*order).or_insert(at);
+            None
+        }
+        Fact::Done { order, .. } => Some(at.since(accepted.remove(order)?).milliseconds()),
+        _ => None,
+    });
+    delays.collect()
+}
+
+/// The running time of all instances together, as the platform counts them.
+fn instance_seconds(trace: &Trace, end: Time) -> f64 {
+    let (mut total, mut running) = (0.0, 0.0);
+    for (at, _, fact) in trace.facts_of_type::<Fact>() {
+        if let Fact::Instances { instances } = fact {
+            total += (f64::from(*instances) - running) * end.since(at).seconds();
+            running = f64::from(*instances);
+        }
+    }
+    total
 }
 
 sim::plots! {

@@ -101,6 +101,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::measure("slots", "Peak connections").with_alias("connections"),
     Name::measure("given", "Order deliveries").with_alias("deliveries"),
     Name::measure("set_aside", "Dead-lettered orders").with_alias("dead_lettered"),
+    Name::measure("storage_delay", "Mean storage delay"),
+    Name::measure("mean_instances", "Mean instances"),
     // Facts
     Name::fact("serves", "Node started"),
     Name::fact("is", "Instance state changed").with_alias("instance-state"),
