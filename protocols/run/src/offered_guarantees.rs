@@ -4,6 +4,7 @@ use sim::command::Command;
 use sim::ids::EventId;
 use sim::lab::{FaultClass, GuaranteeClaim, Lab};
 use sim::parameter::Parameters;
+use sim::relation::Relation;
 use sim::trace::Trace;
 
 /// A guarantee to check in a run, with the terms on which the lab promises it. It is checked even if the run's settings mean that
@@ -13,7 +14,7 @@ pub(crate) struct GuaranteeToCheck {
     /// The terms on which the lab promises this guarantee: the faults that it tolerates and any time limit. If the settings
     /// changed during the run, this holds the faults tolerated under every version of the settings, and the longest time limit.
     pub claimed_by_lab: GuaranteeClaim,
-    /// Why the lab does not promise this guarantee under the run's settings, such as `Not guaranteed with w=1.` It is `None` if
+    /// Why the lab does not promise this guarantee under the run's settings, such as `Not guaranteed with acks=1.` It is `None` if
     /// the lab does promise it.
     pub not_guaranteed_reason: Option<String>,
 }
@@ -34,7 +35,8 @@ pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != *name) {
             terms.push(GuaranteeToCheck {
                 claimed_by_lab: placeholder_claim(name),
-                not_guaranteed_reason: Some(NEEDS_OTHER_SETTINGS_MESSAGE.to_owned()),
+                not_guaranteed_reason: explain_failed_relation(lab, parameters, name)
+                    .or_else(|| Some(NEEDS_OTHER_SETTINGS_MESSAGE.to_owned())),
             });
         }
     }
@@ -103,9 +105,18 @@ fn intersect_tolerated_faults(claim: &mut GuaranteeClaim, other: &GuaranteeClaim
     claim.partial_heal &= other.partial_heal;
 }
 
-/// Returns a sentence that says why the lab does not offer `guarantee` under `parameters`, such as `Not guaranteed with w=1.` It
-/// names a minimal set of settings that would have to be reset to their defaults.
+/// Returns a sentence about the first inequality that `guarantee` needs and `parameters` violate, if there is one.
+fn explain_failed_relation(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) -> Option<String> {
+    let failure = lab.relations(parameters, guarantee).iter().find_map(Relation::describe_failure)?;
+    Some(format!("Not guaranteed unless {failure}."))
+}
+
+/// Returns a sentence that says why the lab does not offer `guarantee` under `parameters`, such as `Not guaranteed with acks=1.` It
+/// names the inequality that fails, or else a minimal set of settings that would have to be reset to their defaults.
 fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) -> String {
+    if let Some(sentence) = explain_failed_relation(lab, parameters, guarantee) {
+        return sentence;
+    }
     let specs = parameters.specs();
     let changed = |index: &usize| parameters.value_at(*index) != Some(specs[*index].default);
     let is_claimed_without = |indices: &[usize]| {

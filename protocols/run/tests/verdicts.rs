@@ -117,6 +117,46 @@ fn site_latency_voids_only_liveness() {
     assert_eq!(promise(&far, "linearizable").promised, GuaranteeOfferStatus::Offered);
 }
 
+#[test]
+fn a_guarantee_that_is_not_offered_names_the_relation_that_fails() {
+    for (lab, settings, reason) in [
+        ("dynamo", "nodes=5 n=5 r=2 w=3", "unless R + W > N (here 5 is not greater than 5)"),
+        ("log", "brokers=2 min_insync=3", "unless brokers is at least min_insync (here 2 is less than 3)"),
+        ("raft", "election_min=1s election_max=1s", "unless election_max is at least election_min plus"),
+        ("log", "acks=1", "with acks=1"),
+    ] {
+        let mut run = Run::new(catalog::lab(lab).unwrap());
+        settings.split(' ').for_each(|it| run.parameters.assign(it).unwrap());
+        let playback = at(&run, 1);
+        let reasons = Vec::from_iter(
+            playback.guarantee_statuses().iter().filter_map(|it| it.promised.not_offered_reason()),
+        );
+        assert!(reasons.iter().any(|it| it.contains(reason)), "{settings}: {reasons:?}");
+    }
+}
+
+#[test]
+fn no_lab_claims_a_guarantee_whose_relation_fails() {
+    use sim::parameter::{ParameterKind, ParameterValue};
+    for lab in catalog::LABS {
+        for (index, spec) in lab.parameters().iter().enumerate() {
+            let extremes = match spec.kind {
+                ParameterKind::Count { min, max } => [min, max].map(ParameterValue::Count),
+                ParameterKind::Span { min, max } => [min, max].map(ParameterValue::Span),
+                _ => continue,
+            };
+            for value in extremes {
+                let mut parameters = sim::Parameters::defaults(lab.parameters());
+                parameters.set_value(index, value);
+                for claim in lab.claims(&parameters) {
+                    let relations = lab.relations(&parameters, claim.guarantee);
+                    assert!(relations.iter().all(|it| it.holds()), "{}: {relations:?}", lab.about().id);
+                }
+            }
+        }
+    }
+}
+
 /// Dynamo does not offer linearizability. For some of these runs, an unlimited search for its proof takes minutes.
 #[test]
 fn a_guarantee_that_is_not_offered_gets_a_bounded_search() {

@@ -254,6 +254,11 @@ pub trait Lab: Sync + Send {
     fn measures(&self) -> &'static [MeasureSpec];
     /// The guarantees that the lab offers with these parameters.
     fn claims(&self, parameters: &Parameters) -> Vec<GuaranteeClaim>;
+    /// The inequalities between settings that must hold for the lab to claim `guarantee`. They explain a missing claim.
+    #[doc(hidden)]
+    fn relations(&self, _parameters: &Parameters, _guarantee: &str) -> Vec<crate::relation::Relation> {
+        Vec::new()
+    }
     /// The faults that can be injected at random.
     fn faults(&self, parameters: &Parameters) -> Vec<FaultClass>;
     /// Returns a warning for each conflict in which settings contradict or override one another; see
@@ -438,6 +443,10 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     }
     fn claims(&self, parameters: &Parameters) -> Vec<GuaranteeClaim> {
         P::claims(parameters)
+    }
+
+    fn relations(&self, parameters: &Parameters, guarantee: &str) -> Vec<crate::relation::Relation> {
+        P::relations(parameters, guarantee)
     }
     fn faults(&self, parameters: &Parameters) -> Vec<FaultClass> {
         P::faults(parameters)

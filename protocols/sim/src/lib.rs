@@ -127,6 +127,8 @@ pub mod parameter;
 pub mod prelude;
 pub mod protocol;
 pub mod random;
+#[doc(hidden)]
+pub mod relation;
 pub mod roster;
 pub mod rules;
 #[doc(hidden)]

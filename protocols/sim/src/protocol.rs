@@ -236,6 +236,11 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
     /// The guarantees that the lab offers with these parameters, and the faults that each tolerates.
     fn claims(parameters: &Parameters) -> Vec<GuaranteeClaim>;
+    /// The inequalities between settings that must hold for the lab to claim `guarantee`. They explain a missing claim.
+    #[doc(hidden)]
+    fn relations(_parameters: &Parameters, _guarantee: &str) -> Vec<crate::relation::Relation> {
+        Vec::new()
+    }
     /// The kinds of fault that random fault injection may use. The guarantees in [`Protocol::claims`] must hold under all of
     /// them, unless a pothole (a planted bug) is enabled.
     fn faults(parameters: &Parameters) -> Vec<FaultClass>;

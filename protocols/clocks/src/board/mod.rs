@@ -113,7 +113,7 @@ pub enum Timer {
     ClientGiveUp,
 }
 
-#[sim::protocol(standard_layout, nodes = 1 + settings.servers, roles = ["holder"], parse_verb = BoardClient::read)]
+#[sim::protocol(standard_layout, relations = lab::relations, nodes = 1 + settings.servers, roles = ["holder"], parse_verb = BoardClient::read)]
 impl Protocol for MessageBoard {
     type Durable = DurableState;
     type Write = LogEntry;

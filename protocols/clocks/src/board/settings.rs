@@ -6,6 +6,7 @@ use super::post::SortKey;
 use crate::sync::{max_relative_drift_ppb, scale_by_ppb};
 use sim::clock::InherentClockError;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub use super::post::PostSortOrder;
 
@@ -201,8 +202,17 @@ impl Settings {
     /// of twice the clock uncertainty. The uncertainty comes from one exchange with the time server plus the drift until the
     /// next.
     pub fn timeouts_allow_progress(&self) -> bool {
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 1] {
         let drift = Span(scale_by_ppb(self.poll.0, self.apart).unsigned_abs());
-        self.give_up > self.latency_max * 6 + self.sync_max * 2 + drift * 2 + self.work * 12
+        [Relation::above(
+            "client_deadline",
+            self.give_up,
+            "the longest response time",
+            self.latency_max * 6 + self.sync_max * 2 + drift * 2 + self.work * 12,
+        )]
     }
 
     /// The longest that a client should have to wait for a response after all faults have healed. It allows for clock

@@ -3,6 +3,7 @@
 use super::{Invariant, LockAlgorithm, Settings, StoreTokenCheck};
 use sim::lab::FaultClass::*;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 /// The ID of this lab's Byzantine behaviour, in which a client forges a token that it was not granted.
 pub(super) const FORGED_TOKEN_ATTACK_ID: &str = "intruder";
@@ -94,6 +95,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, tolerated));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" && settings.lock == LockAlgorithm::LockService {
+        settings.progress_relations().to_vec()
+    } else {
+        Vec::new()
+    }
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {

@@ -95,6 +95,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = 1 + settings.lock_nodes().count() as u16,
     lies = [lab::FORGED_TOKEN_ATTACK_ID],
     roles = ["holder"],

@@ -1,6 +1,7 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
 use super::Invariant::*;
+use sim::relation::Relation;
 use sim::{ActorId, Parameters, Span};
 
 /// How the lock is implemented: by a single lock service, or by a quorum of Redlock nodes.
@@ -187,10 +188,21 @@ impl Settings {
     /// timeout must outlast the whole queue for the lock. Always false for Redlock, which has no queue, so an unlucky client can
     /// starve.
     pub fn timeouts_allow_progress(&self) -> bool {
+        self.lock == LockAlgorithm::LockService && self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 2] {
         let turn = self.max_lock_hold_time();
         let max_wait = turn * (u64::from(self.clients) + 1) + self.max_lock_downtime() + self.timeout * 2;
-        let fits_lease = self.client_lease_duration() > turn + self.timeout;
-        self.lock == LockAlgorithm::LockService && fits_lease && self.give_up > max_wait
+        [
+            Relation::above(
+                "the usable part of a lease",
+                self.client_lease_duration(),
+                "one edit plus timeout",
+                turn + self.timeout,
+            ),
+            Relation::above("client_deadline", self.give_up, "the longest wait for the lock", max_wait),
+        ]
     }
 
     /// Whether leases expire by the wall clock, as Redis keys do.

@@ -2,6 +2,7 @@
 
 use super::{Invariant, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "snapshot",
@@ -42,6 +43,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        [&settings.progress_relations()[..], &settings.load_relations()[..]].concat()
+    } else {
+        Vec::new()
+    }
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {

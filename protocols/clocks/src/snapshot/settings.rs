@@ -1,6 +1,7 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
 use super::Invariant;
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 /// The settings of a run.
@@ -74,12 +75,30 @@ impl Settings {
     /// Whether clients wait long enough for a response: a round trip to a node, plus three hops between nodes
     /// for a snapshot.
     pub fn timeouts_allow_progress(&self) -> bool {
-        self.give_up > self.latency_max * 6 + self.work * 12
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 1] {
+        [Relation::above(
+            "client_deadline",
+            self.give_up,
+            "the longest response time",
+            self.latency_max * 6 + self.work * 12,
+        )]
     }
 
     /// Whether a node can handle the messages from all other nodes and clients before they are retransmitted.
     pub fn nodes_can_keep_up(&self) -> bool {
-        self.work * (8 * u64::from(self.nodes + self.clients)) <= self.resend
+        self.load_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn load_relations(&self) -> [Relation; 1] {
+        [Relation::at_least(
+            "retransmit_timeout",
+            self.resend,
+            "the time to process a burst of messages",
+            self.work * (8 * u64::from(self.nodes + self.clients)),
+        )]
     }
 
     /// The longest that a client should have to wait for a response after all faults have healed. This covers retransmission,

@@ -2,6 +2,7 @@
 
 use super::{Invariant, LedgerKind, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "blocks",
@@ -65,4 +66,17 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, &tolerated));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        settings.progress_relations()
+    } else if [Invariant::DeliveredGoodsArePaid.name(), Invariant::ChainsConverge.name()].contains(&guarantee)
+        && settings.ledger == LedgerKind::Blockchain
+    {
+        settings.load_relations().to_vec()
+    } else {
+        Vec::new()
+    }
 }

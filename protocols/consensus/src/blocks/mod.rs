@@ -133,6 +133,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     without(arrangement),
     nodes = settings.nodes + 1,
     lies = byzantine::BYZANTINE_STRATEGY_IDS,

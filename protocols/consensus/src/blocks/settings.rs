@@ -1,6 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant::*;
+use sim::relation::Relation;
 use sim::{ActorId, Parameters, Span};
 
 /// The node that writes and signs the log.
@@ -157,7 +158,25 @@ impl Settings {
 
     /// Whether nodes process messages fast enough to keep up with the traffic from all other actors.
     pub fn can_keep_up_with_load(&self) -> bool {
-        self.work * (16 * u64::from(self.nodes + self.clients + 1)) <= self.status.min(self.block_time)
+        self.load_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn load_relations(&self) -> [Relation; 2] {
+        let burst = self.work * (16 * u64::from(self.nodes + self.clients + 1));
+        [
+            Relation::at_least(
+                "status_interval",
+                self.status,
+                "the time to process a burst of messages",
+                burst,
+            ),
+            Relation::at_least(
+                "block_time",
+                self.block_time,
+                "the time to process a burst of messages",
+                burst,
+            ),
+        ]
     }
 
     /// An upper bound on the time for a block to reach every node. It holds even if the broadcast is lost, because each node
@@ -185,13 +204,32 @@ impl Settings {
     /// before an order can complete. A blockchain also needs a fixed difficulty, and blocks that propagate much faster than they
     /// are mined.
     pub fn timing_assumptions_hold(&self) -> bool {
+        !(self.ledger == LedgerKind::Blockchain && self.retarget)
+            && self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> Vec<Relation> {
         let hop_time = self.latency_max + self.work * 4;
+        let mut relations = self.load_relations().to_vec();
         let takes = match self.ledger {
-            LedgerKind::Blockchain if self.retarget || self.block_time < hop_time * 16 => return false,
-            LedgerKind::Blockchain => self.block_time * (2 * self.depth + 8),
+            LedgerKind::Blockchain => {
+                relations.push(Relation::at_least(
+                    "block_time",
+                    self.block_time,
+                    "16 message delays",
+                    hop_time * 16,
+                ));
+                self.block_time * (2 * self.depth + 8)
+            }
             LedgerKind::SignedLog => self.status + self.sync_max * 4,
         };
-        self.can_keep_up_with_load() && self.give_up >= takes + hop_time * 8
+        relations.push(Relation::at_least(
+            "client_deadline",
+            self.give_up,
+            "the time to confirm a payment",
+            takes + hop_time * 8,
+        ));
+        relations
     }
 
     /// Whether the shop is safe from double spending: it waits for at least twelve confirmations, and no miner has more than a

@@ -3,6 +3,7 @@
 use super::Settings;
 use crate::requests::{APPEND_COMMAND, CAS_COMMAND, GET_COMMAND, PUSH_COMMAND, PUT_COMMAND};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "paxos",
@@ -39,12 +40,45 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let mut claims = vec![GuaranteeClaim::always("linearizable", faults)];
     let answer = settings.max_request_latency();
-    let keeps_up = settings.work * (8 * u64::from(settings.nodes + settings.clients)) <= settings.heartbeat;
-    let is_heard = settings.heartbeat + settings.latency_max <= settings.patience;
-    if is_heard && settings.max_backoff() >= answer * 2 && settings.give_up >= answer * 2 && keeps_up {
+    if progress_relations(settings).iter().all(Relation::holds) {
         let within =
             settings.max_backoff() + settings.patience + settings.timeout * 2 + answer * 4 + settings.think;
         claims.push(GuaranteeClaim::liveness(within, true, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { progress_relations(settings).to_vec() } else { Vec::new() }
+}
+
+fn progress_relations(settings: &Settings) -> [Relation; 4] {
+    let answer = settings.max_request_latency();
+    [
+        Relation::at_least(
+            "backoff",
+            settings.patience,
+            "heartbeat + latency_max",
+            settings.heartbeat + settings.latency_max,
+        ),
+        Relation::at_least(
+            "the longest backoff",
+            settings.max_backoff(),
+            "twice the longest response time",
+            answer * 2,
+        ),
+        Relation::at_least(
+            "client_deadline",
+            settings.give_up,
+            "twice the longest response time",
+            answer * 2,
+        ),
+        Relation::at_least(
+            "heartbeat",
+            settings.heartbeat,
+            "the time to process a burst of messages",
+            settings.work * (8 * u64::from(settings.nodes + settings.clients)),
+        ),
+    ]
 }

@@ -106,6 +106,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     invariants = invariants::Premise,
     without(arrangement, plots),
     roles = ["leader"],

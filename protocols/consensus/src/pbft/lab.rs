@@ -4,6 +4,7 @@ use super::Settings;
 use super::settings::MAX_CLOCK_DRIFT_PPB;
 use crate::requests::{APPEND_COMMAND, CAS_COMMAND, GET_COMMAND};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "pbft",
@@ -61,21 +62,49 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 ///
 /// Progress needs 2f+1 connected replicas, whatever happens to the other f. With f = 1, any majority of the nodes is enough.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
+    let (step, queue) = step_and_queue_times(settings);
+    let view_changes = settings.patience_max * u64::from(settings.f + 1);
+    let within = view_changes + settings.timeout + settings.status * 6 + step * 10 + queue + settings.think;
+    let tolerated = fault_model(settings);
+    let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
+    if progress_relations(settings).iter().all(Relation::holds) {
+        let partial_heal = settings.f == 1 && !settings.uses_unordered_reads();
+        claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
+    }
+    claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { progress_relations(settings).to_vec() } else { Vec::new() }
+}
+
+fn progress_relations(settings: &Settings) -> [Relation; 2] {
+    let (step, queue) = step_and_queue_times(settings);
+    [
+        Relation::at_least(
+            "client_deadline",
+            settings.give_up,
+            "timeout plus the longest response time",
+            settings.timeout + step * 6 + queue,
+        ),
+        Relation::at_least(
+            "view_change_timeout_max",
+            settings.patience_max,
+            "the time for a view change",
+            step * 10 + settings.status * 2,
+        ),
+    ]
+}
+
+/// The longest time that one message takes to be delivered and handled, and the longest that a request is queued.
+fn step_and_queue_times(settings: &Settings) -> (Span, Span) {
     // A request puts up to five signed statements on a link: itself, a pre-prepare, a prepare, a commit and a checkpoint.
     let link = settings.transmission_time(5 * u64::from(settings.clients));
     let step = settings.latency_max + settings.sync_max + settings.work * 20 + link;
     // While the window is full, requests wait for a checkpoint, which takes four sequential messages.
     let queue = step * 4 * (u64::from(settings.clients) / settings.checkpoint_every);
-    let view_changes = settings.patience_max * u64::from(settings.f + 1);
-    let within = view_changes + settings.timeout + settings.status * 6 + step * 10 + queue + settings.think;
-    let tolerated = fault_model(settings);
-    let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
-    let heard = settings.give_up >= settings.timeout + step * 6 + queue;
-    if heard && settings.patience_max >= step * 10 + settings.status * 2 {
-        let partial_heal = settings.f == 1 && !settings.uses_unordered_reads();
-        claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
-    }
-    claims
+    (step, queue)
 }
 
 #[cfg(test)]

@@ -99,6 +99,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     without(arrangement),
     nodes = settings.node_count(),
     plots = figures::PLOTS,

@@ -3,6 +3,7 @@
 use super::Settings;
 use crate::requests::{APPEND_COMMAND, CAS_COMMAND, GET_COMMAND, PUSH_COMMAND, PUT_COMMAND};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "raft",
@@ -59,24 +60,55 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 /// Progress after healing only a majority also needs the quorum check, pre-vote and leader stickiness, so that nodes outside
 /// that majority cannot block or disrupt it. Clients must wait long enough to try every node that is still down.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
-    let Settings { election_min, election_max, heartbeat, latency_max, timeout, give_up, .. } = *settings;
+    let Settings { election_max, latency_max, timeout, give_up, .. } = *settings;
     let within = election_max * 6 + timeout * 2 + settings.think + latency_max * 10;
     let tolerated = fault_model(settings);
     let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
-    let election = (latency_max + settings.sync_max) * 2;
     let answer = max_response_time(settings);
     let time_to_skip_crashed_nodes = timeout * u64::from(settings.nodes / 2) + answer;
-    if election_min >= election.max(heartbeat + latency_max + max_fsync_stall(settings))
-        && election_max >= election_min + election
-        && settings.work * (4 * u64::from(settings.nodes + settings.clients)) <= heartbeat
-        && give_up >= answer
-        && (settings.prevote || settings.sticky)
-    {
+    if progress_relations(settings).iter().all(Relation::holds) && (settings.prevote || settings.sticky) {
         let resists_disruption = settings.check_quorum && settings.prevote && settings.sticky;
         let partial_heal = resists_disruption && give_up >= time_to_skip_crashed_nodes;
         claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { progress_relations(settings).to_vec() } else { Vec::new() }
+}
+
+fn progress_relations(settings: &Settings) -> [Relation; 5] {
+    let election = (settings.latency_max + settings.sync_max) * 2;
+    let silence = settings.heartbeat + settings.latency_max + max_fsync_stall(settings);
+    [
+        Relation::at_least("election_min", settings.election_min, "one round of voting", election),
+        Relation::at_least(
+            "election_min",
+            settings.election_min,
+            "the longest gap between heartbeats",
+            silence,
+        ),
+        Relation::at_least(
+            "election_max",
+            settings.election_max,
+            "election_min plus one round of voting",
+            settings.election_min + election,
+        ),
+        Relation::at_least(
+            "heartbeat",
+            settings.heartbeat,
+            "the time to process a burst of messages",
+            settings.work * (4 * u64::from(settings.nodes + settings.clients)),
+        ),
+        Relation::at_least(
+            "client_deadline",
+            settings.give_up,
+            "the longest response time",
+            max_response_time(settings),
+        ),
+    ]
 }
 
 /// An upper bound on a request's latency when there are no faults. It covers a redirect from a follower, replication and fsync on

@@ -165,6 +165,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     without(arrangement, plots),
     invariants = premises::Premise,
     spares = settings.spares,

@@ -230,6 +230,11 @@ impl<'a> ProtocolItemGenerator<'a> {
             quote!((#parameters) -> Vec<String>),
             quote!(parameters),
         );
+        self.add_forwarding_method(
+            "relations",
+            quote!((#parameters, guarantee: &str) -> Vec<::sim::relation::Relation>),
+            quote!(&Self::settings(parameters), guarantee),
+        );
         self.add_forwarding_method("sites", quote!((#settings) -> ::sim::sites::Sites), quote!(settings));
         self.add_forwarding_method("cast", quote!((#settings) -> ::sim::roster::Roster), quote!(settings));
         self.add_forwarding_method(

@@ -55,6 +55,7 @@ const MISC_OPTIONS_WITHOUT_DEFAULT: &[&str] = &[
     "nodes",
     "overlooked",
     "parse_verb",
+    "relations",
     "sites",
     "spares",
     "withholds",

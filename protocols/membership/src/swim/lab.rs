@@ -2,6 +2,7 @@
 
 use super::{FailureDetector, Invariant, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "swim",
@@ -63,4 +64,13 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, standard));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if ["progress", Invariant::HealthyMembersRejoin.name()].contains(&guarantee) {
+        settings.progress_relations()
+    } else {
+        Vec::new()
+    }
 }

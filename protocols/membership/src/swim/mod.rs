@@ -110,7 +110,7 @@ pub enum Timer {
     ClientGiveUp,
 }
 
-#[sim::protocol(standard_layout, without(arrangement), parse_verb = JobClient::read)]
+#[sim::protocol(standard_layout, relations = lab::relations, without(arrangement), parse_verb = JobClient::read)]
 impl Protocol for Swim {
     type Durable = Durable;
     type Write = DiskRecord;

@@ -1,6 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant;
+use sim::relation::Relation;
 use sim::{ActorId, ParameterValue, Parameters, Span};
 
 /// The algorithm with which a member detects that another member has failed.
@@ -163,13 +164,43 @@ impl Settings {
 
     /// Whether the timeouts are long enough that replies arrive in time when there are no faults.
     pub fn has_timeouts_above_round_trip(&self) -> bool {
-        let (once, period, ping) = (self.max_round_trip(), self.period, self.effective_ping_timeout());
-        let heard = match self.detector {
-            FailureDetector::Swim => ping > once && period - ping > once * 2,
-            FailureDetector::FixedTimeout => self.silence > period * 2 + once,
-            FailureDetector::PhiAccrual => self.phi >= 8 && period > once * 4,
+        (self.detector != FailureDetector::PhiAccrual || self.phi >= 8)
+            && self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> Vec<Relation> {
+        let (once, ping) = (self.max_round_trip(), self.effective_ping_timeout());
+        let mut relations = match self.detector {
+            FailureDetector::Swim => vec![
+                Relation::above("the ping timeout", ping, "a round trip", once),
+                Relation::above(
+                    "period",
+                    self.period,
+                    "the ping timeout plus two round trips",
+                    ping + once * 2,
+                ),
+            ],
+            FailureDetector::FixedTimeout => vec![Relation::above(
+                "heartbeat_timeout",
+                self.silence,
+                "two periods plus a round trip",
+                self.period * 2 + once,
+            )],
+            FailureDetector::PhiAccrual => {
+                vec![Relation::above("period", self.period, "four round trips", once * 4)]
+            }
         };
-        heard && self.local_pause_threshold() > once && self.timeout > once && self.give_up > self.timeout * 3
+        relations.extend([
+            Relation::above(
+                "the shortest pause that a member notices",
+                self.local_pause_threshold(),
+                "a round trip",
+                once,
+            ),
+            Relation::above("timeout", self.timeout, "a round trip", once),
+            Relation::above("client_deadline", self.give_up, "3 × timeout", self.timeout * 3),
+        ]);
+        relations
     }
 
     /// An upper bound on the time after healing until all members consider each other alive. It allows for suspicions to

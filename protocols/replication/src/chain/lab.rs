@@ -3,6 +3,7 @@
 use super::{Invariant, Settings, StandbyAckPolicy, Topology};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "chain",
@@ -60,6 +61,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { settings.progress_relations().to_vec() } else { Vec::new() }
 }
 
 /// Lays out columns in the direction of writes: the clients, then the replicas, then the manager.

@@ -107,6 +107,7 @@ pub enum Timer {
 // The nodes are the servers plus the manager.
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = settings.nodes + 1,
     roles = ["head", "tail", "primary"],
     setting_warnings = lab::setting_warnings

@@ -2,6 +2,7 @@
 
 use super::ChainConfig;
 use super::Invariant::{AckedWriteSurvives, ExactlyOnceInOrder};
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 pub use super::config::Topology;
@@ -201,11 +202,39 @@ impl Settings {
     /// leases in time, so that no healthy server is removed. Servers must also keep up with the load, and clients must wait long
     /// enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 5] {
         let round = self.latency_max * 2 + self.sync_max * 3 + self.max_server_processing_time() * 4;
-        let asked = u64::from(self.clients + self.nodes) * 4;
-        self.read_lease_duration() >= self.beat * 2 + round
-            && self.max_server_processing_time() * asked <= self.beat.min(self.timeout).min(self.think * 4)
-            && self.give_up >= self.max_response_time() + self.timeout
+        let burst = self.max_server_processing_time() * (u64::from(self.clients + self.nodes) * 4);
+        [
+            Relation::at_least(
+                "the read lease",
+                self.read_lease_duration(),
+                "two heartbeats plus a round trip",
+                self.beat * 2 + round,
+            ),
+            Relation::at_least(
+                "heartbeat_interval",
+                self.beat,
+                "the time to process a burst of messages",
+                burst,
+            ),
+            Relation::at_least("timeout", self.timeout, "the time to process a burst of messages", burst),
+            Relation::at_least(
+                "4 × think_time",
+                self.think * 4,
+                "the time to process a burst of messages",
+                burst,
+            ),
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "timeout plus the longest response time",
+                self.max_response_time() + self.timeout,
+            ),
+        ]
     }
 
     /// An upper bound on a client's response time after all faults have healed. It allows for removing failed servers, adding

@@ -4,6 +4,7 @@ use super::settings::{Potholes, node_id_of};
 use super::{FreshnessPolicy, Invariant, ServiceKind, Settings};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "derived",
@@ -71,6 +72,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(bound, false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { settings.progress_relations().to_vec() } else { Vec::new() }
 }
 
 /// Returns the lab's actors and who talks to whom: clients talk to every node, and the derived copies poll only the

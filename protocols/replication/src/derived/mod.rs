@@ -106,6 +106,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = ServiceKind::ALL.len() as u16,
     roles = ["store", "cache", "index", "assistant"],
     setting_warnings = lab::setting_warnings

@@ -1,6 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
 use super::Invariant::{RequestedDocumentReturned, TenantIsolation};
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 pub use super::fact::node_id_of;
@@ -142,8 +143,25 @@ impl Settings {
     /// Returns true if these settings let the lab guarantee that requests complete once faults have healed: the store keeps up
     /// with its load, and clients wait long enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
-        let store_keeps_up = self.max_store_queue_delay() * 4 <= self.timeout && self.work * 100 <= self.poll;
-        store_keeps_up && self.give_up >= self.max_recovery_time()
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 3] {
+        [
+            Relation::at_least(
+                "timeout",
+                self.timeout,
+                "four times the store's queueing delay",
+                self.max_store_queue_delay() * 4,
+            ),
+            Relation::at_least("poll_interval", self.poll, "100 × processing_time", self.work * 100),
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "the longest recovery time",
+                self.max_recovery_time(),
+            ),
+        ]
     }
 }
 

@@ -4,6 +4,7 @@ use super::Invariant::{self, *};
 use super::Settings;
 use crate::notes::SettingNotes;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "documents",
@@ -68,6 +69,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if ["progress", Invariant::EventualDelivery.name()].contains(&guarantee) {
+        settings.progress_relations().to_vec()
+    } else {
+        Vec::new()
+    }
 }
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {

@@ -97,6 +97,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     clients = settings.nodes,
     setting_warnings = lab::setting_warnings,
     parse_verb = UserState::read,

@@ -2,6 +2,7 @@
 
 use super::Invariant::*;
 use super::device::MAX_CHANGES_PER_BATCH;
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 /// The settings of a run.
@@ -88,9 +89,22 @@ impl Settings {
     /// Returns true if these settings allow the lab to guarantee liveness. Devices must process messages fast enough for their
     /// load, and users must wait long enough for a response before they give up.
     pub fn can_guarantee_progress(&self) -> bool {
-        let arrives = u64::from(self.nodes) * 16;
-        self.work * arrives <= self.beat.min(self.think).min(self.timeout)
-            && self.give_up >= self.max_response_time() + self.timeout
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 4] {
+        let burst = self.work * (u64::from(self.nodes) * 16);
+        [
+            Relation::at_least("sync_interval", self.beat, "the time to process a burst of messages", burst),
+            Relation::at_least("think_time", self.think, "the time to process a burst of messages", burst),
+            Relation::at_least("timeout", self.timeout, "the time to process a burst of messages", burst),
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "timeout plus the longest response time",
+                self.max_response_time() + self.timeout,
+            ),
+        ]
     }
 
     /// Returns the longest time that an fsync can take, which is 100 times the normal maximum. An fsync that starts during a

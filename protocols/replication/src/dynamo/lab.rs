@@ -5,6 +5,7 @@ use super::{Invariant, Settings};
 use crate::notes::SettingNotes;
 use sim::figure::{Plot, PlotSeries, PlottedQuantity};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "dynamo",
@@ -102,7 +103,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     ];
     let claimed = candidates.into_iter().filter(|(_, is_claimed, _)| *is_claimed);
     let mut claims = Vec::from_iter(claimed.map(|(it, _, faults)| GuaranteeClaim::always(it.name(), faults)));
-    if timely && settings.timeout >= settings.patience && settings.give_up > settings.timeout {
+    if timely && progress_relations(settings).iter().all(Relation::holds) {
         let majority = settings.nodes / 2 + 1;
         // Every node outside the majority may be tried in turn and time out.
         let wasted_time = settings.patience * u64::from(settings.nodes - majority);
@@ -114,6 +115,28 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if [Invariant::FreshReadsDespiteFaults.name(), Invariant::MonotonicReads.name()].contains(&guarantee) {
+        Vec::from_iter(settings.overlap_relation())
+    } else if guarantee == Invariant::FaultFreeReadsFresh.name() {
+        settings.overlap_relation().into_iter().chain(settings.timing_relations()).collect()
+    } else if guarantee == Invariant::ReplicasConverge.name() {
+        settings.timing_relations().to_vec()
+    } else if guarantee == "progress" {
+        [settings.timing_relations(), progress_relations(settings)].concat()
+    } else {
+        Vec::new()
+    }
+}
+
+fn progress_relations(settings: &Settings) -> [Relation; 2] {
+    [
+        Relation::at_least("timeout", settings.timeout, "replica_timeout", settings.patience),
+        Relation::above("client_deadline", settings.give_up, "timeout", settings.timeout),
+    ]
 }
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {

@@ -3,6 +3,7 @@
 use super::invariants::Invariant::*;
 use super::{ConflictResolution, QuorumGuarantees};
 use sim::network::{LatencyModel, LinkProfile, Network};
+use sim::relation::Relation;
 use sim::{Parameters, Span};
 
 /// The settings of a run.
@@ -267,7 +268,11 @@ impl Settings {
     /// Returns true if the store promises that every read quorum overlaps every write quorum, which it does if R + W > N. With
     /// the injected bug `weak_quorum`, it makes the promise even though it is false.
     pub fn advertises_quorum_overlap(&self) -> bool {
-        self.potholes.weak_quorum || self.r + self.w > self.n
+        self.overlap_relation().iter().all(Relation::holds)
+    }
+
+    pub(super) fn overlap_relation(&self) -> Option<Relation> {
+        (!self.potholes.weak_quorum).then(|| Relation::above("R + W", self.r + self.w, "N", self.n))
     }
 
     /// Returns true if a read is guaranteed to reflect every write acknowledged before it, despite faults.
@@ -320,8 +325,24 @@ impl Settings {
     /// Returns true if the replica timeout and the gossip interval are long enough that a healthy node is never suspected. The
     /// replica timeout must cover a round trip, an fsync at both ends, and other requests' fsyncs queued ahead of them.
     pub fn timeouts_exceed_rtt(&self) -> bool {
-        self.patience >= self.max_replica_round_trip()
-            && self.gossip >= self.max_message_latency() * 2 + self.work * 20
+        self.timing_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn timing_relations(&self) -> [Relation; 2] {
+        [
+            Relation::at_least(
+                "replica_timeout",
+                self.patience,
+                "a replica's longest response time",
+                self.max_replica_round_trip(),
+            ),
+            Relation::at_least(
+                "gossip_interval",
+                self.gossip,
+                "one exchange of gossip",
+                self.max_message_latency() * 2 + self.work * 20,
+            ),
+        ]
     }
 
     /// Returns an upper bound on the time that a coordinator waits for a healthy replica's response, including fsyncs and

@@ -4,6 +4,7 @@ use super::settings::FsyncPolicy;
 use super::{Acks, Invariant, Settings};
 use crate::notes::{SettingNotes, differs_from_default};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "log",
@@ -126,11 +127,24 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     if settings.potholes.commit_before_work {
         claims.push(always(RecordProcessedAtMostOnce));
     }
-    let enough = settings.acks != Acks::All || settings.min_insync <= settings.brokers;
-    if enough && settings.can_guarantee_progress() {
+    if in_sync_relation(settings).iter().all(Relation::holds) && settings.can_guarantee_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &base_tolerated_faults()));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        in_sync_relation(settings).into_iter().chain(settings.progress_relations()).collect()
+    } else {
+        Vec::new()
+    }
+}
+
+fn in_sync_relation(settings: &Settings) -> Option<Relation> {
+    (settings.acks == Acks::All)
+        .then(|| Relation::at_least("brokers", settings.brokers, "min_insync", settings.min_insync))
 }
 
 /// Arranges the actors on the canvas in three columns, in the order in which records flow: producers, brokers and consumers. The

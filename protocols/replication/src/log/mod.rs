@@ -147,6 +147,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = settings.brokers + 1 + settings.consumers,
     roles = ["leader", "controller", "coordinator"],
     setting_warnings = lab::setting_warnings

@@ -3,6 +3,7 @@
 use super::coordinator_state::COORDINATOR_PARTITION;
 use super::invariants::Invariant::*;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 /// When a producer considers a record written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Choice)]
@@ -271,13 +272,40 @@ impl Settings {
     /// never lose its session or be dropped from the in-sync replicas. Clients must also wait long enough to find the leader and
     /// get a response, which takes up to six message hops with acks=all.
     pub fn can_guarantee_progress(&self) -> bool {
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 6] {
+        let hop = self.max_message_hop_time();
         let busy = self.work * (8 * u64::from(self.brokers + self.clients + 1));
-        self.session >= self.heartbeat * 2 + self.max_message_hop_time() * 2
-            && self.lag >= self.fetch + self.max_message_hop_time() * 4
-            && self.fetch >= self.max_message_hop_time() * 2 + busy
-            && self.heartbeat >= self.max_message_hop_time() + busy
-            && self.timeout >= self.max_message_hop_time() * 8
-            && self.give_up >= self.timeout * (u64::from(self.brokers) + 1)
+        [
+            Relation::at_least(
+                "session_timeout",
+                self.session,
+                "two heartbeats plus a round trip",
+                self.heartbeat * 2 + hop * 2,
+            ),
+            Relation::at_least(
+                "max_replica_lag",
+                self.lag,
+                "fetch_wait plus two round trips",
+                self.fetch + hop * 4,
+            ),
+            Relation::at_least("fetch_wait", self.fetch, "a round trip to a busy broker", hop * 2 + busy),
+            Relation::at_least(
+                "heartbeat_interval",
+                self.heartbeat,
+                "a message's delay at a busy broker",
+                hop + busy,
+            ),
+            Relation::at_least("timeout", self.timeout, "four round trips", hop * 8),
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "timeout × (brokers + 1)",
+                self.timeout * (u64::from(self.brokers) + 1),
+            ),
+        ]
     }
 
     /// An upper bound on the time until a client gets a response after all faults have healed. Brokers must register, a leader

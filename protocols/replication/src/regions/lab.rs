@@ -4,6 +4,7 @@ use super::settings::{Potholes, ReadPolicy, VoterPlacement};
 use super::{Invariant, NODE_COUNT, Region, Settings};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
+use sim::relation::Relation;
 use sim::sites::Sites;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
@@ -60,6 +61,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.max_latency_after_healing(), false, &tolerated));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { settings.progress_relations().to_vec() } else { Vec::new() }
 }
 
 /// Returns the network topology: which actors are in each region, and the latency between each pair of regions.

@@ -104,6 +104,7 @@ pub enum Timer {
 // The latency settings apply within a region. The latency between regions is added to them.
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     without(arrangement),
     nodes = region::NODE_COUNT,
     roles = ["leader"],

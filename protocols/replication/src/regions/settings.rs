@@ -3,6 +3,7 @@
 use super::Invariant::{AckedWriteSurvives, DataResidency, DeposedLeaderNeverAcks};
 use super::{NODE_COUNT, RangeId};
 use crate::chain::settings::drift_safe_lease_duration;
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 pub use super::region::VoterPlacement;
@@ -158,10 +159,39 @@ impl Settings {
     /// Returns true if these settings let the lab guarantee that requests complete once faults have healed: heartbeats
     /// renew leases in time, nodes keep up with the load, and clients wait long enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
-        let asked = u64::from(self.clients + NODE_COUNT) * 8;
-        self.lease_duration() >= self.beat * 3 + self.max_round_trip_time() * 2
-            && self.work * asked <= self.beat.min(self.timeout).min(self.think * 4)
-            && self.give_up >= self.max_round_trip_time() * 3 + self.timeout
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 5] {
+        let round_trip = self.max_round_trip_time();
+        let burst = self.work * (u64::from(self.clients + NODE_COUNT) * 8);
+        [
+            Relation::at_least(
+                "the lease",
+                self.lease_duration(),
+                "three heartbeats plus two round trips",
+                self.beat * 3 + round_trip * 2,
+            ),
+            Relation::at_least(
+                "heartbeat_interval",
+                self.beat,
+                "the time to process a burst of messages",
+                burst,
+            ),
+            Relation::at_least("timeout", self.timeout, "the time to process a burst of messages", burst),
+            Relation::at_least(
+                "4 × think_time",
+                self.think * 4,
+                "the time to process a burst of messages",
+                burst,
+            ),
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "timeout plus three round trips",
+                round_trip * 3 + self.timeout,
+            ),
+        ]
     }
 
     /// An upper bound on a client's response time after all faults have healed. It allows for two elections, a leadership

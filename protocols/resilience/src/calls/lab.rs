@@ -2,6 +2,7 @@
 
 use super::{FRONT_END_NODE, Invariant, OverloadGuardKind, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "resilience",
@@ -54,6 +55,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let has_breakers = settings.guard == OverloadGuardKind::CircuitBreaker;
     claims.extend(has_breakers.then(|| always(Invariant::BreakerHonoursCooldown)));
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if ["progress", Invariant::GoodputRecovers.name()].contains(&guarantee) {
+        settings.load_relations().to_vec()
+    } else {
+        Vec::new()
+    }
 }
 
 /// Returns the kind and icon of each actor, and the links between them: clients call the front end, which calls the services,

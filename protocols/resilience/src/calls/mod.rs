@@ -101,7 +101,7 @@ pub enum Timer {
     Due(u64),
 }
 
-#[sim::protocol(standard_layout, nodes = settings.services + 2, mesh = false, parse_verb = parse_command)]
+#[sim::protocol(standard_layout, relations = lab::relations, nodes = settings.services + 2, mesh = false, parse_verb = parse_command)]
 impl Protocol for OverloadLab {
     fn start((): &(), recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         if context.me().is_client() {

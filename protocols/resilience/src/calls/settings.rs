@@ -2,6 +2,7 @@
 
 use super::Invariant::*;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 /// The overload lab's settings, such as the cluster size, load, timeouts and retry policy.
 #[derive(Clone, Debug, sim::Settings)]
@@ -249,26 +250,54 @@ impl Settings {
     /// Circuit breakers are also required. Without them, a few runs recover too slowly. An adaptive throttle is no substitute,
     /// because it too recovers slowly at such low request rates.
     pub fn can_handle_normal_load(&self) -> bool {
-        let busy = |work: Span, asked: u64| work.0 / 1_000 * asked / 1_000_000; // thousandths
+        self.load
+            && self.guard == OverloadGuardKind::CircuitBreaker
+            && self.offered_requests_per_kilosecond() > 0
+            && self.deadline.max(self.store_timeout) <= Span::secs(2)
+            && self.keys <= 16
+            && self.budget <= 20
+            && self.queue >= 32
+            && self.load_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn load_relations(&self) -> [Relation; 9] {
+        let busy = |work: Span, asked: u64| (work.0 / 1_000).saturating_mul(asked) / 1_000_000; // thousandths
         let services = u64::from(self.services);
         let expiry_rate = u64::from(self.keys) * services * 1_000_000_000_000 / self.cached.0.max(1);
         let network_time = self.latency_max * 6;
         let response_time = self.front_work + self.work * 6 + self.store_work * 2 + network_time;
         let fill_time = network_time + self.store_work * (u64::from(self.fetches) + 2) * services;
-        self.load
-            && self.guard == OverloadGuardKind::CircuitBreaker
-            && self.offered_requests_per_kilosecond() > 0
-            && busy(self.work, self.offered_requests_per_kilosecond() / services) <= 660
-            && busy(self.front_work, self.offered_requests_per_kilosecond()) <= 330
-            && busy(self.store_work, expiry_rate) <= 500
-            && (response_time..=Span::secs(2)).contains(&self.deadline)
-            && (network_time + self.work * 4..=self.timeout).contains(&self.front_timeout)
-            && (fill_time..=Span::secs(2)).contains(&self.store_timeout)
-            && self.keys <= 16
-            && self.budget <= 20
-            && self.queue >= 32
-            && self.refusal <= Span(self.work.0 / 4)
-            && self.backoff <= self.timeout
+        [
+            Relation::at_least(
+                "a service's safe load, in thousandths,",
+                660,
+                "its normal load",
+                busy(self.work, self.offered_requests_per_kilosecond() / services),
+            ),
+            Relation::at_least(
+                "the front end's safe load, in thousandths,",
+                330,
+                "its normal load",
+                busy(self.front_work, self.offered_requests_per_kilosecond()),
+            ),
+            Relation::at_least(
+                "the store's safe load, in thousandths,",
+                500,
+                "its normal load",
+                busy(self.store_work, expiry_rate),
+            ),
+            Relation::at_least("deadline", self.deadline, "the longest response time", response_time),
+            Relation::at_least(
+                "front_timeout",
+                self.front_timeout,
+                "a service's response time",
+                network_time + self.work * 4,
+            ),
+            Relation::at_least("timeout", self.timeout, "front_timeout", self.front_timeout),
+            Relation::at_least("store_timeout", self.store_timeout, "the time to fill the caches", fill_time),
+            Relation::at_least("service_time", self.work, "4 × shed_time", self.refusal * 4),
+            Relation::at_least("timeout", self.timeout, "backoff", self.backoff),
+        ]
     }
 
     /// The time within which goodput (the rate of calls that succeed in time) must recover after all faults heal.

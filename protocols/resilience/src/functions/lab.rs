@@ -2,6 +2,7 @@
 
 use super::{DATABASE_NODE, Invariant, PLATFORM_NODE, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "functions",
@@ -69,6 +70,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.max_client_recovery_time(), false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        [&settings.load_relations()[..], &settings.timing_relations()[..]].concat()
+    } else {
+        Vec::new()
+    }
 }
 
 /// Returns each actor's kind and icon, and the links to draw. Clients link to the platform, and instances to the platform and the

@@ -119,7 +119,7 @@ pub enum Timer {
     Unheard(u16),
 }
 
-#[sim::protocol(standard_layout, nodes = settings.instances + 2, mesh = false, parse_verb = UserCommand::parse)]
+#[sim::protocol(standard_layout, relations = lab::relations, nodes = settings.instances + 2, mesh = false, parse_verb = UserCommand::parse)]
 impl Protocol for ServerlessLab {
     type Durable = DurableOrderStore;
     type Write = OrderStoreDiskWrite;

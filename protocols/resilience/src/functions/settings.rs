@@ -1,6 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant::*;
+use sim::relation::Relation;
 use sim::{ActorId, ParameterValue, Span};
 
 /// The user-adjustable settings of the serverless functions lab.
@@ -215,16 +216,39 @@ impl Settings {
     /// needs. The shared database connections must also be at most 80 % busy when every client sends at `CHAOS_SURGE_FACTOR`
     /// times its normal rate.
     pub fn has_capacity_for_peak_load(&self) -> bool {
+        self.load_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn load_relations(&self) -> [Relation; 2] {
         let asked = CHAOS_SURGE_FACTOR * u64::from(self.clients) * self.query.0;
-        self.limit >= self.max_order_processing_time() * (2 * u64::from(self.batch))
-            && asked * 5 <= self.period.0 * 4 * u64::from(self.pool)
+        [
+            Relation::at_least(
+                "function_timeout",
+                self.limit,
+                "twice the time for a full batch",
+                self.max_order_processing_time() * (2 * u64::from(self.batch)),
+            ),
+            Relation::at_least(
+                "4 × request_interval × pool_size",
+                self.period * (4 * u64::from(self.pool)),
+                "five times the query time of a surge",
+                Span(asked * 5),
+            ),
+        ]
     }
 
     /// Returns true if the lab can guarantee progress with these client timings: the retry timeout covers a round trip,
     /// the deadline allows three attempts, and requests are at most a second apart on average.
     pub fn client_timing_permits_liveness(&self) -> bool {
+        self.period <= Span::secs(1) && self.timing_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn timing_relations(&self) -> [Relation; 2] {
         let answer = self.latency_max * 2 + self.sync_max + self.query * 2;
-        self.timeout >= answer && self.give_up >= self.timeout * 3 && self.period <= Span::secs(1)
+        [
+            Relation::at_least("timeout", self.timeout, "the longest response time", answer),
+            Relation::at_least("client_deadline", self.give_up, "3 × timeout", self.timeout * 3),
+        ]
     }
 
     /// The time within which every client must get a response after all faults heal. It includes the time that the platform needs

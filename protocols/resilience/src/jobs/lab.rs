@@ -3,6 +3,7 @@
 use super::settings::RetryPolicy;
 use super::{Invariant, Settings, WORKFLOW_SERVICE_NODE};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "jobs",
@@ -68,6 +69,22 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(bound, false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if [
+        "progress",
+        Invariant::EveryWorkflowEnds.name(),
+        Invariant::PoisonJobIsolated.name(),
+        Invariant::NoDuplicateEmailIfNoFault.name(),
+    ]
+    .contains(&guarantee)
+    {
+        settings.progress_relations().to_vec()
+    } else {
+        Vec::new()
+    }
 }
 
 /// Returns each node's kind and icon, and the links to draw: clients to the workflow service, and workers to the workflow service

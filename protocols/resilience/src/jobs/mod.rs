@@ -109,6 +109,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = settings.node_count(),
     roles = ["service"],
     mesh = false,

@@ -1,6 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant::*;
+use sim::relation::Relation;
 use sim::{ActorId, ParameterValue, Span};
 
 /// The workflow service's node.
@@ -220,13 +221,44 @@ impl Settings {
     /// must be long enough never to expire for a healthy worker. There must also be enough workers for the load and for an
     /// occasional task that crashes its worker.
     pub fn can_guarantee_completion(&self) -> bool {
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 6] {
         let workers = u64::from(self.workers);
-        self.give_up >= self.max_client_recovery_time()
-            && self.hide >= self.max_round_trip() * 4
-            && self.resend >= self.max_round_trip() * 2
-            && self.max_queueing_delay() * 8 <= self.hide
-            && workers * u64::from(self.hands) >= 4 * u64::from(self.clients)
-            && self.restart * u64::from(self.deliveries) <= Span::millis(400) * workers
+        [
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "the longest recovery time",
+                self.max_client_recovery_time(),
+            ),
+            Relation::at_least(
+                "visibility_timeout",
+                self.hide,
+                "four round trips",
+                self.max_round_trip() * 4,
+            ),
+            Relation::at_least("call_timeout", self.resend, "two round trips", self.max_round_trip() * 2),
+            Relation::at_least(
+                "visibility_timeout",
+                self.hide,
+                "eight times the queueing delay",
+                self.max_queueing_delay() * 8,
+            ),
+            Relation::at_least(
+                "workers × worker_slots",
+                workers * u64::from(self.hands),
+                "4 × clients",
+                4 * u64::from(self.clients),
+            ),
+            Relation::at_least(
+                "400 ms × workers",
+                Span::millis(400) * workers,
+                "restart_time × max_deliveries",
+                self.restart * u64::from(self.deliveries),
+            ),
+        ]
     }
 }
 

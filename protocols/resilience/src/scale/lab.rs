@@ -2,6 +2,7 @@
 
 use super::{Architecture, Invariant, ORDER_STEPS, ReadPolicy, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "scale",
@@ -67,6 +68,19 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.extend([LatencyTargetMet, ScaleOutDropsNoOrders].map(always));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        [settings.latency_relations(), settings.order_relations()].concat()
+    } else if [Invariant::LatencyTargetMet.name(), Invariant::ScaleOutDropsNoOrders.name()]
+        .contains(&guarantee)
+    {
+        settings.latency_relations()
+    } else {
+        Vec::new()
+    }
 }
 
 /// Returns each node's kind and icon, and the links to draw. The nodes are either the monolith's replicas, or a front end and the

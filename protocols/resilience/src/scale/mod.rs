@@ -118,7 +118,7 @@ pub enum Timer {
     ClientGiveUp,
 }
 
-#[sim::protocol(standard_layout, roles = ["leader"], mesh = settings.shape == Architecture::Monolith)]
+#[sim::protocol(standard_layout, relations = lab::relations, roles = ["leader"], mesh = settings.shape == Architecture::Monolith)]
 impl Protocol for ScalingLab {
     type Durable = DurableState;
     type Write = DiskWrite;

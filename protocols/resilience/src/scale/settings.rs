@@ -2,6 +2,7 @@
 
 use super::{Invariant::*, ORDER_STEPS, OrderStep};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 /// The maximum number of entries that a server applies before it handles new messages.
 pub const MAX_ENTRIES_APPLIED_PER_BATCH: u64 = 8;
@@ -228,20 +229,62 @@ impl Settings {
     /// With microservices, the order's deadline must allow for the slow external supplier. A client must also wait long enough to
     /// retry an order that was ignored because its previous one had not finished.
     pub fn can_answer_every_order(&self) -> bool {
+        self.order_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn order_relations(&self) -> Vec<Relation> {
         let limit = self.latency_target();
-        self.shape == Architecture::Monolith
-            || self.partner + limit <= self.deadline.min(self.give_up) && self.timeout + limit <= self.give_up
+        if self.shape == Architecture::Monolith {
+            return Vec::new();
+        }
+        vec![
+            Relation::at_least(
+                "deadline",
+                self.deadline,
+                "partner_latency plus the latency target",
+                self.partner + limit,
+            ),
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "partner_latency plus the latency target",
+                self.partner + limit,
+            ),
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "timeout plus the latency target",
+                self.timeout + limit,
+            ),
+        ]
     }
 
     /// Whether the settings allow the latency target to be guaranteed. No timeout may be so short that it fires during a
     /// fault-free order. The monolith also needs a batch that can hold all clients' orders, and microservices need a deadline
     /// long enough that no order is rolled back.
     pub fn can_meet_latency_target(&self) -> bool {
-        let (limit, holds_all) = (self.latency_target(), self.batch >= u64::from(self.clients));
-        let one = holds_all && self.resend >= limit && self.message * 40 <= self.beat;
-        let five = self.deadline >= limit * 2 && self.resend * 2 >= limit;
-        let fits_shape = if self.shape == Architecture::Monolith { one } else { five };
-        self.timeout >= limit && self.give_up >= limit * 3 && fits_shape
+        self.latency_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn latency_relations(&self) -> Vec<Relation> {
+        let limit = self.latency_target();
+        let mut relations = vec![
+            Relation::at_least("timeout", self.timeout, "the latency target", limit),
+            Relation::at_least("client_deadline", self.give_up, "three times the latency target", limit * 3),
+        ];
+        if self.shape == Architecture::Monolith {
+            relations.extend([
+                Relation::at_least("batch_size", self.batch, "clients", u64::from(self.clients)),
+                Relation::at_least("retransmit_timeout", self.resend, "the latency target", limit),
+                Relation::at_least("heartbeat_interval", self.beat, "40 × message_time", self.message * 40),
+            ]);
+        } else {
+            relations.extend([
+                Relation::at_least("deadline", self.deadline, "twice the latency target", limit * 2),
+                Relation::at_least("2 × retransmit_timeout", self.resend * 2, "the latency target", limit),
+            ]);
+        }
+        relations
     }
 }
 

@@ -104,6 +104,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     without(figures),
     nodes = 1 + settings.index + settings.storage,
     quiet = ["requests=off"],

@@ -1,6 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant;
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 /// The settings of a run.
@@ -102,21 +103,42 @@ impl Settings {
     ///
     /// With a lookup per request (`on_path`), the index must answer the lookups of all clients within a client's retry timeout.
     pub fn can_guarantee_progress(&self) -> bool {
+        self.think <= Span::secs(1) && self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> Vec<Relation> {
         if self.on_path {
             // Allow for each client's current lookup and one that it has abandoned.
-            let queue_delay = self.cost * (u64::from(self.clients) * 2);
-            return queue_delay + self.latency_max * 4 <= self.client_retry_timeout()
-                && self.give_up >= self.client_retry_timeout() * 2
-                && self.think <= Span::secs(1);
+            let lookup = self.cost * (u64::from(self.clients) * 2) + self.latency_max * 4;
+            let retry = self.client_retry_timeout();
+            return vec![
+                Relation::at_least("a client's retry timeout", retry, "the longest lookup", lookup),
+                Relation::at_least("client_deadline", self.give_up, "two retry timeouts", retry * 2),
+            ];
         }
         let remaining_servers = u64::from(self.index).saturating_sub(1).max(1);
-        let renewal_interval = self.lease.0 / 2;
-        let enough = |per: u64| per * remaining_servers >= u64::from(self.storage) * self.cost.0;
-        self.timeout >= self.cost + self.latency_max * 2
-            && enough(renewal_interval / 3)
-            && enough(self.timeout.0 + self.backoff.0 / 2)
-            && self.give_up >= self.latency_max * 6
-            && self.think <= Span::secs(1)
+        let renewals = Span((u64::from(self.storage) * self.cost.0).div_ceil(remaining_servers));
+        vec![
+            Relation::at_least(
+                "timeout",
+                self.timeout,
+                "lookup_time + 2 × latency_max",
+                self.cost + self.latency_max * 2,
+            ),
+            Relation::at_least(
+                "a third of the renewal interval",
+                Span(self.lease.0 / 6),
+                "the time to renew every lease",
+                renewals,
+            ),
+            Relation::at_least(
+                "the mean retry interval",
+                Span(self.timeout.0 + self.backoff.0 / 2),
+                "the time to renew every lease",
+                renewals,
+            ),
+            Relation::at_least("client_deadline", self.give_up, "6 × latency_max", self.latency_max * 6),
+        ]
     }
 
     /// How long a client waits before it retries at another storage server.

@@ -3,6 +3,7 @@
 use super::client::parse_key;
 use super::{ClientState, Invariant, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "sharding",
@@ -73,6 +74,17 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        [&settings.timing_relations()[..], &settings.progress_relations()[..]].concat()
+    } else if guarantee == Invariant::HotRangeEventuallySplit.name() && settings.is_range_partitioned() {
+        [&settings.timing_relations()[..], &settings.split_relations()[..]].concat()
+    } else {
+        Vec::new()
+    }
 }
 
 /// Validates the arguments that follow the actor's name in a user command.

@@ -98,6 +98,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = 1 + settings.servers,
     spares = settings.spares,
     figures = crate::placement::figures,

@@ -4,6 +4,7 @@ use super::{Invariant, Shard, ShardId, ShardMap};
 use crate::placement::hash::splitmix;
 use crate::placement::{PlacementParameters, PlacementScheme, assign_shards};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 /// The key distribution of the generated requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
@@ -235,11 +236,26 @@ impl Settings {
     /// Returns true if the timing settings let a request succeed without a timeout when there are no faults. For example, the
     /// client's timeout must cover network, disk and queueing delays, and its deadline must exceed two timeouts.
     pub fn are_timeouts_sufficient(&self) -> bool {
-        self.timeout >= self.max_message_exchange_time()
-            && self.give_up > self.timeout * 2
-            && self.drive >= self.latency_max
-            && self.serve * u64::from(self.clients) * 4 <= self.timeout
-            && self.think >= Span::millis(5)
+        self.think >= Span::millis(5) && self.timing_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn timing_relations(&self) -> [Relation; 4] {
+        [
+            Relation::at_least(
+                "timeout",
+                self.timeout,
+                "the longest response time",
+                self.max_message_exchange_time(),
+            ),
+            Relation::above("client_deadline", self.give_up, "2 × timeout", self.timeout * 2),
+            Relation::at_least("resend_interval", self.drive, "latency_max", self.latency_max),
+            Relation::at_least(
+                "timeout",
+                self.timeout,
+                "4 × service_time × clients",
+                self.serve * u64::from(self.clients) * 4,
+            ),
+        ]
     }
 
     /// The time within which a client must get a response after all faults heal.
@@ -252,7 +268,16 @@ impl Settings {
     ///
     /// A server can be dead even after the faults have healed: if it notices its failing disk only then, it stays down for good.
     pub fn can_guarantee_progress(&self) -> bool {
-        self.are_timeouts_sufficient() && self.give_up * 2 <= self.max_recovery_time()
+        self.are_timeouts_sufficient() && self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 1] {
+        [Relation::at_least(
+            "the longest recovery time",
+            self.max_recovery_time(),
+            "2 × client_deadline",
+            self.give_up * 2,
+        )]
     }
 
     /// Whether the lab can guarantee that a hot shard gets split. That needs range placement, [`Self::are_timeouts_sufficient`],
@@ -260,7 +285,16 @@ impl Settings {
     pub fn can_guarantee_hot_range_splits(&self) -> bool {
         self.is_range_partitioned()
             && self.are_timeouts_sufficient()
-            && self.window >= self.max_message_exchange_time()
+            && self.split_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn split_relations(&self) -> [Relation; 1] {
+        [Relation::at_least(
+            "load_window",
+            self.window,
+            "the longest response time",
+            self.max_message_exchange_time(),
+        )]
     }
 
     /// The longest that a shard may stay hot without being split, counted from the first report that it is hot.

@@ -3,6 +3,7 @@
 use super::GradientExchange::RingAllReduce;
 use super::{Invariant, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 /// The ID of the fault in which a worker silently corrupts the gradients that it sends.
 pub(super) const CORRUPT_GRADIENT_FAULT_ID: &str = "miscount";
@@ -52,6 +53,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { settings.progress_relations().to_vec() } else { Vec::new() }
 }
 
 /// Places the actors on the canvas: in a circle for a ring all-reduce, and otherwise in columns of clients, server and

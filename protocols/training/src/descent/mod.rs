@@ -115,6 +115,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = 1 + settings.workers,
     lies = [lab::CORRUPT_GRADIENT_FAULT_ID],
     roles = ["server"],

@@ -1,6 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant::*;
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 /// How the workers' gradients are summed.
@@ -182,9 +183,26 @@ impl Settings {
     /// not time out a worker that is merely busy. The resend timeout must be at least 64 times the `work` setting, the time to
     /// process one event.
     pub fn timeouts_allow_progress(&self) -> bool {
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 3] {
         let max_silence = self.beat * 2 + self.latency_max * 2 + self.max_step_time() * (self.staleness + 1);
-        let clients_wait = self.give_up >= self.recovery_time_bound();
-        clients_wait && self.patience >= max_silence && self.work * 64 <= self.resend
+        [
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "the longest recovery time",
+                self.recovery_time_bound(),
+            ),
+            Relation::at_least(
+                "worker_timeout",
+                self.patience,
+                "a healthy worker's longest silence",
+                max_silence,
+            ),
+            Relation::at_least("resend_timeout", self.resend, "64 × processing_time", self.work * 64),
+        ]
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::{Invariant, Isolation, ReadMode, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "percolator",
@@ -61,6 +62,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { settings.progress_relations().to_vec() } else { Vec::new() }
 }
 
 /// Lays out clients, workers and shards in columns, in the order that requests flow. The oracle is in the

@@ -115,6 +115,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = settings.node_layout().node_count(),
     roles = ["oracle"],
     by_hand = household::generator::to_user_command

@@ -3,6 +3,7 @@
 use super::Invariant::{Atomicity, NoHouseholdOverdrawn};
 use crate::bank::Coins;
 use crate::household::{Account, WorkloadMix};
+use sim::relation::Relation;
 use sim::{ActorId, Span};
 
 /// The isolation level.
@@ -225,9 +226,25 @@ impl Settings {
     /// Whether the timeouts are long enough to guarantee progress. Clients must wait out a recovery, and the lock TTL must
     /// outlast one transaction attempt. The resend interval must also be at least four times the worst queueing delay.
     pub fn timeouts_allow_progress(&self) -> bool {
-        self.give_up >= self.recovery_time_bound()
-            && self.patience >= self.max_attempt_duration()
-            && self.max_queueing_delay() * 4 <= self.resend
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 3] {
+        [
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "the longest recovery time",
+                self.recovery_time_bound(),
+            ),
+            Relation::at_least("lock_ttl", self.patience, "the longest attempt", self.max_attempt_duration()),
+            Relation::at_least(
+                "resend_interval",
+                self.resend,
+                "four times the queueing delay",
+                self.max_queueing_delay() * 4,
+            ),
+        ]
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::{Invariant, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "saga",
@@ -49,11 +50,35 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(always(Invariant::EveryOrderEnds));
     }
     // A client that gives up sooner than an order can finish may never get a response.
-    let answered = settings.max_order_duration() + settings.timeout * 2 + settings.latency_max * 4;
-    if settings.give_up >= answered && settings.keeps_up_with_resends() {
+    let answered = max_response_time(settings);
+    if progress_relations(settings).iter().all(Relation::holds) && settings.keeps_up_with_resends() {
         claims.push(GuaranteeClaim::liveness(answered + settings.think * 2, false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        [progress_relations(settings), settings.load_relations()].concat()
+    } else if guarantee == Invariant::EveryOrderEnds.name() {
+        settings.load_relations().to_vec()
+    } else {
+        Vec::new()
+    }
+}
+
+fn progress_relations(settings: &Settings) -> [Relation; 1] {
+    [Relation::at_least(
+        "client_deadline",
+        settings.give_up,
+        "the longest response time",
+        max_response_time(settings),
+    )]
+}
+
+fn max_response_time(settings: &Settings) -> Span {
+    settings.max_order_duration() + settings.timeout * 2 + settings.latency_max * 4
 }
 
 /// Lays out clients, the orchestrator and participants in columns, in the order that requests flow.

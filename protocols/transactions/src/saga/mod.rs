@@ -110,6 +110,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     without(figures),
     nodes = 1 + settings.shards,
     roles = ["orchestrator"],

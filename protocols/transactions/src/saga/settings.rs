@@ -2,6 +2,7 @@
 
 use super::Invariant::*;
 use crate::bank::{AccountPlacement, Coins};
+use sim::relation::Relation;
 use sim::{ActorId, Parameters, Span};
 
 #[derive(Clone, Debug, sim::Settings)]
@@ -122,7 +123,16 @@ impl Settings {
     /// Whether a node can process a burst of messages for all clients' orders within one resend interval, so that queueing alone
     /// causes no resends.
     pub fn keeps_up_with_resends(&self) -> bool {
-        self.work * (8 * u64::from(self.clients) + 8) <= self.resend
+        self.load_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn load_relations(&self) -> [Relation; 1] {
+        [Relation::at_least(
+            "resend_interval",
+            self.resend,
+            "the time to process a burst of messages",
+            self.work * (8 * u64::from(self.clients) + 8),
+        )]
     }
 }
 

@@ -3,6 +3,7 @@
 use super::Invariant::{Atomicity, SnapshotReadsAreRepeatable, WriteTimestampsIncrease};
 use super::{Invariant, ReadMode, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "spanner",
@@ -56,6 +57,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::liveness(within, false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" { settings.progress_relations().to_vec() } else { Vec::new() }
 }
 
 /// Lays out the clients in one column, followed by a column for each group.

@@ -118,6 +118,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = settings.group_layout().node_count(),
     roles = ["leader"],
     by_hand = household::generator::to_user_command

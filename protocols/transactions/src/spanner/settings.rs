@@ -7,6 +7,7 @@ use crate::household::WorkloadMix;
 use clocks::truetime::TimeInterval;
 use sim::clock::InherentClockError;
 use sim::prelude::*;
+use sim::relation::Relation;
 
 /// Whether a read-only transaction reads at the current time or at a past timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
@@ -181,10 +182,36 @@ impl Settings {
     /// Whether the configured timeouts are long enough to guarantee progress. For example, a lease must outlast the messages that
     /// renew it, and clients must not give up before the cluster can recover.
     pub fn timeouts_allow_progress(&self) -> bool {
-        self.give_up >= self.recovery_time_bound()
-            && self.lease >= self.doubt * 4 + self.heartbeat * 3 + self.max_round_trip() * 2
-            && self.heartbeat >= self.max_queueing_delay() * 2
-            && self.patience >= self.timeout + self.max_round_trip() * 2
+        self.progress_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn progress_relations(&self) -> [Relation; 4] {
+        [
+            Relation::at_least(
+                "client_deadline",
+                self.give_up,
+                "the longest recovery time",
+                self.recovery_time_bound(),
+            ),
+            Relation::at_least(
+                "lease",
+                self.lease,
+                "the time to renew a lease safely",
+                self.doubt * 4 + self.heartbeat * 3 + self.max_round_trip() * 2,
+            ),
+            Relation::at_least(
+                "heartbeat",
+                self.heartbeat,
+                "twice the queueing delay",
+                self.max_queueing_delay() * 2,
+            ),
+            Relation::at_least(
+                "transaction_timeout",
+                self.patience,
+                "timeout plus two round trips",
+                self.timeout + self.max_round_trip() * 2,
+            ),
+        ]
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::{Invariant, Settings};
 use sim::prelude::*;
+use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "2pc",
@@ -55,12 +56,39 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     }
     // Allow for one retry, the execution timeout and the vote timeout. A client that gives up sooner may
     // never get a response.
-    let within = settings.timeout + settings.decide * 2 + settings.max_message_exchange_time();
+    let within = max_response_time(settings);
     // Likewise, a coordinator whose timeout is shorter than voting takes aborts every transaction.
-    if settings.give_up >= within && settings.decide >= settings.work * 20 {
+    if progress_relations(settings).iter().all(Relation::holds) {
         claims.push(GuaranteeClaim::liveness(within, false, faults));
     }
     claims
+}
+
+/// The inequalities between settings that the claim of `guarantee` needs.
+pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
+    if guarantee == "progress" {
+        progress_relations(settings).to_vec()
+    } else if guarantee == Invariant::InDoubtResolved.name() {
+        settings.load_relations().to_vec()
+    } else {
+        Vec::new()
+    }
+}
+
+fn progress_relations(settings: &Settings) -> [Relation; 2] {
+    [
+        Relation::at_least(
+            "client_deadline",
+            settings.give_up,
+            "the longest response time",
+            max_response_time(settings),
+        ),
+        Relation::at_least("vote_timeout", settings.decide, "20 × processing_time", settings.work * 20),
+    ]
+}
+
+fn max_response_time(settings: &Settings) -> Span {
+    settings.timeout + settings.decide * 2 + settings.max_message_exchange_time()
 }
 
 /// Lays out clients, coordinators and participants in columns, in the order that requests flow.

@@ -150,6 +150,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     nodes = settings.coordinators + settings.shards,
     figures = figure,
     roles = ["coordinator"],

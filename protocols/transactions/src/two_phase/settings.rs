@@ -2,6 +2,7 @@
 
 use super::Invariant;
 use crate::bank::{AccountPlacement, Coins};
+use sim::relation::Relation;
 use sim::{ActorId, Parameters, Span};
 
 /// The deadlock policy: what a transaction does when it finds an account locked.
@@ -191,7 +192,25 @@ impl Settings {
 
     /// Whether nodes handle messages faster than they are resent. If not, queues grow and a shard can stay in doubt indefinitely.
     pub fn nodes_can_keep_up(&self) -> bool {
-        self.work * (8 * u64::from(self.clients) + 8) <= self.ask.min(self.resend)
+        self.load_relations().iter().all(Relation::holds)
+    }
+
+    pub(super) fn load_relations(&self) -> [Relation; 2] {
+        let burst = self.work * (8 * u64::from(self.clients) + 8);
+        [
+            Relation::at_least(
+                "inquiry_interval",
+                self.ask,
+                "the time to process a burst of messages",
+                burst,
+            ),
+            Relation::at_least(
+                "resend_interval",
+                self.resend,
+                "the time to process a burst of messages",
+                burst,
+            ),
+        ]
     }
 
     /// How long a participant may stay in doubt after all faults have healed. It allows for two inquiries,

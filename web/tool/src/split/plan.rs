@@ -11,7 +11,7 @@ use super::module::ParsedModule;
 
 /// The methods of `sim::Lab` that get a placeholder. Menus and search call the other methods for every lab, so those stay.
 /// Every method that computes a lab's settings must be listed, because the settings of `yours` include its compiled program.
-const DEFERRED_METHODS: [&str; 22] = [
+const DEFERRED_METHODS: [&str; 23] = [
     "arrangement",
     "by_hand",
     "cast",
@@ -28,6 +28,7 @@ const DEFERRED_METHODS: [&str; 22] = [
     "model",
     "population",
     "read_code",
+    "relations",
     "setting_warnings",
     "sites",
     "start",
