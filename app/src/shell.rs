@@ -673,6 +673,9 @@ impl App {
                 ui.ctx().request_repaint();
             }
             persister.save_if_changed(&mut self.state);
+            if persister.is_save_due(&self.state) {
+                ui.ctx().request_repaint_after(Duration::from_millis(50));
+            }
         }
     }
 

@@ -33,6 +33,8 @@ struct EditorBuffer {
     running_program_at_load: String,
     /// The key under which the text is saved as a draft. It identifies the open lesson step, assignment or lab.
     draft_storage_key: Option<String>,
+    /// The saved draft as of the previous frame, which reveals a change from outside the editor.
+    known_draft: Option<String>,
     text: String,
     syntax_error: Option<ProgramError>,
 }
@@ -207,8 +209,8 @@ impl ProgramPanel {
         self.buffer = Some(buffer);
     }
 
-    /// Takes the editor's buffer out of `self`. If the running program or the exercise has changed, returns a new buffer with
-    /// the saved draft, or else with the running program.
+    /// Takes the editor's buffer out of `self`. If the running program or the exercise has changed, or the draft was replaced,
+    /// returns a new buffer with the saved draft, or else with the running program.
     fn take_current_editor_buffer(
         &mut self,
         context: &Context,
@@ -216,12 +218,14 @@ impl ProgramPanel {
         running_program: &str,
     ) -> EditorBuffer {
         let draft_storage_key = state.editor_draft_storage_key();
+        let known_draft = state.saved_program_draft().map(str::to_owned);
         match self.buffer.take() {
             Some(buffer)
                 if buffer.running_program_at_load == running_program
-                    && buffer.draft_storage_key == draft_storage_key =>
+                    && buffer.draft_storage_key == draft_storage_key
+                    && (known_draft == buffer.known_draft || known_draft.as_ref() == Some(&buffer.text)) =>
             {
-                return buffer;
+                return EditorBuffer { known_draft, ..buffer };
             }
             // Undo must not bring back another exercise's program.
             Some(buffer) if buffer.draft_storage_key != draft_storage_key => {
@@ -235,6 +239,7 @@ impl ProgramPanel {
         EditorBuffer {
             running_program_at_load: running_program.to_owned(),
             draft_storage_key,
+            known_draft,
             text,
             syntax_error,
         }
@@ -420,9 +425,8 @@ fn show_program_menu(
             actions.push(UiAction::Edit(RunEdit::Parameter(language_setting(other))));
         }
     }
-    // A lesson offers these in its own panel.
-    for draft in state.earlier_drafts().into_iter().filter(|_| state.lesson.is_none()) {
-        if ui.button(earlier_draft_label(draft)).clicked() {
+    for draft in state.earlier_drafts() {
+        if ui.button(earlier_draft_label(state, draft)).clicked() {
             actions.push(UiAction::Edit(RunEdit::Code(draft.to_owned())));
         }
     }
@@ -434,8 +438,10 @@ fn show_program_menu(
     save.clicked().then_some(EditorButtonAction::SaveToFile)
 }
 
-pub(super) fn earlier_draft_label(draft: &str) -> String {
-    format!("Load my earlier draft ({})", format_count_with_noun(draft.lines().count() as u64, "line"))
+pub(super) fn earlier_draft_label(state: &State, draft: &str) -> String {
+    let lines = format_count_with_noun(draft.lines().count() as u64, "line");
+    let note = if state.is_conflicting_draft(draft) { ", conflicting copy" } else { "" };
+    format!("Load my earlier draft ({lines}{note})")
 }
 
 fn editor_hint_text(state: &State, shows_running_program: bool) -> String {

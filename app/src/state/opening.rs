@@ -95,11 +95,11 @@ impl State {
     /// Opens a file that was dropped on the window or named on the command line: a lesson, an assignment, a program, a run, a
     /// link, a history or a progress file.
     pub fn open_file(&mut self, name: &str, bytes: &[u8]) {
-        let decoded = lessons::text_decoding::decode_text_file(bytes);
-        let (is_text, text) = (decoded.is_ok(), decoded.unwrap_or_default());
-        if self.try_load_progress_file(name, &text) {
+        if self.try_load_progress_file(name, bytes) {
             return;
         }
+        let decoded = lessons::text_decoding::decode_text_file(bytes);
+        let (is_text, text) = (decoded.is_ok(), decoded.unwrap_or_default());
         if is_text && CourseFileKind::detect(name, &text).is_some() {
             return match UserLessonContent::parse(name, &text) {
                 Ok(Some(own)) => self.open_user_lesson_content(own),

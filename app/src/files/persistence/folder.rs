@@ -1,8 +1,8 @@
 //! Persistence in files on the desktop. A new version is written to a temporary file, synced and renamed into place. The previous
 //! version stays as `….before` until the next write. A full disk or a power cut at any step leaves either the old version or the
-//! new one intact.
+//! new one intact. Processes take turns by locking a separate file.
 
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::thread::JoinHandle;
@@ -91,6 +91,10 @@ pub struct FolderStorage {
     disk: Option<RealDisk>,
     /// The background write in progress, if any.
     pending_write: Option<JoinHandle<Result<(), String>>>,
+    /// The error of a background write, until it is reported.
+    failure: Option<String>,
+    /// The locked file. Closing it releases the lock.
+    lock: Option<File>,
 }
 
 impl Default for FolderStorage {
@@ -104,18 +108,26 @@ impl Default for FolderStorage {
 /// The age above which a temporary file is deleted, on the assumption that a killed process left it behind.
 const TEMP_FILE_MAX_AGE: Duration = Duration::from_secs(3_600);
 
+const LOCK_FILE_NAME: &str = "potholes.lock";
+/// How often and at what interval a save tries to lock. It then goes ahead, so that a suspended process cannot block it forever.
+const LOCK_ATTEMPTS: u32 = 500;
+const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(10);
+
 impl FolderStorage {
     fn in_folder(folder: Option<PathBuf>) -> Self {
         if let Some(folder) = &folder {
             remove_stale_temp_files(folder);
         }
-        Self { disk: folder.map(RealDisk), pending_write: None }
+        Self { disk: folder.map(RealDisk), pending_write: None, failure: None, lock: None }
     }
 
-    fn wait_for_pending_write(&mut self) -> Result<(), String> {
-        match self.pending_write.take().map(JoinHandle::join) {
-            Some(Ok(written)) => written,
-            Some(Err(_)) | None => Ok(()),
+    fn is_writing(&self) -> bool {
+        self.pending_write.as_ref().is_some_and(|write| !write.is_finished())
+    }
+
+    fn wait_for_pending_write(&mut self) {
+        if let Some(Ok(Err(error))) = self.pending_write.take().map(JoinHandle::join) {
+            self.failure = Some(error);
         }
     }
 }
@@ -151,27 +163,58 @@ impl Place for FolderStorage {
     }
 
     fn write(&mut self, name: &str, text: &str) -> Result<(), String> {
-        self.wait_for_pending_write()?;
+        self.wait_for_pending_write();
         let disk = self.disk.clone().ok_or("this system has no folder for application data")?;
         write_file(disk, &file_name_for_key(name), text)
     }
 
     fn write_soon(&mut self, name: &str, text: &str) -> Result<(), String> {
-        self.wait_for_pending_write()?;
+        self.wait_for_pending_write();
         let disk = self.disk.clone().ok_or("this system has no folder for application data")?;
         let (name, text) = (file_name_for_key(name), text.to_owned());
-        self.pending_write = Some(std::thread::spawn(move || write_file(disk, &name, &text)));
+        let lock = self.lock.take();
+        self.pending_write = Some(std::thread::spawn(move || {
+            let written = write_file(disk, &name, &text);
+            drop(lock);
+            written
+        }));
         Ok(())
     }
 
     fn wrong(&mut self) -> Option<String> {
-        let finished = self.pending_write.as_ref().is_some_and(JoinHandle::is_finished);
-        if finished { self.wait_for_pending_write().err() } else { None }
+        if !self.is_writing() {
+            self.wait_for_pending_write();
+        }
+        self.failure.take()
+    }
+
+    fn lock(&mut self, may_wait: bool) -> bool {
+        if self.is_writing() && !may_wait {
+            return false;
+        }
+        self.wait_for_pending_write();
+        let open = |disk: &RealDisk| {
+            File::options().write(true).create(true).truncate(false).open(disk.0.join(LOCK_FILE_NAME)).ok()
+        };
+        // A folder that cannot be locked may still be writable. If it is not, the write says why.
+        let Some(file) = self.disk.as_ref().and_then(open) else { return true };
+        for _ in 0..LOCK_ATTEMPTS {
+            match file.try_lock() {
+                Err(TryLockError::WouldBlock) if may_wait => std::thread::sleep(LOCK_RETRY_INTERVAL),
+                Err(TryLockError::WouldBlock) => return false,
+                Ok(()) | Err(TryLockError::Error(_)) => break,
+            }
+        }
+        self.lock = Some(file);
+        true
+    }
+
+    fn unlock(&mut self) {
+        self.lock = None;
     }
 
     fn remove(&mut self, name: &str) {
-        // If the previous write failed, the next write will report the problem again.
-        let _ = self.wait_for_pending_write();
+        self.wait_for_pending_write();
         if let Some(disk) = &mut self.disk {
             for name in [file_name_for_key(name), backup_file_name(&file_name_for_key(name))] {
                 // The file may not exist.
@@ -184,7 +227,7 @@ impl Place for FolderStorage {
 impl Drop for FolderStorage {
     fn drop(&mut self) {
         // It is too late to report an error.
-        let _ = self.wait_for_pending_write();
+        self.wait_for_pending_write();
     }
 }
 
@@ -287,6 +330,23 @@ mod tests {
     }
 
     #[test]
+    fn the_lock_lasts_from_a_read_until_the_background_write_has_finished() {
+        let path = std::env::temp_dir().join(format!("potholes-locked-{}", std::process::id()));
+        fs::create_dir_all(&path).unwrap();
+        let mut folders = [(); 2].map(|()| FolderStorage::in_folder(Some(path.clone())));
+        let mut expected = String::new();
+        for turn in [0, 1, 0, 0, 1, 0] {
+            assert!(folders[turn].lock(true) && !folders[1 - turn].lock(false));
+            assert_eq!(folders[turn].read("kept").unwrap_or_default(), expected);
+            expected.push('x');
+            folders[turn].write_soon("kept", &expected).unwrap();
+            folders[turn].unlock();
+        }
+        drop(folders);
+        fs::remove_dir_all(&path).unwrap();
+    }
+
+    #[test]
     fn files_on_a_real_disk() {
         let path = std::env::temp_dir().join(format!("potholes-kept-{}", std::process::id()));
         fs::create_dir_all(&path).unwrap();
@@ -307,7 +367,7 @@ mod tests {
         fs::remove_dir_all(&path).unwrap();
         assert!(folder.write("kept", "four").unwrap_err().contains("failed"));
         folder.write_soon("kept", "four").unwrap();
-        while folder.pending_write.as_ref().is_some_and(|writing| !writing.is_finished()) {
+        while folder.is_writing() {
             std::thread::yield_now();
         }
         assert!(folder.wrong().unwrap().contains("failed"));

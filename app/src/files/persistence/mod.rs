@@ -13,19 +13,20 @@
 mod browser;
 #[cfg(not(target_arch = "wasm32"))]
 mod folder;
+mod saver;
+#[cfg(test)]
+mod window_tests;
 
 #[cfg(target_arch = "wasm32")]
 pub use browser::BrowserStorage as Here;
 #[cfg(not(target_arch = "wasm32"))]
 pub use folder::FolderStorage as Here;
 
-use run::Run;
-
 use crate::state::State;
 use crate::state::storage::saved_state::{
-    LessonProgress, STARTUP_CRASH_COUNT_KEY, STATE_BACKUP_STORAGE_KEY, STATE_STORAGE_KEY, SavedState,
+    STARTUP_CRASH_COUNT_KEY, STATE_BACKUP_STORAGE_KEY, STATE_STORAGE_KEY, SavedState,
 };
-use sim::ordered::SortedMap;
+use saver::Saver;
 
 /// A persistent key-value store for text.
 pub trait Place {
@@ -51,6 +52,15 @@ pub trait Place {
     }
     /// Deletes the value stored under `name`.
     fn remove(&mut self, name: &str);
+    /// Keeps other windows from saving between a read and the write that depends on it. Returns false if a write is in progress
+    /// and the caller may not wait for it.
+    #[doc(hidden)]
+    fn lock(&mut self, _may_wait: bool) -> bool {
+        true
+    }
+    /// Releases the lock as soon as any background write has finished.
+    #[doc(hidden)]
+    fn unlock(&mut self) {}
 }
 
 /// The number of frames that must be painted without a crash before the restored state counts as safe and the crash counter is
@@ -60,8 +70,7 @@ const FRAMES_TO_CONFIRM_STARTUP: u32 = 4;
 /// Saves one window's state and detects crashes during startup.
 pub struct StatePersister {
     storage: Box<dyn Place>,
-    /// The serialised state that this window last read or wrote.
-    last_saved_state_json: String,
+    saver: Saver,
     /// The number of times in a row that the app crashed during startup before this start.
     consecutive_crash_count: u32,
     /// The number of frames painted so far, capped at [`FRAMES_TO_CONFIRM_STARTUP`].
@@ -71,10 +80,6 @@ pub struct StatePersister {
     is_startup_attempt_recorded: bool,
     /// Whether the window has already recovered from a panic by closing the run.
     has_recovered_from_panic: bool,
-    /// The run and the lesson progress at the time of the last save.
-    last_saved_run_and_progress: Option<(Run, SortedMap<String, LessonProgress>)>,
-    /// The last error shown to the user, so that it is not repeated.
-    last_error: Option<String>,
 }
 
 /// The state and messages that a window starts with.
@@ -101,7 +106,7 @@ impl StatePersister {
             storage.read(STARTUP_CRASH_COUNT_KEY).and_then(|count| count.trim().parse().ok()).unwrap_or(0);
         let current_text = storage.read(STATE_STORAGE_KEY);
         // State from an older version's location is migrated on the first change or save.
-        let last_saved_state_json = current_text.clone().unwrap_or_default();
+        let known_json = current_text.clone().unwrap_or_default();
         let stored_text = current_text.or(legacy_state).unwrap_or_default();
         let mut startup = match SavedState::from_json(&stored_text) {
             _ if stored_text.is_empty() => StartupState::default(),
@@ -114,6 +119,7 @@ impl StatePersister {
                 StartupState { saved, told: Some(message), aside: Some(stored_text.clone()) }
             }
         };
+        let saver = Saver::new(known_json, startup.saved.clone());
         // Back up a run from a newer version unchanged, so that the newer version can still open it.
         if startup.aside.is_none()
             && startup.saved.lesson.is_none()
@@ -144,13 +150,11 @@ impl StatePersister {
         startup.aside = storage.read(STATE_BACKUP_STORAGE_KEY).or(startup.aside);
         let keeper = StatePersister {
             storage,
-            last_saved_state_json,
+            saver,
             consecutive_crash_count,
             painted_frame_count: 0,
             is_startup_attempt_recorded: false,
             has_recovered_from_panic: false,
-            last_saved_run_and_progress: None,
-            last_error: None,
         };
         (keeper, startup)
     }
@@ -200,7 +204,6 @@ impl StatePersister {
     pub fn back_up_state_after_panic(&mut self, saved: &SavedState) -> String {
         let text = saved.to_json();
         let _ = self.storage.write(STATE_BACKUP_STORAGE_KEY, &text);
-        self.last_saved_run_and_progress = None;
         text
     }
 
@@ -209,48 +212,21 @@ impl StatePersister {
         self.storage.remove(STATE_BACKUP_STORAGE_KEY);
     }
 
-    /// Saves the state if the run or the lesson progress has changed since the last save.
+    /// Saves the state if the learner has changed anything since the last save, unless a write is still in progress.
     pub fn save_if_changed(&mut self, state: &mut State) {
-        let run = state.playback.run();
-        let same = self
-            .last_saved_run_and_progress
-            .as_ref()
-            .is_some_and(|(seen, progress)| seen == run && *progress == state.saved.progress);
-        if !same {
-            self.save(state);
+        if self.is_save_due(state) {
+            self.saver.save(self.storage.as_mut(), state, false);
         }
+    }
+
+    /// Whether [`StatePersister::save_if_changed`] has work left to do.
+    pub(crate) fn is_save_due(&self, state: &State) -> bool {
+        self.saver.is_due(state)
     }
 
     /// Saves the state. If that fails, shows the error in a toast, unless it is the same as the previous error.
     pub fn save(&mut self, state: &mut State) {
-        self.last_saved_run_and_progress = Some((state.playback.run().clone(), state.saved.progress.clone()));
-        let mut saved = state.to_saved_state();
-        if let Some(error) = self.storage.wrong() {
-            // The background write failed, so force a new one.
-            self.last_saved_state_json.clear();
-            self.report_error(state, error);
-        }
-        if saved.to_json() == self.last_saved_state_json {
-            return;
-        }
-        // Another window may have saved in the meantime. Merge its progress so that none is lost.
-        let other = self.storage.read(STATE_STORAGE_KEY).filter(|text| *text != self.last_saved_state_json);
-        if let Some(other) = other.and_then(|text| SavedState::from_json(&text).ok()) {
-            state.saved.merge_from(&other);
-            saved.merge_from(&other);
-        }
-        let text = saved.to_json();
-        match self.storage.write_soon(STATE_STORAGE_KEY, &text) {
-            Ok(()) => self.last_saved_state_json = text,
-            Err(error) => self.report_error(state, error),
-        }
-    }
-
-    fn report_error(&mut self, state: &mut State, error: String) {
-        if self.last_error.as_ref() != Some(&error) {
-            state.toasts.show_message(format!("Could not save your progress: {error}"));
-        }
-        self.last_error = Some(error);
+        self.saver.save(self.storage.as_mut(), state, true);
     }
 }
 

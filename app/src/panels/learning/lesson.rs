@@ -395,7 +395,7 @@ impl LessonStepRenderer<'_> {
             }
         }
         for draft in state.earlier_drafts() {
-            offer(ui, &crate::panels::code::earlier_draft_label(draft), draft);
+            offer(ui, &crate::panels::code::earlier_draft_label(state, draft), draft);
         }
     }
 

@@ -119,6 +119,9 @@ impl State {
             self.replace_draft(text);
         }
         self.playback.set_program(is_own.then(|| ProgramSource::new(text)));
+        if self.program_language() != language {
+            self.replace_draft(text);
+        }
         self.save_program();
         if !self.assignment.as_ref().is_some_and(|open| open.is_repair()) {
             self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));

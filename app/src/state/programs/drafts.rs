@@ -8,26 +8,22 @@
 //! in view. Any other program, such as a solution or one from a link, is shown in its place. Editing that one backs the draft up.
 
 use lessons::{StepPhase, editions};
-use run::sorting::SharedSort;
 use sim::code::{Language, ProgramSource};
 
 use crate::action::SidePanelTab;
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::state::programs::challenge::step_exercise_id;
-use crate::state::storage::saved_state::{SavedState, SavedUserProgram};
-use sim::ordered::SortedMap;
+use crate::state::storage::copies::CopyKind;
+use crate::state::storage::saved_state::SavedUserProgram;
 
 /// The largest program file that can be opened, in bytes. No larger program fits in a run.
 const MAX_PROGRAM_FILE_BYTES: usize = sim::code::MAX_PROGRAM_BYTES;
-/// The number of replaced drafts that are kept for each lesson step or assignment.
-const MAX_DRAFT_BACKUPS: u32 = 4;
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
 const DRAFT_BACKUP_THRESHOLD_BYTES: usize = 100;
 
-/// The keys in [`SavedState::programs`] of drafts and of their backups start with these.
-const DRAFT_KEY_PREFIX: &str = "draft of ";
-const BACKUP_KEY_PREFIX: &str = "backup ";
+/// The keys of drafts in `SavedState::programs` start with this.
+pub(in crate::state) const DRAFT_KEY_PREFIX: &str = "draft of ";
 
 /// The number of earlier versions that a draft is known to descend from.
 const MAX_DRAFT_ANCESTORS: usize = 64;
@@ -49,12 +45,8 @@ pub(super) fn step_draft_key(lesson: &str, step: &str, edition: Language) -> Str
     format!("{DRAFT_KEY_PREFIX}{}{suffix}", step_exercise_id(lesson, step))
 }
 
-fn backup_key(draft_key: &str, slot: u32) -> String {
-    format!("{BACKUP_KEY_PREFIX}{slot} of {draft_key}")
-}
-
 /// The key of the [`program_digest`]s of the programs that were running while a draft was edited, newest first.
-fn ancestors_key(draft_key: &str) -> String {
+pub(in crate::state) fn ancestors_key(draft_key: &str) -> String {
     format!("ancestors of {draft_key}")
 }
 
@@ -65,53 +57,6 @@ fn passed_program_key(draft_key: &str) -> String {
 
 fn program_digest(text: &str) -> String {
     format!("{:x}", sim::digest::hash_of(text))
-}
-
-impl SavedState {
-    /// The backups of the text that is stored under `key`, newest first.
-    pub(crate) fn backups_of(&self, key: &str) -> Vec<&str> {
-        let mut backups: Vec<&SavedUserProgram> =
-            (0..MAX_DRAFT_BACKUPS).filter_map(|slot| self.programs.get(&backup_key(key, slot))).collect();
-        backups.order_by(|backup| std::cmp::Reverse(backup.edition));
-        backups.into_iter().map(|backup| backup.run.as_str()).collect()
-    }
-
-    /// Keeps `old` in place of the draft's oldest backup, unless it is a backup already.
-    fn back_up_draft(&mut self, draft_key: &str, old: SavedUserProgram) {
-        let slots = || (0..MAX_DRAFT_BACKUPS).map(|slot| backup_key(draft_key, slot));
-        if slots().filter_map(|key| self.programs.get(&key)).any(|backup| backup.run == old.run) {
-            return;
-        }
-        if let Some(oldest) = slots().min_by_key(|key| self.programs.get(key).map(|backup| backup.edition)) {
-            self.programs.insert(oldest, old);
-        }
-    }
-
-    /// The programs that go with the learner to another device.
-    pub(in crate::state) fn programs_without_backups(&self) -> SortedMap<String, SavedUserProgram> {
-        let programs = self.programs.iter().filter(|(key, _)| !key.starts_with(BACKUP_KEY_PREFIX));
-        programs.map(|(key, program)| (key.clone(), program.clone())).collect()
-    }
-
-    /// Makes another device's programs the newest editions. Returns whether any replaced a draft, which is then backed up.
-    pub(in crate::state) fn adopt_programs(
-        &mut self,
-        programs: &SortedMap<String, SavedUserProgram>,
-    ) -> bool {
-        let mut has_replaced_draft = false;
-        for (key, theirs) in programs.iter().filter(|(key, _)| !key.starts_with(BACKUP_KEY_PREFIX)) {
-            let ours = self.programs.get(key).cloned().unwrap_or_default();
-            if ours.run == theirs.run {
-                continue;
-            }
-            self.store_program(key, theirs.run.clone());
-            if key.starts_with(DRAFT_KEY_PREFIX) && !ours.run.is_empty() {
-                self.back_up_draft(key, ours);
-                has_replaced_draft = true;
-            }
-        }
-        has_replaced_draft
-    }
 }
 
 impl State {
@@ -166,12 +111,12 @@ impl State {
         let old = std::mem::replace(saved, SavedUserProgram { run: text.to_owned(), edition });
         let is_replaced = !is_continued && !old.run.is_empty() || is_mostly_rewritten(&old.run, text);
         if is_replaced {
-            self.saved.back_up_draft(&key, old);
+            self.saved.keep_copy(CopyKind::Backup, &key, &old.run);
         }
     }
 
-    /// Returns the backups of the current draft, newest first. A backup is made when another program takes the draft's place, or a
-    /// single edit replaces most of the text.
+    /// Returns the backups of the current draft, newest first. A backup is made when another program takes the draft's place, a
+    /// single edit replaces most of the text, or two windows edit the draft.
     pub fn draft_backups(&self) -> Vec<&str> {
         self.editor_draft_storage_key().map_or_else(Vec::new, |key| self.saved.backups_of(&key))
     }
@@ -180,8 +125,16 @@ impl State {
     pub(crate) fn earlier_drafts(&self) -> Vec<&str> {
         let hidden = self.saved_program_draft().filter(|_| self.restorable_program_draft().is_none());
         let mut drafts = Vec::from_iter(hidden.into_iter().chain(self.draft_backups()));
-        drafts.retain(|draft| Some(*draft) != self.program_text());
+        drafts.retain(|draft| {
+            Some(*draft) != self.program_text() || hidden.is_none() && self.is_conflicting_draft(draft)
+        });
         drafts
+    }
+
+    /// Whether `text` is an earlier draft that a draft from another window or device replaced.
+    pub(crate) fn is_conflicting_draft(&self, text: &str) -> bool {
+        self.editor_draft_storage_key()
+            .is_some_and(|key| self.saved.find_copy(CopyKind::Conflict, &key, text).is_some())
     }
 
     /// The saved draft of the open lesson step, assignment or lab.
@@ -414,7 +367,8 @@ mod tests {
     #[test]
     fn a_draft_that_one_edit_replaces_is_backed_up() {
         let mut state = at(ELECTION);
-        let versions: Vec<String> = (0..=MAX_DRAFT_BACKUPS + 1).map(|n| n.to_string().repeat(200)).collect();
+        let versions: Vec<String> =
+            (0..=CopyKind::Backup.capacity() + 1).map(|n| n.to_string().repeat(200)).collect();
         state.save_program_draft(&versions[0][..199]);
         state.save_program_draft(&versions[0]);
         assert_eq!(state.draft_backups(), [""; 0], "typing replaces nothing");

@@ -1,7 +1,9 @@
 //! What is saved, restored or downloaded.
 
 pub mod backup;
+pub(super) mod copies;
 pub mod deferred;
+pub(crate) mod merge;
 pub(crate) mod progress_file;
 pub mod run_navigation;
 pub mod saved_state;

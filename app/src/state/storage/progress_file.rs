@@ -5,6 +5,7 @@
 use serde::{Deserialize, Serialize};
 use sim::ordered::SortedMap;
 
+use super::copies::CopyKind;
 use super::saved_state::{
     LessonProgress, MAX_SAVED_BYTES, SavedState, SavedUserProgram, UserCausedViolation,
 };
@@ -14,6 +15,8 @@ use crate::state::State;
 pub(crate) const FILE_NAME: &str = "potholes-progress.json";
 const KIND: &str = "progress";
 const VERSION: u32 = 1;
+/// How far into an unreadable file to look for the header. A word processor puts its styles first.
+const MAX_PREAMBLE_BYTES: usize = 64 << 10;
 
 /// The fields that every version of the file has.
 #[derive(Deserialize)]
@@ -34,40 +37,90 @@ struct ProgressFile {
 
 impl ProgressFile {
     /// Returns `None` if the file is of another kind.
-    fn parse(name: &str, text: &str) -> Option<Result<Self, String>> {
-        let damaged =
-            |error| format!("this progress file is damaged ({error}). Save it again on the other device");
+    fn parse(name: &str, bytes: &[u8]) -> Option<Result<Self, String>> {
+        let advise = |cause: String| {
+            format!("{cause}. Use “Save progress to a file” again, and copy that file without editing it")
+        };
+        let refuse = |cause: String| resembles_progress_file(name, bytes).then(|| Err(advise(cause)));
+        let text = match lessons::text_decoding::decode_text_file(bytes) {
+            Ok(text) => text,
+            Err(cause) => return refuse(cause),
+        };
+        // Some transfers pad a file, or end it with Ctrl+Z.
+        let text = text.trim_end_matches(|c: char| c.is_whitespace() || c.is_control());
         match serde_json::from_str::<Header>(text) {
-            Ok(header) if header.potholes != KIND => None,
+            Ok(header) if header.potholes != KIND => refuse("this is not a progress file".to_owned()),
             Ok(header) if header.version > VERSION => Some(Err(
                 "this progress file is from a newer version of Potholes. Upgrade to load it".to_owned(),
             )),
-            Ok(_) => Some(serde_json::from_str(text).map_err(damaged)),
-            // A second download gets a number after its name.
-            Err(error) => name.starts_with(FILE_NAME.trim_end_matches(".json")).then(|| Err(damaged(error))),
+            Ok(_) => Some(serde_json::from_str(text).map_err(|error| advise(describe_damage(text, &error)))),
+            Err(error) => refuse(describe_damage(text, &error)),
         }
     }
+}
+
+/// Whether a file that cannot be loaded has a progress file's name or first fields, in any encoding or wrapper.
+fn resembles_progress_file(name: &str, bytes: &[u8]) -> bool {
+    let name = name.to_lowercase();
+    let start = String::from_utf8_lossy(&bytes[..bytes.len().min(MAX_PREAMBLE_BYTES)]).replace("&quot;", "");
+    let outline: String = start.chars().filter(|c| c.is_ascii_alphabetic() || "{:".contains(*c)).collect();
+    // A formatter may have sorted the keys.
+    let has_header = ["{potholes:progress", "{fieldguide:"].iter().any(|header| outline.contains(header));
+    let may_quote_header = [".md", ".py", ".rhai"].iter().any(|ending| name.ends_with(ending));
+    // A copy or a second download has a longer name.
+    name.contains(FILE_NAME.trim_end_matches(".json")) || has_header && !may_quote_header
+}
+
+fn describe_damage(text: &str, error: &serde_json::Error) -> String {
+    let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
+    let unexpected = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
+    let cause = if text.is_empty() {
+        "is empty".to_owned()
+    } else if text.trim_start().starts_with('<') {
+        "was saved as a web page".to_owned()
+    } else if error.is_eof() {
+        "is damaged: its end is missing".to_owned()
+    } else if unexpected.starts_with(['“', '”', '„']) {
+        format!("is damaged: line {} has curly quotes in place of straight ones", error.line())
+    } else {
+        format!("is damaged ({error})")
+    };
+    format!("this progress file {cause}")
+}
+
+/// Escapes everything but ASCII, so that an editor that assumes another encoding cannot garble the JSON.
+fn to_ascii(json: &str) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(json.len());
+    for unit in json.encode_utf16() {
+        match u8::try_from(unit) {
+            Ok(byte) if byte.is_ascii() => bytes.push(byte),
+            _ => bytes.extend_from_slice(format!("\\u{unit:04x}").as_bytes()),
+        }
+    }
+    bytes
 }
 
 impl SavedState {
     /// Returns the contents of a progress file.
     pub(crate) fn to_progress_file(&self) -> Vec<u8> {
+        let mut programs = self.programs.clone();
+        programs.retain(|key, _| !matches!(CopyKind::of_slot(key), Some((CopyKind::Backup, _))));
         let file = ProgressFile {
             potholes: KIND.to_owned(),
             version: VERSION,
             progress: self.progress.clone(),
             field_guide: self.field_guide.clone(),
-            programs: self.programs_without_backups(),
+            programs,
         };
         // Serialising plain data with string keys cannot fail.
-        serde_json::to_vec(&file).unwrap_or_default()
+        to_ascii(&serde_json::to_string(&file).unwrap_or_default())
     }
 }
 
 impl State {
-    /// Loads `text` and reports the result, unless it is not a progress file. Returns whether it is one.
-    pub(in crate::state) fn try_load_progress_file(&mut self, name: &str, text: &str) -> bool {
-        let Some(file) = ProgressFile::parse(name, text) else { return false };
+    /// Loads a file and reports the result, unless it is not a progress file. Returns whether it is one.
+    pub(in crate::state) fn try_load_progress_file(&mut self, name: &str, bytes: &[u8]) -> bool {
+        let Some(file) = ProgressFile::parse(name, bytes) else { return false };
         let message = file.and_then(|file| self.load_progress(file));
         self.toasts.show_message(message.unwrap_or_else(|error| format!("{name}: {error}")));
         true
@@ -76,8 +129,8 @@ impl State {
     fn load_progress(&mut self, file: ProgressFile) -> Result<String, String> {
         let ProgressFile { progress, field_guide, programs, .. } = file;
         let mut merged = self.saved.clone();
-        merged.merge_from(&SavedState { progress, field_guide, ..SavedState::default() });
-        let has_replaced_drafts = merged.adopt_programs(&programs);
+        let theirs = SavedState { progress, field_guide, programs, ..SavedState::default() };
+        let has_replaced_drafts = merged.combine(&theirs, |_, theirs| !theirs.run.is_empty());
         let before = std::mem::replace(&mut self.saved, merged);
         if self.to_saved_state().to_json().len() > MAX_SAVED_BYTES {
             self.saved = before;
@@ -135,33 +188,62 @@ mod tests {
 
     #[test]
     fn a_file_loads_however_it_was_saved() {
-        let file = device("# é", "lost-write").saved.to_progress_file();
+        let file = device("# é🙂", "lost-write").saved.to_progress_file();
         let sorted: serde_json::Value = serde_json::from_slice(&file).unwrap();
         let text = format!("\u{feff}{sorted:#}\n").replace('\n', "\r\n");
-        for bytes in [text.clone().into_bytes(), text.encode_utf16().flat_map(u16::to_le_bytes).collect()] {
+        assert!(file.is_ascii());
+        let padded = [&file[..], b"\r\n\x1a\0\0"].concat();
+        for bytes in [
+            file,
+            padded,
+            text.clone().into_bytes(),
+            text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        ] {
             let mut state = device("", "no-now");
             state.open_file(FILE_NAME, &bytes);
-            assert_eq!(state.saved_program_draft(), Some("# é"), "{}", last_message(&state));
+            assert_eq!(state.saved_program_draft(), Some("# é🙂"), "{}", last_message(&state));
         }
+    }
+
+    #[test]
+    fn a_file_carries_conflicting_copies() {
+        let (mut library, mut laptop) = (device("# a", "no-now"), device("# c", "no-now"));
+        library.saved.merge_from(&device("# b", "no-now").saved);
+        laptop.saved.merge_from(&device("# d", "no-now").saved);
+        laptop.open_file(FILE_NAME, &library.saved.to_progress_file());
+        assert_eq!(
+            (laptop.saved_program_draft(), laptop.draft_backups()),
+            (Some("# a"), vec!["# c", "# b", "# d"])
+        );
     }
 
     #[test]
     fn a_bad_file_changes_nothing() {
         let file = String::from_utf8(device("# library", "lost-write").saved.to_progress_file()).unwrap();
-        for (text, cause) in [
-            (file[..file.len() / 2].to_owned(), "damaged"),
-            (file.replace("\"programs\"", "\"programmes\""), "damaged"),
-            (file.replace("\"version\":1", "\"version\":2"), "newer version"),
-            (file.replace("# library", &"x".repeat(MAX_SAVED_BYTES)), "exceed 4 MB"),
-        ] {
-            let mut state = device("# laptop", "no-now");
-            let before = state.saved.clone();
-            state.open_file("potholes-progress (1).json", text.as_bytes());
+        let mut state = device("# laptop", "no-now");
+        let before = state.to_saved_state();
+        let mut assert_refused = |name: &str, bytes: &[u8], cause: &str| {
+            state.open_file(name, bytes);
             assert!(
-                state.saved == before && last_message(&state).contains(cause),
+                state.to_saved_state() == before && last_message(&state).contains(cause),
                 "{}",
                 last_message(&state)
             );
+        };
+        for (text, cause) in [
+            (file[..file.len() / 2].to_owned(), "its end is missing"),
+            (file.replace("\"programs\"", "\"programmes\""), "damaged"),
+            (file.replace("\"version\":1", "\"version\":2"), "newer version"),
+            (file.replace("# library", &"x".repeat(MAX_SAVED_BYTES)), "exceed 4 MB"),
+            (file.replace('"', "”"), "curly quotes"),
+            (format!("<html><pre>{}</pre></html>", file.replace('"', "&quot;")), "web page"),
+            (format!("{{\\rtf1\\ansi {}}}", file.replace('{', "\\{")), "RTF"),
+        ] {
+            assert_refused("renamed.txt", text.as_bytes(), cause);
         }
+        let windows_1252 = Vec::from_iter(file.bytes().map(|byte| if byte == b'#' { 0xe9 } else { byte }));
+        assert_refused("renamed.txt", &windows_1252, "not UTF-8");
+        assert_refused("Copy of potholes-progress (1).json", b"", "is empty");
+        assert_refused(FILE_NAME, br#"{"potholes":"other","version":1}"#, "not a progress file");
     }
 }

@@ -18,7 +18,7 @@ pub const STATE_BACKUP_STORAGE_KEY: &str = "potholes-unread";
 /// The storage key for the number of times in a row that the app has crashed on startup. `page.js` also writes this value.
 pub const STARTUP_CRASH_COUNT_KEY: &str = "potholes-stops";
 /// The maximum size of the saved state's JSON, in bytes. The app never writes a larger document, and refuses to load one.
-pub(super) const MAX_SAVED_BYTES: usize = 4 << 20;
+pub(crate) const MAX_SAVED_BYTES: usize = 4 << 20;
 
 /// The colour theme: a serialisable equivalent of [`ThemePreference`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -250,8 +250,7 @@ pub struct SavedUserProgram {
     /// The saved text. For an editor draft, it is the editor's contents. For a lab's latest program, it is a serialised run
     /// without commands, whose parameters hold the program and its settings.
     pub run: String,
-    /// How many times the program has been saved. When two browser tabs have saved the same program, the copy with the higher
-    /// count wins.
+    /// A version number, which grows each time the program is saved.
     pub edition: u32,
 }
 
@@ -358,33 +357,6 @@ impl SavedState {
         saved
     }
 
-    /// Merges in what another browser tab or window has saved. Lesson progress and the lists of violations that the user has
-    /// caused are combined. If both have a copy of a program, the one that has been saved more often wins.
-    pub fn merge_from(&mut self, other: &SavedState) {
-        for (name, theirs) in &other.progress {
-            let ours = self.progress.entry(name.clone()).or_default();
-            ours.finished |= theirs.finished;
-            for step in &theirs.done {
-                ours.done.insert(step.clone());
-            }
-            for (step, guess) in &theirs.predicted {
-                ours.predicted.entry(step.clone()).or_insert_with(|| guess.clone());
-            }
-        }
-        for (lab, theirs) in &other.programs {
-            let ours = self.programs.entry(lab.clone()).or_default();
-            if theirs.edition > ours.edition {
-                ours.clone_from(theirs);
-            }
-        }
-        for note in &other.field_guide {
-            if !self.field_guide.iter().any(|ours| ours.sentence == note.sentence && ours.lab == note.lab) {
-                self.field_guide.push(note.clone());
-            }
-        }
-        self.clamp_to_limits();
-    }
-
     /// Serialises the saved state as JSON.
     pub fn to_json(&self) -> String {
         // Serialising plain data with string keys cannot fail. If it did, an empty text would be read as no saved state.
@@ -393,7 +365,7 @@ impl SavedState {
 
     /// Forces out-of-range values back within their limits after loading or merging. For example, it clamps the text scale and
     /// drops the oldest recorded violations if there are too many.
-    fn clamp_to_limits(&mut self) {
+    pub(super) fn clamp_to_limits(&mut self) {
         let within = |value: f32, low: f32, high: f32| {
             if value.is_finite() { value.within(low, high) } else { 1.0 }
         };
