@@ -33,6 +33,7 @@
 //! | linearizability | `real_time_order` |
 //! | unique IDs, overdrawn accounts, the final reads of a counter, a queue's losses | `single_pass`, `counters`, `queues` |
 //! | all other single-object guarantees | `objects` |
+//! | linearizability of a versioned store | `versioned_store` |
 //! | Kafka guarantees | `kafka` |
 //! | all isolation levels at once | `transactions`, then `real_time_order` if repeated values leave some undecided |
 //!
@@ -49,6 +50,7 @@ mod real_time_order;
 mod single_pass;
 mod transactions;
 mod vacuity;
+mod versioned_store;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -680,6 +682,9 @@ fn default_guarantees(imported: &ImportedHistory) -> Vec<Guarantee> {
             let timed = history.has_real_time();
             let needs_time = |guarantee: &Guarantee| *guarantee == Guarantee::StrictSerializable;
             TRANSACTION_GUARANTEES.into_iter().filter(|guarantee| timed || !needs_time(guarantee)).collect()
+        }
+        HistoryContents::Objects(history) if crate::versioned::is_versioned(history) => {
+            vec![Guarantee::Linearizable]
         }
         HistoryContents::Objects(history) => {
             let mut all = single_object_guarantees(imported.model, history, false);

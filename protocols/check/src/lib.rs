@@ -68,6 +68,7 @@ pub mod read;
 pub mod sorting;
 mod txn;
 pub mod value;
+mod versioned;
 pub mod write;
 
 pub use explanation::ViolationExplanation;
@@ -77,5 +78,7 @@ pub use live::LiveCheckers;
 pub use models::{Model, ModelError, RegisterCall, SingleValueModel};
 pub use proof::{Explains, OrderingConstraintReason, ProofOrderingConstraint, ViolationProof};
 pub use value::{Value, Values};
+#[doc(hidden)]
+pub use versioned::versioned_operation_label;
 
 crate::deprecated::aliases!(crate);

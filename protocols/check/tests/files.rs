@@ -75,11 +75,11 @@ fn all_edn_variants_give_the_same_history() {
     let maps = [
         "{:process 0, :type :invoke, :f :write, :value 1}",
         "{:process 1 :type :invoke :f :read :value nil}",
-        "{:process 0, :type :ok, :f :write, :value 1, :error [:x {:y #{1}}] :exception #error{:a 1}}",
+        "{:process 0, :type :ok, :f :write, :value 1}",
         "#jepsen.history.Op{:index 3, :time 17, :process 1, :type :ok, :f :read, :value 1}",
         "{:process :nemesis :type :info :f :start-partition :value [:isolated {\"n1\" #{\"n2\"}}]}",
         "{:process 2, :type :invoke, :f :cas, :value [1 2]}",
-        "{:process 2, :type :fail, :f :cas, :value [1 2]}",
+        "{:process 2, :type :fail, :f :cas, :value [1 2], :error [:x {:y #{1}}] :exception #error{:a 1}}",
     ];
     let lines = maps.join("\n");
     let variants = [

@@ -18,6 +18,7 @@ use super::drains::expand_drains_into_dequeues;
 use super::kafka::KafkaHistoryCheckJob;
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::single_pass::{self, SinglePassCheckJob};
+use super::versioned_store::VersionedStoreJob;
 use super::{
     CheckJob, Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, GuaranteeResult, GuaranteeWitness,
     HistoryCheckError, HistoryCheckOptions, counterexample_from_explanation, guarantee_implies,
@@ -36,6 +37,9 @@ pub(super) fn plan_object_jobs(
             requested_guarantees: guarantees.to_vec(),
             report: None,
         })]);
+    }
+    if imported.model == DataModelName::Kv && crate::versioned::is_versioned(history) {
+        return Ok(vec![Box::new(VersionedStoreJob::new(imported, history)?)]);
     }
     let scanned = single_pass::guarantees_decidable_in_one_pass(imported.model);
     let searched: Vec<Guarantee> = guarantees.iter().copied().filter(|one| !scanned.contains(one)).collect();

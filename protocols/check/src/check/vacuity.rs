@@ -7,6 +7,7 @@ use crate::models::{MultiRegisterModel, RegisterCall, to_call_unless_failed};
 use crate::names::DataModelName;
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
+use crate::versioned;
 
 /// Whether any response in the history reveals something about the stored data, as a successful read does. If none does, the
 /// history satisfies consistency guarantees only vacuously.
@@ -61,7 +62,7 @@ pub(super) fn reads_cannot_reveal_lost_write(imported: &ImportedHistory) -> bool
 }
 
 fn is_read(operation: &Operation) -> bool {
-    matches!(&*operation.function, "read" | "get" | "contains")
+    matches!(&*operation.function, "read" | "get" | "contains" | versioned::GET)
 }
 
 /// Whether an operation's outcome reveals anything about its object's state. The acknowledgement of a write does not.
@@ -81,7 +82,10 @@ fn outcome_depends_on_object_state(model: DataModelName, operation: &Operation) 
     let outcome_reveals_state = match &*operation.function {
         // Its failure reveals that the register held a different value.
         "compare-and-set" => matches!(operation.outcome, Outcome::Ok | Outcome::Failed),
-        "cas" | "acquire" | "release" | "lock" | "unlock" => operation.outcome == Outcome::Ok,
+        versioned::PUT if operation.outcome == Outcome::Failed => !operation.output.is_empty(),
+        versioned::PUT | "cas" | "acquire" | "release" | "lock" | "unlock" => {
+            operation.outcome == Outcome::Ok
+        }
         _ => false,
     };
     outcome_reveals_state || operation.outcome == Outcome::Ok && !operation.output.is_empty()

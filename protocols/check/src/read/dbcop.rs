@@ -12,6 +12,7 @@ use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;
 use super::imported::ImportedHistory;
 use super::origin::OperationFileMetadata;
+use super::outcome_fields::Understood;
 use super::source::{ByteSource, LineColumn};
 use super::syntax::{InputSyntax, StreamingParser};
 use super::transaction_text::{build_history_without_timestamps, collect_dbcop_transactions};
@@ -104,9 +105,20 @@ impl DbcopJsonParser {
         let Some(events) = events.filter(|events| events.kind() == ParsedValueKind::List) else {
             return Err(self.unexpected_value_error("a transaction with a list of events", transaction));
         };
+        let advice = "Record an aborted transaction with \"committed\": false";
+        let understood = Understood { line: self.location.line, outcome: draft.outcome, value: None, advice };
+        understood.check_fields(transaction, &["events"])?;
         for event in events.children() {
             match self.parse_micro_op(event) {
-                Some(Some(step)) => draft.steps.push(step),
+                Some(Some(step)) => {
+                    if draft.outcome == Outcome::Ok {
+                        for fields in event.map_entries().take(1).map(|(_, inner)| inner).chain([event]) {
+                            understood
+                                .check_fields(fields, &["read", "write", "variable", "version", "value"])?;
+                        }
+                    }
+                    draft.steps.push(step);
+                }
                 Some(None) => {}
                 None => return Err(self.unexpected_value_error("an event such as {\"Read\": {..}}", event)),
             }

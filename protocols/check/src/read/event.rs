@@ -3,6 +3,7 @@
 use crate::history::Outcome;
 
 use super::error::{ReadError, ReadErrorCause};
+use super::outcome_fields::{Meaning, Understood};
 use super::source::LineColumn;
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 
@@ -81,6 +82,10 @@ pub(crate) struct RawEvent<'t> {
 const FIELDS_CHECKED_FOR_DUPLICATES: [&str; 10] =
     ["type", "process", "f", "client", "key", "value", "input", "output", "index", "time"];
 
+/// The known fields whose names or contents could be mistaken for an unknown outcome.
+const INTERPRETED_FIELDS: [&str; 7] =
+    ["type", "key", "value", "input", "output", "rebalance-log", "potholes-version"];
+
 impl<'t> RawEvent<'t> {
     /// Parses an event from its map.
     pub(crate) fn parse(map: ParsedValueRef<'t>, location: LineColumn) -> Result<Self, ReadError> {
@@ -91,6 +96,7 @@ impl<'t> RawEvent<'t> {
         let mut kind = None;
         let mut event = RawEvent { line: location.line, ..RawEvent::default() };
         let mut seen_fields = 0_u32;
+        let mut has_unknown_fields = false;
         for (name, item) in map.map_entries() {
             if let Some(which) = name
                 .as_keyword_name()
@@ -131,17 +137,35 @@ impl<'t> RawEvent<'t> {
                 }
                 Some("index") => event.jepsen_index = item.as_int(),
                 Some("time") => event.timestamp_nanos = item.as_int(),
-                _ => {}
+                _ => has_unknown_fields = true,
             }
         }
         if event.process == ProcessField::Missing {
             // Some logs have a `client` field instead of `process`.
             event.process = event.client.take().and_then(parse_process).unwrap_or(ProcessField::Missing);
         }
-        match kind {
-            Some(kind) => Ok(RawEvent { kind, ..event }),
-            None => wrong(ReadErrorCause::MissingEventType),
+        let Some(kind) = kind else { return wrong(ReadErrorCause::MissingEventType) };
+        event.kind = kind;
+        if event.process == ProcessField::Nemesis {
+            return Ok(event);
         }
+        if has_unknown_fields {
+            event.understood().check_fields(map, &INTERPRETED_FIELDS)?;
+        }
+        for (name, item) in [("input", event.input_field), ("output", event.output_field)] {
+            // Ours are lists, so anything else is another tool's field of the same name.
+            if let Some(item) = item.filter(|item| item.kind() != ParsedValueKind::List) {
+                event.understood().check_field(name, Meaning::Remark, item)?;
+            }
+        }
+        Ok(event)
+    }
+
+    /// What the known fields say about the outcome.
+    pub(super) fn understood(&self) -> Understood<'t> {
+        let advice = "Record the outcome in the event's type (ok, fail if it had no effect, or info if that is unknown), a \
+                      result in its value, and a conditional write as cas";
+        Understood { line: self.line, outcome: self.kind.outcome(), value: self.value, advice }
     }
 }
 

@@ -15,7 +15,7 @@ names! {
     JepsenTextLog = "etcd",
     /// Porcupine's key-value histories: one EDN map per line, with a `:key`.
     PorcupineEdn = "porcupine",
-    /// Go `porcupine.Operation` values, marshalled as JSON.
+    /// Go `porcupine.Operation` values, marshalled as JSON or embedded in Porcupine's visualisation.
     PorcupineOperations = "operations",
     /// AWDIT's text format: `r KEY VALUE` and `w KEY VALUE`, with `---` after a transaction and `===` after a
     /// session.

@@ -129,6 +129,12 @@ fn prepend_initial_value_writes(
     let HistoryContents::Objects(history) = &imported.subject else { return Ok(imported) };
     let (model, operations) = (imported.model, history.operations());
     let function = match model {
+        _ if crate::versioned::is_versioned(history) => {
+            return Err(ReadError::for_whole_file(ReadErrorCause::Refused {
+                what: "--initial does not apply to a versioned store, whose keys start empty at version 0",
+                instead: "record the puts that created the keys instead",
+            }));
+        }
         DataModelName::Counter => "add",
         _ if model.is_register_like() || model == DataModelName::MultiRegister => "write",
         _ => {

@@ -9,7 +9,7 @@
 //! Columns are separated by tabs or spaces. Anything before the process is ignored, as are lines without `:invoke`,
 //! `:ok`, `:fail` or `:info`, because these logs contain other output too. However, a process followed by an unknown
 //! type and a function is an error, so that no operation is silently dropped. The value is EDN, and anything after it
-//! is an error message.
+//! is an error message, which an `:ok` line must not have.
 //!
 //! A line means the same as a map in Jepsen's EDN, except in the 2014 etcd logs (`INFO  jepsen.util - ..`). There, a
 //! read of `nil` found no value, a failed compare-and-set found a different value, and `:fail :read :timed-out` has
@@ -21,6 +21,7 @@ use super::event::{EventType, ProcessField, RawEvent};
 use super::event_list::EventListReader;
 use super::format::Format;
 use super::imported::ImportedHistory;
+use super::outcome_fields::{Meaning, Understood};
 use super::source::{ByteSource, LineColumn};
 use super::syntax::{InputSyntax, StreamingParser};
 use super::transaction_text::bad_line_error;
@@ -56,7 +57,24 @@ pub(super) fn read_text_log(
         };
         let LogLine { process, kind, function, .. } = parsed;
         let event = RawEvent { line, kind, process, function: Some(function), value, ..RawEvent::default() };
-        events.process_event(event, location)
+        let Understood { outcome, advice, .. } = event.understood();
+        events.process_event(event, location)?;
+        if kind == EventType::Ok && process != ProcessField::Nemesis {
+            let understood = Understood { line, outcome, value: None, advice };
+            while let Some(item) = reader.parse_single_value().ok().flatten().and_then(ParsedValueArena::root)
+            {
+                // Jepsen's errors are keywords, or lists that start with one.
+                let first =
+                    item.children().next().filter(|_| item.map_entries().next().is_none()).unwrap_or(item);
+                let is_error = first.as_text().is_some_and(|text| text.starts_with(':'));
+                understood.check_field(
+                    "error",
+                    if is_error { Meaning::Error } else { Meaning::Remark },
+                    item,
+                )?;
+            }
+        }
+        Ok(())
     })?;
     events.finish()
 }

@@ -24,10 +24,11 @@
 //! | read bytes with line and column; convert UTF-16; handle Unicode spaces | `source`, `utf16`, `unicode_spaces` |
 //! | parse EDN or JSON, one event at a time | `syntax`, `value_arena` |
 //! | extract an event's fields | `event` |
+//! | refuse unknown fields that may decide an outcome | `outcome_fields` |
 //! | match completions with invocations | `pairing`, then `operation_collector` or `transactions` |
 //! | infer the model and interpret values | `model_inference`, `results` |
 //! | apply initial values | `initial_value` |
-//! | formats that are not EDN or JSON event lists | `jepsen_log`, `porcupine`, `transaction_text`, `dbcop`, `bincode` |
+//! | formats that are not EDN or JSON event lists | `jepsen_log`, `porcupine`, `porcupine_page`, `transaction_text`, `dbcop`, `bincode` |
 //!
 //! Each format's quirks are documented where they are handled.
 //!
@@ -50,8 +51,10 @@ mod jepsen_log;
 mod model_inference;
 mod operation_collector;
 pub(crate) mod origin;
+mod outcome_fields;
 mod pairing;
 mod porcupine;
+mod porcupine_page;
 mod results;
 mod source;
 mod syntax;
@@ -152,7 +155,9 @@ pub fn read_history_file(
     if detect::skip_comments(source.unread_bytes()).is_empty() {
         source.skip_comments();
     }
+    let is_web_page = porcupine_page::is_web_page(source.unread_bytes());
     let format = match options.format {
+        _ if is_web_page => Format::PorcupineOperations,
         Some(format) => format,
         None => match detect::detect_format(file_name, source.unread_bytes()) {
             Ok(format) => format,
@@ -165,6 +170,7 @@ pub fn read_history_file(
             event_list::read_event_list(&mut source, format, options, &mut limits)
         }
         Format::JepsenTextLog => jepsen_log::read_text_log(&mut source, options),
+        Format::PorcupineOperations if is_web_page => porcupine_page::read_page(&mut source, options),
         Format::PorcupineOperations => porcupine::read_porcupine_operations(&mut source, options),
         Format::Awdit => transaction_text::read_awdit_format_history(&mut source, options),
         Format::Plume => transaction_text::read_plume(&mut source, options),
@@ -172,8 +178,15 @@ pub fn read_history_file(
         Format::DbcopText => transaction_text::read_dbcop_text(&mut source, options),
         Format::DbcopBincode => bincode::read_bincode_history(&mut source, options),
     };
+    let mut imported = imported?;
+    if matches!(&imported.subject, HistoryContents::Objects(history) if crate::versioned::is_versioned(history))
+    {
+        let note = "this is a versioned store, as in MIT 6.5840: a put succeeds only if it names the key's current version. \
+                    Only linearizability is checked";
+        imported.notes.push(note.to_owned());
+    }
     Ok(HistoryFile {
-        history: initial_value::apply_or_suggest_initial(imported?, options.initial.as_ref())?,
+        history: initial_value::apply_or_suggest_initial(imported, options.initial.as_ref())?,
         limits,
     })
 }

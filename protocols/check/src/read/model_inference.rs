@@ -24,6 +24,7 @@ use crate::history::{Operation, Outcome};
 use crate::kafka;
 use crate::names::DataModelName;
 use crate::value::{Value, as_pair};
+use crate::versioned;
 
 use super::error::{ReadError, ReadErrorCause};
 use super::origin::OperationFileMetadata;
@@ -88,6 +89,8 @@ pub(crate) fn infer_model(operations: &[Operation]) -> Result<DataModelName, Rea
     let read = seen.get("read").or_else(|| seen.get("get")).cloned().unwrap_or_default();
     let model = if kafka::is_kafka_history(operations) {
         Some(DataModelName::Kafka)
+    } else if has(versioned::GET) || has(versioned::PUT) {
+        Some(DataModelName::Kv)
     } else if only(&["acquire", "release", "lock", "unlock"]) {
         // Numbers that change from one acquisition to the next are fencing tokens.
         let tokens: BTreeSet<i64> = operations.iter().filter_map(results::granted_fencing_token).collect();

@@ -7,6 +7,8 @@
 //! `Input` and `Output` are user-defined, so this reader supports the shapes in Porcupine's own examples. `Op` is a
 //! number (0 get, 1 put, 2 append), a word, or for a keyless register a Boolean (`false` is a write). An empty string
 //! means that the key is absent. As in Porcupine, a call at the same time as another's return overlaps it.
+//!
+//! With `Version` in the inputs and `Err` in the outputs, the operations are those of a [versioned store](crate::versioned).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,12 +17,14 @@ use smallvec::smallvec;
 
 use crate::history::{Operation, Outcome};
 use crate::value::{Value, Values};
+use crate::versioned;
 
 use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;
 use super::imported::ImportedHistory;
 use super::model_inference;
 use super::origin::OperationFileMetadata;
+use super::outcome_fields::{Meaning, Understood};
 use super::source::{ByteSource, LineColumn};
 use super::syntax::{InputSyntax, StreamingParser};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
@@ -29,6 +33,70 @@ use super::{HistoryReadOptions, MAX_OPERATIONS};
 
 const OPERATION_SYNTAX_HINT: &str = "a Porcupine operation such as {\"ClientId\": 0, \"Input\": {\"Op\": 1, \"Key\": \"x\", \"Value\": \"a\"}, \
      \"Call\": 1, \"Output\": {\"Value\": \"\"}, \"Return\": 5}, where Op is 0 or get, 1 or put, 2 or append";
+
+const OUTCOME_ADVICE: &str = "Leave out operations that had no effect, and give \"Return\": null to those whose outcome is unknown \
+     (6.5840's versioned store needs Version in Input and Err in Output)";
+
+const VALUE_FIELDS: [&str; 3] = ["value", "val", "arg"];
+const ERROR_FIELDS: [&str; 2] = ["err", "error"];
+
+/// One operation of the file, before it is known whether the store is versioned.
+pub(super) struct Record {
+    pub line: u64,
+    pub client: i64,
+    /// The operation as a plain store would have it, with timestamps in `invoked` and `completed`.
+    pub operation: Operation,
+    /// The version that a put sent or a get returned.
+    pub version: Option<Value>,
+    /// The reply's `Err`.
+    pub error: Value,
+    /// Whether this operation shows that the store is versioned.
+    pub is_versioned: bool,
+}
+
+impl Record {
+    fn into_versioned_operation(self) -> Result<Operation, ReadError> {
+        let Record { line, mut operation, version, error, .. } = self;
+        let wrong = |message: String| Err(ReadError::on_line(line, ReadErrorCause::BadDocument(message)));
+        if operation.function == "append" {
+            return wrong(
+                "a versioned store has no append; record only gets and puts, or remove Version".to_owned(),
+            );
+        }
+        if let Some(version) = version.as_ref().filter(|version| !matches!(version, Value::Int(0..))) {
+            return wrong(format!("Version is {version}, but it must be a whole number from 0 to 2^63 - 1"));
+        }
+        let is_get = operation.input.is_empty();
+        operation.function = if is_get { versioned::GET } else { versioned::PUT }.into();
+        // With `omitempty`, Go leaves out a version of 0 and an empty value.
+        if !is_get {
+            operation.input.push(version.unwrap_or(Value::Int(0)));
+        } else if operation.outcome == Outcome::Ok {
+            operation.output.resize(1, Value::Nil);
+            operation.output.extend(version);
+        }
+        let is_empty = error == Value::Nil || error == Value::from("");
+        let reply = if is_empty { "empty".to_owned() } else { shorten::after(&error.to_string(), 40) };
+        operation.outcome = match (is_get, reply.as_str()) {
+            _ if operation.outcome != Outcome::Ok || is_get && is_empty => return Ok(operation),
+            (_, "OK" | "Ok" | "ok") | (true, "ErrNoKey") => return Ok(operation),
+            (false, "ErrVersion" | "ErrNoKey") => Outcome::Failed,
+            (false, "ErrMaybe") => Outcome::Unknown,
+            _ => {
+                let allowed = if is_get {
+                    "get returns OK or ErrNoKey"
+                } else {
+                    "put returns OK, ErrVersion, ErrNoKey or ErrMaybe"
+                };
+                return wrong(format!(
+                    "Err is {reply}, but a versioned store's {allowed}; make the client retry until it can return one of these"
+                ));
+            }
+        };
+        operation.output.push(error);
+        Ok(operation)
+    }
+}
 
 /// Whether `map`, the text at the start of a JSON object, looks like a Porcupine operation: it has `Input`, `Call` and `Return`
 /// fields, in any letter case.
@@ -44,31 +112,77 @@ pub(super) fn read_porcupine_operations(
 ) -> Result<ImportedHistory, ReadError> {
     let mut reader = StreamingParser::new(source, InputSyntax::Json);
     let mut interner = ValueInterner::default();
+    let mut records = Vec::new();
+    let mut plain_store_error = None;
+    while let Some((tape, location)) = reader.next_event()? {
+        let Some(root) = tape.root() else { continue };
+        if records.len() as u64 >= MAX_OPERATIONS {
+            return Err(ReadError::on_line(location.line, ReadErrorCause::TooMany(MAX_OPERATIONS)));
+        }
+        let record = parse_record(root, location, &mut interner)?;
+        check_unknown_fields(root, &record, true)?;
+        if plain_store_error.is_none() {
+            plain_store_error = check_unknown_fields(root, &record, false).err();
+        }
+        records.push(record);
+    }
+    if records.is_empty() {
+        return Err(source
+            .take_io_error()
+            .unwrap_or_else(|| ReadError::for_whole_file(ReadErrorCause::NoOperations)));
+    }
+    match plain_store_error {
+        Some(error) if !records.iter().any(|record| record.is_versioned) => Err(error),
+        _ => build_history(records, options),
+    }
+}
+
+/// Checks the fields that a plain or a versioned store does not interpret.
+fn check_unknown_fields(
+    root: ParsedValueRef<'_>,
+    record: &Record,
+    is_versioned: bool,
+) -> Result<(), ReadError> {
+    let (input, output) = (find_field(root, &["input"]), find_field(root, &["output"]));
+    let is_get = record.operation.input.is_empty();
+    let value = if is_get { output } else { input }.and_then(|map| find_field(map, &VALUE_FIELDS));
+    let understood =
+        Understood { line: record.line, outcome: record.operation.outcome, value, advice: OUTCOME_ADVICE };
+    understood.check_fields(root, &["input", "output"])?;
+    let known: &[&str] = match is_versioned {
+        true => &["key", "type", "value", "val", "arg", "version", "err", "error"],
+        false => &["key", "type", "value", "val", "arg"],
+    };
+    input.into_iter().chain(output).try_for_each(|map| understood.check_fields(map, known))?;
+    match output.filter(|output| !is_get && output.kind() != ParsedValueKind::Map) {
+        Some(output) => understood.check_field("Output", Meaning::Remark, output),
+        None => Ok(()),
+    }
+}
+
+/// Builds a history from operations in any order.
+pub(super) fn build_history(
+    records: Vec<Record>,
+    options: &HistoryReadOptions,
+) -> Result<ImportedHistory, ReadError> {
+    let is_versioned = records.iter().any(|record| record.is_versioned);
     let mut timed_operations: Vec<(Operation, OperationFileMetadata)> = Vec::new();
     let mut lanes: Vec<Arc<str>> = Vec::new();
     let mut clients: BTreeMap<i64, u32> = BTreeMap::new();
-    while let Some((tape, location)) = reader.next_event()? {
-        let Some(root) = tape.root() else { continue };
-        if timed_operations.len() as u64 >= MAX_OPERATIONS {
-            return Err(ReadError::on_line(location.line, ReadErrorCause::TooMany(MAX_OPERATIONS)));
-        }
-        let (client, operation) = parse_client_and_operation(root, location, &mut interner)?;
+    for record in records {
+        let (line, client) = (record.line, record.client);
+        let operation = if is_versioned { record.into_versioned_operation()? } else { record.operation };
         let lane = *clients.entry(client).or_insert_with(|| {
             lanes.push(Arc::from(format!("client {client}")));
             lanes.len() as u32 - 1
         });
         let (call, returned_at) =
             (operation.invoked as i64, operation.completed.map(|returned_at| returned_at as i64));
-        let mut origin = OperationFileMetadata::new(location.line, None, Some(call));
-        origin.record_completion(location.line, returned_at);
+        let mut origin = OperationFileMetadata::new(line, None, Some(call));
+        origin.record_completion(line, returned_at);
         origin.has_input_field = true;
         origin.has_output_field = true;
         timed_operations.push((Operation { lane, process: u64::from(lane), ..operation }, origin));
-    }
-    if timed_operations.is_empty() {
-        return Err(source
-            .take_io_error()
-            .unwrap_or_else(|| ReadError::for_whole_file(ReadErrorCause::NoOperations)));
     }
     let (operations, origins) = assign_event_positions(timed_operations);
     let model = match options.model {
@@ -116,13 +230,12 @@ fn assign_event_positions(
     placed.into_iter().unzip()
 }
 
-/// Parses one Porcupine operation, and returns its client ID and the operation. The operation's `invoked` and `completed` fields
-/// hold timestamps until `assign_event_positions` replaces them.
-fn parse_client_and_operation(
+/// Parses one Porcupine operation.
+fn parse_record(
     root: ParsedValueRef<'_>,
     location: LineColumn,
     interner: &mut ValueInterner,
-) -> Result<(i64, Operation), ReadError> {
+) -> Result<Record, ReadError> {
     let wrong = |item: ParsedValueRef<'_>| {
         let cause =
             ReadErrorCause::BadLine { expected: OPERATION_SYNTAX_HINT, found: item.excerpt_for_error() };
@@ -144,8 +257,8 @@ fn parse_client_and_operation(
         let value = interner.intern_value(key);
         interner.key_to_string(&value)
     });
-    let value =
-        find_field(input, &["value", "val", "arg"]).map(|value| parse_register_value(interner, value));
+    let value = find_field(input, &VALUE_FIELDS).map(|value| parse_register_value(interner, value));
+    let sent_version = find_field(input, &["version"]).filter(|version| !version.is_nil());
     let (function, input): (&'static str, Values) = match (
         find_field(input, &["op", "type", "f"]).map(|op| (op.as_int(), op.as_keyword_name())),
         value,
@@ -185,12 +298,17 @@ fn parse_client_and_operation(
         completed: returned_at.map(|returned_at| returned_at as u64),
         outcome,
     };
-    Ok((client, operation))
+    let reply = |names: &[&str]| find_field(output?, names).filter(|item| !item.is_nil());
+    let error = reply(&ERROR_FIELDS).map_or(Value::Nil, |error| parse_register_value(interner, error));
+    let version = if operation.input.is_empty() { reply(&["version"]) } else { sent_version };
+    let version = version.map(|version| interner.intern_key(version));
+    let is_versioned = sent_version.is_some_and(|version| version.as_int() != Some(0) || error != Value::Nil);
+    Ok(Record { line: location.line, client, operation, version, error, is_versioned })
 }
 
 /// Returns the value of the first field of `map` whose name is in `names`. Case is ignored, because Go programs capitalise their
 /// JSON field names in different ways.
-fn find_field<'t>(map: ParsedValueRef<'t>, names: &[&str]) -> Option<ParsedValueRef<'t>> {
+pub(super) fn find_field<'t>(map: ParsedValueRef<'t>, names: &[&str]) -> Option<ParsedValueRef<'t>> {
     let is = |name: ParsedValueRef<'t>| {
         name.as_text().is_some_and(|text| names.iter().any(|one| text.eq_ignore_ascii_case(one)))
     };

@@ -42,7 +42,7 @@
 //! {"message":"gossip","from":"n0","to":"n2","time":2200000,"ended":2250000,"lost":"cut"}
 //! ```
 //!
-//! Readers ignore unknown fields.
+//! Readers ignore unknown fields, but refuse a file in which one may decide an outcome, such as `"applied":false`.
 //!
 //! # EDN and JSON
 //! [`OutputFormat::Edn`] is what Jepsen's own tools read: the same fields, with one map per line. Operations on keys have
