@@ -70,6 +70,7 @@ pub mod clock;
 pub mod coordinator;
 pub mod fact;
 mod figures;
+mod freshness;
 mod in_flight;
 pub mod invariants;
 mod lab;
@@ -146,6 +147,7 @@ pub enum Timer {
 
 #[sim::protocol(
     standard_layout,
+    relations = lab::relations,
     without(arrangement),
     spares = settings.spares,
     plots = lab::PLOTS,
