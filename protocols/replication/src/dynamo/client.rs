@@ -249,6 +249,9 @@ impl Requests for ClientState {
             }
             ClientResponse::Found { values, clock } => {
                 context.report_fact(answered(ResponseVersionInfo::Saw(clock.clone(), Arc::clone(&values))));
+                if context.settings().conflicts != ConflictResolution::KeepSiblings {
+                    context.annotate(super::freshness::SingleWinner);
+                }
                 client.memory.record_read(&pending.request.key, &values, &clock);
                 if pending.request.what == (ClientOperation::Get { merge: true }) && values.len() > 1 {
                     let write = build_sibling_merge_write(&pending.request.key, &values, context);
