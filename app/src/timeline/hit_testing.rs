@@ -227,6 +227,11 @@ pub(super) fn tooltip_heading_and_body(
                 (OperationOutcome::Pending, _) => "is still waiting".to_owned(),
                 (OperationOutcome::Ok, Some(at)) => format!("got a response{by} at {at}"),
                 (OperationOutcome::Failed, Some(at)) => format!("got an error{by} at {at}"),
+                (OperationOutcome::Unknown, Some(at))
+                    if operation.function == "versioned-put" && !operation.output.is_empty() =>
+                {
+                    format!("got a response at {at}. The put had either taken effect or been refused by then")
+                }
                 (OperationOutcome::Unknown, Some(at)) => {
                     format!("gave up at {at}. The operation may still take effect")
                 }

@@ -325,6 +325,18 @@ mod tests {
     }
 
     #[test]
+    fn a_porcupine_page_shows_its_versions_and_replies() {
+        let mut state = state();
+        let text = r#"<!doctype html><style>#canvas { color: #000 }</style><script>const data = {"Partitions":[{"History":[
+            {"ClientId":0,"Start":1,"End":2,"Description":"put('k', 'tea', '0') -> ('ErrMaybe')"},
+            {"ClientId":1,"Start":3,"End":4,"Description":"get('k') -> ('tea', '1', 'OK')"}]}]}</script>"#;
+        state.open_file("porcupine.html", text.as_bytes());
+        let operations = &state.history.as_ref().expect("it reads").timeline_data().operations;
+        assert_eq!(operations[0].result_label(), "put k tea with version 0: ErrMaybe");
+        assert_eq!(operations[1].result_label(), "get k: tea at version 1");
+    }
+
+    #[test]
     fn messages_of_a_file_are_arrows_between_lanes() {
         let mut state = state();
         let text = r#"{"potholes":"history","version":1,"model":"set"}

@@ -148,6 +148,11 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
                 let completed = operation.completed.map(time_of);
                 // The synthetic writes that set initial values complete before everything else.
                 let made_up = (history_index < imported.made_up as usize).then_some(i64::MIN);
+                let label_with_reply = check::versioned_operation_label(operation);
+                // The timeline would append a successful result to the label a second time.
+                let is_result_in_label =
+                    label_with_reply.is_some() && operation.outcome == check::Outcome::Ok;
+                let output = operation.output.iter().filter(|_| !is_result_in_label);
                 NormalizedOperation {
                     history_index: history_index as u32,
                     lane: operation.lane,
@@ -159,8 +164,8 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
                     },
                     completed_at: if has_timestamps { completed_by_clock.or(made_up) } else { completed },
                     function_name: intern_operation_name(&operation.function),
-                    label: operation_label(operation),
-                    output: operation.output.iter().map(from_checker_value).collect(),
+                    label: label_with_reply.unwrap_or_else(|| operation_label(operation)),
+                    output: output.map(from_checker_value).collect(),
                     outcome: from_checker_outcome(operation.outcome),
                 }
             };
@@ -202,9 +207,20 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
 }
 
 fn intern_operation_name(name: &str) -> &'static str {
-    const KNOWN_OPERATION_NAMES: [&str; 12] = [
-        "read", "write", "cas", "append", "add", "enqueue", "dequeue", "transfer", "acquire", "release",
-        "get", "put",
+    const KNOWN_OPERATION_NAMES: [&str; 13] = [
+        "read",
+        "write",
+        "cas",
+        "append",
+        "add",
+        "enqueue",
+        "dequeue",
+        "transfer",
+        "acquire",
+        "release",
+        "get",
+        "put",
+        "versioned-put",
     ];
     KNOWN_OPERATION_NAMES.into_iter().find(|known| *known == name).unwrap_or("operation")
 }
