@@ -1,6 +1,7 @@
 //! Tests of the retries lab under all the faults that it tolerates, and of each pothole's lasting effect.
 
 use resilience::calls::LAB;
+use resilience::calls::fact::Fact;
 use resilience::calls::invariants::Invariant;
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Time};
@@ -102,9 +103,9 @@ fn the_breaker_guarantee_is_not_claimed_without_a_breaker() {
     assert!(claims.iter().all(|claim| claim.guarantee != Invariant::BreakerHonoursCooldown.name()));
 }
 
-/// After the healing, the front end's breakers for the two services open in turn, and then those of the clients.
+/// Without the grace period, the front end's breakers for the two services open in turn, and then those of the clients.
 #[test]
-fn a_passing_cascade_of_breakers_is_not_a_lasting_collapse() {
+fn breakers_do_not_flap_during_a_recovery() {
     let faults = [
         "8.8s cut n1 n3",
         "14.9s drop next 5 n3→*",
@@ -122,4 +123,25 @@ fn a_passing_cascade_of_breakers_is_not_a_lasting_collapse() {
         build_run_setup(&LAB, 187_757, ChaosLevel::None, Time::millis(40_000), &[], &faults),
     );
     assert!(played.violations().is_empty(), "{:?}", played.violations());
+}
+
+fn count_facts(set: &[&str], commands: &[&str], is_counted: fn(&Fact) -> bool) -> usize {
+    let played =
+        run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(5_000), set, commands));
+    played.trace.facts_of_type::<Fact>().filter(|(_, _, fact)| is_counted(fact)).count()
+}
+
+#[test]
+fn the_throttle_admits_a_burst_of_calls_to_healthy_nodes() {
+    let is_success = |fact: &Fact| matches!(fact, Fact::Answered { .. });
+    assert_eq!(count_facts(&["guard=throttle", "load=off"], &["0.1s get c1 milk"; 6], is_success), 6);
+}
+
+#[test]
+fn the_throttle_blocks_calls_to_a_silent_node() {
+    let is_blocked = |fact: &Fact| matches!(fact, Fact::GaveUp { took, .. } if took.0 == 0);
+    // With the longer timeout, calls reach their deadline before any attempt times out.
+    for timeout in ["timeout=500ms", "timeout=5s"] {
+        assert!(count_facts(&["guard=throttle", timeout], &["0.1s crash n1"], is_blocked) > 40, "{timeout}");
+    }
 }

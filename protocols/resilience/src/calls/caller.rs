@@ -3,12 +3,19 @@
 //!
 //! A call is one logical request and may take several attempts. It ends when an attempt succeeds, when no attempt is in flight
 //! and no retry is allowed, or at its deadline. Later responses are ignored.
+//!
+//! A callee that is recovering has a backlog or a cold cache, so it often responds after the attempt's timeout but before the
+//! call's deadline. Opening a breaker for that would overload the other callees, whose breakers would open in turn (flapping).
+//! During a grace period, a timeout therefore counts against a closed breaker only if the call ends without that response.
 
 use super::overload_protection::{BreakerTransition, CalleeOverloadGuard, RetryBudget};
 use super::settings::time_until;
 use super::{BreakerState, Context, Fact, ItemKey, Message, ReceivedRequest, ResponseStatus, Timer};
 use sim::prelude::*;
 use smallvec::SmallVec;
+
+/// How long the grace period lasts after the latest sign that a callee is recovering.
+const GRACE_PERIOD: Span = Span::secs(5);
 
 /// The reason for a call, which determines where its result goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -43,6 +50,8 @@ pub struct OutboundCall {
     attempt_count: u32,
     /// Attempts in flight that have not timed out.
     attempts_in_flight: SmallVec<[CallAttempt; 2]>,
+    /// Attempts that timed out during the grace period, and whose outcome the circuit breaker has not counted yet.
+    overdue_attempts: Vec<CallAttempt>,
     /// Whether a retry is scheduled and waiting for its backoff to elapse.
     is_backing_off: bool,
     /// The status of the latest error response to any of this call's attempts, or `DownstreamFailed` if there was none. The call
@@ -73,14 +82,23 @@ pub struct OutboundCallManager {
     open_calls: SortedMap<u64, OutboundCall>,
     retry_budget: RetryBudget,
     callee_overload_guards: SortedMap<ActorId, CalleeOverloadGuard>,
+    /// When the grace period ends, on this actor's clock. It covers all callees, because they share the load.
+    grace_ends_at: Time,
 }
 
 impl OutboundCallManager {
     pub fn new(recovery: RecoveryInfo) -> Self {
         let next_call_id = recovery.first_request_number();
         let first_call_id_since_restart = next_call_id;
-        let (open_calls, retry_budget, callee_overload_guards) = Default::default();
-        Self { next_call_id, first_call_id_since_restart, open_calls, retry_budget, callee_overload_guards }
+        let (open_calls, retry_budget, callee_overload_guards, grace_ends_at) = Default::default();
+        Self {
+            next_call_id,
+            first_call_id_since_restart,
+            open_calls,
+            retry_budget,
+            callee_overload_guards,
+            grace_ends_at,
+        }
     }
 
     /// The number of calls in progress.
@@ -132,6 +150,7 @@ impl OutboundCallManager {
             deadline: now + time_limit,
             attempt_count: 0,
             attempts_in_flight: SmallVec::new(),
+            overdue_attempts: Vec::new(),
             is_backing_off: false,
             last_error: ResponseStatus::DownstreamFailed,
         };
@@ -211,6 +230,9 @@ impl OutboundCallManager {
         };
         let index = call.attempts_in_flight.iter().position(|other| other.attempt_number == attempt);
         let generation = index.map(|index| call.attempts_in_flight.remove(index).breaker_generation);
+        let overdue = call.overdue_attempts.iter().position(|other| other.attempt_number == attempt);
+        let generation =
+            generation.or(overdue.map(|index| call.overdue_attempts.remove(index).breaker_generation));
         let (key, error) = (call.key, answer.label());
         context.rule("response", || match answer {
             ResponseStatus::Ok => {
@@ -228,7 +250,8 @@ impl OutboundCallManager {
         call.last_error = answer;
         generation.as_ref()?;
         self.record_outcome_in_overload_guard(from, generation, false, context);
-        if self.try_schedule_retry(call_id, context) {
+        // An overdue attempt had its chance of a retry when it timed out.
+        if overdue.is_some() || self.try_schedule_retry(call_id, context) {
             return None;
         }
         self.fail_if_no_attempts_remain(call_id, context)
@@ -243,6 +266,18 @@ impl OutboundCallManager {
         let for_cache = call.purpose == CallPurpose::CacheFill;
         let key = call.key;
         for late in std::mem::take(&mut call.attempts_in_flight) {
+            if context.monotonic_time() < self.grace_ends_at
+                && self.breaker_state(late.target) == BreakerState::Closed
+            {
+                context.rule("retry", || {
+                    format!(
+                        "times out waiting for {}, but does not count a failure yet (grace period)",
+                        late.target
+                    )
+                });
+                self.open_calls.get_mut(&call_id)?.overdue_attempts.push(late);
+                continue;
+            }
             context.rule("retry", || {
                 format!("times out waiting for {}, and counts the attempt for {key} as failed", late.target)
             });
@@ -359,6 +394,9 @@ impl OutboundCallManager {
         for timer in [Timer::Attempt(id), Timer::Retry(id), Timer::Hedge(id), Timer::Due(id)] {
             context.cancel_timer(timer);
         }
+        for late in &call.overdue_attempts {
+            self.record_outcome_in_overload_guard(late.target, Some(late.breaker_generation), false, context);
+        }
         let took = context.monotonic_time().since(call.started_at);
         Some(FinishedCall { cause: call.purpose, key: call.key, answer, took })
     }
@@ -377,6 +415,9 @@ impl OutboundCallManager {
         let gate = self.callee_overload_guards.entry(to).or_default();
         let before = *gate;
         let transition = gate.record_outcome(generation, is_ok, now, context.settings());
+        if transition == BreakerTransition::Closed || gate.is_callee_recovering() {
+            self.grace_ends_at = now + GRACE_PERIOD;
+        }
         let has_changed = transition != BreakerTransition::Unchanged;
         if has_changed || (!is_ok && gate.breaker_state() != before.breaker_state()) {
             context.rule("breaker", || before.explain_breaker_change(to, generation, is_ok));

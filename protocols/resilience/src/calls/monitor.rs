@@ -3,11 +3,7 @@
 //! Goodput is checked once the recovery time has passed since the last disturbance, which is a fault healing, a surge ending or a
 //! cache being emptied. Only calls that started after that point count. The check runs under all settings; the lab's claims say
 //! whether goodput is also guaranteed.
-//!
-//! A circuit breaker can also open during the recovery, because it still counts failures from before the healing, or because its
-//! callee has inherited the load of another service. The required success rate then drops to 50 % for three cooldown periods.
 
-use super::settings::BREAKER_PERIODS_PER_RECOVERY;
 use super::{Actor, Fact, INITIAL_RETRIES_IN_BUDGET, Invariant, Node, OverloadLab, Settings, Tier};
 use crate::outcome_window::SuccessRateWindow;
 use sim::kit::monitor::ClusterHealth;
@@ -31,15 +27,11 @@ pub struct Monitor {
     health: ClusterHealth,
     /// The time of the last disturbance that was not a fault: a surge starting or ending, or a cache being emptied.
     last_surge_or_flush_at: Time,
-    /// When the effect of the last circuit breaker that opened during a recovery must be over.
-    cascade_ends_at: Time,
     /// The clients whose request rate is currently raised by a `surge` command.
     surging_clients: SortedSet<ActorId>,
     /// The outcomes of recent calls that started at least `goodput_recovery_time` after the last fault, surge or cache loss. The
     /// goodput invariant is checked on these.
     post_recovery_outcomes: SuccessRateWindow,
-    /// Like `post_recovery_outcomes`, but only for calls that started after `cascade_ends_at`.
-    post_cascade_outcomes: SuccessRateWindow,
     /// The outcomes of the most recent calls, including those made during faults. They are used to notice that goodput has
     /// collapsed and then recovered.
     recent_outcomes_including_faults: SuccessRateWindow,
@@ -68,7 +60,7 @@ impl sim::Monitor<OverloadLab> for Monitor {
         report: &mut MonitorReport,
     ) {
         if self.health.observe(at, happening, report) {
-            (self.post_recovery_outcomes, self.post_cascade_outcomes) = Default::default();
+            self.post_recovery_outcomes = SuccessRateWindow::default();
         }
         let MonitorEvent::Fact(fact) = happening else { return };
         Invariant::report_coverage(fact, report);
@@ -85,14 +77,7 @@ impl sim::Monitor<OverloadLab> for Monitor {
                 report.violation(Invariant::NoExpiredRequestServed, sentence);
                 report.concerns(&(id, whom));
             }
-            Fact::Breaker { target, open } => {
-                let is_recovering =
-                    self.undisturbed_since().is_some_and(|since| at < since + self.goodput_recovery_time);
-                if *open && is_recovering {
-                    self.cascade_ends_at = at + self.breaker_cooldown * BREAKER_PERIODS_PER_RECOVERY;
-                }
-                self.on_breaker_change(id, *target, *open, report);
-            }
+            Fact::Breaker { target, open } => self.on_breaker_change(id, *target, *open, report),
             Fact::CacheEmptied => {
                 report.goal_reached_if(at > Time::ZERO, Invariant::SometimesCacheLoss);
                 self.record_surge_or_cache_flush(at);
@@ -172,7 +157,7 @@ impl Monitor {
 
     fn record_surge_or_cache_flush(&mut self, at: Time) {
         self.last_surge_or_flush_at = at;
-        (self.post_recovery_outcomes, self.post_cascade_outcomes) = Default::default();
+        self.post_recovery_outcomes = SuccessRateWindow::default();
     }
 
     /// Records the outcome of a client's call that ended at `at` and took `latency`. Reports a violation if fewer than 80 % of
@@ -192,13 +177,7 @@ impl Monitor {
             return;
         }
         self.post_recovery_outcomes.record(is_success);
-        if self.cascade_ends_at + latency <= at {
-            self.post_cascade_outcomes.record(is_success);
-        }
-        // A cascade of breakers explains a dip, but not a collapse.
-        let has_outlasted_cascade = self.post_cascade_outcomes.is_success_rate_below(80, MIN_GOODPUT_SAMPLES);
-        let min_percent = if has_outlasted_cascade { 80 } else { 50 };
-        if self.post_recovery_outcomes.is_success_rate_below(min_percent, MIN_GOODPUT_SAMPLES) {
+        if self.post_recovery_outcomes.is_success_rate_below(80, MIN_GOODPUT_SAMPLES) {
             let (calls, ago) = (self.post_recovery_outcomes.describe_successes(), at.since(since).rounded());
             let sentence =
                 format!("{calls} calls completed in time, although the last fault or surge ended {ago} ago");

@@ -165,7 +165,7 @@ pub const DEFAULT_DEADLINE: Span = Span::secs(10);
 /// The number of retries that a budget starts with, which is also its minimum capacity.
 pub const INITIAL_RETRIES_IN_BUDGET: u64 = 5;
 /// How many times in a row circuit breakers may stay open. [`Settings::goodput_recovery_time`] explains why.
-pub(super) const BREAKER_PERIODS_PER_RECOVERY: u64 = 3;
+const BREAKER_PERIODS_PER_RECOVERY: u64 = 3;
 
 impl Settings {
     /// The IDs of the service nodes, in ascending order.
