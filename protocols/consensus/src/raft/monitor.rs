@@ -62,8 +62,9 @@ struct TrackedNode {
     is_leader: bool,
     commit_index: LogIndex,
     is_transfer_election: bool,
-    /// The last index that a higher term had acknowledged when the node was elected. Only if disks were lost can it still commit.
-    acked_in_higher_term: Option<LogIndex>,
+    /// The last index that each term had acknowledged when the node was elected, until its first commit. That includes its own
+    /// and higher terms, because wiped nodes can elect a leader in any term.
+    acked_before_election: Option<Arc<SortedMap<Term, LogIndex>>>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -222,10 +223,9 @@ impl Monitor {
     }
 
     fn on_elected(&mut self, node: ActorId, term: Term, report: &mut MonitorReport) {
-        let acked = self.client_acked_index_by_term.last_key_value().filter(|(last, _)| **last > term);
-        let acked = acked.map(|(_, index)| *index);
+        let acked = Some(Arc::clone(&self.client_acked_index_by_term));
         let record = self.tracked_node_mut(node);
-        (record.term, record.is_leader, record.acked_in_higher_term) = (term, true, acked);
+        (record.term, record.is_leader, record.acked_before_election) = (term, true, acked);
         report.goal_reached_if(record.is_transfer_election, SometimesLeadershipTransfer);
         let is_replacement = self.leader_by_term.last_key_value().is_some_and(|(_, last)| *last != node);
         report.goal_reached_if(is_replacement, SometimesLeaderReplacement);
@@ -447,15 +447,13 @@ impl Monitor {
     }
 
     /// Records that the leader `node` has committed up to `index`. At the leader's first commit, checks that it holds every write
-    /// that was acknowledged to a client in an earlier term. A copy on another node is not enough, because clients are now served
-    /// from this leader's log.
+    /// that was acknowledged to a client in an earlier term or before its election. A copy on another node is not enough, because
+    /// clients are now served from this leader's log.
     fn on_leader_committed(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
-        if let Some(acknowledged) = self.tracked_node_mut(node).acked_in_higher_term.take() {
-            self.check_leader_has_write(node, term, acknowledged, report);
-        }
-        if !self.commit_index_by_term.contains_key(&term) {
-            for (_, acknowledged) in self.client_acked_index_by_term.range(..term) {
+        if let Some(before) = self.tracked_node_mut(node).acked_before_election.take() {
+            for (_, acknowledged) in before.range(term..).chain(self.client_acked_index_by_term.range(..term))
+            {
                 self.check_leader_has_write(node, term, *acknowledged, report);
             }
         }
