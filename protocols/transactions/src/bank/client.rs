@@ -2,6 +2,7 @@
 //! sent to, because only that server knows whether it has already been executed.
 
 use super::names::{recorded_request_to_display_text, response_display_text};
+use super::refusals::RequestNumbers;
 use super::{Account, BankResponse, Coins};
 use sim::client::{ClientTimers, RequestPacing};
 use sim::prelude::*;
@@ -70,12 +71,19 @@ pub type Client<B> = sim::client::Client<BankCustomer<B>>;
 pub struct BankCustomer<B> {
     /// The latest known incarnation of each server. A server without an entry is assumed to be in its first.
     incarnation_by_server: SortedMap<ActorId, u32>,
+    /// The number under which the request in progress was first sent.
+    #[serde(skip)]
+    first_number: Option<u64>,
+    /// The request that the latest response refused, or `None` if that request succeeded. Only the monitors read this.
+    #[serde(skip)]
+    pub(crate) last_refused: Option<RequestNumbers>,
     bank: PhantomData<B>,
 }
 
 impl<B: Bank> BankCustomer<B> {
     pub fn start(context: &mut Context<'_, B>) -> Client<B> {
-        Client::start(Self { incarnation_by_server: SortedMap::new(), bank: PhantomData }, context)
+        let (incarnation_by_server, first_number, last_refused) = Default::default();
+        Client::start(Self { incarnation_by_server, first_number, last_refused, bank: PhantomData }, context)
     }
 }
 
@@ -99,6 +107,7 @@ impl<B: Bank> Requests for BankCustomer<B> {
     }
 
     fn begin(&mut self, request: &Self::Request, context: &mut Context<'_, B>) -> (OperationId, ActorId) {
+        self.first_number = None;
         let ask = &request.ask;
         let node = request.node.unwrap_or_else(|| B::server(context.settings(), context.me()));
         let label = B::NAMES.reword(&ask.label()).into_owned();
@@ -114,6 +123,7 @@ impl<B: Bank> Requests for BankCustomer<B> {
         context: &mut Context<'_, B>,
     ) -> Option<Span> {
         let (node, ask) = (open.node, open.request.ask.clone());
+        self.first_number.get_or_insert(open.number);
         if is_retry {
             context.report_fact(B::FACT(ClientFact::Retried { text: ask.label().into(), node }));
         }
@@ -150,6 +160,8 @@ impl<B: Bank> Requests for BankCustomer<B> {
             }
         };
         let Some(open) = client.take_request_for_response(number, context) else { return };
+        let numbers = client.memory.first_number.unwrap_or(number)..=number;
+        client.memory.last_refused = (outcome == OperationOutcome::Failed).then_some(numbers);
         let (text, answer) = (open.request.ask.label().into(), answer.detail().into());
         context.report_fact(B::FACT(ClientFact::Answered { text, answer, node: from }));
         client.complete_request(open.id, outcome, output, from, context);

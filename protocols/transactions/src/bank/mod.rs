@@ -4,6 +4,7 @@
 pub mod client;
 pub mod deadline_timer;
 pub(crate) mod names;
+pub(crate) mod refusals;
 pub mod response;
 pub mod views_and_metrics;
 pub mod write_ahead_log;

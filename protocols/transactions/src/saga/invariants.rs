@@ -7,6 +7,7 @@ use crate::bank::{ClientFact, RejectionReason};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
     /// When an order finishes, either all of its steps have been applied or every applied step has been compensated.
+    /// An order that is reported to its client as failed never completes.
     #[always("atomic")]
     Atomicity,
     /// The total amount of money and the total number of seats never change, counting those held by open orders.

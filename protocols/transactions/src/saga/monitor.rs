@@ -9,7 +9,8 @@ use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::shard::{balances, free_seats};
 use super::{Actor, Fact, IdempotencyKey, Invariant, OrderId, OrderOutcome, Purchase};
 use super::{SAGA_STEPS, Saga, SagaLog, SagaStep, Settings, Shard};
-use crate::bank::{AccountPlacement, Coins, describe_overdraft, describe_wrong_total};
+use crate::bank::refusals::RefusalLedger;
+use crate::bank::{AccountPlacement, ClientFact, Coins, describe_overdraft, describe_wrong_total};
 use crate::collections::keys_where;
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
@@ -19,6 +20,8 @@ use sim::protocol::MonitorEvent;
 #[derive(Clone, Debug)]
 struct TrackedOrder {
     purchase: Purchase,
+    /// The client that placed the order, and its request number.
+    request: Option<(ActorId, u64)>,
     /// When the orchestrator accepted the order.
     accepted_at: Time,
     outcome: Option<OrderOutcome>,
@@ -28,7 +31,13 @@ struct TrackedOrder {
 
 impl TrackedOrder {
     fn new(purchase: Purchase, accepted_at: Time) -> Self {
-        Self { purchase, accepted_at, outcome: None, forward_and_compensation_counts: SortedMap::new() }
+        Self {
+            purchase,
+            request: None,
+            accepted_at,
+            outcome: None,
+            forward_and_compensation_counts: SortedMap::new(),
+        }
     }
 
     /// Records that a step or compensation has been applied `apply_count` times. Reports a violation if that is more than once,
@@ -109,6 +118,7 @@ pub struct Monitor {
     seats_sold_by_evicted_orders: u64,
     total_seats: u64,
     shard_totals: SortedMap<ActorId, ShardHoldings>,
+    refusals: RefusalLedger<OrderId>,
     /// How many records each node has written.
     log_record_count_by_node: SortedMap<ActorId, u64>,
 }
@@ -157,6 +167,14 @@ impl sim::Monitor<Saga> for Monitor {
             MonitorEvent::Started => self.on_node_started(actor, state, report),
             _ => {}
         }
+        if let MonitorEvent::Fact(fact) = happening
+            && let Some((client, id)) = self.track_refusals(actor, fact, state)
+        {
+            let sentence =
+                format!("order {id} completed, but client {client} was told that its request failed");
+            report.violation(Atomicity, sentence);
+            report.concerns(&(id, client));
+        }
         if let Some((log, _)) = state.and_then(Actor::log_and_durable_count) {
             self.log_record_count_by_node.insert(actor, log.records().len());
         }
@@ -188,6 +206,30 @@ impl Monitor {
                 report.goal_reached(SometimesAuditShortfall)
             }
             _ => {}
+        }
+    }
+
+    /// Follows each request to its outcomes. Returns the client and order if `fact` shows that a refused request completed.
+    fn track_refusals(
+        &mut self,
+        actor: ActorId,
+        fact: &Fact,
+        state: Option<&Actor>,
+    ) -> Option<(ActorId, OrderId)> {
+        match (fact, state) {
+            (Fact::Begun { order, client, .. }, Some(Actor::Orchestrator(orchestrator))) => {
+                let number = orchestrator.log().open.get(order)?.number;
+                Arc::make_mut(&mut self.orders).get_mut(order)?.request = Some((*client, number));
+                None
+            }
+            (Fact::Ended { order, ending: OrderOutcome::Completed, .. }, _) => {
+                let (client, number) = self.orders.get(order)?.request?;
+                self.refusals.record_commit(client, number, *order).then_some((client, *order))
+            }
+            (Fact::Client(ClientFact::Answered { .. }), Some(Actor::Client(client))) => {
+                Some((actor, self.refusals.record_refusal(actor, client.memory.last_refused.as_ref()?)?))
+            }
+            _ => None,
         }
     }
 

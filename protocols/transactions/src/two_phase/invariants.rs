@@ -6,7 +6,8 @@ use crate::bank::{ClientFact, RejectionReason};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
-    /// No transaction commits at one participant and is aborted or lost at another (Bernstein et al., AC1).
+    /// No transaction commits at one participant and is aborted or lost at another (Bernstein et al., AC1), or is
+    /// reported to its client as failed.
     #[always("atomic")]
     Atomicity,
     /// The money in all accounts, plus committed transfers that are not yet applied, always equals the initial total.

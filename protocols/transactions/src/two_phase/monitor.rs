@@ -8,6 +8,7 @@
 use self::ParticipantState::{Aborted, Committed, Prepared, VoteLost};
 use super::Invariant::*;
 use super::{Actor, BalanceChange, Fact, Invariant, Settings, Shard, TransactionId, TwoPhaseCommit};
+use crate::bank::refusals::RefusalLedger;
 use crate::bank::response::{format_balances, total_balance};
 use crate::bank::{Account, AccountPlacement, ClientFact, Coins, describe_overdraft, describe_wrong_total};
 use sim::kit::monitor::{ClusterHealth, push_bounded};
@@ -54,6 +55,7 @@ impl TrackedParticipant {
 #[derive(Clone, Debug)]
 struct TrackedTransaction {
     client: ActorId,
+    request_number: Option<u64>,
     /// The length of `Monitor::committed_balance_deltas` when this transaction began. Entries from this index onwards are the
     /// commits made since then.
     commit_count_at_begin: u64,
@@ -106,6 +108,7 @@ pub struct Monitor {
     committed_balance_deltas: ChunkedVec<(TransactionId, BalanceDeltas)>,
     /// The total balance of each participant's accounts.
     total_balance_by_shard: SortedMap<ActorId, Coins>,
+    refusals: RefusalLedger<TransactionId>,
     /// How many records each node has written.
     log_record_count_by_node: SortedMap<ActorId, u64>,
 }
@@ -147,6 +150,14 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
             MonitorEvent::Crashed => self.on_crashed(actor, report),
             MonitorEvent::Started => self.on_node_started(at, actor, state, report),
             _ => {}
+        }
+        if let MonitorEvent::Fact(fact) = event
+            && let Some((client, id)) = self.track_refusals(actor, fact, state)
+        {
+            let sentence =
+                format!("transaction {id} committed, but client {client} was told that its request failed");
+            report.violation(Atomicity, sentence);
+            report.concerns(&(id, client));
         }
         if let Some((log, _)) = state.and_then(Actor::log_with_durable_len) {
             self.log_record_count_by_node.insert(actor, log.records().len());
@@ -197,6 +208,30 @@ impl Monitor {
         }
     }
 
+    /// Follows each request to its outcomes. Returns the client and transaction if `fact` shows that a refused request committed.
+    fn track_refusals(
+        &mut self,
+        actor: ActorId,
+        fact: &Fact,
+        state: Option<&Actor>,
+    ) -> Option<(ActorId, TransactionId)> {
+        match (fact, state) {
+            (Fact::Begun { id, .. }, Some(Actor::Coordinator(coordinator))) => {
+                let number = coordinator.open_transactions().get(id)?.number;
+                self.tracked_transaction_mut(*id)?.request_number = Some(number);
+                None
+            }
+            (Fact::Committed { id, .. }, _) => {
+                let TrackedTransaction { client, request_number, .. } = *self.transactions.get(id)?;
+                self.refusals.record_commit(client, request_number?, *id).then_some((client, *id))
+            }
+            (Fact::Client(ClientFact::Answered { .. }), Some(Actor::Client(client))) => {
+                Some((actor, self.refusals.record_refusal(actor, client.memory.last_refused.as_ref()?)?))
+            }
+            _ => None,
+        }
+    }
+
     fn check_fact_invariants(&mut self, at: Time, node: ActorId, fact: &Fact, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
@@ -222,6 +257,7 @@ impl Monitor {
     fn on_transaction_begun(&mut self, id: TransactionId, client: ActorId) {
         let tracked = TrackedTransaction {
             client,
+            request_number: None,
             commit_count_at_begin: self.committed_balance_deltas.len(),
             is_committed: false,
             is_counted_in_expected_balances: false,
