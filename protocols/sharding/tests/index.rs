@@ -2,6 +2,7 @@
 
 use crate::{END, outage};
 use sharding::index::LAB;
+use sharding::index::fact::Fact;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
 use sim::{Lab, Time};
@@ -104,4 +105,16 @@ fn lease_validity_is_not_claimed_without_leases() {
             .any(|claim| claim.guarantee == "who serves knows what it belongs to")
     };
     assert!(promised("on_path=off") && !promised("on_path=on"));
+}
+
+#[test]
+fn a_delayed_report_from_a_crashed_server_allows_no_restart() {
+    let restarts = |commands: &[&str]| {
+        let played =
+            run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(7_000), &[], commands));
+        played.trace.facts_of_type::<Fact>().any(|(_, _, fact)| matches!(fact, Fact::Orders { .. }))
+    };
+    assert!(restarts(&["1s hold n3->n1", "4s refresh n2", "5s release"]));
+    assert!(!restarts(&["1s hold n3->n1", "2s crash n3", "4s refresh n2", "5s release"]));
+    assert!(restarts(&["0s clock n1 drift 50000ppm", "0s clock n3 drift -50000ppm", "6s refresh n2"]));
 }

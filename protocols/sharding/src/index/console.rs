@@ -29,6 +29,8 @@ pub struct OperatorConsole {
     /// When each index server last reported that it is serving. Cleared whenever a restart command is issued, so that older
     /// reports do not count.
     last_serving_report_at: SortedMap<ActorId, Time>,
+    /// When each index server sent its newest report: on its own clock, and at the latest on the console's.
+    newest_report_times: SortedMap<ActorId, (Time, Time)>,
 }
 
 impl OperatorConsole {
@@ -57,8 +59,10 @@ impl OperatorConsole {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Report { serving, order } } => {
-                self.on_status_report(from, serving, order, context)
+            Event::Message { from, message: Report { serving, order, sent } } => {
+                if let Some(sent_by) = self.date_report(from, sent, context.monotonic_time()) {
+                    self.on_status_report(from, serving, order, sent_by, context);
+                }
             }
             Event::Timer(_) => self.on_status_timer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -97,6 +101,19 @@ impl OperatorConsole {
         }
     }
 
+    /// Returns the latest time on the console's clock at which a report with the timestamp `sent` can have left `from`, or `None`
+    /// if a newer report has overtaken it. The clocks are not synchronised, so this counts from the previous report.
+    fn date_report(&mut self, from: ActorId, sent: Time, now: Time) -> Option<Time> {
+        let (previous, sent_by) = self.newest_report_times.entry(from).or_insert((sent, now));
+        if sent < *previous {
+            return None;
+        }
+        // An eighth covers two clocks that drift by 5 % in opposite directions.
+        let gap = sent.since(*previous);
+        (*previous, *sent_by) = (sent, now.min(*sent_by + gap + Span(gap.0 / 8)));
+        Some(*sent_by)
+    }
+
     /// Records index server `from`'s report of whether it is `serving`, and starts the next restart if that is now safe.
     /// `last_executed_number` is the sequence number of the last restart command that the server executed.
     fn on_status_report(
@@ -104,6 +121,7 @@ impl OperatorConsole {
         from: ActorId,
         serving: bool,
         last_executed_number: u64,
+        sent_by: Time,
         context: &mut Context<'_>,
     ) {
         if let Some(command) = self.last_restart.filter(|command| command.target_server == from) {
@@ -114,7 +132,7 @@ impl OperatorConsole {
             self.is_last_restart_done |= serving;
         }
         if serving {
-            self.last_serving_report_at.insert(from, context.monotonic_time());
+            self.last_serving_report_at.insert(from, sent_by);
         } else {
             self.last_serving_report_at.remove(&from);
         }

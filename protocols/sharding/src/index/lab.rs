@@ -16,7 +16,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
          serve each request. Restarting every index server at once takes the whole system down, as in \
          the 2017 Amazon S3 outage. Retries without backoff cause a thundering herd that keeps the index \
          overloaded, much as in the 2015 DynamoDB outage.",
-    revision: 4,
+    revision: 5,
     lesson: "everyone-asks",
     model: "",
     version: "",

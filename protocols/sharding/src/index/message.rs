@@ -29,7 +29,12 @@ pub enum Message {
         after_restart = if *order == 0 { String::new() } else { format!(" after restart command {order}") }
     )]
     #[routine]
-    Report { serving: bool, order: u64 },
+    Report {
+        serving: bool,
+        order: u64,
+        /// When the report was sent, on the index server's monotonic clock.
+        sent: Time,
+    },
     /// A client's request to a storage server. `number` is the request ID, which the reply repeats.
     #[asks]
     Get { number: u64 },

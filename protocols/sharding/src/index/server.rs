@@ -122,7 +122,8 @@ impl IndexServer {
 
     fn send_status_report(&self, context: &mut Context<'_>) {
         let (serving, order) = (self.is_index_loaded, self.last_executed_restart_number);
-        context.send(Settings::CONSOLE_NODE, Report { serving, order });
+        let sent = context.monotonic_time();
+        context.send(Settings::CONSOLE_NODE, Report { serving, order, sent });
     }
 
     /// Queues a lookup, or drops it if the index is loading or the queue is full.
