@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::support::{Said, say_if};
 
-const RELEASES: [&str; 4] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8"];
+const RELEASES: [&str; 5] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8", "a61b44f"];
 
 /// The verdicts that a release got wrong, each as its run file and the ID of the guarantee.
 const CORRECTED: &[(&str, &str)] = &[
@@ -27,8 +27,12 @@ const CORRECTED: &[(&str, &str)] = &[
     ("b088c50/05-dynamo.run", "a read covers all that was read before it"),
 ];
 
+/// A release's folder may leave out a file that has not changed, so this falls back to the releases before it.
 fn path(release: &str, name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released").join(release).join(name)
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released");
+    let newest_first = RELEASES.into_iter().rev().skip_while(|later| *later != release);
+    let found = newest_first.map(|folder| root.join(folder).join(name)).find(|file| file.exists());
+    found.unwrap_or_else(|| panic!("{release} has no {name}"))
 }
 
 /// The files with this prefix and suffix in one folder of a release, sorted by name. Fails if there are none.
@@ -244,11 +248,44 @@ fn lesson_files_still_hold() {
     for release in &RELEASES[1..] {
         let files = files(release, "lessons", "", ".md");
         files.iter().for_each(|file| _ = lessons::Lesson::parse("released", &read(file)).unwrap());
-        let sample = ["ask-the-tail", "lock-expired", "moving-picture"]
-            .map(|id| path(release, &format!("lessons/{id}.md")));
-        for file in testkit::pick_by_test_depth(&sample[..], &files[..]) {
+        let sample = ["ask-the-tail.md", "lock-expired.md", "moving-picture.md"];
+        let is_sampled = |file: &&PathBuf| sample.iter().any(|name| file.ends_with(name));
+        for file in files.iter().filter(|file| testkit::is_deep_test_run() || is_sampled(file)) {
             assert_succeeds(&["lesson", "check", file.to_str().unwrap()]);
         }
+    }
+}
+
+/// There is one problem of each kind. The quick tests open them all, and check only the puzzle.
+#[test]
+fn problem_files_still_open_and_hold() {
+    for file in files("a61b44f", "practice", "", ".md") {
+        let mut state = State::at_welcome_screen(SavedState::default());
+        state.open_file("problem.md", read(&file).as_bytes());
+        assert!(state.assignment.is_some(), "{}", file.display());
+        if testkit::is_deep_test_run() || file.ends_with("acks-all.md") {
+            assert_succeeds(&["lesson", "check", file.to_str().unwrap()]);
+        }
+    }
+}
+
+#[test]
+fn a_solved_problem_and_a_draft_load_from_storage_and_from_a_progress_file() {
+    let storage = read_json(&path("a61b44f", "browser-storage-with-work.json"));
+    let restored = State::restore(SavedState::from_json(storage["potholes"].as_str().unwrap()).unwrap());
+    let file = path("a61b44f", "potholes-progress.json");
+    let mut loaded = State::at_welcome_screen(SavedState::default());
+    loaded.open_file("potholes-progress.json", read(&file).as_bytes());
+    loaded.open_link_or_run_text("#step=rule&lesson=causal-broadcast.2").unwrap();
+
+    let written = read_json(&file);
+    let draft = written["programs"]["draft of lesson causal-broadcast#rule"]["run"].as_str().unwrap();
+    let problem = lessons::assignment::practice::built_in_text("design-shopping-cart").unwrap();
+    let title = lessons::Assignment::parse("problem.md", problem).unwrap().title;
+    for state in [restored, loaded] {
+        assert_eq!(state.restorable_program_draft(), Some(draft));
+        let solved = state.saved.progress.get(&format!("problem {title}")).unwrap();
+        assert!(solved.finished && solved.done.contains("1"), "{solved:?}");
     }
 }
 
