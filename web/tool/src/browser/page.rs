@@ -111,7 +111,19 @@ impl Page {
         )?;
         // A headless browser has no focused tab, so emulate the focus.
         page.call_devtools("Emulation.setFocusEmulationEnabled", json!({ "enabled": true }))?;
+        // A headless browser refuses, and the app's offer of a backup would then cover other controls.
+        page.answer_persistent_storage_requests(true)?;
         Ok(page)
+    }
+
+    /// From the next navigation on, grants or refuses requests for persistent storage, and counts them in
+    /// `navigator.storage.requests`.
+    pub fn answer_persistent_storage_requests(&self, is_granted: bool) -> Result<()> {
+        let source = format!(
+            "Object.defineProperty(navigator, 'storage', {{ configurable: true, \
+             value: {{ requests: 0, async persist() {{ this.requests += 1; return {is_granted}; }} }} }})"
+        );
+        self.call_devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source })).map(drop)
     }
 
     /// The ID of the tab's browser context.

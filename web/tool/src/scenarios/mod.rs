@@ -18,6 +18,7 @@ mod loading;
 mod manual;
 mod offline;
 mod own_protocol;
+mod saved_work;
 mod sharing;
 mod sub_path;
 mod window;
@@ -47,7 +48,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 17] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 18] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -61,6 +62,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 17] = [
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,
     &attempts::SCENARIOS,
+    &saved_work::SCENARIOS,
     &crash::SCENARIOS,
     &offline::SCENARIOS,
     &deferred_text::SCENARIOS,
@@ -121,6 +123,13 @@ impl TestEnvironment<'_> {
         other.navigate_to(url)?;
         other.wait_until_app_started()?;
         Ok(other)
+    }
+
+    /// Closes a tab. Fails if it has reported an error.
+    pub fn close_page(&self, page: ErrorMonitoredPage) -> Result<()> {
+        self.open_pages.borrow_mut().retain(|open| !Rc::ptr_eq(open, &page));
+        let errors = page.errors()?;
+        ensure(errors.is_empty(), || format!("the page complains: {}", errors.join("; ")))
     }
 
     fn watch_for_errors(&self, page: Page) -> Result<ErrorMonitoredPage> {
