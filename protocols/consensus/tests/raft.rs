@@ -111,3 +111,37 @@ fn a_slow_disk_deposes_the_leader_only_if_heartbeats_wait_for_it() {
     assert_eq!(elections("blocking_fsync=off", &stall), 1.0);
     assert!(elections("blocking_fsync=on", &stall) > 1.0);
 }
+
+/// The write is acknowledged in term 2. It survives only on n1, which is down.
+#[test]
+fn a_wiped_leader_loses_a_write_in_a_lower_or_equal_term() {
+    use consensus::raft::{fact::Fact, invariants::Invariant};
+    let wipe = [
+        "10ms fire n1 election",
+        "0.4s crash n1",
+        "0.41s restart n1",
+        "1.5s put c1 list=milk",
+        "2.5s crash n1",
+        "2.5s crash n2",
+        "2.5s disk n2 wipe",
+        "2.5s crash n3",
+        "2.5s disk n3 wipe",
+        "2.6s restart n2",
+        "2.6s restart n3",
+    ];
+    for (election, expected_term) in [(&["2.8s fire n3 election"][..], 1), (&[][..], 2)] {
+        let (set, commands) = (["load=off", "nodes=3"], [&wipe[..], election].concat());
+        let played = run_to_end(
+            &LAB,
+            build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(6_000), &set, &commands),
+        );
+        let terms = played.trace.facts_of_type::<Fact>().filter_map(|(_, _, fact)| match fact {
+            Fact::Leader { term, .. } => Some(term.0),
+            _ => None,
+        });
+        assert_eq!(terms.collect::<Vec<_>>(), [1, 2, expected_term]);
+        assert!(
+            played.violations().iter().any(|(name, _)| *name == Invariant::AcknowledgedWriteSurvives.name())
+        );
+    }
+}

@@ -1,7 +1,7 @@
 //! Tests multi-region replication under every fault that it claims to tolerate.
 
 use crate::support::{broken, measure, scripted, shown_as_wrong};
-use replication::regions::LAB;
+use replication::regions::{Fact, LAB};
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{Lab, Parameters, Span, Time};
@@ -156,4 +156,18 @@ fn the_whiteboard_marks_data_outside_europe() {
     assert_eq!(wrong("readers_everywhere=on")[..2], ["n4: eu/anna=milk", "n1: eu/anna=milk"]);
     assert_eq!(wrong("keys_in_global_map=on")[0], "n4 metadata: eu/anna");
     assert_eq!(wrong(""), [""; 0]);
+}
+
+/// With these seeds, n5 and n6 become candidates together, and each needs the other's vote.
+#[test]
+fn simultaneous_candidates_need_no_second_election() {
+    for seed in [8, 9, 14] {
+        let set = ["load=off", "copies=regions", "patience=500ms"];
+        let played = run_to_end(
+            &LAB,
+            build_run_setup(&LAB, seed, ChaosLevel::None, Time::millis(4_000), &set, &["1s crash east"]),
+        );
+        let facts = played.trace.facts_of_type::<Fact>();
+        assert_eq!(facts.filter(|(_, _, fact)| matches!(fact, Fact::Bids { .. })).count(), 2, "seed {seed}");
+    }
 }

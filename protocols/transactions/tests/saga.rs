@@ -1,7 +1,9 @@
 //! Tests sagas under every fault that they claim to tolerate.
 
+use sim::Time;
+use sim::chaos::ChaosLevel;
 use tests::conformance::assert_full_scan_detects_violations;
-use tests::run_helpers::assert_guarantees_hold_under_chaos;
+use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 use transactions::saga::LAB;
 
 tests::conformance!(LAB);
@@ -56,4 +58,29 @@ fn a_deadline_is_checked_even_if_the_cluster_has_gone_quiet() {
     };
     assert!(violations(1).iter().any(|(name, ..)| *name == "every order ends"), "{:?}", violations(1));
     assert_eq!(violations(1), violations(600));
+}
+
+/// An order is cancelled, every node loses its disk, and the client's retry completes.
+#[test]
+fn a_refused_order_that_completes_violates_atomicity() {
+    let violates_atomicity = |release: &str| {
+        let mut commands =
+            vec!["0.1s hold n1->c1", "0.1s cut n1->n2 for 1s", "0.2s buy c1 jazz from rent", "0.3s pause c1"];
+        let wipes = (1..=4).flat_map(|n| {
+            [format!("2s crash n{n}"), format!("2s disk n{n} wipe"), format!("2s restart n{n}")]
+        });
+        let wipes: Vec<_> = wipes.collect();
+        commands.extend(wipes.iter().map(String::as_str).chain(["2.1s resume c1", release]));
+        let setup = build_run_setup(
+            &LAB,
+            1,
+            ChaosLevel::None,
+            Time::millis(4_000),
+            &["load=off", "patience=500ms"],
+            &commands,
+        );
+        run_to_end(&LAB, setup).violations().iter().any(|(name, _)| *name == "atomic")
+    };
+    // The delayed refusal arrives before the order completes, after it, or never.
+    assert_eq!(["2.15s release", "3s release", "3s pause c1"].map(violates_atomicity), [true, true, false]);
 }

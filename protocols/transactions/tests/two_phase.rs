@@ -87,3 +87,26 @@ fn termination_is_not_claimed_under_overload() {
     };
     assert!(promised(&[]) && !promised(&["work=50ms", "resend=5ms", "ask=5ms"]));
 }
+
+/// The coordinator refuses a transfer, loses its disk, and commits the client's retry.
+#[test]
+fn a_refused_transfer_that_commits_violates_atomicity() {
+    // The delayed refusal arrives before the commit, or after it.
+    for release in ["2.15s release", "3s release"] {
+        let commands = [
+            "0.5s hold n1->c1",
+            "1s transfer c1 rent->food 150",
+            "1.2s pause c1",
+            "1.3s transfer c2 fuel->rent 90",
+            "1.6s crash n1",
+            "1.6s disk n1 wipe",
+            "1.7s restart n1",
+            "1.8s audit c3 to n1",
+            "2.1s resume c1",
+            release,
+        ];
+        let setup = build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(4_000), &["load=off"], &commands);
+        let violations = run_to_end(&LAB, setup).violations();
+        assert!(matches!(violations[..], [("atomic", _)]), "{release}: {violations:?}");
+    }
+}
