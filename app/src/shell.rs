@@ -484,8 +484,13 @@ impl App {
         }
         self.panel_states.home_page.reset_search_and_scroll();
         if let Some((open, attempt)) = self.state.shown_problem() {
-            let inputs =
-                ProblemInputs { open, attempt, saved: &self.state.saved, quoted_run: &self.state.playback };
+            let inputs = ProblemInputs {
+                open,
+                attempt,
+                saved: &self.state.saved,
+                queue: &self.state.queued_actions,
+                quoted_run: &self.state.playback,
+            };
             for action in run::on_demand::call(|| self.panel_states.problem_page.show(ui, inputs, actions)) {
                 self.state.apply_problem_action(action);
                 ui.ctx().request_repaint();

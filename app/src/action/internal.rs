@@ -4,10 +4,23 @@ use std::cell::RefCell;
 
 pub(crate) enum InternalAction {
     Study(StudyAction),
+    Work(WorkAction),
     /// Shows the next stage of the hints about a failing program.
     NextHint,
     /// Opens the smaller rerun that the story describes, at this moment.
     OpenRerun(sim::RunPosition),
+}
+
+/// An action on the learner's work in the open assignment or problem.
+pub(crate) enum WorkAction {
+    /// Shows the clue with this index.
+    RevealClue(usize),
+    /// Sets the name on the submission form.
+    SetSubmitter(String),
+    /// Returns to the starting run. Answers to exercises, clues and the count of attempts stay.
+    Restart,
+    /// Continues from this saved copy, and keeps the open one as a backup.
+    Restore(String),
 }
 
 /// An action on the open lesson's exercise or notes.

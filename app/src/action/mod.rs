@@ -16,7 +16,7 @@ use sim::{ActorId, Command, EventId, RunPosition};
 use crate::command;
 
 pub(crate) use focus::TimelineAutoFitTarget;
-pub(crate) use internal::{ActionQueue, InternalAction, StudyAction};
+pub(crate) use internal::{ActionQueue, InternalAction, StudyAction, WorkAction};
 pub(crate) use layout::PictureId;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub use panel_actions::{
@@ -24,7 +24,7 @@ pub use panel_actions::{
     ExportRequest, FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction, RunEdit,
     RunSummaryAction, ViolationSearchAction, WhatIfAnalysisAction,
 };
-pub(crate) use problem::ProblemAction;
+pub(crate) use problem::{ProblemAction, ProblemView};
 pub use selection::Selection;
 
 /// A change to the app's state that a UI component requests. Components return actions instead of changing the state themselves.

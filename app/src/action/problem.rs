@@ -3,6 +3,7 @@
 use lessons::assignment::design_test::Quantity;
 use lessons::assignment::observations::LogLine;
 use run::Run;
+use serde::{Deserialize, Serialize};
 use sim::{RunPosition, Time};
 
 /// An action on the problem page. It is not a [`super::UiAction`], because that released type cannot grow.
@@ -20,6 +21,7 @@ pub(crate) enum ProblemAction {
     /// Reruns the incident with this command added at the time that the learner is looking at.
     Experiment(String),
     EndExperiment,
+    Show(ProblemView),
     /// Opens a run in the workbench, without leaving the problem.
     OpenRun {
         run: Box<Run>,
@@ -28,4 +30,13 @@ pub(crate) enum ProblemAction {
         /// The quantity whose limit it misses.
         missed: Option<Quantity>,
     },
+}
+
+/// The part of the problem page that the learner has turned to.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct ProblemView {
+    /// The title of the tab. If there is no such tab, the first one is shown.
+    pub tab: String,
+    /// The filter of the clients' history, and that of the logs.
+    pub filters: [String; 2],
 }

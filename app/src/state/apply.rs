@@ -12,6 +12,7 @@ impl State {
         self.recovery_link_refresh_timer.force_refresh_next_frame();
         self.leave_home_for_run_action(&action);
         self.dispatch_action(action);
+        self.save_work();
         self.update_highlight();
     }
 
@@ -24,6 +25,7 @@ impl State {
         for action in actions {
             match action {
                 InternalAction::Study(action) => self.apply_study_action(action),
+                InternalAction::Work(action) => run::on_demand::call(|| self.apply_work_action(action)),
                 InternalAction::NextHint => self.give_next_hint(),
                 InternalAction::OpenRerun(moment) => self.open_rerun_of_story(moment),
             }

@@ -138,8 +138,6 @@ pub struct State {
     pub stage: WindowLayoutMode,
     /// The open assignment.
     pub assignment: Option<ActiveAssignment>,
-    /// The learner's progress on unsolved briefs and incidents, keyed by the problem file's text.
-    unfinished_attempts: sim::ordered::SortedMap<String, problems::attempt::Checkpoint>,
     /// The progress of downloading the lesson, assignment or course files that a link refers to.
     linked_file_downloads: Vec<LinkedFileDownload>,
     /// A user action that has been postponed until the lessons' text has been downloaded.
@@ -223,7 +221,6 @@ impl State {
             requests: vec![AppShellRequest::ApplyPreferences],
             queued_actions: ActionQueue::default(),
             wide: false,
-            unfinished_attempts: Default::default(),
             are_lanes_open: saved.layout.sheet == SidePanelTab::Timeline,
             is_selected_by_user: false,
             isolated_leader: None,

@@ -9,6 +9,7 @@ use super::State;
 use super::failures::alternative_runs::AlternativeRunsState;
 use super::failures::highlight::HighlightMode;
 use super::learning::user_lessons::UserLessonContent;
+use super::links::problem_address::ProblemAddress;
 use super::links::{link_params, view_params};
 use super::pages::history::ImportedHistorySession;
 use super::storage::deferred;
@@ -46,7 +47,7 @@ impl State {
         if self.try_open_practice_link(text) {
             return Ok(());
         }
-        let link = if run::text_format::has_run_header(text) {
+        let link = if run::text_format::has_run_header(text) || ProblemAddress::parse(text).is_some() {
             Err(ExtractLinkError::NoLinkFound)
         } else {
             run::pasted_link::extract_link(text)
@@ -69,6 +70,9 @@ impl State {
         if deferred::is_link_awaiting_download(text) {
             self.defer_until_downloaded(crate::action::UiAction::OpenText(text.to_owned()));
             return Ok(());
+        }
+        if let Some(address) = ProblemAddress::parse(text) {
+            return run::on_demand::call(|| self.open_problem_address(&address));
         }
         let linked = link_params::ParsedLinkParams::parse(text);
         match &linked.run {

@@ -111,7 +111,9 @@ fn outside_the_page(state: &State) -> String {
     let entries = palette_search::all_entries(state);
     let entries: Vec<_> = entries.iter().map(|entry| (&entry.label, &entry.told)).collect();
     let url = state.url_fragment().unwrap();
-    let readable: Vec<_> = url.split('&').filter(|part| !part.starts_with("assignment=")).collect();
+    let names_problem =
+        |part: &str| ["assignment=", "problem=", "resume="].iter().any(|it| part.starts_with(it));
+    let readable: Vec<_> = url.split('&').filter(|part| !names_problem(part)).collect();
     let run = readable.first().filter(|link| !link.is_empty());
     let lab = Run::new(state.lab());
     assert!(run.is_none_or(|link| Run::from_link(link, catalog::labs()).unwrap().run == lab), "{url}");

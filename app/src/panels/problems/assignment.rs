@@ -26,8 +26,7 @@ pub fn show_assignment_bar(
 ) {
     ui.horizontal_centered(|ui| {
         let assignment = active_assignment.definition();
-        let done = (active_assignment.is_passed() || !assignment.has_run_task())
-            && active_assignment.unanswered_count() == 0;
+        let done = active_assignment.is_complete();
         let task_label = match active_assignment.winning_score() {
             Some(_) => "Show debrief",
             None if active_assignment.attempt.is_some() => "Back to the problem",

@@ -1,15 +1,15 @@
 //! The parts that all practice problems share: the clues, and the score and debrief after a win.
 
 use eframe::egui::{Id, Ui, accesskit};
-use lessons::assignment::practice::Practice;
 use sim::kit::pluralize;
 
-use crate::action::{LessonAction, UiAction};
+use crate::action::{ActionQueue, InternalAction, LessonAction, UiAction, WorkAction};
 use crate::state::State;
 use crate::state::pages::practice::PracticeSection;
 use crate::state::pages::routes::{self, Route, Stop};
 use crate::state::problems::assignment::ActiveAssignment;
-use crate::state::problems::practice::{ProblemKind, start_action};
+use crate::state::problems::practice::ProblemKind;
+use crate::state::problems::record::Fact;
 use crate::state::storage::saved_state::SavedState;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
@@ -100,10 +100,10 @@ pub(super) fn show_puzzle_attempt(
             actions.push(UiAction::Open(None));
         }
         if restart.show(ui).clicked() {
-            actions.extend([start_action(open.definition()), UiAction::Open(None)]);
+            state.queued_actions.push(InternalAction::Work(WorkAction::Restart));
         }
     });
-    show_clues(ui, &open.scheme.practice);
+    show_clues(ui, &state.saved, open, &state.queued_actions);
 }
 
 pub(super) fn show_feedback(ui: &mut Ui, heading_level: usize, text: &str) {
@@ -113,12 +113,13 @@ pub(super) fn show_feedback(ui: &mut Ui, heading_level: usize, text: &str) {
 }
 
 /// Shows the clues that the learner has asked for, and a link to the next one.
-pub(super) fn show_clues(ui: &mut Ui, practice: &Practice) {
+pub(super) fn show_clues(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignment, queue: &ActionQueue) {
     /// Marks that a clue has just been asked for, and should be scrolled into view.
     #[derive(Clone, Default)]
     struct NewClue;
+    let practice = &open.scheme.practice;
     let id = Id::unique(("clues", &practice.clues));
-    let shown: usize = ui.data(|data| data.get_temp(id)).unwrap_or_default();
+    let shown = saved.fact_count(open, Fact::Clue);
     for clue in practice.clues.iter().take(shown) {
         ui.add_space(spacing::STANDARD_GAP);
         let label = ui.label(theme::body_text(format!("Clue: {clue}")));
@@ -130,12 +131,41 @@ pub(super) fn show_clues(ui: &mut Ui, practice: &Practice) {
     if shown < practice.clues.len() {
         ui.add_space(spacing::STANDARD_GAP);
         if widgets::text_link(ui, if shown == 0 { "Show a clue" } else { "Show another clue" }).clicked() {
+            queue.push(InternalAction::Work(WorkAction::RevealClue(shown)));
             ui.data_mut(|data| {
-                data.insert_temp(id, shown + 1);
                 data.insert_temp(id, NewClue);
             });
         }
     }
+}
+
+pub(super) fn show_restart_link(ui: &mut Ui, open: &ActiveAssignment, queue: &ActionQueue) {
+    if open.can_restart() && widgets::text_link(ui, "Start again").clicked() {
+        queue.push(InternalAction::Work(WorkAction::Restart));
+    }
+}
+
+/// Offers the copies of the learner's work that differ from the open one, such as another tab's.
+pub(super) fn show_other_copies(
+    ui: &mut Ui,
+    saved: &SavedState,
+    open: &ActiveAssignment,
+    queue: &ActionQueue,
+) {
+    let copies = run::on_demand::call(|| saved.other_copies(open));
+    if copies.is_empty() {
+        return;
+    }
+    ui.label(theme::muted_text(
+        ui,
+        "You have other saved work on this task. Restoring it keeps this copy too.",
+    ));
+    for (index, copy) in copies.iter().enumerate() {
+        if widgets::wrapped_link(ui, &format!("Restore copy {} ({})", index + 1, copy.summary)).clicked() {
+            queue.push(InternalAction::Work(WorkAction::Restore(copy.text.to_owned())));
+        }
+    }
+    ui.add_space(spacing::STANDARD_GAP);
 }
 
 /// Links to what follows the lesson or problem with this title on each of `routes`.
@@ -170,6 +200,7 @@ pub(super) fn show_debrief(
     saved: &SavedState,
     open: &ActiveAssignment,
     score: usize,
+    queue: &ActionQueue,
     actions: &mut Vec<UiAction>,
 ) {
     let practice = &open.scheme.practice;
@@ -199,13 +230,13 @@ pub(super) fn show_debrief(
         {
             actions.push(next.open_action());
         }
-        if practice.par.is_some_and(|par| score > par) && Button::secondary("Try for par").show(ui).clicked()
-        {
-            actions.push(start_action(open.definition()));
-        }
-        let restart = if open.kind() == ProblemKind::Brief { "Try another design" } else { "Start again" };
-        if open.attempt.is_some() && Button::secondary(restart).show(ui).clicked() {
-            actions.push(start_action(open.definition()));
+        let restart = match open.kind() {
+            ProblemKind::Brief => "Try another design",
+            _ if practice.par.is_some_and(|par| score > par) => "Try for par",
+            _ => "Start again",
+        };
+        if Button::secondary(restart).show(ui).clicked() {
+            queue.push(InternalAction::Work(WorkAction::Restart));
         }
         if Button::secondary("All problems").show(ui).clicked() {
             actions.push(PracticeSection::Problems(open.kind()).open_action());

@@ -7,7 +7,6 @@ use crate::action::{Selection, SidePanelTab, UiAction};
 use crate::panels::workbench::client::ClientRequestForm;
 use crate::panels::workbench::selection_card;
 use crate::state::State;
-use crate::state::problems::practice::start_action;
 use crate::theme;
 use crate::widgets;
 
@@ -37,6 +36,7 @@ pub(crate) fn show_column(
             widgets::full_width_separator(ui);
         }
         widgets::heading(ui, 2, theme::heading_text(format!("Task: {}", open.definition().title)));
+        practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
         submission::show_task_text(ui, open, &state.playback);
         submission::show_requirements(ui, open, state.playback.run());
         if open.command_count(state.playback.run()) > 0 {
@@ -46,15 +46,13 @@ pub(crate) fn show_column(
                     crate::text_format::bind_units(&format!("So far, {shortfall}.")),
                 ));
             }
-            if widgets::text_link(ui, "Start again").clicked() {
-                actions.extend([start_action(open.definition()), UiAction::Open(None)]);
-            }
+            practice::show_restart_link(ui, open, &state.queued_actions);
         } else if !has_card {
             practice::show_controls_help(ui, state, open);
         }
         if state.has_editor() && widgets::text_link(ui, "Show the program").clicked() {
             actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
         }
-        practice::show_clues(ui, &open.scheme.practice);
+        practice::show_clues(ui, &state.saved, open, &state.queued_actions);
     });
 }

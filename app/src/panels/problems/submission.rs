@@ -3,7 +3,7 @@
 use eframe::egui::{Id, Key, Ui};
 use qrcodegen::QrCode;
 
-use crate::action::{AppPage, UiAction};
+use crate::action::{AppPage, InternalAction, UiAction, WorkAction};
 use crate::panels::learning::prose::show_paragraph;
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
@@ -20,16 +20,22 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     let Some(open) = &state.assignment else { return };
     ui.label(theme::heading_text(open.definition().title.as_str()));
     if open.needs_student() {
-        return ask_for_student(ui, open, actions);
+        return ask_for_student(ui, state, open, actions);
     }
+    super::practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
     if let Some(score) = open.winning_score() {
-        return super::practice::show_debrief(ui, &state.saved, open, score, actions);
+        return super::practice::show_debrief(ui, &state.saved, open, score, &state.queued_actions, actions);
     }
     if let Some(student) = &open.scheme.student {
-        ui.label(theme::muted_text(
-            ui,
-            format!("This is the variant for {student}. If that is not you, open your teacher's link again."),
-        ));
+        ui.label(theme::muted_text(ui, format!("This is the variant for {student}.")));
+        let id = Id::unique(("changes ID", state.run_navigation_index(), student));
+        if ui.data(|data| data.get_temp::<bool>(id)).is_some() {
+            ask_for_student(ui, state, open, actions);
+        } else if widgets::text_link(ui, "Use another ID").clicked() {
+            ui.data_mut(|data| {
+                data.insert_temp(id, true);
+            });
+        }
     }
     show_task_text(ui, open, &state.playback);
     show_requirements(ui, open, state.playback.run());
@@ -51,7 +57,8 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     if !is_run_done && Button::primary("Start").show(ui).clicked() {
         actions.push(UiAction::Open(None));
     }
-    super::practice::show_clues(ui, &open.scheme.practice);
+    super::practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+    super::practice::show_restart_link(ui, open, &state.queued_actions);
     show_exercises(ui, open, actions);
     if is_run_done && Button::primary("Submit").show(ui).clicked() {
         actions.push(UiAction::Open(Some(AppPage::SubmitAssignment)));
@@ -90,13 +97,14 @@ pub(super) fn show_task_text(ui: &mut Ui, open: &ActiveAssignment, playback: &ru
 }
 
 /// Asks for the ID that selects the student's variant.
-fn ask_for_student(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+fn ask_for_student(ui: &mut Ui, state: &State, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
     ui.label(theme::body_text(
         "Your ID selects your variant of this assignment. Enter the username or email address that your course knows you \
          by. Only work on your own variant counts, so check the spelling.",
     ));
     let id = Id::unique("student ID");
-    let mut student: String = ui.data(|data| data.get_temp(id)).unwrap_or_default();
+    let last = state.saved.last_student(open.definition()).unwrap_or_default();
+    let mut student: String = ui.data(|data| data.get_temp(id)).unwrap_or_else(|| last.to_owned());
     let field = widgets::text_field(ui, &mut student, "ada@example.edu", "Username or email address");
     let is_entered = field.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
     ui.add_space(spacing::STANDARD_GAP);
@@ -168,6 +176,7 @@ impl SubmissionPage {
         let link = state.full_url_for_link(&state.submission_link());
         if let Some(open) = &state.assignment {
             show_unfinished_parts(ui, open);
+            self.student_name.clone_from(&open.submitter);
         }
         let student = state.assignment.as_ref().and_then(|open| open.scheme.student.as_ref());
         if let Some(student) = student.filter(|_| state.collects) {
@@ -183,6 +192,11 @@ impl SubmissionPage {
                 "Your full name, and your email address or student number",
                 "Your name",
             );
+            if state.assignment.as_ref().is_some_and(|open| open.submitter != self.student_name) {
+                state
+                    .queued_actions
+                    .push(InternalAction::Work(WorkAction::SetSubmitter(self.student_name.clone())));
+            }
             ui.add_space(spacing::TIGHT_GAP);
             let named = !self.student_name.trim().is_empty();
             let send = ui.add_enabled_ui(named, |ui| Button::primary("Send to your teacher").show(ui)).inner;

@@ -4,6 +4,7 @@ use run::story::hints::{HintBuilder, HintStage, Hints};
 use run::{Run, story::StoryBuilder};
 
 use crate::state::State;
+use crate::state::problems::record::Fact;
 
 /// The number of events that the hints' reruns simulate per frame.
 const HINT_EVENTS_PER_FRAME: u64 = 6_000;
@@ -14,6 +15,11 @@ pub(crate) struct GivenHints {
     pub builder: HintBuilder,
     /// The last stage that the learner has asked for.
     pub stage: HintStage,
+}
+
+/// The subject of the [`Fact::Hint`] for `stage`.
+fn hint_subject(run: &Run, stage: HintStage) -> String {
+    run.to_text(None, None) + stage.id()
 }
 
 impl State {
@@ -42,6 +48,9 @@ impl State {
         let harm = self.story().map(StoryBuilder::harm).cloned();
         let Some((stage, harm)) = self.next_hint_stage().zip(harm) else { return };
         let run = self.playback.run();
+        if let Some(open) = &self.assignment {
+            self.saved.record_fact(open, Fact::Hint, &hint_subject(run, stage));
+        }
         let earlier = self.narration.hints.take().filter(|given| given.run == *run);
         let builder = earlier.map_or_else(|| HintBuilder::new(run, &harm), |given| given.builder);
         self.narration.hints = Some(GivenHints { run: run.clone(), builder, stage });
@@ -62,6 +71,13 @@ impl State {
 
     /// Does one frame's work on the hints. Returns whether more work remains.
     pub(super) fn continue_hints(&mut self) -> bool {
+        // The learner may have asked for this hint on an earlier visit.
+        if let Some((open, stage)) = self.assignment.as_ref().zip(self.next_hint_stage())
+            && self.saved.has_fact(open, Fact::Hint, &hint_subject(self.playback.run(), stage))
+        {
+            self.give_next_hint();
+            return true;
+        }
         let given = self
             .narration
             .hints
@@ -113,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn an_assignment_can_switch_the_later_stages_off() {
+    fn an_assignment_can_switch_the_later_stages_off_and_remembers_those_given() {
         let mut state = failing_program();
         let text =
             "---\ntitle: IDs\nlab: yours workload=unique-ids\nsurvives: 2\nhints: question\n---\nMake IDs.\n";
@@ -121,5 +137,9 @@ mod tests {
         ask(&mut state);
         ask(&mut state);
         assert_eq!((state.hints().unwrap().stage, state.next_hint_stage()), (HintStage::Question, None));
+
+        let mut reloaded = State { saved: state.saved, assignment: state.assignment, ..failing_program() };
+        while reloaded.continue_hints() {}
+        assert_eq!(reloaded.hints().unwrap().stage, HintStage::Question);
     }
 }

@@ -26,6 +26,7 @@ use crate::state::problems::assignment::ActiveAssignment;
 
 use super::percent_encoding::percent_decode;
 pub use super::percent_encoding::percent_encode;
+use super::problem_address::ProblemAddress;
 use crate::action::{self, ComparisonVariation, SidePanelTab, WindowLayoutMode};
 use crate::command::Command as Key;
 use crate::state::failures::run_summary::RunSummaryState;
@@ -148,6 +149,7 @@ impl State {
         self.assignment = linked
             .assignment
             .map(|assignment| ActiveAssignment::replacing(previous, assignment, self.playback.run()));
+        self.resume_work();
         self.toasts.show_message(linked.wrong.unwrap_or_default());
     }
 
@@ -159,6 +161,7 @@ impl State {
             self.assignment = linked
                 .assignment
                 .map(|assignment| ActiveAssignment::resumed(assignment, self.playback.run()));
+            self.resume_work();
         }
         if let Some(file) = &linked.file {
             self.start_lesson_download(file, 0);
@@ -292,12 +295,16 @@ impl State {
             // Reloading in this browser restores the saved run. Anywhere else, the address starts the assignment.
             address = assignment.trim_start_matches('&').to_owned();
         }
+        if let Some(open) = self.assignment.as_ref().filter(|_| address.len() > MAX_URL_FRAGMENT_BYTES) {
+            address = run::on_demand::call(|| ProblemAddress::of(open).to_fragment());
+        }
         Some(if address.len() > MAX_URL_FRAGMENT_BYTES { String::new() } else { address })
     }
 
     /// Returns [`State::url_fragment`] and records it in the saved state, so that a reload of that address can be recognised.
     pub fn remember_url_fragment(&mut self) -> Option<String> {
         let address = self.url_fragment()?;
+        self.save_assignment_behind(&address);
         self.saved.address = Some(address.clone());
         Some(address)
     }

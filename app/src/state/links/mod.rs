@@ -5,4 +5,5 @@ pub(super) mod crash_link;
 pub(super) mod json;
 pub mod link_params;
 pub(super) mod percent_encoding;
+pub(super) mod problem_address;
 pub(super) mod view_params;

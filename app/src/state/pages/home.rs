@@ -182,9 +182,10 @@ impl State {
             return (course.lesson().title.clone(), format!("Step {step} of {steps}"));
         }
         if let Some(open) = &self.assignment {
+            let is_done = open.is_complete() || self.saved.best_score(open.definition()).is_some();
             return (
                 open.definition().title.clone(),
-                if open.is_passed() { "Done" } else { "In progress" }.to_owned(),
+                if is_done { "Done" } else { "In progress" }.to_owned(),
             );
         }
         let done = self.playback.run().commands.iter().filter(|command| !command.disabled).count();

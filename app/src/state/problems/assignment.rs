@@ -12,17 +12,20 @@ use sim::RunPosition;
 
 use super::attempt::Attempt;
 use super::practice::ProblemKind;
+use super::record::Fact;
+use super::work::WorkTracker;
 use crate::action::{AppPage, CHARTS_TAB_ID, ProblemAction, SidePanelTab};
 use crate::state::State;
 use crate::state::failures::run_summary::RunOrigin;
 pub use crate::state::links::assignment_params::assignment_link_params;
+use crate::state::storage::saved_state::SavedState;
 
 /// The number of simulation events that the assignment grader may process per frame.
 const GRADING_EVENTS_PER_FRAME: u64 = 20_000;
 
 /// An assignment that the learner is working on.
 pub struct ActiveAssignment {
-    definition: Assignment,
+    pub(super) definition: Assignment,
     pub(crate) scheme: Scheme,
     /// The student's exercises, each with its points.
     pub(crate) exercises: Vec<(f64, Exercise)>,
@@ -36,6 +39,9 @@ pub struct ActiveAssignment {
     pub(crate) is_repeat: bool,
     /// The work on a design brief or an incident.
     pub(crate) attempt: Option<Attempt>,
+    /// The name on the submission form.
+    pub(crate) submitter: String,
+    pub(super) work: WorkTracker,
 }
 
 /// The progress of grading the learner's solution to an assignment.
@@ -62,6 +68,8 @@ impl ActiveAssignment {
             unmet_requirements: Vec::new(),
             score: None,
             is_repeat: false,
+            submitter: String::new(),
+            work: WorkTracker::default(),
         }
     }
 
@@ -133,6 +141,32 @@ impl ActiveAssignment {
         matches!(self.status, GradingStatus::Passed(..))
     }
 
+    /// Whether the run, if one is asked for, has passed, and every exercise has an answer.
+    pub(crate) fn is_complete(&self) -> bool {
+        (self.is_passed() || !self.definition.has_run_task()) && self.unanswered_count() == 0
+    }
+
+    /// Whether the learner's next step is on the task's page: their ID, an exercise or the debrief.
+    pub(in crate::state) fn is_task_page_next(&self) -> bool {
+        self.needs_student()
+            || self.winning_score().is_some()
+            || !self.exercises.is_empty() && (self.is_passed() || !self.definition.has_run_task())
+    }
+
+    pub(super) fn passed_run(&self) -> Option<(&Run, RunPosition)> {
+        if let GradingStatus::Passed(run, shown) = &self.status { Some((run, *shown)) } else { None }
+    }
+
+    pub(super) fn pass(&mut self, run: Run, shown: RunPosition, saved: &SavedState) {
+        self.score = Some(if self.attempt.is_some() {
+            saved.best_score(&self.definition).unwrap_or_else(|| saved.fact_count(self, Fact::Failure) + 1)
+        } else {
+            self.command_count(&run)
+        });
+        self.status = GradingStatus::Passed(run, shown);
+        self.unmet_requirements.clear();
+    }
+
     /// The reasons why the most recently graded run failed, as messages for the learner. Empty if it passed or no run has been
     /// graded.
     pub fn unmet_requirements(&self) -> &[String] {
@@ -173,14 +207,23 @@ impl ActiveAssignment {
 
     /// Does one frame's work: grades the run if it appears to meet the goal. Returns whether the assignment was passed in this
     /// call, and whether more work remains. If `has_survived` is true, the grader skips its search, which already passed.
-    fn poll_assignment_grading(&mut self, playback: &Playback, has_survived: bool) -> (bool, bool) {
+    fn poll_assignment_grading(
+        &mut self,
+        playback: &Playback,
+        saved: &SavedState,
+        has_survived: bool,
+    ) -> (bool, bool) {
+        let was_passed = self.is_passed();
         if let Some(attempt) = &mut self.attempt {
-            let Some(design) = attempt.poll() else { return (false, attempt.is_testing()) };
-            (self.status, self.score) =
-                (GradingStatus::Passed(design, RunPosition::START), Some(attempt.failures + 1));
+            let is_busy = attempt.poll();
+            if was_passed || !attempt.is_passed() {
+                return (false, is_busy);
+            }
+            let design = attempt.design.clone();
+            self.pass(design, RunPosition::START, saved);
             return (true, true);
         }
-        if self.is_passed() || self.needs_student() || !self.definition.has_run_task() {
+        if was_passed || self.needs_student() || !self.definition.has_run_task() {
             return (false, false);
         }
         match std::mem::replace(&mut self.status, GradingStatus::Unsolved) {
@@ -191,9 +234,7 @@ impl ActiveAssignment {
                 }
                 let mark = grader.grade();
                 if mark.done == Some(true) {
-                    self.status = GradingStatus::Passed(self.run_to_grade(&run), shown);
-                    self.unmet_requirements.clear();
-                    self.score = Some(self.command_count(&self.run_to_grade(&run)));
+                    self.pass(self.run_to_grade(&run), shown, saved);
                     return (true, false);
                 }
                 self.unmet_requirements.clone_from(&mark.why);
@@ -220,21 +261,21 @@ impl ActiveAssignment {
 }
 
 impl State {
-    /// Starts an assignment, opens its starting run if it has one, and shows its instructions.
+    /// Opens an assignment where the learner left it, or else at its starting run, and shows its instructions.
     pub fn open_assignment(&mut self, assignment: Assignment) {
-        let mut open = ActiveAssignment::new(assignment);
-        if let Some((attempt, checkpoint)) =
-            open.attempt.as_mut().zip(self.unfinished_attempts.get(&open.definition.text))
-        {
-            attempt.restore(checkpoint);
-        }
+        let open = ActiveAssignment::new(assignment);
+        self.saved.remember_student(&open);
+        self.show_starting_run(&open);
+        self.assignment = Some(open);
+        self.resume_work();
+        self.show_assignment_task();
+    }
+
+    pub(super) fn show_starting_run(&mut self, open: &ActiveAssignment) {
         if let Some(given) = &open.definition.given {
             // An incident's settings are part of its answer.
-            let run = match &open.attempt {
-                _ if open.scheme.incident.is_defined() => Run::new(given.run.lab()),
-                Some(attempt) => attempt.design.clone(),
-                None => given.run.clone(),
-            };
+            let run =
+                if open.scheme.incident.is_defined() { Run::new(given.run.lab()) } else { given.run.clone() };
             // By the end of time zero the nodes have started, so they can be crashed.
             let shown = RunPosition::end_of(open.scheme.practice.opens_at.min(run.end));
             self.show_opened_run(run::ParsedRun { run, shown, digest: None, warning: None });
@@ -246,8 +287,6 @@ impl State {
                 (layout.tab, layout.sheet) = (SidePanelTab::Inspector, SidePanelTab::LabSpecificViews);
             }
         }
-        self.assignment = Some(open);
-        self.show_assignment_task();
     }
 
     /// Shows the open assignment's instructions or debrief: in a dialog, or on the problem page if it has one.
@@ -316,26 +355,15 @@ impl State {
             }
         }
         self.assignment = Some(open);
-        self.update_checkpoint();
-    }
-
-    fn update_checkpoint(&mut self) {
-        let Some(open) = &self.assignment else { return };
-        match open.attempt.as_ref().filter(|_| !open.is_passed()) {
-            Some(attempt) => {
-                self.unfinished_attempts.insert(open.definition.text.clone(), attempt.checkpoint())
-            }
-            None => self.unfinished_attempts.remove(&open.definition.text),
-        };
+        self.save_work();
     }
 
     /// Continues grading, and announces a pass once. Returns whether more work remains.
     pub(in crate::state) fn poll_assignment_grading(&mut self) -> bool {
         let has_survived = self.assignment.is_some() && self.has_passed_conclusively();
         let Some(open) = &mut self.assignment else { return false };
-        let was_testing = open.attempt.as_ref().is_some_and(Attempt::is_testing);
         let was_being_graded = open.is_being_graded();
-        let (done, working) = open.poll_assignment_grading(&self.playback, has_survived);
+        let (done, working) = open.poll_assignment_grading(&self.playback, &self.saved, has_survived);
         if let Some(score) = open.winning_score().filter(|_| done) {
             // The debrief gives the answer away, so only the first win's attempts count.
             open.is_repeat = open.attempt.is_some() && self.saved.best_score(&open.definition).is_some();
@@ -357,9 +385,10 @@ impl State {
         {
             self.toasts.show_message(format!("Not solved yet: {reason}"));
         }
-        if was_testing {
-            self.update_checkpoint();
+        if done {
+            self.save_pass();
         }
+        self.save_work_after_frame();
         working
     }
 
@@ -378,7 +407,6 @@ mod tests {
     use super::*;
     use crate::action::UiAction;
     use crate::command::Command as Key;
-    use crate::state::storage::saved_state::SavedState;
 
     fn wait(state: &mut State) {
         while state.tick(0.1) {}
@@ -468,25 +496,6 @@ mod tests {
             steps.iter().any(|it| it.told.contains("between nodes") && it.told.contains("AppendEntries")),
             "{steps:?}"
         );
-    }
-
-    #[test]
-    fn an_incident_that_is_opened_again_keeps_its_diagnosis_and_its_failures() {
-        let (mut state, problem) = (lab(), super::super::practice::find("incident-old-menu").unwrap());
-        state.apply_action(problem.open_action());
-        let investigation = state.shown_problem().unwrap().1.investigation.iter().flatten().next().unwrap();
-        let line =
-            investigation.observations().log().iter().find(|it| it.at > sim::Time::millis(4_100)).cloned();
-        state.apply_problem_action(ProblemAction::ChooseEvidence(line.unwrap()));
-        let causes = problem.assignment.scheme().incident.causes;
-        for is_right in [false, true] {
-            let cause = causes.iter().position(|it| it.rebuttal.is_none() == is_right).unwrap();
-            state.apply_problem_action(ProblemAction::ChooseCause(cause));
-            state.apply_problem_action(ProblemAction::SubmitDiagnosis);
-        }
-        state.apply_action(problem.open_action());
-        let attempt = state.shown_problem().unwrap().1;
-        assert!(attempt.failures == 1 && attempt.investigation.iter().flatten().any(|it| it.is_diagnosed()));
     }
 
     #[test]

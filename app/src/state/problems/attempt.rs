@@ -5,11 +5,13 @@ use lessons::assignment::design_test::DesignTest;
 use lessons::assignment::incident::DiagnosisVerdict;
 use lessons::assignment::scheme::Scheme;
 use run::Run;
+use serde::{Deserialize, Serialize};
 use sim::names::NameKind;
 use sim::parameter::ParameterError;
 
-use super::investigation::Investigation;
-use crate::action::ProblemAction;
+use super::investigation::{Investigation, InvestigationChoices};
+use super::record::digest;
+use crate::action::{ProblemAction, ProblemView};
 
 /// The number of events that a test simulates per frame.
 const EVENTS_PER_FRAME: u64 = 20_000;
@@ -21,8 +23,9 @@ pub(crate) struct Attempt {
     pub test: Option<DesignTest>,
     /// For an incident, the investigation, or the reason why the incident cannot be simulated.
     pub investigation: Option<Result<Investigation, String>>,
-    /// The number of wrong diagnoses and failed tests.
-    pub failures: usize,
+    pub view: ProblemView,
+    /// Identifies a wrong diagnosis or a failed test that has yet to be recorded.
+    pub(super) new_failure: Option<String>,
     /// The last finished test before `test`.
     previous_test: Option<DesignTest>,
     /// Whether the workbench shows one of the problem's runs in place of the problem page.
@@ -35,12 +38,37 @@ pub(crate) struct Attempt {
     is_error_new: bool,
 }
 
-/// What an attempt keeps when the learner leaves the problem and opens it again.
-pub(in crate::state) struct Checkpoint {
-    design: Run,
-    failures: usize,
-    /// The index of an incident's cause, once the diagnosis has been accepted.
-    diagnosis: Option<usize>,
+/// The saved form of an [`Attempt`]. A design is a list of settings, such as `nodes=3`.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct AttemptChoices {
+    /// `None` stands for the starting design.
+    pub design: Option<Vec<String>>,
+    tested: Option<Vec<String>>,
+    tested_before: Option<Vec<String>>,
+    investigation: InvestigationChoices,
+    view: ProblemView,
+}
+
+impl AttemptChoices {
+    pub fn is_begun(&self) -> bool {
+        self.design.is_some() || self.investigation.cause.is_some() || self.investigation.evidence.is_some()
+    }
+}
+
+fn settings_of(design: &Run) -> Vec<String> {
+    design.parameters.non_default_assignments()
+}
+
+/// Copies the settings that the learner may change from `run` to `design`.
+fn copy_changeable_settings(assignment: &Assignment, run: &Run, design: &mut Run) {
+    for setting in assignment.changeable_settings() {
+        if let (Ok((index, _)), Some(value)) =
+            (run.parameters.find(setting.id), run.parameters.get(setting.id))
+        {
+            design.parameters.set_value(index, value);
+        }
+    }
 }
 
 impl Attempt {
@@ -52,7 +80,8 @@ impl Attempt {
             design,
             test: None,
             investigation,
-            failures: 0,
+            view: ProblemView::default(),
+            new_failure: None,
             is_run_shown: false,
             missed_measure: None,
             previous_test: None,
@@ -61,20 +90,51 @@ impl Attempt {
         })
     }
 
-    pub(super) fn checkpoint(&self) -> Checkpoint {
-        let diagnosed = self.investigation.iter().flatten().find(|it| it.is_diagnosed());
-        Checkpoint {
-            design: self.design.clone(),
-            failures: self.failures,
-            diagnosis: diagnosed.and_then(|it| it.cause),
+    pub(super) fn choices(&self, start: &Run, scheme: &Scheme) -> AttemptChoices {
+        let investigation = self.investigation.iter().flatten().next();
+        AttemptChoices {
+            design: (self.design != *start).then(|| settings_of(&self.design)),
+            tested: self.test.as_ref().map(|test| settings_of(test.design())),
+            tested_before: self.previous_test.as_ref().map(|test| settings_of(test.design())),
+            investigation: investigation.map(|it| it.choices(&scheme.incident)).unwrap_or_default(),
+            view: self.view.clone(),
         }
     }
 
-    pub(super) fn restore(&mut self, checkpoint: &Checkpoint) {
-        (self.design, self.failures) = (checkpoint.design.clone(), checkpoint.failures);
-        if let (Some(Ok(investigation)), Some(cause)) = (&mut self.investigation, checkpoint.diagnosis) {
-            (investigation.cause, investigation.verdict) = (Some(cause), Some(DiagnosisVerdict::Correct));
+    /// Repeats the choices that the problem still allows, and starts their tests again.
+    pub(super) fn restore(&mut self, choices: &AttemptChoices, assignment: &Assignment, scheme: &Scheme) {
+        let Some(start) = assignment.given.as_ref().map(|given| &given.run) else { return };
+        let remedies = &scheme.incident.remedies;
+        self.view = choices.view.clone();
+        let design_with = |settings: &Vec<String>| -> Option<Run> {
+            let (mut saved, mut design) = (Run::new(start.lab()), start.clone());
+            for setting in settings {
+                saved.parameters.assign(setting).ok()?;
+            }
+            if scheme.incident.is_defined() {
+                let remedy =
+                    remedies.iter().find(|it| it.parameters.non_default_assignments() == *settings)?;
+                design.parameters = remedy.parameters.clone();
+            } else {
+                copy_changeable_settings(assignment, &saved, &mut design);
+            }
+            Some(design)
+        };
+        match &mut self.investigation {
+            Some(Ok(investigation)) => {
+                investigation.restore(&choices.investigation, assignment, &scheme.incident);
+                let Some(remedy) = investigation.remedy.and_then(|index| remedies.get(index)) else { return };
+                self.design.parameters = remedy.parameters.clone();
+            }
+            Some(Err(_)) => return,
+            None => {
+                self.design = choices.design.as_ref().and_then(design_with).unwrap_or_else(|| start.clone())
+            }
         }
+        let test =
+            |settings: &Vec<String>| design_with(settings).map(|it| DesignTest::new(&scheme.scenarios, it));
+        self.test = choices.tested.as_ref().and_then(test);
+        self.previous_test = choices.tested_before.as_ref().and_then(test);
     }
 
     /// Whether the latest test is of the current design.
@@ -84,15 +144,8 @@ impl Attempt {
 
     /// Takes a brief's design from `run`, which was saved or shared with it. Locked settings keep their values.
     pub(super) fn adopt_design(&mut self, assignment: &Assignment, run: &Run) {
-        if self.investigation.is_some() || run.lab_id() != self.design.lab_id() {
-            return;
-        }
-        for setting in assignment.changeable_settings() {
-            if let (Ok((index, _)), Some(value)) =
-                (run.parameters.find(setting.id), run.parameters.get(setting.id))
-            {
-                self.design.parameters.set_value(index, value);
-            }
+        if self.investigation.is_none() && run.lab_id() == self.design.lab_id() {
+            copy_changeable_settings(assignment, run, &mut self.design);
         }
     }
 
@@ -116,7 +169,7 @@ impl Attempt {
                     }
                     other => other.to_string(),
                 });
-                // Otherwise the old design could win while the new one is shown.
+                // An unfinished test of the old design is of no more use.
                 self.test.take_if(|test| !test.is_finished() && *test.design() != self.design);
             }
             // The same click may have committed the refused value, so the learner has not seen the error yet.
@@ -133,7 +186,10 @@ impl Attempt {
             }
             (ProblemAction::SubmitDiagnosis, Some(investigation)) => {
                 let verdict = investigation.submit(&scheme.incident);
-                self.failures += usize::from(verdict.is_some_and(|it| *it != DiagnosisVerdict::Correct));
+                if verdict.is_some_and(|it| *it != DiagnosisVerdict::Correct) {
+                    let choices = investigation.choices(&scheme.incident);
+                    self.new_failure = Some(digest(&(choices.cause, choices.evidence)));
+                }
             }
             (ProblemAction::ChooseCause(index), Some(investigation)) => investigation.choose_cause(index),
             (ProblemAction::ChooseEvidence(line), Some(investigation)) => investigation.choose_evidence(line),
@@ -142,6 +198,10 @@ impl Attempt {
                 result = investigation.experiment(assignment, &text)
             }
             (ProblemAction::EndExperiment, Some(investigation)) => investigation.end_experiment(),
+            (ProblemAction::Show(view), _) => {
+                self.view = view;
+                return;
+            }
             _ => {}
         }
         // One click can commit a refused value and change another setting.
@@ -153,7 +213,8 @@ impl Attempt {
     /// The worst value that the previous test measured for a requirement of a scenario, both given by index.
     pub fn previous_value(&self, scenario: usize, requirement: usize) -> Option<&str> {
         self.previous_test
-            .as_ref()?
+            .as_ref()
+            .filter(|test| test.is_finished())?
             .results()
             .get(scenario)?
             .requirements
@@ -166,13 +227,21 @@ impl Attempt {
         self.test.as_ref().is_some_and(|test| !test.is_finished())
     }
 
-    /// Does one frame's work on the test. Returns the design if its test has just passed.
-    pub(in crate::state) fn poll(&mut self) -> Option<Run> {
+    /// Whether the current design has passed its test.
+    pub(super) fn is_passed(&self) -> bool {
+        self.is_design_tested() && self.test.as_ref().is_some_and(DesignTest::is_passed)
+    }
+
+    /// Does one frame's work on the tests. Returns whether there was any.
+    pub(in crate::state) fn poll(&mut self) -> bool {
         self.is_error_new = false;
-        let test = self.test.as_mut().filter(|test| !test.is_finished())?;
+        let mut tests = self.test.iter_mut().chain(&mut self.previous_test);
+        let Some(test) = tests.find(|test| !test.is_finished()) else { return false };
         test.advance(EVENTS_PER_FRAME);
-        self.failures += usize::from(test.is_finished() && !test.is_passed());
-        test.is_passed().then(|| test.design().clone())
+        if test.is_finished() && !test.is_passed() {
+            self.new_failure = Some(digest(&settings_of(test.design())));
+        }
+        true
     }
 }
 

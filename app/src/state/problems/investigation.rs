@@ -5,7 +5,20 @@
 use lessons::Assignment;
 use lessons::assignment::incident::{DiagnosisVerdict, Incident};
 use lessons::assignment::observations::{LogLine, NodeReport, Observations};
+use serde::{Deserialize, Serialize};
 use sim::{RunPosition, Time, TimedCommand};
+
+/// The saved form of an [`Investigation`]. It names options by their text, which stays right if they are reordered.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct InvestigationChoices {
+    moment: Time,
+    experiment: Vec<(Time, String)>,
+    pub cause: Option<String>,
+    pub evidence: Option<(Time, String)>,
+    is_submitted: bool,
+    remedy: Option<String>,
+}
 
 pub(crate) struct Investigation {
     original: Observations,
@@ -36,6 +49,44 @@ impl Investigation {
             verdict: None,
             remedy: None,
         })
+    }
+
+    pub(super) fn choices(&self, incident: &Incident) -> InvestigationChoices {
+        InvestigationChoices {
+            moment: self.moment,
+            experiment: self
+                .experiment_commands()
+                .iter()
+                .map(|it| (it.at.at, it.command.to_string()))
+                .collect(),
+            cause: self.cause.and_then(|index| incident.causes.get(index)).map(|it| it.text.clone()),
+            evidence: self.evidence.as_ref().map(|line| (line.at, line.text.clone())),
+            is_submitted: self.verdict.is_some(),
+            remedy: self.remedy.and_then(|index| incident.remedies.get(index)).map(|it| it.text.clone()),
+        }
+    }
+
+    /// Repeats the choices that the incident still offers, and judges the diagnosis again.
+    pub(super) fn restore(
+        &mut self,
+        choices: &InvestigationChoices,
+        assignment: &Assignment,
+        incident: &Incident,
+    ) {
+        self.cause = incident.causes.iter().position(|it| Some(&it.text) == choices.cause.as_ref());
+        self.evidence = choices.evidence.as_ref().and_then(|(at, text)| {
+            self.original.log().iter().find(|line| line.at == *at && line.text == *text).cloned()
+        });
+        if choices.is_submitted && self.submit(incident) == Some(&DiagnosisVerdict::Correct) {
+            self.remedy = incident.remedies.iter().position(|it| Some(&it.text) == choices.remedy.as_ref());
+        }
+        let commands = Vec::from_iter(choices.experiment.iter().filter_map(|(at, text)| {
+            Some(TimedCommand::new(RunPosition::at(*at), sim::command::parse_command(text).ok()?))
+        }));
+        if !commands.is_empty() {
+            self.experiment = Observations::of_incident(assignment, &commands).ok().map(|it| (commands, it));
+        }
+        self.look_at(choices.moment);
     }
 
     /// The experiment's observations if there is one, and otherwise the incident's.

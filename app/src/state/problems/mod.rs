@@ -5,3 +5,5 @@ pub(crate) mod attempt;
 pub(crate) mod investigation;
 pub(crate) mod practice;
 mod puzzle;
+pub(crate) mod record;
+mod work;

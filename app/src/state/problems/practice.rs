@@ -59,7 +59,7 @@ impl ProblemKind {
 
 pub(crate) struct Problem {
     /// The file's name, without its extension.
-    id: &'static str,
+    pub id: &'static str,
     pub kind: ProblemKind,
     pub assignment: Assignment,
     pub practice: Practice,
@@ -79,7 +79,7 @@ impl Problem {
     }
 }
 
-/// Opens `assignment` at its starting run.
+/// Opens `assignment` where the learner left it.
 pub(crate) fn start_action(assignment: &Assignment) -> UiAction {
     UiAction::OpenText(format!("#{}", assignment_link_params(assignment).trim_start_matches('&')))
 }

@@ -27,7 +27,7 @@ fn inactive_program_key(lab: &str, language: Language) -> String {
 
 impl SavedState {
     /// Stores `text` in [`SavedState::programs`] as the newest edition under `key`.
-    pub(super) fn store_program(&mut self, key: &str, text: String) {
+    pub(in crate::state) fn store_program(&mut self, key: &str, text: String) {
         let saved = self.programs.entry(key.to_owned()).or_default();
         (saved.run, saved.edition) = (text, saved.edition.saturating_add(1));
     }

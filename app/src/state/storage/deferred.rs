@@ -10,6 +10,7 @@ use crate::downloads::{self, LoadState};
 use crate::state::State;
 use crate::state::learning::lesson::WELCOME_LESSON_ID;
 use crate::state::links::link_params::ParsedLinkParams;
+use crate::state::links::problem_address::ProblemAddress;
 
 /// A user action that is postponed until the web app has downloaded the lessons and labs.
 pub(in crate::state) struct ActionAwaitingDownload {
@@ -62,6 +63,7 @@ pub(crate) fn is_link_awaiting_download(link: &str) -> bool {
         || linked.assignment.is_some()
         || linked.file.is_some()
         || linked.beside.is_some()
+        || ProblemAddress::parse(link).is_some()
 }
 
 /// Whether restoring `saved` may need a lesson or a lab that the web app has not downloaded yet.

@@ -17,9 +17,10 @@ use sim::ordered::SortedMap;
 use super::copies::CopyKind;
 use super::saved_state::{PanelLayout, Preferences, SavedState, SavedUserProgram};
 use crate::state::State;
+use crate::state::problems::assignment::ActiveAssignment;
 use crate::state::programs::drafts::{DRAFT_KEY_PREFIX, ancestors_key};
 
-const WORK_KEY_PREFIX: &str = "work on ";
+pub(in crate::state) const WORK_KEY_PREFIX: &str = "work on ";
 
 /// The result of a three-way merge.
 pub(crate) struct Merge {
@@ -211,9 +212,7 @@ impl State {
         let mut open = Vec::from_iter(
             self.editor_draft_storage_key().into_iter().flat_map(|key| [ancestors_key(&key), key]),
         );
-        if self.assignment.is_some() {
-            open.extend(programs.keys().filter(|key| key.starts_with(WORK_KEY_PREFIX)).cloned());
-        }
+        open.extend(self.assignment.as_ref().map(ActiveAssignment::work_key));
         for key in open {
             match self.saved.programs.remove(&key) {
                 Some(ours) => programs.entry(key).or_default().run = ours.run,

@@ -121,11 +121,21 @@ impl State {
         if self.try_open_practice_link(link) {
             return;
         }
-        if has_restored_run && self.saved.address.as_deref() == Some(run::link::url_payload(link)) {
-            // The saved state may have commands that had not reached the address yet, so keep the saved run.
-            let linked = ParsedLinkParams::parse(link);
-            let caption = linked.say.clone();
+        let mut linked = ParsedLinkParams::parse(link);
+        // An address without a run stands for the newest work, which another tab may have done.
+        let is_outdated = linked.run.is_none() && self.has_unseen_work();
+        if has_restored_run
+            && !is_outdated
+            && self.saved.address.as_deref() == Some(run::link::url_payload(link))
+        {
+            // The saved state may have commands and answers that had not reached the address yet, so keep those.
+            let (caption, restored) = (linked.say.clone(), self.assignment.take());
+            linked.assignment.take_if(|_| restored.is_some());
             self.apply_link_params(ParsedLinkParams { run: None, lesson: None, play: false, ..linked });
+            self.assignment = restored.or(self.assignment.take());
+            if self.assignment.as_ref().is_some_and(ActiveAssignment::is_task_page_next) {
+                self.show_assignment_task();
+            }
             self.home = None;
             if let Some(caption) = caption.filter(|_| !self.has_lecture_stops()) {
                 self.start_summarizing_opened_run(self.position_after_pending_seek(), &caption);
@@ -137,7 +147,7 @@ impl State {
             return self.toasts.show_message(error);
         }
         let same = *self.playback.run() == run;
-        if same && has_restored_run && ParsedLinkParams::parse(link).say.is_none() {
+        if same && has_restored_run && linked.say.is_none() {
             (self.narration.summary_of_linked_run, self.saved.layout) = (None, layout);
         }
         if same || !has_restored_run {

@@ -38,7 +38,7 @@ impl ConsoleTab {
 pub(super) struct Console {
     labels: LabelCache,
     /// The filter of the clients' history, and that of the logs.
-    filters: [String; 2],
+    pub filters: [String; 2],
     time_text: String,
     command: String,
     listing: Option<Listing>,
@@ -46,8 +46,8 @@ pub(super) struct Console {
 
 /// The lines that pass the filter, and the page of them that is shown.
 struct Listing {
-    /// The tab, its filter and the number of commands in the experiment.
-    source: (ConsoleTab, String, usize),
+    /// The tab, its filter, the number of commands in the experiment and the length of the log.
+    source: (ConsoleTab, String, usize, usize),
     /// Indices into the log.
     matches: Vec<usize>,
     /// The index in `matches` of the first line on the page.
@@ -161,7 +161,7 @@ impl Console {
         let (log, is_history) = (investigation.observations().log(), tab == ConsoleTab::Clients);
         let filter = &mut self.filters[usize::from(!is_history)];
         widgets::text_field(ui, filter, "Filter by words, and use -word to exclude one", "Filter the lines");
-        let source = (tab, filter.clone(), investigation.experiment_commands().len());
+        let source = (tab, filter.clone(), investigation.experiment_commands().len(), log.len());
         self.listing.take_if(|listing| listing.source != source);
         let listing = self.listing.get_or_insert_with(|| {
             let is_listed = |index: &usize| {

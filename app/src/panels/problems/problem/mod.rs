@@ -15,7 +15,7 @@ use sim::parameter::{Parameter, ParameterKind};
 use sim::{Lab, RunPosition};
 
 use super::{practice, submission};
-use crate::action::{AppPage, ProblemAction, UiAction};
+use crate::action::{ActionQueue, AppPage, ProblemAction, ProblemView, UiAction};
 use crate::icons::Icon;
 use crate::panels::top_bar;
 use crate::panels::workbench::settings::SettingsPanel;
@@ -43,6 +43,7 @@ pub(crate) struct ProblemInputs<'a> {
     pub open: &'a ActiveAssignment,
     pub attempt: &'a Attempt,
     pub saved: &'a SavedState,
+    pub queue: &'a ActionQueue,
     /// The run from which the task's text takes any values that it quotes.
     pub quoted_run: &'a Playback,
 }
@@ -99,6 +100,9 @@ impl ProblemPage {
         show_header(ui, inputs, requests.window);
         let margin = Margin { left: 16, right: 8, top: 8, bottom: 0 };
         let is_wide = ui.available_width() >= MIN_WIDTH_FOR_TWO_COLUMNS;
+        let (tabs, view) = (available_tabs(inputs.attempt, is_wide), &inputs.attempt.view);
+        let saved_tab = tabs.iter().find(|(_, title)| *title == view.tab).unwrap_or(&tabs[0]).0;
+        (self.tab, self.console.filters) = (saved_tab, view.filters.clone());
         let columns: &[_] = match inputs.form_tab(ui) {
             // A wide form needs fewer lines for its help, so more of its settings are in view.
             Tab::Design => &[
@@ -120,7 +124,6 @@ impl ProblemPage {
         }
         let frame = if is_wide { theme::canvas_background_frame(ui) } else { theme::panel_frame(ui) };
         CentralPanel::default().frame(frame.inner_margin(margin)).show(ui, |ui| {
-            let tabs = available_tabs(inputs.attempt, is_wide);
             let mut active = tabs.iter().position(|(tab, _)| *tab == self.tab).unwrap_or(0);
             if tabs.len() > 1 {
                 let titles: Vec<&str> = tabs.iter().map(|(_, title)| *title).collect();
@@ -132,6 +135,12 @@ impl ProblemPage {
         });
         if is_wide && requests.problem.iter().any(|action| matches!(action, ProblemAction::Test)) {
             self.tab = Tab::Results;
+        }
+        if (self.tab != saved_tab || self.console.filters != view.filters)
+            && let Some(&(_, title)) = tabs.iter().find(|(tab, _)| *tab == self.tab)
+        {
+            let filters = self.console.filters.clone();
+            requests.problem.push(ProblemAction::Show(ProblemView { tab: title.to_owned(), filters }));
         }
         // The click on the button also commits the value that was being typed, in a field that is drawn later.
         requests.problem.order_by(|action| matches!(action, ProblemAction::Test));
@@ -162,7 +171,12 @@ impl ProblemPage {
         ScrollArea::vertical().id_salt(position).auto_shrink(false).show(ui, |ui| {
             ui.set_max_width((ui.available_width() - spacing::WIDE_GAP).min(MAX_PANE_WIDTH));
             match (tab, investigation) {
-                (Tab::Task, _) => self.show_task(ui, inputs, requests),
+                (Tab::Task, _) => {
+                    self.show_task(ui, inputs, requests);
+                    if inputs.open.winning_score().is_none() {
+                        practice::show_restart_link(ui, inputs.open, inputs.queue);
+                    }
+                }
                 (Tab::Design, _) => self.show_design_form(ui, inputs, &mut requests.problem),
                 (Tab::Console(tab), Some(investigation)) => {
                     self.console.show(ui, tab, inputs.attempt, investigation, &mut requests.problem);
@@ -176,6 +190,7 @@ impl ProblemPage {
     fn show_task(&mut self, ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>) {
         let ProblemInputs { open, attempt, .. } = inputs;
         ui.add_space(spacing::STANDARD_GAP);
+        practice::show_other_copies(ui, inputs.saved, open, inputs.queue);
         if open.is_passed() {
             return show_win(ui, inputs, requests);
         }
@@ -186,7 +201,7 @@ impl ProblemPage {
             Some(Ok(investigation)) if !investigation.is_diagnosed() => {
                 submission::show_task_text(ui, open, inputs.quoted_run);
                 diagnosis::show_form(ui, &open.scheme.incident, investigation, &mut requests.problem);
-                return practice::show_clues(ui, &open.scheme.practice);
+                return practice::show_clues(ui, inputs.saved, open, inputs.queue);
             }
             Some(Ok(investigation)) => {
                 diagnosis::show_remedies(ui, &open.scheme.incident, investigation, &mut requests.problem);
@@ -205,7 +220,7 @@ impl ProblemPage {
             }
         }
         if attempt.investigation.is_none() {
-            practice::show_clues(ui, &open.scheme.practice);
+            practice::show_clues(ui, inputs.saved, open, inputs.queue);
         }
     }
 
@@ -347,7 +362,7 @@ fn show_header(
 fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>) {
     let ProblemInputs { open, attempt, saved, .. } = inputs;
     match open.winning_score() {
-        Some(score) => practice::show_debrief(ui, saved, open, score, requests.window),
+        Some(score) => practice::show_debrief(ui, saved, open, score, inputs.queue, requests.window),
         None => {
             announce(ui, Verdict::Holds, "Every requirement is met", "Submit your work when you are ready.");
             if Button::primary("Submit").show(ui).clicked() {

@@ -1,0 +1,70 @@
+//! Short addresses for assignments whose text is too long for the address bar, so that each tab reloads its own.
+//!
+//! `problem=ID` opens a built-in problem. `resume=NAME` opens an assignment whose text this browser has saved.
+
+use super::percent_encoding::{percent_decode, percent_encode};
+use crate::state::State;
+use crate::state::problems::assignment::ActiveAssignment;
+use crate::state::problems::practice;
+
+#[derive(PartialEq)]
+pub(in crate::state) enum ProblemAddress {
+    BuiltIn(String),
+    Saved(String),
+}
+
+fn link_key(name: &str) -> String {
+    format!("link to {name}")
+}
+
+impl ProblemAddress {
+    pub fn of(open: &ActiveAssignment) -> Self {
+        let built_in = practice::problems().iter().find(|it| it.assignment.text == open.definition().text);
+        built_in.map_or_else(|| Self::Saved(open.work_name()), |it| Self::BuiltIn(it.id.to_owned()))
+    }
+
+    pub fn parse(link: &str) -> Option<Self> {
+        match run::link::url_payload(link).split('&').next()?.split_once('=')? {
+            ("problem", id) => Some(Self::BuiltIn(percent_decode(id))),
+            ("resume", name) => Some(Self::Saved(percent_decode(name))),
+            _ => None,
+        }
+    }
+
+    pub fn to_fragment(&self) -> String {
+        match self {
+            Self::BuiltIn(id) => format!("problem={id}"),
+            Self::Saved(name) => format!("resume={}", percent_encode(name)),
+        }
+    }
+}
+
+impl State {
+    pub(in crate::state) fn open_problem_address(&mut self, address: &ProblemAddress) -> Result<(), String> {
+        let assignment = match address {
+            ProblemAddress::BuiltIn(id) => practice::find(id)
+                .map(|it| it.assignment.clone())
+                .ok_or_else(|| format!("There is no problem called “{id}”. Choose one under “Practice”")),
+            ProblemAddress::Saved(name) => {
+                let link = self.saved.programs.get(&link_key(name));
+                link.and_then(|it| lessons::assignment::link::read(&it.run).ok().flatten()).ok_or_else(|| {
+                    format!("“{name}” is not saved in this browser. Open your teacher's link instead")
+                })
+            }
+        };
+        self.open_assignment(assignment?);
+        Ok(())
+    }
+
+    /// Saves the open assignment's text if `address` relies on that.
+    pub(super) fn save_assignment_behind(&mut self, address: &str) {
+        if let (Some(ProblemAddress::Saved(name)), Some(open)) =
+            (ProblemAddress::parse(address), &self.assignment)
+        {
+            let (key, link) = (link_key(&name), open.unanswered_link_param());
+            if self.saved.programs.get(&key).is_none_or(|it| it.run != link) {
+                self.saved.store_program(&key, link);
+            }
+        }
+    }
+}

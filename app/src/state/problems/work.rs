@@ -1,0 +1,361 @@
+//! Saves the learner's choices in each assignment and problem, and resumes from them.
+//!
+//! Choices are JSON in [`SavedState::programs`], written only when they change, so an idle tab never conflicts with a busy one. Results are
+//! recomputed from them. A pass is not, because a program's tests take minutes: it holds while the run and the assignment match a
+//! [`Fact::Pass`], and is graded again otherwise.
+
+use lessons::Assignment;
+use lessons::assignment::variants::{normalize_id, personalize};
+use run::{ParsedRun, Playback, Run};
+use serde::{Deserialize, Serialize};
+use sim::RunPosition;
+use sim::kit::pluralize;
+
+use super::assignment::ActiveAssignment;
+use super::attempt::AttemptChoices;
+use super::record::{Fact, digest};
+use crate::action::WorkAction;
+use crate::state::State;
+use crate::state::storage::copies::CopyKind;
+use crate::state::storage::merge::WORK_KEY_PREFIX;
+use crate::state::storage::saved_state::SavedState;
+
+const MAX_UNDOABLE_COMMANDS: usize = 20;
+
+/// What the learner has typed or chosen. It has its default value until they change something.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Choices {
+    /// The text of the learner's run. A brief or an incident has `attempt` instead.
+    run: Option<String>,
+    attempt: AttemptChoices,
+    /// The text of the run that passed.
+    passed: Option<String>,
+    is_repeat: bool,
+    answers: Vec<String>,
+    submitter: String,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Work {
+    /// A digest of the starting run that the learner's run extends.
+    start: String,
+    /// The playback position at the last change.
+    shown: RunPosition,
+    choices: Choices,
+}
+
+/// How an open assignment relates to its saved work.
+#[derive(Default)]
+pub(super) struct WorkTracker {
+    /// The saved text that it continues. Any other text under its key is work that it must not overwrite.
+    base: Option<String>,
+    /// The run and the choices when it was opened or last saved.
+    seen: Option<(Run, Choices)>,
+}
+
+/// A copy of the learner's work that differs from the open one.
+pub(crate) struct OtherCopy<'a> {
+    pub text: &'a str,
+    pub summary: String,
+}
+
+fn student_key(assignment: &Assignment) -> String {
+    format!("student of {}", assignment.title)
+}
+
+impl ActiveAssignment {
+    /// Identifies this student's work on this assignment, even after its text has been corrected.
+    pub(in crate::state) fn work_name(&self) -> String {
+        let title = &self.definition().title;
+        match &self.scheme.student {
+            Some(student) => format!("{title} by {}", normalize_id(student)),
+            None => title.clone(),
+        }
+    }
+
+    pub(in crate::state) fn work_key(&self) -> String {
+        format!("{WORK_KEY_PREFIX}{}", self.work_name())
+    }
+
+    fn starting_run(&self) -> Option<&Run> {
+        self.definition().given.as_ref().map(|given| &given.run)
+    }
+
+    /// Leaves out the lab's revision, so that work outlives a new one.
+    fn start_digest(&self) -> String {
+        digest(&self.starting_run().map(|run| {
+            let commands = Vec::from_iter(run.commands.iter().map(|it| format!("{} {}", it.at, it.command)));
+            (run.lab_id(), run.seed, run.parameters.non_default_assignments(), commands)
+        }))
+    }
+
+    /// The link parameter that opens this student's copy without their answers.
+    pub(in crate::state) fn unanswered_link_param(&self) -> String {
+        match &self.scheme.student {
+            Some(student) => self.link_param_for(student, &[]),
+            None => self.link_params().trim_start_matches('&').to_owned(),
+        }
+    }
+
+    /// The subject of the [`Fact::Pass`] for `run`.
+    fn pass_subject(&self, run: &Run) -> String {
+        self.unanswered_link_param() + run.to_text(None, None).as_str()
+    }
+
+    fn choices(&self, run: &Run) -> Choices {
+        let is_own_run = self.attempt.is_none() && Some(run) != self.starting_run();
+        let is_answered = self.scheme.answers.iter().any(|answer| !answer.is_empty());
+        let attempt = self.attempt.as_ref().zip(self.starting_run());
+        Choices {
+            run: is_own_run.then(|| run.to_text(None, None)),
+            attempt: attempt.map(|(attempt, start)| attempt.choices(start, &self.scheme)).unwrap_or_default(),
+            passed: self.passed_run().map(|(run, shown)| run.to_text(Some(shown), None)),
+            is_repeat: self.is_repeat,
+            answers: if is_answered { self.scheme.answers.clone() } else { Vec::new() },
+            submitter: self.submitter.clone(),
+        }
+    }
+
+    fn mark_unchanged(&mut self, run: &Run) {
+        self.work.seen = Some((run.clone(), self.choices(run)));
+    }
+
+    /// Whether starting again would discard anything.
+    pub(crate) fn can_restart(&self) -> bool {
+        let is_begun = |it: &Choices| it.run.is_some() || it.attempt.is_begun();
+        self.starting_run().is_some() && self.work.seen.as_ref().is_some_and(|(_, it)| is_begun(it))
+    }
+
+    fn parse_run(&self, text: Option<&str>) -> Option<ParsedRun> {
+        let parsed = Run::parse(text?, catalog::labs()).ok()?;
+        self.starting_run().is_none_or(|start| start.lab_id() == parsed.run.lab_id()).then_some(parsed)
+    }
+
+    /// Whether the assignment came with a run or answers that `saved` does not have, as a submission does.
+    fn contradicts(&self, run: &Run, saved: &Choices) -> bool {
+        let own = self.choices(run);
+        // A run from one of a brief's tests is not a design.
+        let is_design = self.attempt.as_ref().is_some_and(|attempt| attempt.design == *run);
+        own.run.is_some() && self.parse_run(saved.run.as_deref()).is_none_or(|it| it.run != *run)
+            || is_design && own.attempt.design.is_some() && own.attempt.design != saved.attempt.design
+            || !own.answers.is_empty() && own.answers != saved.answers
+    }
+
+    /// Applies the parts of `work` that still fit to this newly started assignment. Returns the run to show, if it has one.
+    fn load(&mut self, work: Work, saved: &SavedState) -> Option<ParsedRun> {
+        let Work { start, shown, choices } = work;
+        let answered = self.scheme.student.as_ref().and_then(|student| {
+            let answers = &choices.answers[..choices.answers.len().min(self.exercises.len())];
+            Assignment::parse("assignment.md", &personalize(&self.definition.text, student, answers)).ok()
+        });
+        if let Some(answered) = answered {
+            (self.scheme, self.definition) = (answered.scheme(), answered);
+        }
+        self.submitter = choices.submitter;
+        if let Some(attempt) = &mut self.attempt {
+            attempt.restore(&choices.attempt, &self.definition, &self.scheme);
+        }
+        let mut run = self.parse_run(choices.run.as_deref()).map(|it| ParsedRun { shown, ..it });
+        if let Some(passed) = self.parse_run(choices.passed.as_deref()) {
+            if saved.has_fact(self, Fact::Pass, &self.pass_subject(&passed.run)) {
+                self.pass(passed.run, passed.shown, saved);
+                self.is_repeat = choices.is_repeat;
+            } else {
+                run = Some(passed);
+            }
+        }
+        match &self.attempt {
+            // An incident's settings are part of its answer.
+            Some(attempt) if attempt.investigation.is_some() => None,
+            Some(attempt) => Some(ParsedRun {
+                run: attempt.design.clone(),
+                shown: RunPosition::START,
+                digest: None,
+                warning: None,
+            }),
+            None => run.filter(|_| start == self.start_digest()),
+        }
+    }
+
+    fn summarize(&self, choices: &Choices) -> String {
+        let commands = self.parse_run(choices.run.as_deref()).map_or(0, |it| self.command_count(&it.run));
+        let answers = choices.answers.iter().filter(|answer| !answer.is_empty()).count();
+        let mut parts = vec![if choices.passed.is_some() { "solved" } else { "unfinished" }.to_owned()];
+        parts.extend((commands > 0).then(|| pluralize(commands as u64, "command")));
+        parts.extend((answers > 0).then(|| pluralize(answers as u64, "answer")));
+        parts.join(", ")
+    }
+}
+
+impl SavedState {
+    fn work_text(&self, open: &ActiveAssignment) -> Option<&str> {
+        self.programs.get(&open.work_key()).map(|it| it.run.as_str())
+    }
+
+    /// The saved work, if `open` does not continue it: another tab has changed it, or `open` came from a link.
+    fn unseen_work_text(&self, open: &ActiveAssignment) -> Option<&str> {
+        self.work_text(open).filter(|text| Some(*text) != open.work.base.as_deref())
+    }
+
+    fn store_work(&mut self, open: &mut ActiveAssignment, run: &Run, shown: RunPosition) {
+        let work = Work { start: open.start_digest(), shown, choices: open.choices(run) };
+        let Ok(text) = serde_json::to_string(&work) else { return };
+        if let Some(unseen) = self.unseen_work_text(open).map(str::to_owned) {
+            self.keep_copy(CopyKind::Conflict, &open.work_key(), &unseen);
+        }
+        self.store_program(&open.work_key(), text.clone());
+        open.work = WorkTracker { base: Some(text), seen: Some((run.clone(), work.choices)) };
+    }
+
+    /// The copies that the learner can restore in place of `open`, newest first.
+    pub(crate) fn other_copies(&self, open: &ActiveAssignment) -> Vec<OtherCopy<'_>> {
+        let (mut copies, mut listed) = (Vec::new(), vec![Choices::default()]);
+        for text in self.unseen_work_text(open).into_iter().chain(self.backups_of(&open.work_key())) {
+            if let Ok(Work { start, choices, .. }) = serde_json::from_str::<Work>(text)
+                && start == open.start_digest()
+                && !listed.contains(&choices)
+                && open.work.seen.as_ref().is_none_or(|(_, own)| *own != choices)
+            {
+                copies.push(OtherCopy { text, summary: open.summarize(&choices) });
+                listed.push(choices);
+            }
+        }
+        copies
+    }
+
+    /// The ID that was last entered for `assignment`.
+    pub(crate) fn last_student(&self, assignment: &Assignment) -> Option<&str> {
+        self.programs.get(&student_key(assignment)).map(|it| it.run.as_str())
+    }
+
+    pub(super) fn remember_student(&mut self, open: &ActiveAssignment) {
+        if let Some(student) = &open.scheme.student
+            && self.last_student(open.definition()) != Some(student.as_str())
+        {
+            self.store_program(&student_key(open.definition()), student.clone());
+        }
+    }
+}
+
+impl State {
+    /// Continues the saved work on the assignment that has just been opened, unless it came with other work.
+    pub(in crate::state) fn resume_work(&mut self) {
+        let Some(open) = self.assignment.as_mut().filter(|open| open.work.seen.is_none()) else { return };
+        let (saved, playback) = (&self.saved, &mut self.playback);
+        run::on_demand::call(|| {
+            if let Some(text) = saved.work_text(open)
+                && let Ok(work) = serde_json::from_str::<Work>(text)
+                && !open.contradicts(playback.run(), &work.choices)
+            {
+                open.work.base = (work.start == open.start_digest()).then(|| text.to_owned());
+                if let Some(run) = open.load(work, saved) {
+                    show_run(playback, run, open);
+                }
+            }
+            open.mark_unchanged(playback.run());
+        });
+    }
+
+    /// Saves the work on the open assignment if it has changed.
+    pub(in crate::state) fn save_work(&mut self) {
+        let shown = self.position_after_pending_seek();
+        let Some(open) = self.assignment.as_mut().filter(|open| !open.needs_student()) else { return };
+        let (saved, run) = (&mut self.saved, self.playback.run());
+        run::on_demand::call(|| {
+            if let Some(failure) = open.attempt.as_mut().and_then(|attempt| attempt.new_failure.take()) {
+                saved.record_fact(open, Fact::Failure, &failure);
+            }
+            match open.work.seen.as_ref().map(|(_, seen)| *seen != open.choices(run)) {
+                Some(true) => saved.store_work(open, run, shown),
+                _ => open.mark_unchanged(run),
+            }
+        });
+    }
+
+    /// Saves what changes without an action: a search replaces the run, and a test fails.
+    pub(super) fn save_work_after_frame(&mut self) {
+        if let Some(open) = &self.assignment
+            && (open.work.seen.as_ref().is_none_or(|(run, _)| run != self.playback.run())
+                || open.attempt.as_ref().is_some_and(|attempt| attempt.new_failure.is_some()))
+        {
+            self.save_work();
+        }
+    }
+
+    pub(super) fn save_pass(&mut self) {
+        let Some(open) = &mut self.assignment else { return };
+        if open.work.base.is_none() && !open.scheme.practice.is_problem() {
+            // A teacher who opens a submission has done no work.
+            open.work.seen = None;
+        } else if let Some((run, _)) = open.passed_run() {
+            self.saved.record_fact(open, Fact::Pass, &open.pass_subject(run));
+        }
+        self.save_work();
+    }
+
+    /// Whether the saved work on the open assignment is newer than what it shows.
+    pub(in crate::state) fn has_unseen_work(&self) -> bool {
+        self.assignment.as_ref().is_some_and(|open| self.saved.unseen_work_text(open).is_some())
+    }
+
+    pub(in crate::state) fn apply_work_action(&mut self, action: WorkAction) {
+        let Some(open) = &mut self.assignment else { return };
+        match action {
+            WorkAction::RevealClue(index) => self.saved.record_fact(open, Fact::Clue, &index.to_string()),
+            WorkAction::SetSubmitter(name) => open.submitter = name,
+            WorkAction::Restart => {
+                let mut new = ActiveAssignment::new(open.definition().clone());
+                (new.submitter, new.work.base) = (open.submitter.clone(), open.work.base.clone());
+                self.replace_work(new, None);
+            }
+            WorkAction::Restore(text) => {
+                let Ok(work) = serde_json::from_str::<Work>(&text) else { return };
+                // Storing each copy in turn backs up the one before it.
+                self.saved.store_work(open, self.playback.run(), self.playback.shown_moment());
+                let mut new = ActiveAssignment::new(open.definition().clone());
+                let run = new.load(work, &self.saved);
+                self.replace_work(new, run);
+                self.show_assignment_task();
+            }
+        }
+        self.save_work();
+    }
+
+    fn replace_work(&mut self, mut new: ActiveAssignment, run: Option<ParsedRun>) {
+        self.show_starting_run(&new);
+        if let Some(run) = run {
+            show_run(&mut self.playback, run, &new);
+        }
+        let shown = self.position_after_pending_seek();
+        self.saved.store_work(&mut new, self.playback.run(), shown);
+        self.assignment = Some(new);
+    }
+}
+
+/// Opens the learner's run, and adds their last commands one by one so that Undo can take them back. If the run is open already, it
+/// keeps its playback position.
+fn show_run(playback: &mut Playback, mut opened: ParsedRun, open: &ActiveAssignment) {
+    let is_open = opened.run == *playback.run();
+    let shown = if is_open {
+        playback.seek_target().unwrap_or(playback.shown_moment())
+    } else {
+        opened.shown.min(RunPosition::end_of(opened.run.end))
+    };
+    let mut undone = Vec::new();
+    while undone.len() < MAX_UNDOABLE_COMMANDS
+        && let Some(start) = open.starting_run()
+        && let Some(last) = opened.run.commands.iter().rposition(|it| !start.commands.contains(it))
+    {
+        undone.push(opened.run.commands.clone());
+        opened.run.commands.remove(last);
+    }
+    if !is_open || !undone.is_empty() {
+        *playback = Playback::open(opened);
+        undone.into_iter().rev().for_each(|commands| playback.set_commands(commands));
+        playback.seek(shown);
+    }
+}
+
+#[cfg(test)]
+mod tests;
