@@ -35,7 +35,7 @@ pub const SCENARIOS: [BrowserTestScenario; 3] = [
 
 const AXE_PACKAGE: &str = "axe-core@4.10.3";
 /// The timeout for a lesson to play up to the next point at which it waits for the learner.
-const LESSON_STEP_TIMEOUT: Duration = Duration::from_secs(120);
+pub(super) const LESSON_STEP_TIMEOUT: Duration = Duration::from_secs(120);
 /// A control that this many presses of Tab do not reach is unreachable.
 const MAX_TAB_PRESSES: usize = 120;
 /// A laptop's window at 200 % zoom.
@@ -47,7 +47,7 @@ const FOCUSED: &str =
     "document.getElementById(document.getElementById('app').getAttribute('aria-activedescendant'))";
 
 /// Waits for the control whose name starts with `name`, and presses Tab until it has the focus.
-fn tab_to(page: &Page, name: &str) -> Result<()> {
+pub(super) fn tab_to(page: &Page, name: &str) -> Result<()> {
     let is_it = format!(
         "((it) => it?.ariaLabel?.startsWith({}) && !it.ariaDisabled && it.role !== 'heading')",
         json!(name)
@@ -65,7 +65,7 @@ fn tab_to(page: &Page, name: &str) -> Result<()> {
 }
 
 /// Presses each of these controls in turn.
-fn press(page: &Page, names: &[&str]) -> Result<()> {
+pub(super) fn press(page: &Page, names: &[&str]) -> Result<()> {
     names.iter().try_for_each(|name| {
         tab_to(page, name)?;
         page.press_key("Enter", 0)?;
@@ -153,7 +153,11 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 /// Goes from the first screen to the problem with this title.
-fn open_problem(env: &TestEnvironment<'_>, kind: &str, title: &str) -> Result<super::ErrorMonitoredPage> {
+pub(super) fn open_problem(
+    env: &TestEnvironment<'_>,
+    kind: &str,
+    title: &str,
+) -> Result<super::ErrorMonitoredPage> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     press(&page, &["Practice", kind, title])?;
     Ok(page)

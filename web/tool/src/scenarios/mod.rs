@@ -18,6 +18,7 @@ mod loading;
 mod manual;
 mod offline;
 mod own_protocol;
+mod reload;
 mod saved_work;
 mod sharing;
 mod sub_path;
@@ -48,7 +49,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 18] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 19] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -62,6 +63,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 18] = [
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,
     &attempts::SCENARIOS,
+    &reload::SCENARIOS,
     &saved_work::SCENARIOS,
     &crash::SCENARIOS,
     &offline::SCENARIOS,
