@@ -8,6 +8,7 @@ mod random;
 
 mod aliases;
 mod assignments;
+mod briefs;
 mod dodging;
 mod exercises;
 mod fuzz;
