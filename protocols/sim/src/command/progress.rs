@@ -13,6 +13,7 @@ use std::sync::Arc;
 /// How a goal ended. A reason is a clause for the user, such as `n2 is not responding`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GoalOutcome {
+    /// What the command waited for has happened.
     Reached,
     /// The command was accepted, and failed later.
     Failed(String),
