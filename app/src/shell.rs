@@ -344,11 +344,13 @@ impl App {
         // Parsing a lesson needs its lab, which arrives with the texts.
         if self.is_correction_check_due && crate::downloads::are_downloaded_texts_ready() {
             self.is_correction_check_due = false;
-            self.state.check_for_corrections();
+            run::on_demand::call(|| self.state.check_for_corrections());
         }
         for arrived in hosted::take_fetch_results() {
             match arrived {
-                ServerResponse::File { name, bytes } => self.state.on_file_fetched(&name, bytes),
+                ServerResponse::File { name, bytes } => {
+                    run::on_demand::call(|| self.state.on_file_fetched(&name, bytes))
+                }
                 ServerResponse::Said(text) => self.state.toasts.show_message(text),
             }
         }
