@@ -9,7 +9,7 @@ use server::{GeneratedResponse, PageRequest, Server, StaticFiles, Website};
 use super::analysis_tools::JS_TO_CAPTURE_DOWNLOADS;
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{CTRL_MODIFIER, LOAD_TIMEOUT, Page, UI_RESPONSE_TIMEOUT};
+use crate::browser::page::{CTRL_MODIFIER, LOAD_TIMEOUT, MouseButton, Page, UI_RESPONSE_TIMEOUT};
 use crate::error::{Error, Result};
 
 pub const SCENARIOS: [BrowserTestScenario; 3] = [
@@ -72,11 +72,25 @@ fn two_tabs_keep_both_drafts(env: &TestEnvironment<'_>) -> Result<()> {
     let newest_of_one = prepend(&one, "#a3", 3)?;
     reload(&one)?;
     wait_for_program(&one, &newest_of_one)?;
-    for text in [newest_of_two, newest_of_one] {
-        one.click_on(&format!("Load my earlier draft ({} lines)", text.lines().count()))?;
-        wait_for_program(&one, &text)?;
-    }
-    Ok(())
+    restore_from_menu(&one, &newest_of_two)?;
+    restore_from_menu(&one, &newest_of_one)
+}
+
+fn restore_from_menu(page: &Page, draft: &str) -> Result<()> {
+    let editor_left = page.find_element("Your program")?.x;
+    page.click_on("More program actions")?;
+    // The lesson's panel, on the left, has a link with the same label.
+    let centre = format!(
+        "[...document.querySelectorAll('#mirror > *')] \
+         .filter((e) => (e.ariaLabel || e.textContent).startsWith('Load my earlier draft ({} lines')) \
+         .map((e) => e.getBoundingClientRect()).map((r) => [r.x + r.width / 2, r.y + r.height / 2]) \
+         .find(([x]) => x > {editor_left})",
+        draft.lines().count()
+    );
+    let centre = page.wait_until(&centre, UI_RESPONSE_TIMEOUT, "the draft in the editor's menu")?;
+    let coordinate = |axis: usize| centre[axis].as_f64().unwrap_or_default();
+    page.click(coordinate(0), coordinate(1), MouseButton::Left)?;
+    wait_for_program(page, draft).map(drop)
 }
 
 fn refusal_offers_backup_once(env: &TestEnvironment<'_>) -> Result<()> {
