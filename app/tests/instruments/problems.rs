@@ -245,6 +245,43 @@ fn a_miss_opens_as_a_run_and_the_design_survives_a_reload() {
 }
 
 #[test]
+fn a_reloaded_puzzle_keeps_its_clue_and_offers_another_tabs_copy() {
+    let [mut state, other] = ["partition n3", "crash n1"].map(|command| {
+        let mut state = opened(built_in_text("two-bullies").unwrap());
+        state.apply_action(potholes::action::UiAction::Do(sim::command::parse_command(command).unwrap()));
+        state.run_frames_until_idle();
+        state
+    });
+    state.saved.merge_from(&other.saved);
+    let address = state.remember_url_fragment().unwrap();
+    let mut window = harness(DESK, state);
+    window.run_steps(2);
+    press(&mut window, Role::Link, "Show a clue");
+
+    let mut reloaded = State::restore(window.state().state().to_saved_state());
+    reloaded.open_startup_link(&address, true);
+    let mut window = harness(DESK, reloaded);
+    window.run_steps(3);
+    window.get_by_label("1 command (par 1)");
+    window.get_by_role_and_label(Role::Button, "Play");
+    window.get_by_label_contains("Clue: ");
+    press(&mut window, Role::Link, "Restore copy 1 (unfinished, 1 command)");
+    assert_eq!(window.state().state().playback.run(), other.playback.run());
+    press(&mut window, Role::Button, "Start again");
+    assert!(window.state().state().playback.run().commands.is_empty());
+}
+
+#[test]
+fn a_student_can_change_their_id() {
+    let text = "---\ntitle: T\nvary: a = n1 n2\nlab: raft\ngoal: down({a})\nstudent: ada\n---\nCrash {a}.\n";
+    let mut window = harness(DESK, opened(text));
+    window.run_steps(2);
+    press(&mut window, Role::Link, "Use another ID");
+    type_in(&mut window, "Username or email address", "ben");
+    window.get_by_label("This is the variant for ben.");
+}
+
+#[test]
 fn clicking_the_test_button_tests_the_value_that_is_being_typed() {
     let mut window = harness(DESK, opened(brief_text()));
     window.run_steps(2);

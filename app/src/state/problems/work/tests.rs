@@ -10,8 +10,8 @@ use crate::state::problems::practice;
 const PUZZLE: &str = "---\ntitle: P\nlab: raft nodes=3 load=off\nfor: 2s\npar: 1\ngoal: down(n2)\nclue: A\nclue: B\ndebrief: D\n---\n";
 const BUG: &str =
     "---\ntitle: R\nlab: yours workload=echo nodes=1\nfor: 3s\nsurvives: 1\ndebrief: D\n---\nEcho it.\n";
-const BRIEF: &str = "---\ntitle: B\nlab: raft nodes=3 load=off\nfor: 1s\nseeds: 1\nchange: nodes\nscenario: S\n\
-    require: messages <= 0\ndebrief: D\n---\n";
+const BRIEF: &str = "---\ntitle: B\nlab: raft nodes=3\nfor: 1s\nseeds: 1\nchange: nodes\nscenario: S\n\
+    require: messages <= 8\ndebrief: D\n---\n";
 const HOMEWORK: &str = "---\ntitle: H\nlab: raft nodes=3 load=off\nfor: 1s\npoints: 5\nexercise: 2 lamport\ngoal: down(n2)\n---\nCrash n2.\n";
 
 fn open_in(state: &mut State, text: &str) {
