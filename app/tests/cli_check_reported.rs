@@ -233,3 +233,18 @@ fn a_queue_may_deliver_twice_but_must_deliver() {
         report(&folder.file("queue.edn"), &["--guarantee", "no-lost-write"], code);
     }
 }
+
+#[test]
+fn a_proof_calls_a_broadcast_by_its_name() {
+    let folder = Folder::new();
+    let history = "{:process 0, :type :invoke, :f :broadcast, :value 4}
+        {:process 0, :type :ok, :f :broadcast, :value 4}
+        {:process 1, :type :invoke, :f :read, :value nil}
+        {:process 1, :type :ok, :f :read, :value []}";
+    std::fs::write(folder.file("lost.edn"), history).unwrap();
+    for guarantee in ["no-lost-write", "linearizable"] {
+        let proof =
+            claim(&report(&folder.file("lost.edn"), &["--guarantee", guarantee], 1), guarantee).to_string();
+        assert!(proof.contains("broadcast 4") && !proof.contains("addition"), "{proof}");
+    }
+}

@@ -119,7 +119,14 @@ pub(super) fn counterexample_from_proof(
     history: &History,
     proof: &ViolationProof,
 ) -> Counterexample {
-    let mut explanation = proof.explain_with_client_names(&|lane| super::client_name(imported, lane));
+    let mut shown = proof.clone();
+    for operation in &mut shown.operations {
+        let origin = history.index_of(operation.id).and_then(|index| imported.origins.get(index as usize));
+        if origin.is_some_and(|origin| origin.is_broadcast) {
+            operation.function = "broadcast".into();
+        }
+    }
+    let mut explanation = shown.explain_with_client_names(&|lane| super::client_name(imported, lane));
     add_type_mismatch_hint(imported, history, &mut explanation);
     if proof.is_unwritten_value_read() {
         add_read_before_write_hint(imported, history, &mut explanation);

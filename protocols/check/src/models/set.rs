@@ -61,7 +61,7 @@ impl Model for SetModel {
                 let seen = operation.output.first().map(|value| Self::parse_elements(operation, value));
                 SetCall::Read(seen.transpose()?)
             }
-            "add" | "insert" | "write" => SetCall::Add(element()?),
+            "add" | "insert" | "write" | "broadcast" => SetCall::Add(element()?),
             "remove" | "delete" => SetCall::Remove(element()?),
             "contains" => {
                 let seen = match operation.output.first() {

@@ -412,7 +412,7 @@ impl<'o> EventListReader<'o> {
         };
         objects.check_every_operation_has_function()?;
         objects.insert_missing_invocations(&mut self.nemesis_events);
-        let OperationCollector { mut operations, operation_origins: source_locations, .. } = objects;
+        let OperationCollector { mut operations, operation_origins: mut source_locations, .. } = objects;
         let nameless = self.has_events_without_process;
         let mut notes = import_warnings(self.first_decreasing_timestamp_line, nameless);
         let independent = match self.options.independent {
@@ -463,6 +463,9 @@ impl<'o> EventListReader<'o> {
         {
             let note = "some reads are marked as final; to check only those, as Maelstrom does, pass --guarantee convergent";
             notes.push(note.to_owned());
+        }
+        for (origin, operation) in source_locations.iter_mut().zip(&operations) {
+            origin.is_broadcast = operation.function == "broadcast";
         }
         model_inference::normalize_values_for_model(&mut operations, &source_locations, model, meaning)?;
         if !meaning.nil_means_key_absent && model_inference::has_reads_with_unknown_result(&operations, model)

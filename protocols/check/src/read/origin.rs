@@ -11,6 +11,8 @@ pub struct OperationFileMetadata {
     pub(crate) has_input_field: bool,
     pub(crate) has_output_field: bool,
     pub(crate) ran_after_faults_healed: bool,
+    /// The checkers treat a broadcast as an addition to a set, but proofs keep its name.
+    pub(crate) is_broadcast: bool,
 }
 
 impl OperationFileMetadata {
@@ -24,6 +26,7 @@ impl OperationFileMetadata {
             has_input_field: false,
             has_output_field: false,
             ran_after_faults_healed: false,
+            is_broadcast: false,
         }
     }
 
