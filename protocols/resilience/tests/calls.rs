@@ -134,7 +134,9 @@ fn count_facts(set: &[&str], commands: &[&str], is_counted: fn(&Fact) -> bool) -
 #[test]
 fn the_throttle_admits_a_burst_of_calls_to_healthy_nodes() {
     let is_success = |fact: &Fact| matches!(fact, Fact::Answered { .. });
-    assert_eq!(count_facts(&["guard=throttle", "load=off"], &["0.1s get c1 milk"; 6], is_success), 6);
+    // The last call keeps the run busy until its end.
+    let calls = [&["0.1s get c1 milk"; 6][..], &["4.99s get c1 milk"]].concat();
+    assert_eq!(count_facts(&["guard=throttle", "load=off"], &calls, is_success), 6);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use super::{BreakerState, Context, Fact, ItemKey, Message, ReceivedRequest, Resp
 use sim::prelude::*;
 use smallvec::SmallVec;
 
-/// How long the grace period lasts after the latest sign that a callee is recovering.
+/// How long the grace period lasts after a half-open breaker closes.
 const GRACE_PERIOD: Span = Span::secs(5);
 
 /// The reason for a call, which determines where its result goes.
@@ -415,7 +415,9 @@ impl OutboundCallManager {
         let gate = self.callee_overload_guards.entry(to).or_default();
         let before = *gate;
         let transition = gate.record_outcome(generation, is_ok, now, context.settings());
-        if transition == BreakerTransition::Closed || gate.is_callee_recovering() {
+        if transition == BreakerTransition::Closed
+            && matches!(before.breaker_state(), BreakerState::Probing(_))
+        {
             self.grace_ends_at = now + GRACE_PERIOD;
         }
         let has_changed = transition != BreakerTransition::Unchanged;

@@ -107,8 +107,6 @@ impl BreakerState {
 const BREAKER_WINDOW_LEN: u32 = 20;
 /// The fewest attempts that a circuit breaker must have recorded before it may open.
 const BREAKER_MIN_OUTCOMES: u32 = 8;
-/// The number of consecutive successes, after a failure, which show that a callee is recovering.
-const RECOVERY_STREAK: u32 = 3;
 /// The adaptive throttle starts to block attempts when the number of requests exceeds this multiple of the number accepted. This
 /// is K in chapter 21 of “Site Reliability Engineering”.
 const THROTTLE_MAX_REQUESTS_PER_ACCEPT: u64 = 2;
@@ -141,11 +139,6 @@ pub enum BreakerTransition {
 impl CalleeOverloadGuard {
     pub fn breaker_state(&self) -> BreakerState {
         self.breaker_state
-    }
-
-    /// Returns true if the breaker's window still holds a failure, but the latest attempts succeeded.
-    pub(super) fn is_callee_recovering(&self) -> bool {
-        self.recent_failure_bitmap != 0 && self.recent_failure_bitmap.trailing_zeros() >= RECOVERY_STREAK
     }
 
     /// Returns the probability, from 0 to 10,000 (100 %), that the adaptive throttle blocks the next attempt. It is max(0,
