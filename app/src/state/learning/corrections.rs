@@ -59,7 +59,8 @@ impl State {
 
     /// The hosted file that the open assignment came from, if any.
     pub(in crate::state) fn assignment_source(&self) -> Option<&str> {
-        self.source_of(&task_text(self.assignment.as_ref()?.definition()))
+        let open = self.assignment.as_ref().filter(|open| !open.shows_outside_work())?;
+        self.source_of(&task_text(open.definition()))
     }
 
     /// Downloads the saved lessons and the open assignment again, if they are hosted.
@@ -116,7 +117,9 @@ impl State {
     /// that version and returns true. As for drafts and scores, the title identifies an assignment.
     pub(super) fn try_correct_assignment(&mut self, source: &str, assignment: &Assignment) -> bool {
         self.record_source(source, &task_text(assignment));
-        let Some(open) = &self.assignment else { return false };
+        let Some(open) = self.assignment.as_ref().filter(|open| !open.shows_outside_work()) else {
+            return false;
+        };
         if task_text(open.definition()) == task_text(assignment) {
             return true;
         }

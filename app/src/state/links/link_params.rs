@@ -162,6 +162,12 @@ impl State {
                 .assignment
                 .map(|assignment| ActiveAssignment::resumed(assignment, self.playback.run()));
             self.resume_work();
+            // A blank submission looks like the assignment's own link, so a teacher must be told whose work this is.
+            if linked.run.is_some()
+                && self.assignment.as_ref().is_some_and(ActiveAssignment::continues_saved_work)
+            {
+                self.toasts.show_message("This is your own saved work on the assignment");
+            }
         }
         if let Some(file) = &linked.file {
             self.start_lesson_download(file, 0);

@@ -121,6 +121,17 @@ impl ActiveAssignment {
         self.work.seen = Some((run.clone(), self.choices(run)));
     }
 
+    /// Whether it continues work that is saved on this device.
+    pub(in crate::state) fn continues_saved_work(&self) -> bool {
+        self.work.base.is_some()
+    }
+
+    /// Whether it was opened with work that is not saved here, as a submission is.
+    pub(in crate::state) fn shows_outside_work(&self) -> bool {
+        !self.continues_saved_work()
+            && self.work.seen.as_ref().is_some_and(|(_, it)| *it != Choices::default())
+    }
+
     /// Whether starting again would discard anything.
     pub(crate) fn can_restart(&self) -> bool {
         let is_begun = |it: &Choices| it.run.is_some() || it.attempt.is_begun();
@@ -139,7 +150,11 @@ impl ActiveAssignment {
         let is_design = self.attempt.as_ref().is_some_and(|attempt| attempt.design == *run);
         own.run.is_some() && self.parse_run(saved.run.as_deref()).is_none_or(|it| it.run != *run)
             || is_design && own.attempt.design.is_some() && own.attempt.design != saved.attempt.design
-            || !own.answers.is_empty() && own.answers != saved.answers
+            || own
+                .answers
+                .iter()
+                .enumerate()
+                .any(|(at, it)| it != saved.answers.get(at).map_or("", String::as_str))
     }
 
     /// Applies the parts of `work` that still fit to this newly started assignment. Returns the run to show, if it has one.
@@ -249,12 +264,26 @@ impl State {
                 && !open.contradicts(playback.run(), &work.choices)
             {
                 open.work.base = (work.start == open.start_digest()).then(|| text.to_owned());
+                let latest = open.parse_run(work.choices.run.as_deref());
                 if let Some(run) = open.load(work, saved) {
+                    // If an earlier pass is shown instead of the latest run, that run becomes a copy.
+                    open.work.base.take_if(|_| latest.is_some_and(|it| it.run != run.run));
                     show_run(playback, run, open);
                 }
             }
             open.mark_unchanged(playback.run());
         });
+    }
+
+    /// Saves the restored run and answers as work, if there is none. Earlier releases saved only the open assignment.
+    pub(in crate::state) fn migrate_restored_work(&mut self) {
+        let shown = self.position_after_pending_seek();
+        if let Some(open) = &mut self.assignment
+            && open.shows_outside_work()
+            && self.saved.work_text(open).is_none()
+        {
+            run::on_demand::call(|| self.saved.store_work(open, self.playback.run(), shown));
+        }
     }
 
     /// Saves the work on the open assignment if it has changed.
@@ -305,6 +334,9 @@ impl State {
             WorkAction::RevealClue(index) => self.saved.record_fact(open, Fact::Clue, &index.to_string()),
             WorkAction::SetSubmitter(name) => open.submitter = name,
             WorkAction::Restart => {
+                if let Some(text) = &open.work.base {
+                    self.saved.keep_copy(CopyKind::Backup, &open.work_key(), text);
+                }
                 let mut new = ActiveAssignment::new(open.definition().clone());
                 (new.submitter, new.work.base) = (open.submitter.clone(), open.work.base.clone());
                 self.replace_work(new, None);

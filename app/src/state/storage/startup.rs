@@ -26,6 +26,7 @@ impl State {
         let mut state = State::restore_lesson_or_run(saved);
         if let Some(params) = assignment {
             state.set_assignment_from_params(Some(&params));
+            state.migrate_restored_work();
         }
         state
     }

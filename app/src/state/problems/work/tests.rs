@@ -96,7 +96,17 @@ fn a_puzzle_keeps_its_commands_clues_and_win_and_can_be_started_again() {
     state.run_frames_until_idle();
     interrupt(&mut state);
     assert!(state.playback.run().commands.is_empty() && !open(&state).is_passed());
-    assert!(state.saved.other_copies(open(&state)).is_empty());
+    assert_eq!(state.saved.other_copies(open(&state)).len(), 1, "the discarded work can be restored");
+}
+
+#[test]
+fn work_that_an_earlier_release_left_open_is_saved() {
+    let mut state = started(PUZZLE);
+    issue(&mut state, "crash n1");
+    let mut state = State::restore(SavedState { programs: Default::default(), ..state.to_saved_state() });
+    state.apply_action(UiAction::OpenLab("2pc"));
+    open_in(&mut state, PUZZLE);
+    assert_eq!(state.playback.run().commands.len(), 1);
 }
 
 #[test]
