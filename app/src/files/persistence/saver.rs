@@ -95,7 +95,11 @@ impl Saver {
             Ok(())
         };
         let complete = write(&merge.saved);
-        if complete.is_err() {
+        if let Err(error) = &complete {
+            let (old, new) = (&self.base.saved, &self.attempted.saved);
+            if (&old.progress, &old.programs) == (&new.progress, &new.programs) {
+                return Err(describe_failure(error.clone()));
+            }
             // A large run or course must not keep the learner's own work from being saved.
             write(&SavedState { folder: None, ..merge.saved.clone().without_run(false) })
                 .map_err(describe_failure)?;
