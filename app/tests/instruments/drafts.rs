@@ -68,3 +68,21 @@ fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
     window.run_steps(3);
     assert_eq!(editor(&window), starter, "the starter is still available on request");
 }
+
+#[test]
+fn the_editor_shows_a_draft_from_elsewhere_and_its_menu_restores_the_conflicting_copy() {
+    let mut window = harness(DESK, State::at_welcome_screen(SavedState::default()));
+    apply(&mut window, UiAction::OpenLab("yours"));
+    replace_text(&mut window, UNFINISHED);
+    let mut other = State::restore(window.state().state().to_saved_state());
+    other.save_program_draft(FINISHED);
+    window.state_mut().state_mut().saved.merge_from(&other.saved);
+    window.run_steps(3);
+    assert_eq!(editor(&window), FINISHED);
+    for label in ["More program actions", "Load my earlier draft (3 lines, conflicting copy)"] {
+        window.get_by_label(label).click_accesskit();
+        window.run_steps(3);
+    }
+    assert_eq!(editor(&window), UNFINISHED);
+    assert_eq!(window.state().state().draft_backups(), [FINISHED]);
+}

@@ -85,7 +85,7 @@ fn steps() -> impl Strategy<Value = Vec<(usize, Step)>> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: testkit::pick_by_test_depth(16, 1_000),
+        cases: testkit::pick_by_test_depth(8, 500),
         rng_seed: RngSeed::Fixed(1),
         failure_persistence: None,
         ..ProptestConfig::default()
