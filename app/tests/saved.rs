@@ -136,17 +136,3 @@ fn what_cannot_be_opened_leaves_the_run_as_it_was() {
     assert_eq!(state.playback.state_digest(), digest);
     assert!(state.open_link_or_run_text(&format!("\u{feff}{}", run.to_text(None, None))).is_ok());
 }
-
-#[test]
-#[ignore = "prints the result of loading each file that FILES lists"]
-fn print_loaded_files() {
-    for path in std::env::var("FILES").unwrap().lines() {
-        for name in ["potholes-progress.json", "renamed.txt"] {
-            let mut state = State::at_welcome_screen(SavedState::default());
-            let before = state.saved.clone();
-            state.open_file(name, &std::fs::read(path).unwrap());
-            let (same, hash) = (state.saved == before, sim::digest::hash_of(state.saved.to_json().as_str()));
-            println!("{path} {same} {hash:x} {:?}", state.toasts.visible_toasts().last().map(|it| &it.text));
-        }
-    }
-}

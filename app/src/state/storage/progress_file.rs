@@ -32,7 +32,14 @@ struct ProgressFile {
     version: u32,
     progress: SortedMap<String, LessonProgress>,
     field_guide: Vec<UserCausedViolation>,
-    programs: SortedMap<String, SavedUserProgram>,
+    programs: SortedMap<String, Program>,
+}
+
+/// A [`SavedUserProgram`] without defaults, so that a missing text is not read as an empty one.
+#[derive(Serialize, Deserialize)]
+struct Program {
+    run: String,
+    edition: u32,
 }
 
 impl ProgressFile {
@@ -78,6 +85,8 @@ fn describe_damage(text: &str, error: &serde_json::Error) -> String {
         "is empty".to_owned()
     } else if text.trim_start().starts_with('<') {
         "was saved as a web page".to_owned()
+    } else if !text.trim_start().starts_with('{') {
+        "starts with other text instead of “{”".to_owned()
     } else if error.is_eof() {
         "is damaged: its end is missing".to_owned()
     } else if unexpected.starts_with(['“', '”', '„']) {
@@ -110,7 +119,10 @@ impl SavedState {
             version: VERSION,
             progress: self.progress.clone(),
             field_guide: self.field_guide.clone(),
-            programs,
+            programs: programs
+                .into_iter()
+                .map(|(key, SavedUserProgram { run, edition })| (key, Program { run, edition }))
+                .collect(),
         };
         // Serialising plain data with string keys cannot fail.
         to_ascii(&serde_json::to_string(&file).unwrap_or_default())
@@ -128,6 +140,10 @@ impl State {
 
     fn load_progress(&mut self, file: ProgressFile) -> Result<String, String> {
         let ProgressFile { progress, field_guide, programs, .. } = file;
+        let programs = programs
+            .into_iter()
+            .map(|(key, Program { run, edition })| (key, SavedUserProgram { run, edition }))
+            .collect();
         let mut merged = self.saved.clone();
         let theirs = SavedState { progress, field_guide, programs, ..SavedState::default() };
         let has_replaced_drafts = merged.combine(&theirs, |_, theirs| !theirs.run.is_empty());
@@ -236,6 +252,8 @@ mod tests {
             (file.replace("\"version\":1", "\"version\":2"), "newer version"),
             (file.replace("# library", &"x".repeat(MAX_SAVED_BYTES)), "exceed 4 MB"),
             (file.replace('"', "”"), "curly quotes"),
+            (file.replace("\"run\"", "\"text\""), "missing field"),
+            (format!("```json\n{file}\n```"), "starts with other text"),
             (format!("<html><pre>{}</pre></html>", file.replace('"', "&quot;")), "web page"),
             (format!("{{\\rtf1\\ansi {}}}", file.replace('{', "\\{")), "RTF"),
         ] {
