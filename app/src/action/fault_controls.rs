@@ -234,10 +234,10 @@ pub(crate) fn for_link(a: ActorId, b: ActorId) -> Vec<Control> {
     ]
 }
 
-/// A short and a long delay, both of which let later messages overtake one that takes `latency` to arrive.
+/// A short and a long delay for a message. The long one is at least twice its `latency`, so that later messages can overtake it.
 fn delays_for(latency: Span) -> [Span; 2] {
     let scales = [50, 500, 5_000].map(Span::millis);
-    let short = scales.into_iter().find(|delay| *delay >= latency).unwrap_or(scales[2]);
+    let short = scales.into_iter().find(|delay| *delay * 5 >= latency).unwrap_or(scales[2]);
     [short, short * 10]
 }
 

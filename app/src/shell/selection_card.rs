@@ -9,7 +9,7 @@ use crate::theme::spacing;
 
 const CARD_WIDTH: f32 = 330.0;
 /// The assumed height of a card, including its frame: `[an actor's card, a link's or a message's card]`.
-const CARD_HEIGHTS: [f32; 2] = [284.0, 500.0];
+const CARD_HEIGHTS: [f32; 2] = [284.0, 534.0];
 
 /// Returns the top-left corner for a card of `size` within `stage`. It tries the positions around `subject` and then one over
 /// the picture, which starts at x = `aside`, and picks the first that covers the fewest `obstacles`.
@@ -83,6 +83,7 @@ impl App {
             .data(|data| data.get_temp::<(Selection, Pos2)>(id))
             .filter(|(selection, _)| *selection == state.selection);
         let corner = dragged.map_or(corner, |(_, corner)| corner);
+        let last_rect = ui.memory(|memory| memory.area_rect(id));
         let card = Area::new(id).fixed_pos(corner).sense(Sense::CLICK | Sense::DRAG).show(ui.ctx(), |ui| {
             Frame::popup(ui.style()).inner_margin(12).show(ui, |ui| {
                 ui.set_width(CARD_WIDTH);
@@ -93,6 +94,10 @@ impl App {
             });
         });
         let card = card.response.on_hover_cursor(CursorIcon::Grab);
+        // egui keeps the card inside the window by its size in the previous frame.
+        if last_rect.is_some_and(|last| (last.height() - card.rect.height()).abs() > 1.0) {
+            ui.ctx().request_repaint();
+        }
         if card.dragged() {
             let corner = card.rect.min + card.drag_delta();
             ui.data_mut(|data| data.insert_temp(id, (state.selection.clone(), corner)));
