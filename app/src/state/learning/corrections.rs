@@ -79,7 +79,8 @@ impl State {
                 self.record_folder_source(source);
             }
             UserLessonContent::Assignment(assignment) if self.assignment_source() == Some(source) => {
-                if !self.try_correct_assignment(source, &assignment) {
+                let is_corrected = self.try_correct_assignment(source, &assignment);
+                if !is_corrected {
                     self.toasts.show_with_buttons(
                         format!("Your teacher has replaced this assignment with “{}”", assignment.title),
                         vec![("Open it", start_action(&assignment))],
