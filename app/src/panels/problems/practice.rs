@@ -119,7 +119,7 @@ pub(super) fn show_clues(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignmen
     struct NewClue;
     let practice = &open.scheme.practice;
     let id = Id::unique(("clues", &practice.clues));
-    let shown = saved.fact_count(open, Fact::Clue);
+    let shown = saved.fact_count(&open.work_name(), Fact::Clue);
     for clue in practice.clues.iter().take(shown) {
         ui.add_space(spacing::STANDARD_GAP);
         let label = ui.label(theme::body_text(format!("Clue: {clue}")));

@@ -49,7 +49,7 @@ impl State {
         let Some((stage, harm)) = self.next_hint_stage().zip(harm) else { return };
         let run = self.playback.run();
         if let Some(open) = &self.assignment {
-            self.saved.record_fact(open, Fact::Hint, &hint_subject(run, stage));
+            self.saved.record_fact(&open.work_name(), Fact::Hint, &hint_subject(run, stage));
         }
         let earlier = self.narration.hints.take().filter(|given| given.run == *run);
         let builder = earlier.map_or_else(|| HintBuilder::new(run, &harm), |given| given.builder);
@@ -73,7 +73,7 @@ impl State {
     pub(super) fn continue_hints(&mut self) -> bool {
         // The learner may have asked for this hint on an earlier visit.
         if let Some((open, stage)) = self.assignment.as_ref().zip(self.next_hint_stage())
-            && self.saved.has_fact(open, Fact::Hint, &hint_subject(self.playback.run(), stage))
+            && self.saved.has_fact(&open.work_name(), Fact::Hint, &hint_subject(self.playback.run(), stage))
         {
             self.give_next_hint();
             return true;

@@ -11,9 +11,9 @@ use run::{Playback, Run};
 use sim::RunPosition;
 
 use super::attempt::Attempt;
+use super::choices::WorkTracker;
 use super::practice::ProblemKind;
 use super::record::Fact;
-use super::work::WorkTracker;
 use crate::action::{AppPage, CHARTS_TAB_ID, ProblemAction, SidePanelTab};
 use crate::state::State;
 use crate::state::failures::run_summary::RunOrigin;
@@ -159,7 +159,9 @@ impl ActiveAssignment {
 
     pub(super) fn pass(&mut self, run: Run, shown: RunPosition, saved: &SavedState) {
         self.score = Some(if self.attempt.is_some() {
-            saved.best_score(&self.definition).unwrap_or_else(|| saved.fact_count(self, Fact::Failure) + 1)
+            saved
+                .best_score(&self.definition)
+                .unwrap_or_else(|| saved.fact_count(&self.work_name(), Fact::Failure) + 1)
         } else {
             self.command_count(&run)
         });

@@ -2,6 +2,7 @@
 
 pub mod assignment;
 pub(crate) mod attempt;
+mod choices;
 pub(crate) mod investigation;
 pub(crate) mod practice;
 mod puzzle;

@@ -5,7 +5,6 @@
 
 use serde::Serialize;
 
-use super::assignment::ActiveAssignment;
 use crate::state::storage::saved_state::SavedState;
 
 #[derive(Clone, Copy)]
@@ -20,14 +19,14 @@ pub(crate) enum Fact {
 }
 
 impl Fact {
-    fn key(self, open: &ActiveAssignment) -> String {
+    fn key(self, work_name: &str) -> String {
         let kind = match self {
             Self::Failure => "failures",
             Self::Clue => "clues",
             Self::Hint => "hints",
             Self::Pass => "passes",
         };
-        format!("{kind} in {}", open.work_name())
+        format!("{kind} in {work_name}")
     }
 }
 
@@ -36,15 +35,15 @@ pub(super) fn digest(value: &impl Serialize) -> String {
 }
 
 impl SavedState {
-    pub(in crate::state) fn record_fact(&mut self, open: &ActiveAssignment, fact: Fact, subject: &str) {
-        self.progress.entry(fact.key(open)).or_default().done.insert(digest(&subject));
+    pub(in crate::state) fn record_fact(&mut self, work_name: &str, fact: Fact, subject: &str) {
+        self.progress.entry(fact.key(work_name)).or_default().done.insert(digest(&subject));
     }
 
-    pub(in crate::state) fn has_fact(&self, open: &ActiveAssignment, fact: Fact, subject: &str) -> bool {
-        self.progress.get(&fact.key(open)).is_some_and(|it| it.done.contains(&digest(&subject)))
+    pub(in crate::state) fn has_fact(&self, work_name: &str, fact: Fact, subject: &str) -> bool {
+        self.progress.get(&fact.key(work_name)).is_some_and(|it| it.done.contains(&digest(&subject)))
     }
 
-    pub(crate) fn fact_count(&self, open: &ActiveAssignment, fact: Fact) -> usize {
-        self.progress.get(&fact.key(open)).map_or(0, |it| it.done.len())
+    pub(crate) fn fact_count(&self, work_name: &str, fact: Fact) -> usize {
+        self.progress.get(&fact.key(work_name)).map_or(0, |it| it.done.len())
     }
 }

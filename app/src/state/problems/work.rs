@@ -12,7 +12,7 @@ use sim::RunPosition;
 use sim::kit::pluralize;
 
 use super::assignment::ActiveAssignment;
-use super::attempt::AttemptChoices;
+use super::choices::{Choices, WorkTracker};
 use super::record::{Fact, digest};
 use crate::action::WorkAction;
 use crate::state::State;
@@ -22,20 +22,6 @@ use crate::state::storage::saved_state::SavedState;
 
 const MAX_UNDOABLE_COMMANDS: usize = 20;
 
-/// What the learner has typed or chosen. It has its default value until they change something.
-#[derive(Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-struct Choices {
-    /// The text of the learner's run. A brief or an incident has `attempt` instead.
-    run: Option<String>,
-    attempt: AttemptChoices,
-    /// The text of the run that passed.
-    passed: Option<String>,
-    is_repeat: bool,
-    answers: Vec<String>,
-    submitter: String,
-}
-
 #[derive(Serialize, Deserialize)]
 struct Work {
     /// A digest of the starting run that the learner's run extends.
@@ -43,15 +29,6 @@ struct Work {
     /// The playback position at the last change.
     shown: RunPosition,
     choices: Choices,
-}
-
-/// How an open assignment relates to its saved work.
-#[derive(Default)]
-pub(super) struct WorkTracker {
-    /// The saved text that it continues. Any other text under its key is work that it must not overwrite.
-    base: Option<String>,
-    /// The run and the choices when it was opened or last saved.
-    seen: Option<(Run, Choices)>,
 }
 
 /// A copy of the learner's work that differs from the open one.
@@ -66,7 +43,7 @@ fn student_key(assignment: &Assignment) -> String {
 
 impl ActiveAssignment {
     /// Identifies this student's work on this assignment, even after its text has been corrected.
-    pub(in crate::state) fn work_name(&self) -> String {
+    pub(crate) fn work_name(&self) -> String {
         let title = &self.definition().title;
         match &self.scheme.student {
             Some(student) => format!("{title} by {}", normalize_id(student)),
@@ -173,7 +150,7 @@ impl ActiveAssignment {
         }
         let mut run = self.parse_run(choices.run.as_deref()).map(|it| ParsedRun { shown, ..it });
         if let Some(passed) = self.parse_run(choices.passed.as_deref()) {
-            if saved.has_fact(self, Fact::Pass, &self.pass_subject(&passed.run)) {
+            if saved.has_fact(&self.work_name(), Fact::Pass, &self.pass_subject(&passed.run)) {
                 self.pass(passed.run, passed.shown, saved);
                 self.is_repeat = choices.is_repeat;
             } else {
@@ -293,7 +270,7 @@ impl State {
         let (saved, run) = (&mut self.saved, self.playback.run());
         run::on_demand::call(|| {
             if let Some(failure) = open.attempt.as_mut().and_then(|attempt| attempt.new_failure.take()) {
-                saved.record_fact(open, Fact::Failure, &failure);
+                saved.record_fact(&open.work_name(), Fact::Failure, &failure);
             }
             match open.work.seen.as_ref().map(|(_, seen)| *seen != open.choices(run)) {
                 Some(true) => saved.store_work(open, run, shown),
@@ -318,7 +295,7 @@ impl State {
             // A teacher who opens a submission has done no work.
             open.work.seen = None;
         } else if let Some((run, _)) = open.passed_run() {
-            self.saved.record_fact(open, Fact::Pass, &open.pass_subject(run));
+            self.saved.record_fact(&open.work_name(), Fact::Pass, &open.pass_subject(run));
         }
         self.save_work();
     }
@@ -331,7 +308,9 @@ impl State {
     pub(in crate::state) fn apply_work_action(&mut self, action: WorkAction) {
         let Some(open) = &mut self.assignment else { return };
         match action {
-            WorkAction::RevealClue(index) => self.saved.record_fact(open, Fact::Clue, &index.to_string()),
+            WorkAction::RevealClue(index) => {
+                self.saved.record_fact(&open.work_name(), Fact::Clue, &index.to_string())
+            }
             WorkAction::SetSubmitter(name) => open.submitter = name,
             WorkAction::Restart => {
                 if let Some(text) = &open.work.base {

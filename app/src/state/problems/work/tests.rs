@@ -86,7 +86,7 @@ fn a_puzzle_keeps_its_commands_clues_and_win_and_can_be_started_again() {
     issue(&mut state, "crash n3");
     state.apply_work_action(WorkAction::RevealClue(0));
     interrupt(&mut state);
-    assert_eq!(state.saved.fact_count(open(&state), Fact::Clue), 1);
+    assert_eq!(state.saved.fact_count(&open(&state).work_name(), Fact::Clue), 1);
     state.apply_action(UiAction::Window(crate::command::Command::Undo));
     state.run_frames_until_idle();
     issue(&mut state, "crash n2");
@@ -225,7 +225,7 @@ fn two_tabs_keep_both_copies_and_all_failures() {
         }
         test_nodes(&mut first, "7");
         first.saved.merge_from(&second.saved);
-        assert_eq!(first.saved.fact_count(open(&first), Fact::Failure), 2);
+        assert_eq!(first.saved.fact_count(&open(&first).work_name(), Fact::Failure), 2);
         for design in [attempt(&second).design.clone(), attempt(&first).design.clone()] {
             let copies = first.saved.other_copies(open(&first));
             assert_eq!(copies.len(), 1);
