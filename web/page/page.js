@@ -16,11 +16,24 @@
   const MAX_SEARCH_WORKERS = 12;
   const THEME_KEY = 'potholes.theme';
   const SAVED_KEY = 'potholes';
+  const LAST_ADDRESS_KEY = 'potholes.address';
   // The number of consecutive starts that crashed. The app updates it too, and starts without the last run if it is set.
   const STOPS_KEY = 'potholes-stops';
 
   const root = document.documentElement;
   const at = (id) => document.getElementById(id);
+
+  // A reload opens the address that the page had when the reload began, but the work is saved with the one that it had at the end.
+  // Embedded pages share their tab's session storage, so they are left out.
+  if (window === top) {
+    const withSession = (use) => { try { return use(sessionStorage); } catch { return null; } };
+    const last = withSession((storage) => storage.getItem(LAST_ADDRESS_KEY));
+    if (last?.split('#')[0] === location.href.split('#')[0] && performance.getEntriesByType('navigation')[0]?.type === 'reload') {
+      history.replaceState(history.state, '', last);
+    }
+    addEventListener('pageshow', () => withSession((storage) => storage.removeItem(LAST_ADDRESS_KEY)));
+    addEventListener('pagehide', () => withSession((storage) => storage.setItem(LAST_ADDRESS_KEY, location.href)));
+  }
 
   // Use the theme that the app used last. Otherwise the style sheet follows the system's.
   try {

@@ -371,6 +371,7 @@ fn state_survives_reload(env: &TestEnvironment<'_>) -> Result<()> {
         "the address to let the old run go",
     )?;
     wait_until_local_storage_contains(&other, "crash n3")?;
+    // The address may catch up with the command only after the reload has begun.
     other.reload()?;
     other.wait_until_app_started()?;
     other.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
