@@ -165,7 +165,8 @@ fn reports_storage_quota_exceeded(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
-    page.find_element("Could not save your progress: the browser's storage for this page is full").map(drop)
+    page.find_element("Could not save your progress: the browser's storage for this page is full. To keep it, press ? and choose \
+         “Save progress to a file”").map(drop)
 }
 
 fn export_downloads_file(env: &TestEnvironment<'_>) -> Result<()> {
