@@ -126,6 +126,12 @@ impl RunExecution {
         self.run.end
     }
 
+    /// What the run has exercised so far.
+    #[doc(hidden)]
+    pub fn coverage(&self) -> &sim::coverage::Coverage {
+        self.simulation.coverage()
+    }
+
     pub(crate) fn snapshot(&self) -> ExecutionSnapshot {
         ExecutionSnapshot {
             run: self.run.clone(),

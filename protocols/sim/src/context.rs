@@ -4,6 +4,7 @@
 use crate::budget::{BudgetBalance, ResourceBudget};
 use crate::code::ProgramError;
 use crate::command::GoalOutcome;
+use crate::coverage::Coverage;
 use crate::ids::{ActorId, EventId, OperationId, SyncId};
 use crate::kernel::transmission::OutgoingMessage;
 use crate::kernel::{ActorIndex, Kernel};
@@ -133,6 +134,12 @@ impl<P: Protocol> Context<'_, P> {
     #[deprecated(note = "use `wall_clock`, which does not stop at zero when the clock is set back")]
     pub fn wall_time(&self) -> Time {
         self.wall_clock().to_virtual()
+    }
+
+    /// The run's coverage, in which an interpreter records what the program does.
+    #[doc(hidden)]
+    pub fn coverage_mut(&mut self) -> &mut Coverage {
+        &mut self.kernel.coverage
     }
 
     /// Returns a new, independent random number generator.

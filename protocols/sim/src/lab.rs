@@ -14,6 +14,7 @@ use crate::chaos::ChaosLevel;
 use crate::code::ProgramError;
 use crate::command::{Command, CommandError, TimedCommand};
 use crate::compare::FieldComparison;
+use crate::coverage::Coverage;
 use crate::figure::{CurveDataSource, Figure, Plot, PlottedQuantity};
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::names::DisplayNames;
@@ -147,6 +148,17 @@ pub trait Running: Send {
     /// See [`Protocol::sketch`].
     #[doc(hidden)]
     fn sketch(&self, _node: ActorId) -> Option<crate::search_support::StateSketch> {
+        None
+    }
+    /// What the run has exercised so far.
+    #[doc(hidden)]
+    fn coverage(&self) -> &Coverage {
+        static NOTHING: std::sync::LazyLock<Coverage> = std::sync::LazyLock::new(Coverage::default);
+        &NOTHING
+    }
+    /// See [`Protocol::lines_never_reached`].
+    #[doc(hidden)]
+    fn lines_never_reached(&self, _reached: &[bool]) -> Option<Vec<u32>> {
         None
     }
     /// One actor's part of the cluster's view, which is much cheaper to make than the whole. It is never marked as stale.

@@ -110,6 +110,8 @@ pub mod code;
 pub mod command;
 pub mod compare;
 pub mod context;
+#[doc(hidden)]
+pub mod coverage;
 pub mod digest;
 pub mod disk;
 mod english;

@@ -466,6 +466,13 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         None
     }
 
+    /// The lines of the nodes' program that have code but have not run, in order, given the instructions that have. `None` if the
+    /// nodes run no interpreted program.
+    #[doc(hidden)]
+    fn lines_never_reached(_settings: &Self::Settings, _reached: &[bool]) -> Option<Vec<u32>> {
+        None
+    }
+
     /// How many of the last messages that a node sent in its latest event a crash could have prevented, because nothing that
     /// outlives the node came after them.
     #[doc(hidden)]

@@ -293,7 +293,14 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
         self.own_invariants.is_some() || self.reports.is_some() || self.algorithm.is_some()
     }
 
-    fn on_state(&mut self, at: Time, actor: ActorId, state: &Actor, report: &mut MonitorReport) -> u64 {
+    fn on_state(
+        &mut self,
+        at: Time,
+        actor: ActorId,
+        state: &Actor,
+        _: &mut sim::coverage::Coverage,
+        report: &mut MonitorReport,
+    ) -> u64 {
         if let Some(reports) = &mut self.reports {
             reports.on_state(actor, state, report);
         }

@@ -38,6 +38,7 @@ pub(crate) mod transmission;
 
 use crate::clock::{Clock, InherentClockError};
 use crate::command::syntax::TimedCommand;
+use crate::coverage::Coverage;
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::lab::info::ActorCounts;
 use crate::network::Network;
@@ -88,6 +89,7 @@ pub struct Kernel {
     /// user-written programs on them may consume.
     pub(crate) remaining_program_budgets: crate::budget::TokenBuckets,
     pub(crate) trace_hash: u64,
+    pub(crate) coverage: Coverage,
     pub(crate) actor_counts: ActorCounts,
     /// The number of nodes, including spare nodes, which are switched off when the run begins.
     node_count: u16,
@@ -170,6 +172,7 @@ impl Kernel {
             rule_firings: None,
             remaining_program_budgets: crate::budget::TokenBuckets::default(),
             trace_hash: mix_u64(0, seed),
+            coverage: Coverage::default(),
             actor_counts,
             node_count,
             network: Arc::new(network),

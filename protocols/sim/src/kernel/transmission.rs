@@ -6,6 +6,7 @@ use super::queue::ScheduledEvent;
 use super::state::QueuedActorInput;
 use super::step::{ActorInputAdmission, KernelStep};
 use super::{ActorIndex, Kernel};
+use crate::coverage::FaultKind;
 use crate::ids::{ActorId, EventId, MessageId, SyncId};
 use crate::random::{RandomPurpose, mix_u64};
 use crate::time::{Span, Time};
@@ -189,6 +190,10 @@ impl Kernel {
         let quality = self.links.quality(sender, receiver);
         let added = quality.delay.unwrap_or(Span::ZERO) + self.links.inter_site_latency(sender, receiver);
         let mut latency = latency + added;
+        let mut faults = self.coverage.faults;
+        if quality.delay > Some(Span::ZERO) {
+            faults.insert(FaultKind::Delay);
+        }
         let stream = profile.stream;
         let loss = quality.loss.unwrap_or(profile.loss);
         let lost = loss > 0 && draw(RandomPurpose::MessageLoss).chance_in_basis_points(loss);
@@ -196,6 +201,7 @@ impl Kernel {
         if reorder > 0 && !stream {
             let mut draw = draw(RandomPurpose::MessageReordering);
             if draw.chance_in_basis_points(reorder) {
+                faults.insert(FaultKind::Reordering);
                 latency = latency + Span(draw.random_below(latency.0.saturating_mul(5)));
             }
         }
@@ -207,6 +213,7 @@ impl Kernel {
         } else {
             Span::ZERO
         };
+        self.coverage.faults = faults;
         if let Some(bandwidth) = self.link_bytes_per_second(sender, receiver) {
             let wire = Span(u64::from(flight.size_bytes).saturating_mul(1_000_000_000) / bandwidth);
             let ends = self.links.queue_state_mut(sender, receiver);
@@ -256,6 +263,7 @@ impl Kernel {
         arrives: Time,
         trace: &mut TraceRecorder<'_>,
     ) -> u32 {
+        self.coverage.faults.insert(FaultKind::Duplication);
         let mut copy = *self.in_flight_messages.get(handle);
         copy.send_order_within_instant = self.allocate_tie_break_sequence(copy.from);
         copy.id = self.allocate_message_id();
@@ -400,6 +408,7 @@ impl Kernel {
         let link = self.links.get(flight.from, flight.to);
         if link.is_holding_messages && !flight.may_cross_held_link {
             self.in_flight_messages.get_mut(message_handle).stage = DeliveryStage::HeldOnLink;
+            self.coverage.faults.insert(FaultKind::Delay);
             return KernelStep::HandledByKernel;
         }
         if link.blocking_partition_count > 0 {
@@ -456,6 +465,9 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) -> KernelStep {
         let flight = *self.in_flight_messages.get(handle);
+        if matches!(outcome, MessageOutcome::LostOnLink | MessageOutcome::DroppedByCommand) {
+            self.coverage.faults.insert(FaultKind::Loss);
+        }
         let content = mix_u64(u64::from(flight.from) << 32 | u64::from(flight.to), outcome as u64);
         let event =
             self.begin_event(None, EventKind::Lost(flight.id), Some(flight.send_event), content, trace);

@@ -142,6 +142,7 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         _at: Time,
         _actor: ActorId,
         _state: &P::Actor,
+        _coverage: &mut crate::coverage::Coverage,
         _report: &mut MonitorReport,
     ) -> u64 {
         0

@@ -4,6 +4,7 @@ use super::World;
 use crate::Time;
 use crate::command::progress::Delivery;
 use crate::command::{ActorSelector, Command, LinkSelector, MessageSelector, built_in_program_refusal};
+use crate::coverage::FaultKind;
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
 use crate::kernel::faults::ProtocolDependentEffect;
@@ -47,6 +48,9 @@ impl<P: Protocol> World<P> {
         }
         if by_chaos {
             self.kernel.resume_random_faults();
+        }
+        if done && let Some(kind) = FaultKind::injected_by(&timed.command) {
+            self.kernel.coverage.faults.insert(kind);
         }
         if done && timed.command.is_fault() {
             self.has_unhealed_fault = true;

@@ -11,6 +11,7 @@ use crate::command::progress::{Delivery, GoalOutcome};
 use crate::command::{ActorSelector, Command, TimedCommand};
 use crate::compare::FieldComparison;
 use crate::context::Context;
+use crate::coverage::Coverage;
 use crate::disk::Disk;
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::kernel::state::{IssuedLabCommand, PendingSync, QueuedActorInput};
@@ -233,8 +234,13 @@ impl<P: Protocol> World<P> {
             && let Some(state) = &self.actors[usize::from(slot)]
         {
             let mut report = MonitorReport::default();
-            let cost =
-                self.monitor.on_state(self.kernel.now(), self.kernel.actor_id(slot), state, &mut report);
+            let cost = self.monitor.on_state(
+                self.kernel.now(),
+                self.kernel.actor_id(slot),
+                state,
+                &mut self.kernel.coverage,
+                &mut report,
+            );
             self.kernel.extra_cpu_event_equivalents =
                 self.kernel.extra_cpu_event_equivalents.saturating_add(cost);
             self.record_monitor_report(report, event, recorder);
@@ -609,6 +615,14 @@ impl<P: Protocol> Running for World<P> {
         P::sketch(self.actor(node)?)
     }
 
+    fn coverage(&self) -> &Coverage {
+        &self.kernel.coverage
+    }
+
+    fn lines_never_reached(&self, reached: &[bool]) -> Option<Vec<u32>> {
+        P::lines_never_reached(&self.settings, reached)
+    }
+
     fn actor_view(&self, actor: ActorId) -> Option<crate::view::ActorView> {
         let slot = self.kernel.actor_indices().find(|slot| self.kernel.actor_id(*slot) == actor)?;
         Some(views::build_actor_view(self, slot))
@@ -700,6 +714,7 @@ impl<P: Protocol> Running for World<P> {
         actors * (size_of::<P::Actor>() as u64 + 600)
             + messages * (size_of::<P::Message>() as u64 + 120)
             + heap
+            + self.kernel.coverage.reached.len() as u64
             + self.kernel.in_flight_messages.heap_bytes()
     }
 }
