@@ -13,6 +13,7 @@ use super::{
 };
 use crate::run::Run;
 use crate::sorting::SharedSort;
+use sim::coverage::Coverage;
 use sim::ordered::SortedMap;
 
 /// How far a search has got.
@@ -54,6 +55,7 @@ pub struct FailureSearch {
     budget: SearchBudget,
 
     has_undecided_run: bool,
+    coverage: Coverage,
     /// The number of the next job to hand out.
     next_job_number: u64,
     /// The number of jobs whose results have been recorded. Results are recorded in job order, so one that arrives early waits in
@@ -157,6 +159,7 @@ impl FailureSearch {
         Self {
             budget,
             has_undecided_run: false,
+            coverage: Coverage::default(),
             planner: SearchJobPlanner::new(candidate_generator.clone()),
             candidate_generator,
             next_job_number: 0,
@@ -259,6 +262,12 @@ impl FailureSearch {
         self.has_undecided_run
     }
 
+    /// What the recorded runs have exercised between them. A [`super::CoverageReport`] puts it into words.
+    #[doc(hidden)]
+    pub fn coverage(&self) -> &Coverage {
+        &self.coverage
+    }
+
     /// The small cases in which every placement of some number of faults has passed.
     #[doc(hidden)]
     pub fn covered_cases(&self) -> Vec<CoveredCase> {
@@ -284,6 +293,7 @@ impl FailureSearch {
         {
             let is_generated_run = self.recorded_job_count.is_multiple_of(self.planner.runs_per_test);
             self.has_undecided_run |= result.is_undecided;
+            self.coverage.merge(&result.coverage);
             let attempt = self.planner.record_result(result);
             self.recorded_job_count += 1;
             self.passed_run_count += u64::from(self.first_failure.is_none() && attempt.found.is_none());

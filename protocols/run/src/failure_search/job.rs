@@ -9,6 +9,7 @@ use crate::report::RunExecution;
 use crate::run::Run;
 use serde::{Deserialize, Serialize};
 use sim::command::TimedCommand;
+use sim::coverage::Coverage;
 use sim::parameter::Parameters;
 use sim::time::{RunPosition, Span};
 use std::sync::Arc;
@@ -82,6 +83,8 @@ pub struct SearchJobResult {
     pub(super) findings: Findings,
     /// Whether this was a candidate with the original settings that was cut short, or that the checkers could not decide.
     pub(super) is_undecided: bool,
+    /// What the run exercised, including the part before its branch point.
+    pub(super) coverage: Coverage,
 }
 
 impl SearchJobResult {
@@ -92,7 +95,12 @@ impl SearchJobResult {
 
 impl From<SearchAttemptResult> for SearchJobResult {
     fn from(attempt_result: SearchAttemptResult) -> Self {
-        Self { attempt_result, findings: Findings::Nothing, is_undecided: false }
+        Self {
+            attempt_result,
+            findings: Findings::Nothing,
+            is_undecided: false,
+            coverage: Coverage::default(),
+        }
     }
 }
 
@@ -198,6 +206,7 @@ impl SearchJob {
         self.result.is_undecided = matches!(&self.plan, JobPlan::Candidate(run) if run.parameters == self.base_parameters)
             && check.violation().is_none()
             && !check.has_passed_conclusively();
+        self.result.coverage = check.execution.coverage().clone();
         let (run, violation) = check.into_run_and_violation();
         let violation = violation.filter(|it| !scenario::is_excused_by_load(&self.base_parameters, &run, it));
         self.result.attempt_result.found = violation.map(|violation| (run, violation));

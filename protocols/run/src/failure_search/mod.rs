@@ -14,6 +14,7 @@
 
 mod adversary;
 mod corpus;
+mod coverage;
 pub(crate) mod delta_debugging;
 mod driver;
 mod edits;
@@ -41,9 +42,9 @@ pub use shrink::{ShrinkStats, Shrinker};
 pub use small_cases::{MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH, SingleFaultCoverage};
 #[doc(hidden)]
 pub use {
-    driver::SearchBudget, scenario::Variation, scenario::is_excused_by_load, small_cases::CoveredCase,
-    small_cases::describe_coverage, workers::SearchCoordinator, workers::SearchWorker,
-    workers::SearchWorkerError,
+    coverage::CoverageReport, coverage::LineRange, driver::SearchBudget, scenario::Variation,
+    scenario::is_excused_by_load, small_cases::CoveredCase, small_cases::describe_coverage,
+    workers::SearchCoordinator, workers::SearchWorker, workers::SearchWorkerError,
 };
 
 use crate::guarantee_status::ViolationCause;

@@ -8,6 +8,7 @@ use super::planner::SearchJobPlanner;
 use super::{CandidateRunGenerator, FailureSearch, SearchAttemptResult, SearchGoal, Variation};
 use crate::run::Run;
 use serde::{Deserialize, Serialize};
+use sim::coverage::Coverage;
 use sim::lab::LabList;
 use sim::ordered::SortedMap;
 use std::collections::VecDeque;
@@ -36,21 +37,24 @@ struct Report<F> {
     events: u64,
     is_undecided: bool,
     findings: F,
+    coverage: Coverage,
 }
 
 fn encode(result: &SearchJobResult) -> String {
     let SearchAttemptResult { number, events, ref found } = result.attempt_result;
     let findings = if found.is_some() { &Findings::Nothing } else { &result.findings };
-    serde_json::to_string(&Report { number, events, is_undecided: result.is_undecided, findings })
+    let coverage = result.coverage.clone();
+    serde_json::to_string(&Report { number, events, is_undecided: result.is_undecided, findings, coverage })
         .unwrap_or_default()
 }
 
 fn decode(text: &str) -> Option<SearchJobResult> {
-    let Report { number, events, is_undecided, findings } = serde_json::from_str(text).ok()?;
+    let Report { number, events, is_undecided, findings, coverage } = serde_json::from_str(text).ok()?;
     Some(SearchJobResult {
         attempt_result: SearchAttemptResult { number, events, found: None },
         findings,
         is_undecided,
+        coverage,
     })
 }
 

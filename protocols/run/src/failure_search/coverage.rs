@@ -1,0 +1,114 @@
+//! Says what a search has covered: the kinds of fault that it injected, and the lines of the program that never ran.
+
+use crate::run::Run;
+use serde::{Serialize, Serializer};
+use sim::coverage::{Coverage, FaultKind, FaultKinds};
+use sim::prelude::{join_as_prose_list, pluralize};
+use std::fmt;
+
+/// Each kind of fault, with its ID in JSON and its name in a sentence.
+const FAULT_NAMES: [(FaultKind, &str, &str); 18] = [
+    (FaultKind::Crash, "crash", "crashes"),
+    (FaultKind::Partition, "partition", "partitions"),
+    (FaultKind::OneWayPartition, "one-way-partition", "one-way partitions"),
+    (FaultKind::Loss, "loss", "message loss"),
+    (FaultKind::Duplication, "duplication", "duplicates"),
+    (FaultKind::Reordering, "reordering", "reordering"),
+    (FaultKind::Delay, "delay", "delays"),
+    (FaultKind::Pause, "pause", "pauses"),
+    (FaultKind::SlowNode, "slow-node", "slow nodes"),
+    (FaultKind::EarlyTimer, "early-timer", "early timeouts"),
+    (FaultKind::ClockDrift, "clock-drift", "clock drift"),
+    (FaultKind::ClockStep, "clock-step", "clock steps"),
+    (FaultKind::SlowDisk, "slow-disk", "slow disks"),
+    (FaultKind::FailingDisk, "failing-disk", "failing disks"),
+    (FaultKind::FullDisk, "full-disk", "full disks"),
+    (FaultKind::WipedDisk, "wiped-disk", "wiped disks"),
+    (FaultKind::CorruptDisk, "corrupt-disk", "disk corruption"),
+    (FaultKind::Byzantine, "byzantine", "Byzantine faults"),
+];
+/// A sentence names at most this many ranges of lines.
+const MAX_LISTED_RANGES: usize = 12;
+
+/// What the runs of a search have covered between them. It is displayed as one or two sentences.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct CoverageReport {
+    #[serde(serialize_with = "serialize_ids")]
+    faults: FaultKinds,
+    /// The lines that have code but never ran, in order. `None` if the nodes run no interpreted program.
+    pub never_ran: Option<Vec<LineRange>>,
+}
+
+/// Consecutive lines of the program, counted from 1. Both ends are included.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct LineRange {
+    pub first_line: u32,
+    pub last_line: u32,
+}
+
+fn ids_and_names(faults: FaultKinds) -> impl Iterator<Item = (&'static str, &'static str)> {
+    FAULT_NAMES.iter().filter(move |(kind, ..)| faults.contains(*kind)).map(|&(_, id, name)| (id, name))
+}
+
+fn serialize_ids<S: Serializer>(faults: &FaultKinds, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(ids_and_names(*faults).map(|(id, _)| id))
+}
+
+impl CoverageReport {
+    /// Interprets `coverage`, which comes from variations of `run`.
+    pub fn new(run: &Run, coverage: &Coverage) -> Self {
+        // Asking a simulation, rather than the lab, keeps the interpreters out of the page's first load.
+        let simulation = (!coverage.reached.is_empty()).then(|| run.lab().start(run.simulator_setup()));
+        let lines = simulation.and_then(|it| it.lines_never_reached(&coverage.reached));
+        Self { faults: coverage.faults, never_ran: lines.as_deref().map(LineRange::group) }
+    }
+
+    /// The sentence about faults.
+    pub fn describe_faults(&self) -> String {
+        match join_as_prose_list(ids_and_names(self.faults).map(|(_, name)| name)).as_str() {
+            "" => "No faults were injected.".to_owned(),
+            faults => format!("The runs included {faults}."),
+        }
+    }
+
+    /// The sentence about the program, if the nodes run one.
+    pub fn describe_lines(&self) -> Option<String> {
+        Some(match self.never_ran.as_deref()? {
+            [] => "Every line of the program ran.".to_owned(),
+            [only] if only.line_count() == 1 => format!("Line {only} never ran, so it is untested."),
+            ranges => {
+                let rest: u64 = ranges.iter().skip(MAX_LISTED_RANGES).map(LineRange::line_count).sum();
+                let listed = ranges.iter().take(MAX_LISTED_RANGES).map(LineRange::to_string);
+                let lines = join_as_prose_list(listed.chain((rest > 0).then(|| pluralize(rest, "other"))));
+                format!("Lines {lines} never ran, so they are untested.")
+            }
+        })
+    }
+}
+
+impl fmt::Display for CoverageReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.describe_faults())?;
+        self.describe_lines().map_or(Ok(()), |lines| write!(f, " {lines}"))
+    }
+}
+
+impl LineRange {
+    fn group(sorted_lines: &[u32]) -> Vec<Self> {
+        let groups = sorted_lines.chunk_by(|line, next| line + 1 == *next);
+        groups.map(|lines| Self { first_line: lines[0], last_line: lines[lines.len() - 1] }).collect()
+    }
+
+    pub fn line_count(&self) -> u64 {
+        u64::from(self.last_line - self.first_line) + 1
+    }
+}
+
+impl fmt::Display for LineRange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.line_count() {
+            1 => write!(f, "{}", self.first_line),
+            _ => write!(f, "{}–{}", self.first_line, self.last_line),
+        }
+    }
+}
