@@ -4,6 +4,9 @@ use crate::heap::Value;
 use crate::names::Name;
 use crate::syntax::ast::{BinaryOp, Collection, Literal, Relation, UnaryOp};
 
+/// The name of a function that evaluates another function's annotations.
+pub const ANNOTATOR_NAME: &str = "<annotations>";
+
 /// An index into a program's code objects.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct CodeId(pub u32);
@@ -93,6 +96,10 @@ pub enum Op {
     CompareWithAndJumpIf(Relation, bool, Label, Value),
     /// Stands for a `Constant` that is followed by `Is` and `JumpIf`. The flag says whether it jumps if the values are identical.
     IsAndJumpIf(bool, Label, Value),
+    /// Stands for building a tuple of this many values, which is unpacked at once.
+    Reverse(u32),
+    /// Stands for the first of this many constants that make up the right operand of `In`.
+    InConstants(u32, Value),
     Other(OtherOp),
 }
 
@@ -208,6 +215,8 @@ pub struct Code {
     /// Whether the code is from the learner's file.
     pub is_user: bool,
     pub ops: Vec<Op>,
+    /// The number of instructions in the program's earlier code objects.
+    pub first_instruction: usize,
     pub locals: Vec<Name>,
     /// The instruction that each label stands for.
     pub labels: Vec<usize>,

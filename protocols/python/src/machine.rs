@@ -85,6 +85,8 @@ pub struct Machine {
     pub(crate) modules: Value,
     pub(crate) recursion_limit: usize,
     pub(crate) coverage: Option<Box<Coverage>>,
+    /// See [`Machine::swap_reached`].
+    pub(crate) reached: Vec<bool>,
     live_bytes: u64,
     /// What earlier events have allocated since the last collection.
     uncollected_bytes: u64,
@@ -107,6 +109,7 @@ impl Machine {
             modules,
             recursion_limit: DEFAULT_RECURSION_LIMIT,
             coverage: None,
+            reached: Vec::new(),
             live_bytes: 0,
             uncollected_bytes: 0,
             counted_bytes: 0,
@@ -132,6 +135,7 @@ impl Machine {
         let mut roots: Vec<_> = (0..constants as u32).map(|index| Handle(index).into()).collect();
         roots.extend([self.builtins, self.modules, globals]);
         let bytes = self.heap.arena.collect(&roots);
+        self.heap.add_member_caches();
         self.heap.arena.make_permanent();
         if let (Value::Object(builtins), Value::Object(globals)) = (self.builtins, globals) {
             let resolve = |index| {
@@ -201,6 +205,12 @@ impl Machine {
     /// Records how the learner's file runs, until the next event begins.
     pub fn record_coverage(&mut self) {
         self.coverage = Some(Box::default());
+    }
+
+    /// Lends the machine a flag for each instruction of the learner's file, or takes the flags back. Running an instruction sets its
+    /// flag. Unlike [`Machine::record_coverage`], this costs almost nothing.
+    pub fn swap_reached(&mut self, reached: &mut Vec<bool>) {
+        std::mem::swap(&mut self.reached, reached);
     }
 
     pub fn take_coverage(&mut self) -> Coverage {

@@ -1,8 +1,9 @@
 //! A compiled program: the learner's file together with every module that it can import.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::bytecode::{Code, CodeId};
+use crate::bytecode::{ANNOTATOR_NAME, Code, CodeId};
 use crate::compiler::{Import, compile};
 use crate::error::Error;
 use crate::library;
@@ -59,6 +60,7 @@ pub struct Program(pub(crate) Arc<Compiled>);
 #[derive(Debug)]
 pub(crate) struct Compiled {
     pub names: Interner,
+    /// The learner's come first.
     codes: Vec<Code>,
     /// The parts of the `builtins` module.
     pub prelude: Vec<CodeId>,
@@ -111,7 +113,28 @@ impl Program {
             }
         }
         compiled.names.finish();
+        let mut count = 0;
+        for code in &mut compiled.codes {
+            code.first_instruction = count;
+            count += code.ops.len();
+        }
         Ok(Self(Arc::new(compiled)))
+    }
+
+    /// The number of instructions in the learner's file.
+    pub fn instruction_count(&self) -> usize {
+        self.0.code(self.0.prelude[0]).first_instruction
+    }
+
+    /// The lines of the learner's file that have instructions, none of which is flagged in `reached`, in order.
+    pub fn lines_never_reached(&self, reached: &[bool]) -> Vec<u32> {
+        let mut has_run = BTreeMap::<u32, bool>::new();
+        for code in self.0.codes.iter().filter(|code| code.is_user && code.name != ANNOTATOR_NAME) {
+            for (index, &line) in (code.first_instruction..).zip(&code.lines) {
+                *has_run.entry(line).or_default() |= reached.get(index) == Some(&true);
+            }
+        }
+        has_run.into_iter().filter(|(_, has_run)| !has_run).map(|(line, _)| line).collect()
     }
 }
 

@@ -12,7 +12,7 @@ mod objects;
 mod protocols;
 mod strings;
 
-use crate::heap::{Class, Handle, Heap, Object, Text, Value};
+use crate::heap::{Class, Handle, Heap, Object, Overrides, Text, Value};
 use crate::names::{Interner, Name};
 use crate::types::{self, *};
 use native::Native;
@@ -149,6 +149,7 @@ fn add_class(heap: &mut Heap, class: Handle, name: &str, base: Handle) {
         layout,
         constructor: None,
         slots: Value::Unset,
-        intercepts: false,
+        overrides: Overrides::default(),
+        members: None,
     })));
 }

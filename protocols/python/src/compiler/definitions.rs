@@ -2,7 +2,7 @@
 
 use super::scopes::{Scope, ScopeKind};
 use super::{Compiler, Emitted};
-use crate::bytecode::{Access, Code, CodeId, Op, OtherOp, Signature};
+use crate::bytecode::{ANNOTATOR_NAME, Access, Code, CodeId, Op, OtherOp, Signature};
 use crate::heap::Value;
 use crate::limits::MAX_PARAMETERS;
 use crate::names::{Name, name};
@@ -94,7 +94,7 @@ impl<'a> Compiler<'a> {
 
     /// Gives the function on the stack a second function that evaluates its annotations, which few programs ever read.
     fn lazy_annotations(&mut self, annotations: &[(String, Annotation)]) -> Emitted {
-        self.enter_scope(ScopeKind::Function, "<annotations>");
+        self.enter_scope(ScopeKind::Function, ANNOTATOR_NAME);
         for (name, annotation) in annotations {
             self.string(name);
             self.annotation(annotation)?;

@@ -1,8 +1,12 @@
 //! Prepares finished code for the inner loop.
 
-use crate::bytecode::{Code, HostCall, Op};
+use crate::bytecode::{Code, HostCall, Op, OtherOp};
 use crate::heap::Value;
 use crate::names::Interner;
+use crate::syntax::ast::Collection;
+
+/// The length of the longest sequence that is fused.
+const MAX_FUSED: usize = 8;
 
 /// Replaces the first instruction of each common sequence with one that does the work of all. The others stay where they are, so
 /// labels remain valid, and the main loop can still run the sequence one instruction at a time.
@@ -16,7 +20,7 @@ pub(super) fn fuse(code: &mut Code, names: &Interner) {
     code.plain_parameters = (is_plain && code.host_call.is_none()).then_some(signature.named as u32);
     for index in 0..code.ops.len() {
         let length =
-            code.lines[index..].iter().take(4).take_while(|line| **line == code.lines[index]).count();
+            code.lines[index..].iter().take(MAX_FUSED).take_while(|line| **line == code.lines[index]).count();
         if let Some(op) = fused(&code.ops[index..index + length], names) {
             code.ops[index] = op;
         }
@@ -42,6 +46,22 @@ fn fused(ops: &[Op], names: &Interner) -> Option<Op> {
         }
         [Op::Compare(relation), Op::JumpIf(truth, target), ..] => {
             Op::CompareAndJumpIf(relation, truth, target)
+        }
+        [
+            Op::Other(OtherOp::Build(Collection::Tuple, built)),
+            Op::Other(OtherOp::Unpack { count, star: None }),
+            ..,
+        ] if built == count => Op::Reverse(count),
+        [Op::Constant(first), ..] => {
+            let count = ops.iter().take_while(|op| matches!(op, Op::Constant(_))).count();
+            match ops[count..] {
+                [
+                    Op::Other(OtherOp::Build(Collection::Tuple | Collection::List, built)),
+                    Op::In { .. },
+                    ..,
+                ] if built as usize == count => Op::InConstants(built, first),
+                _ => return None,
+            }
         }
         _ => return None,
     })

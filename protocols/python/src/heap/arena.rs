@@ -49,7 +49,7 @@ impl Arena {
 
     #[inline]
     pub fn get_mut(&mut self, handle: Handle) -> &mut Object {
-        self.is_dirty = self.is_dirty || !self.young.contains(&handle);
+        self.is_dirty = self.is_dirty || !self.young.iter().rev().any(|&young| young == handle);
         self.slot_mut(handle)
     }
 
@@ -106,6 +106,15 @@ impl Arena {
 
     fn permanent(&self) -> &[(Chunk, u64)] {
         self.permanent.as_deref().map_or(&[], Vec::as_slice)
+    }
+
+    /// A permanent object, as it was when it became so.
+    pub fn original(&self, handle: Handle) -> &Object {
+        &self.permanent()[handle.index() / CHUNK_OBJECTS].0[handle.index() % CHUNK_OBJECTS]
+    }
+
+    pub fn handles(&self) -> impl Iterator<Item = Handle> {
+        (0..(self.chunks.len() * CHUNK_OBJECTS) as u32).map(Handle)
     }
 
     pub fn is_permanent(&self, handle: Handle) -> bool {

@@ -1,6 +1,7 @@
 //! All the mutable state of a machine, and the operations on it that never run Python code.
 
 mod arena;
+mod members;
 mod object;
 mod tables;
 
@@ -10,9 +11,10 @@ use num_bigint::BigInt;
 use num_traits::ToPrimitive;
 
 use crate::fault::Outcome;
-use crate::limits::{Meter, check_int_size, check_string_size};
+use crate::limits::{ENTRY_BYTES, Meter, check_int_size, check_string_size};
 use crate::names::{Key, Name, ascii_character, name};
 use crate::types;
+pub use members::Overrides;
 pub use object::*;
 pub use tables::{Dict, Entry, Probe, Set};
 
@@ -304,6 +306,11 @@ impl Heap {
     #[inline(always)]
     fn find_name(&self, dict: Value, name: Name, cost: &mut u64) -> Option<(usize, Value)> {
         let Object::Dict(dict) = self.get(dict) else { return None };
+        self.find_name_in(dict, name, cost)
+    }
+
+    #[inline(always)]
+    fn find_name_in(&self, dict: &Dict, name: Name, cost: &mut u64) -> Option<(usize, Value)> {
         if let Some(found) = dict.locate_quickly(name.hash.into(), name.value()) {
             *cost += 1;
             return found.map(|(position, entry)| (position, entry.value));
@@ -380,23 +387,26 @@ impl Heap {
         }
     }
 
+    /// Adds the entries of `source` to `dict`, if both are small dictionaries and no key can be in both. Returns whether it did.
+    pub fn merge_quickly(&mut self, dict: Value, source: Value) -> bool {
+        const MAX_ENTRIES: usize = 16;
+        let (Object::Dict(old), Object::Dict(new)) = (self.get(dict), self.get(source)) else { return false };
+        let count = old.entries.len() + new.entries.len();
+        if count > MAX_ENTRIES
+            || !new.iter().all(|entry| matches!(old.first_with_hash(entry.hash), Some(None)))
+        {
+            return false;
+        }
+        // The spare entry is for a display such as `{**message, "term": 1}`.
+        let (mut entries, added) = (Vec::with_capacity(count + 1), new.length() as u64);
+        old.iter().chain(new.iter()).for_each(|entry| entries.push(*entry));
+        self.meter.record_bytes(added * ENTRY_BYTES);
+        self.edit_dict(dict, |dict, meter| *dict = Dict::of_distinct(entries, meter));
+        true
+    }
+
     pub fn remove(&mut self, dict: Value, name: Name) -> Option<Value> {
         let (position, _) = self.locate(dict, name)?;
         Some(self.edit_dict(dict, |dict, meter| dict.remove(position, meter).value))
-    }
-
-    /// Looks up a name along a class's method resolution order, after skipping its first classes.
-    pub fn inherited(&mut self, class: Handle, skipped: usize, name: Name) -> Option<Value> {
-        let mut cost = 0;
-        let mut classes = self.class(class).mro.iter().skip(skipped);
-        let found = classes.find_map(|&class| self.find_name(self.class(class).attributes, name, &mut cost));
-        self.meter.record_steps(cost / 4);
-        found.map(|(_, value)| value)
-    }
-
-    /// Looks up a name in the class of `value`, as Python does for special methods.
-    #[inline]
-    pub fn special(&mut self, value: Value, name: Name) -> Option<Value> {
-        self.inherited(self.class_of(value), 0, name)
     }
 }

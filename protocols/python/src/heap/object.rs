@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use num_bigint::BigInt;
 
-use super::{Dict, Set};
+use super::members::MemberCache;
+use super::{Dict, Overrides, Set};
 use crate::builtins::NativeId;
 use crate::bytecode::{CodeId, Label};
 use crate::limits::{ENTRY_BYTES, ITEM_BYTES, OBJECT_BYTES};
@@ -235,8 +236,9 @@ pub struct Class {
     pub constructor: Option<NativeId>,
     /// If `__slots__` restricts the attributes of an instance, a dictionary with their names as keys. Otherwise unset.
     pub slots: Value,
-    /// Whether a data descriptor or a hook such as `__setattr__` may take precedence over an instance's dictionary.
-    pub intercepts: bool,
+    pub overrides: Overrides,
+    /// Dropped when a member of the class or of an ancestor changes.
+    pub members: Option<MemberCache>,
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -252,6 +252,16 @@ impl Set {
         }
     }
 
+    /// The first key with a hash, or `Some(None)` if there is none. Gives up if it would have to search for long.
+    #[inline]
+    pub fn first_with_hash(&self, hash: i64) -> Option<Option<Value>> {
+        let mut probe = Probe::new(hash);
+        (0..QUICK_PROBES).find_map(|_| match self.table[probe.next_slot(self.table.len())] {
+            (0, Value::Unset) => Some(None),
+            (stored, key) => (stored == hash).then_some(Some(key)),
+        })
+    }
+
     /// Adds a key that is not in the table.
     pub fn push(&mut self, hash: i64, key: Value, meter: &mut Meter) {
         if self.place(hash, key, meter) && self.is_crowded(0) {

@@ -2,7 +2,7 @@
 
 use super::Vm;
 use crate::fault::{Outcome, raise, type_error, unsupported};
-use crate::heap::{Class, Handle, Instance, Object, Value};
+use crate::heap::{Class, Entry, Handle, Instance, Object, Overrides, Value};
 use crate::names::{Name, name};
 use crate::{library, types};
 
@@ -31,7 +31,7 @@ impl Vm<'_> {
     #[inline(never)]
     pub fn attribute(&mut self, object: Value, name: Name) -> Outcome {
         if let &Object::Instance(Instance { class, attributes, .. }) = self.heap.get(object)
-            && !self.heap.class(class).intercepts
+            && !self.heap.class(class).overrides.intercepts_read(name)
             && let Some(value) = self.heap.lookup(attributes, name)
         {
             return Ok(value);
@@ -63,7 +63,9 @@ impl Vm<'_> {
         let class = match *self.heap.get(object) {
             Object::Dict(_) => types::DICT,
             Object::List(_) => types::LIST,
-            Object::Instance(Instance { class, attributes, .. }) if !self.heap.class(class).intercepts => {
+            Object::Instance(Instance { class, attributes, .. })
+                if !self.heap.class(class).overrides.intercepts_read(name) =>
+            {
                 self.heap.lookup(attributes, name).is_none().then_some(class)?
             }
             _ => return None,
@@ -80,12 +82,14 @@ impl Vm<'_> {
 
     /// Whether the program has replaced one of `object`'s methods for attribute access.
     fn has_hook(&mut self, class: Handle, hook: Name) -> bool {
-        self.heap.class(class).intercepts
-            && matches!(self.heap.inherited(class, 0, hook), Some(Value::Object(_)))
+        matches!(self.heap.inherited(class, 0, hook), Some(Value::Object(_)))
     }
 
     fn find_with_hooks(&mut self, object: Value, name: Name) -> Outcome<Option<Found>> {
-        let found = if self.has_hook(self.heap.class_of(object), name!("__getattribute__")) {
+        let class = self.heap.class_of(object);
+        let found = if self.heap.class(class).overrides.has_read_hook
+            && self.has_hook(class, name!("__getattribute__"))
+        {
             self.call_special(object, name!("__getattribute__"), &[name.value()])
                 .map(|value| value.map(plain))
         } else {
@@ -111,7 +115,7 @@ impl Vm<'_> {
             Object::Instance(_) | Object::Function(_) => self.heap.lookup(self.heap.attributes(object), name),
             _ => None,
         };
-        if own.is_some() && !self.heap.class(class).intercepts {
+        if own.is_some() && !self.heap.class(class).overrides.intercepts_read(name) {
             return Ok(own.map(plain));
         }
         match self.heap.inherited(class, 0, name) {
@@ -233,19 +237,27 @@ impl Vm<'_> {
     #[inline(never)]
     pub fn set_attribute(&mut self, object: Value, name: Name, value: Value) -> Outcome<()> {
         if let &Object::Instance(Instance { class, attributes, .. }) = self.heap.get(object)
-            && !self.heap.class(class).intercepts
+            && let Class { overrides, slots, .. } = self.heap.class(class)
+            && !overrides.intercepts_write(name)
             && value.is_set()
             && name != name!("__class__")
             && name != name!("__dict__")
             && let Object::Dict(dict) = self.heap.get(attributes)
-            && let Some(Some((position, _))) = dict.locate_quickly(name.hash.into(), name.value())
+            && let Some(found) = dict.locate_quickly(name.hash.into(), name.value())
+            && (found.is_some() || !slots.is_set())
         {
-            self.heap.dict_mut(attributes).entries[position].value = value;
+            let position = found.map(|(position, _)| position);
+            self.heap.store_at(
+                attributes,
+                position,
+                Entry { hash: name.hash.into(), key: name.value(), value },
+            );
             return Ok(());
         }
         let (hook, count) =
             if value.is_set() { (name!("__setattr__"), 2) } else { (name!("__delattr__"), 1) };
-        if self.has_hook(self.heap.class_of(object), hook) {
+        let class = self.heap.class_of(object);
+        if self.heap.class(class).overrides.intercepts_write(name) && self.has_hook(class, hook) {
             return self.call_special(object, hook, &[name.value(), value][..count]).map(drop);
         }
         self.default_set_attribute(object, name, value)
@@ -254,8 +266,8 @@ impl Vm<'_> {
     /// `object.__setattr__`, or `object.__delattr__` if `value` is unset.
     pub fn default_set_attribute(&mut self, object: Value, name: Name, value: Value) -> Outcome<()> {
         let class = self.heap.class_of(object);
-        let &Class { intercepts, slots, .. } = self.heap.class(class);
-        if intercepts
+        let &Class { overrides, slots, .. } = self.heap.class(class);
+        if overrides.intercepts_write(name)
             && let Some(descriptor) = self.heap.inherited(class, 0, name)
             && self.is_data_descriptor(descriptor)
         {
@@ -271,7 +283,8 @@ impl Vm<'_> {
                 return type_error(format!("cannot set '{name}' attribute of immutable type '{class}'"));
             }
             Some(class) if value.is_set() => return self.define(class, name, value),
-            _ => {}
+            Some(class) => self.heap.note_changed_members(class, Overrides::default()),
+            None => {}
         }
         let attributes = self.own_attributes(object);
         if attributes.is_set() && (!slots.is_set() || self.heap.lookup(slots, name).is_some()) {

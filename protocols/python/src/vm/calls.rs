@@ -8,7 +8,7 @@ use super::{Frame, Vm};
 use crate::builtins::{Args, NativeId};
 use crate::bytecode::{Code, CodeId, HostCall};
 use crate::fault::{Outcome, limit, raise, type_error, unsupported};
-use crate::heap::{Generator, GeneratorState, Object, Value};
+use crate::heap::{Dict, Generator, GeneratorState, Object, Value};
 use crate::limits::MAX_STACK_VALUES;
 use crate::names::{Name, name};
 use crate::types;
@@ -132,9 +132,8 @@ impl Vm<'_> {
 
     fn forward_to_host(&mut self, call: HostCall, callee: usize) -> Outcome {
         self.check_call_depth()?;
-        let stack = std::mem::take(&mut self.stack);
-        let result = self.call_host(self.program.names.text(call.name), &stack[callee + 1..]);
-        self.stack = stack;
+        let name = self.program.names.text(call.name);
+        let result = self.pop_for(self.stack.len() - callee - 1, |vm, args| vm.call_host(name, args));
         self.stack.truncate(callee);
         result.map(|result| if call.returns_result { result } else { Value::None })
     }
@@ -239,10 +238,16 @@ impl Vm<'_> {
         let rest = self.stack.split_off(base + given.min(signature.positional));
         self.stack.resize(base + signature.named);
         self.stack.extend(signature.has_rest.then(|| self.heap.new_tuple(rest)));
-        self.stack.extend(signature.has_keywords.then(|| self.heap.new_dict()));
+        self.stack.extend(
+            signature
+                .has_keywords
+                .then(|| self.heap.add(Object::Dict(Dict::with_capacity(keywords.len().min(8))))),
+        );
         for (&keyword, value) in keywords.iter().zip(keyword_values) {
-            let text = self.heap.name_text(keyword);
-            let is_keyword = |&name: &Name| name.hash == keyword.hash && self.heap.name_text(name) == text;
+            let text = || self.heap.name_text(keyword);
+            let is_keyword = |&name: &Name| {
+                name.hash == keyword.hash && (name == keyword || self.heap.name_text(name) == text())
+            };
             let problem = match code.locals[..signature.named].iter().position(is_keyword) {
                 Some(slot) if slot >= signature.positional_only => {
                     if !std::mem::replace(&mut self.stack[base + slot], value).is_set() {
@@ -256,11 +261,11 @@ impl Vm<'_> {
                 }
                 Some(_) => return self.misplaced_keywords(code, keywords),
                 None if code.is_library => {
-                    return unsupported(&format!("the argument '{text}' of {}", code.qualified_name));
+                    return unsupported(&format!("the argument '{}' of {}", text(), code.qualified_name));
                 }
                 None => "an unexpected keyword argument",
             };
-            return type_error(format!("{}() got {problem} '{text}'", code.qualified_name));
+            return type_error(format!("{}() got {problem} '{}'", code.qualified_name, text()));
         }
         if given > signature.positional && !signature.has_rest {
             return self.too_many_arguments(code, function, given, keywords.len());

@@ -3,7 +3,7 @@
 use super::Vm;
 use super::calls::Begun;
 use crate::fault::{Outcome, limit, type_error, unsupported};
-use crate::heap::{Class, Deque, Handle, Object, Value};
+use crate::heap::{Class, Deque, Handle, Object, Overrides, Value};
 use crate::limits::{MAX_ANCESTORS, MAX_IDENTIFIER_BYTES};
 use crate::names::{Name, name};
 use crate::types;
@@ -48,7 +48,10 @@ impl Vm<'_> {
             layout = ancestor;
         }
         let slots = slots.if_given().unwrap_or(Value::Unset);
-        let intercepts = mro.iter().any(|&ancestor| self.heap.class(ancestor).intercepts);
+        let overrides = mro
+            .iter()
+            .map(|&ancestor| self.heap.class(ancestor).overrides)
+            .fold(Overrides::default(), Overrides::union);
         let class = Class {
             name: String::new(),
             qualified_name: String::new(),
@@ -60,7 +63,8 @@ impl Vm<'_> {
             layout,
             constructor: None,
             slots,
-            intercepts,
+            overrides,
+            members: None,
         };
         let class = self.heap.allocate(Object::Class(Box::new(class)));
         self.heap.class_mut(class).mro.insert(0, class);
@@ -72,7 +76,7 @@ impl Vm<'_> {
 
     /// Stores an attribute in a class, bypassing its metaclass.
     pub fn define(&mut self, class: Handle, name: Name, value: Value) -> Outcome<()> {
-        let is_hook = match self.heap.name_text(name) {
+        let mut overrides = match self.heap.name_text(name) {
             "__del__" => return unsupported("the method __del__"),
             "__bases__" => return unsupported("assigning to __bases__"),
             key @ ("__name__" | "__qualname__") => {
@@ -82,18 +86,13 @@ impl Vm<'_> {
                 *(if is_qualified { &mut class.qualified_name } else { &mut class.name }) = text;
                 return Ok(());
             }
-            key => matches!(key, "__setattr__" | "__delattr__" | "__getattribute__"),
+            key => Overrides::of_hook(key),
         };
         self.heap.store(self.heap.class(class).attributes, name, value);
-        if is_hook || self.is_data_descriptor(value) {
-            let mut pending = vec![class];
-            while let Some(class) = pending.pop() {
-                let class = self.heap.class_mut(class);
-                if !std::mem::replace(&mut class.intercepts, true) {
-                    pending.extend(&class.subclasses);
-                }
-            }
+        if self.is_data_descriptor(value) {
+            overrides = overrides.union(Overrides::of_data_descriptor(name));
         }
+        self.heap.note_changed_members(class, overrides);
         Ok(())
     }
 

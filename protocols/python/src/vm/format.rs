@@ -4,7 +4,7 @@ use num_traits::Signed;
 
 use super::Vm;
 use crate::fault::{Outcome, limit, value_error};
-use crate::heap::Value;
+use crate::heap::{Object, Value};
 use crate::limits::check_string_size;
 use crate::names::name;
 use crate::types;
@@ -197,6 +197,9 @@ pub fn float_repr(number: f64) -> String {
 impl Vm<'_> {
     /// The built-in `format`.
     pub fn format(&mut self, value: Value, spec: Value) -> Outcome {
+        if spec == name!("").value() && matches!(self.heap.get(value), Object::Str(_)) {
+            return Ok(value);
+        }
         match self.call_override(value, name!("__format__"), &[spec])? {
             Some(text) => self.returned_str(text, "__format__"),
             None => self.default_format(value, spec),

@@ -90,10 +90,9 @@ impl Vm<'_> {
             OtherOp::Unary(op) => self.transform(|vm, operand| vm.unary(op, operand))?,
             OtherOp::Build(kind, count) => self.produce(|vm| vm.build(kind, count))?,
             OtherOp::BuildDict(count) => self.produce(|vm| vm.build_dict(count as usize))?,
-            OtherOp::BuildString(count) => self.produce(|vm| {
-                let parts = vm.pop_many(count);
-                vm.join("", &parts)
-            })?,
+            OtherOp::BuildString(count) => {
+                self.produce(|vm| vm.pop_for(count as usize, |vm, parts| vm.join("", parts)))?
+            }
             OtherOp::BuildSlice => self.transform(|vm, step| {
                 let (start, stop) = vm.pop_pair();
                 Ok(vm.heap.add(Object::Slice([start, stop, step])))
@@ -169,7 +168,7 @@ impl Vm<'_> {
         }
     }
 
-    fn build(&mut self, kind: Collection, count: u32) -> Outcome {
+    pub(super) fn build(&mut self, kind: Collection, count: u32) -> Outcome {
         let items = self.pop_many(count);
         match kind {
             Collection::List => Ok(self.heap.new_list(items)),
@@ -228,6 +227,9 @@ impl Vm<'_> {
 
     fn merge(&mut self, in_call: bool) -> Outcome<()> {
         let (mapping, dict) = (self.pop(), self.peek(0));
+        if self.heap.merge_quickly(dict, mapping) {
+            return Ok(());
+        }
         let Some(entries) = self.mapping_entries(mapping)? else {
             return self.wrong_type("'{}' object is not a mapping", &[mapping]);
         };

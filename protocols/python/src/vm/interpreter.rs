@@ -6,6 +6,7 @@ use super::simple::STACK_ROOM;
 use crate::bytecode::{Label, Op, Slot};
 use crate::fault::{Outcome, raise};
 use crate::heap::Value;
+use crate::syntax::ast::Collection;
 use crate::types;
 
 /// How a frame handed control back to native code.
@@ -83,10 +84,12 @@ impl Vm<'_> {
             self.frame.next_op += 1;
             self.charge(1)?;
             let result = match *op {
-                Op::Constant(value) | Op::CompareWithAndJumpIf(.., value) | Op::IsAndJumpIf(.., value) => {
-                    value
-                }
+                Op::Constant(value)
+                | Op::CompareWithAndJumpIf(.., value)
+                | Op::IsAndJumpIf(.., value)
+                | Op::InConstants(_, value) => value,
                 Op::BinaryWith(_, right) => Value::Int(right),
+                Op::Reverse(count) => self.build(Collection::Tuple, count)?,
                 Op::Copy(depth) => self.peek(depth),
                 Op::Pop => {
                     self.pop();

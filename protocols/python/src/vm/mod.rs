@@ -17,6 +17,7 @@ mod iteration;
 mod modules;
 pub mod numbers;
 mod operators;
+mod quick;
 mod recording;
 pub mod repr;
 mod sets;
@@ -159,13 +160,10 @@ impl<'a> Vm<'a> {
         result
     }
 
-    #[inline(never)]
+    #[inline]
     fn descend(&mut self) -> Outcome<()> {
         if self.native_depth >= MAX_NATIVE_DEPTH {
-            return limit(format!(
-                "too deeply nested: values, generators, built-in functions and special methods \
-                 nest at most {MAX_NATIVE_DEPTH} levels together. Is there an infinite recursion?"
-            ));
+            return too_deep();
         }
         self.charge(1)?;
         self.native_depth += 1;
@@ -205,8 +203,28 @@ impl<'a> Vm<'a> {
         self.stack.split_off(self.stack.len() - count as usize)
     }
 
+    /// Pops values and lends them to an operation, which must run no code.
+    #[inline(always)]
+    fn pop_for(&mut self, count: usize, operation: impl FnOnce(&mut Self, &[Value]) -> Outcome) -> Outcome {
+        let stack = std::mem::take(&mut self.stack);
+        let first = stack.len() - count;
+        let result = operation(self, &stack[first..]);
+        self.stack = stack;
+        self.stack.truncate(first);
+        result
+    }
+
     #[inline(always)]
     fn peek(&self, depth: u32) -> Value {
         self.stack[self.stack.len() - 1 - depth as usize]
     }
+}
+
+#[cold]
+#[inline(never)]
+fn too_deep() -> Outcome<()> {
+    limit(format!(
+        "too deeply nested: values, generators, built-in functions and special methods \
+         nest at most {MAX_NATIVE_DEPTH} levels together. Is there an infinite recursion?"
+    ))
 }

@@ -70,7 +70,7 @@ impl Vm<'_> {
 
     pub fn join(&mut self, separator: &str, parts: &[Value]) -> Outcome {
         self.charge(parts.len() as u64)?;
-        let mut out = String::new();
+        let mut out = String::with_capacity(64);
         for (index, &part) in parts.iter().enumerate() {
             let Some(text) = self.heap.as_str(part) else {
                 self.charge_scan(out.len())?;

@@ -1,18 +1,18 @@
 //! The inner loop, which runs the common cases of the common instructions.
 //!
-//! Nothing here fails or writes to the heap, so the loop keeps its state in registers. It stops before any instruction
+//! Nothing here fails or allocates, so the loop keeps its state in registers. It stops before any instruction
 //! that needs more, and the main loop runs that one in full.
 
 use super::numbers::small_arithmetic;
+use super::quick::{self, Attribute, Instances, call_native, compare, find, global, item, truth};
 use super::{Frame, Vm};
-use crate::builtins::NativeId;
 use crate::bytecode::{Code, Op, OtherOp};
-use crate::heap::{Class, Dict, Handle, Heap, Object, Value};
+use crate::heap::{IterKind, Object, Value};
 use crate::limits::MAX_STACK_VALUES;
-use crate::names::{Interner, Name, name};
 use crate::syntax::ast::{Relation, UnaryOp};
-use crate::types;
 
+/// The main loop calls a property at a greater depth, so that an endless recursion meets the limit on nesting.
+const MAX_GETTER_DEPTH: usize = 32;
 /// A function with more local variables is called by the main loop, which charges for them.
 const MAX_LOCALS: usize = 32;
 /// If the stack has less room than this, the inner loop may have stopped only for that reason.
@@ -23,13 +23,15 @@ impl Vm<'_> {
     /// that has `entry` callers.
     #[inline(never)]
     pub(super) fn run_simple(&mut self, entry: usize, max_steps: u64) -> u64 {
-        let (heap, slots, mut height) = (&*self.heap, &mut self.stack.slots[..], self.stack.height);
+        let (mut heap, slots, mut height) = (&*self.heap, &mut self.stack.slots[..], self.stack.height);
         let (mut next_op, mut base) = (self.frame.next_op, self.frame.base);
         // `deadline` is the index at which the steps run out if no jump is taken. `ops` ends there too, so the loop needs no counter.
         let allowed = max_steps.min(i64::MAX as u64 / 2) as i64;
         let mut deadline = allowed.wrapping_add(next_op as i64);
         let mut ops = ops_before(self.frame.code, deadline);
-        let mut instances = Instances { heap, last: None };
+        let mut instances = Instances::new(heap);
+        let (reached, mut first_instruction) =
+            (&mut self.machine.reached[..], self.frame.code.first_instruction);
         macro_rules! or_stop {
             ($result:expr) => {
                 match $result {
@@ -84,7 +86,68 @@ impl Vm<'_> {
                 height = height.wrapping_sub($count)
             };
         }
+        // Changes the heap, which ends the borrows of it.
+        macro_rules! modify {
+            ($change:expr) => {{
+                $change;
+                heap = &*self.heap;
+                instances = Instances::new(heap);
+            }};
+        }
+        macro_rules! has_room_for {
+            ($code:expr) => {
+                $code.locals.len() <= MAX_LOCALS
+                    && self.callers.len() < self.machine.recursion_limit
+                    && height.wrapping_add(self.blocks.len()) <= MAX_STACK_VALUES - MAX_LOCALS
+                    && height.wrapping_add(STACK_ROOM) <= slots.len()
+            };
+        }
+        // Starts a function whose local variables are at `base`, from a sequence of `$count` instructions.
+        macro_rules! enter {
+            ($function:expr, $code:expr, after $count:expr) => {{
+                self.callers.push(Frame { next_op: next_op.wrapping_add($count), ..self.frame });
+                self.frame = Frame {
+                    code: $code,
+                    globals: $function.globals,
+                    id: $function.code,
+                    next_op: 0,
+                    base,
+                    first_block: self.blocks.len(),
+                    instance: Value::Unset,
+                };
+                first_instruction = $code.first_instruction;
+                go!(0, after $count + 1)
+            }};
+        }
+        // Evaluates to an attribute, or starts its getter, whose result will go to the stack at `$index`.
+        macro_rules! attribute {
+            ($object:expr, $name:expr, to $index:expr, after $count:expr) => {{
+                let object = $object;
+                match instances.attribute(object, $name) {
+                    Some(value) => value,
+                    None => match or_stop!(quick::attribute_via_class(heap, object, $name)) {
+                        Attribute::Value(value) => value,
+                        Attribute::Getter(getter) => {
+                            let code = self.program.code(getter.code);
+                            let is_shallow = self.callers.len() < MAX_GETTER_DEPTH;
+                            if !(code.plain_parameters == Some(1) && is_shallow && has_room_for!(code)) {
+                                break;
+                            }
+                            base = $index + 1;
+                            height = base + code.locals.len();
+                            slots[base] = object;
+                            slots[base + 1..height].fill(Value::Unset);
+                            enter!(getter, code, after $count)
+                        }
+                    },
+                }
+            }};
+        }
         while let Some(op) = ops.get(next_op) {
+            // Only the learner's instructions have flags. A fused sequence is on one line, so its first flag is enough.
+            if let Some(flag) = reached.get_mut(first_instruction.wrapping_add(next_op)) {
+                *flag = true;
+            }
             match *op {
                 Op::Constant(value) => push!(value),
                 Op::Pop => discard!(1),
@@ -111,9 +174,9 @@ impl Vm<'_> {
                 Op::LoadGlobal(name) => {
                     push!(or_stop!(global(heap, self.frame.globals, self.machine.builtins, name)));
                 }
-                Op::LoadAttribute(name) => top!(0) = or_stop!(instances.attribute(top!(0), name)),
+                Op::LoadAttribute(name) => top!(0) = attribute!(top!(0), name, to height - 1, after 1),
                 Op::LoadLocalAttribute(slot, name) => {
-                    push!(or_stop!(instances.attribute(local!(slot), name)));
+                    push!(attribute!(local!(slot), name, to height, after 2));
                     go!(after 2)
                 }
                 Op::LoadLocalItem(slot, key) => {
@@ -132,14 +195,23 @@ impl Vm<'_> {
                     go!(after 2)
                 }
                 // Handlers often store the value that is already there, which needs no write.
-                Op::StoreAttribute(name)
-                    if instances.attribute(top!(0), name) == Some(top!(1))
-                        && name != name!("__class__")
-                        && name != name!("__dict__") =>
-                {
+                Op::StoreAttribute(name) => {
+                    let (value, object) = (top!(1), top!(0));
+                    let (position, old) = or_stop!(instances.assignable(object, name));
+                    if old != value {
+                        let attributes = heap.attributes(object);
+                        modify!(self.heap.dict_mut(attributes).entries[position].value = value);
+                    }
                     discard!(2)
                 }
-                Op::StoreItem if get(heap, top!(1), top!(0)).flatten() == Some(top!(2)) => discard!(3),
+                Op::StoreItem => {
+                    let (value, dict) = (top!(2), top!(1));
+                    let (position, old) = or_stop!(quick::locate(heap, dict, top!(0)).flatten());
+                    if old != value {
+                        modify!(self.heap.dict_mut(dict).entries[position].value = value);
+                    }
+                    discard!(3)
+                }
                 Op::LoadItem => {
                     top!(1) = or_stop!(item(heap, top!(1), top!(0)));
                     discard!(1);
@@ -185,8 +257,49 @@ impl Vm<'_> {
                     jump_if!(is_same == wanted, target, after 3)
                 }
                 Op::In { negated } => {
-                    top!(1) = Value::Bool(or_stop!(get(heap, top!(0), top!(1))).is_some() != negated);
+                    top!(1) = Value::Bool(or_stop!(quick::contains(heap, top!(0), top!(1))) != negated);
                     discard!(1);
+                }
+                Op::InConstants(count, first) => {
+                    let length = count as usize + 2;
+                    let Some([_, others @ .., _, Op::In { negated }]) = ops.get(next_op..next_op + length)
+                    else {
+                        break;
+                    };
+                    let item = top!(0);
+                    let equals = |constant| compare(heap, &self.program.names, Relation::Eq, item, constant);
+                    let found = others.iter().try_fold(or_stop!(equals(first)), |found, op| match *op {
+                        Op::Constant(constant) => Some(found || equals(constant)?),
+                        _ => None,
+                    });
+                    top!(0) = Value::Bool(or_stop!(found) != *negated);
+                    go!(after length)
+                }
+                Op::Swap(depth) => slots.swap(height - 1, height - 1 - depth as usize),
+                Op::Reverse(count) => {
+                    slots[height - count as usize..height].reverse();
+                    go!(after 2)
+                }
+                Op::Other(OtherOp::Unpack { count: 2, star: None }) => {
+                    let (Object::Tuple(items) | Object::List(items)) = heap.get(top!(0)) else { break };
+                    let [first, second] = items[..] else { break };
+                    push!(first);
+                    top!(1) = second;
+                }
+                Op::Next(exhausted) => {
+                    let iterator = top!(0);
+                    let (item, position) = or_stop!(quick::next(heap, iterator));
+                    match item {
+                        Some(item) => push!(item),
+                        None => discard!(1),
+                    }
+                    modify!(if let Some(Object::Iterator(state)) = self.heap.get_mut(iterator) {
+                        state.position = position;
+                        if item.is_none() {
+                            state.kind = IterKind::Exhausted;
+                        }
+                    });
+                    jump_if!(item.is_none(), exhausted, after 1)
                 }
                 Op::Jump(target) => jump_if!(true, target, after 1),
                 Op::JumpIf(wanted, target) => {
@@ -227,10 +340,7 @@ impl Vm<'_> {
                     let omitted = (or_stop!(code.plain_parameters) as usize).wrapping_sub(given);
                     if omitted > function.defaults.len()
                         || lacks_receiver != receiver.is_set()
-                        || code.locals.len() > MAX_LOCALS
-                        || self.callers.len() >= self.machine.recursion_limit
-                        || height.wrapping_add(self.blocks.len()) > MAX_STACK_VALUES - MAX_LOCALS
-                        || height.wrapping_add(STACK_ROOM) > slots.len()
+                        || !has_room_for!(code)
                     {
                         break;
                     }
@@ -245,24 +355,14 @@ impl Vm<'_> {
                         }
                         height = base + code.locals.len();
                     }
-                    self.callers.push(Frame { next_op: next_op.wrapping_add(1), ..self.frame });
-                    self.frame = Frame {
-                        code,
-                        globals: function.globals,
-                        id: function.code,
-                        next_op: 0,
-                        base,
-                        first_block: self.blocks.len(),
-                        instance: Value::Unset,
-                    };
-                    go!(0, after 2)
+                    enter!(function, code, after 1)
                 }
                 Op::Return if self.callers.len() > entry && !self.frame.instance.is_set() => {
                     slots[base.wrapping_sub(1)] = or_stop!(top!(0).if_set());
                     height = base;
                     self.blocks.truncate(self.frame.first_block);
                     self.frame = or_stop!(self.callers.pop());
-                    base = self.frame.base;
+                    (base, first_instruction) = (self.frame.base, self.frame.code.first_instruction);
                     go!(self.frame.next_op, after 1)
                 }
                 _ => break,
@@ -277,134 +377,4 @@ impl Vm<'_> {
 #[inline(always)]
 fn ops_before(code: &Code, end: i64) -> &[Op] {
     if end >= code.ops.len() as i64 { &code.ops } else { &code.ops[..end.max(0) as usize] }
-}
-
-#[inline(always)]
-fn as_dict(heap: &Heap, value: Value) -> Option<&Dict> {
-    let Value::Object(handle) = value else { return None };
-    if let Object::Dict(dict) = heap.arena.get(handle) { Some(dict) } else { None }
-}
-
-#[inline(always)]
-fn find(heap: &Heap, dict: Value, name: Name) -> Option<Option<Value>> {
-    as_dict(heap, dict)?.find_quickly(name.hash.into(), name.value())
-}
-
-/// `Some(None)` means that the dictionary lacks the key, and `None` that the main loop must look it up.
-#[inline(always)]
-fn get(heap: &Heap, dict: Value, key: Value) -> Option<Option<Value>> {
-    as_dict(heap, dict)?.find_quickly(heap.quick_hash(key)?, key)
-}
-
-#[inline(always)]
-fn global(heap: &Heap, globals: Value, builtins: Value, name: Name) -> Option<Value> {
-    match find(heap, globals, name)? {
-        None => find(heap, builtins, name)?,
-        found => found,
-    }
-}
-
-/// Looks up attributes. It remembers the last instance, which is nearly always `self`.
-struct Instances<'a> {
-    heap: &'a Heap,
-    last: Option<(Handle, &'a Dict, &'a Class)>,
-}
-
-impl<'a> Instances<'a> {
-    /// The attributes and the class of an instance whose class has no hooks or descriptors.
-    #[inline(always)]
-    fn plain(&mut self, object: Value) -> Option<(&'a Dict, &'a Class)> {
-        let Value::Object(handle) = object else { return None };
-        if self.last.is_none_or(|(last, ..)| last != handle) {
-            let Object::Instance(instance) = self.heap.arena.get(handle) else { return None };
-            let class = Some(self.heap.class(instance.class)).filter(|class| !class.intercepts)?;
-            self.last = Some((handle, as_dict(self.heap, instance.attributes)?, class));
-        }
-        self.last.map(|(_, attributes, class)| (attributes, class))
-    }
-
-    #[inline(always)]
-    fn attribute(&mut self, object: Value, name: Name) -> Option<Value> {
-        self.plain(object)?.0.find_quickly(name.hash.into(), name.value())?
-    }
-
-    /// The callable and the receiver, if the object or its own class has the attribute.
-    #[inline(always)]
-    fn method(&mut self, object: Value, name: Name) -> Option<(Value, Value)> {
-        let heap = self.heap;
-        let class = match self.plain(object) {
-            Some((attributes, class)) => match attributes.find_quickly(name.hash.into(), name.value())? {
-                Some(own) => return Some((own, Value::Unset)),
-                None => class,
-            },
-            None => match heap.get(object) {
-                Object::Dict(_) => heap.class(types::DICT),
-                Object::List(_) => heap.class(types::LIST),
-                _ => return None,
-            },
-        };
-        let found = find(heap, class.attributes, name)??;
-        let is_method = match found {
-            Value::Native(native) => native.is_method() && !native.is_getter(),
-            _ => matches!(heap.get(found), Object::Function(_)),
-        };
-        is_method.then_some((found, object))
-    }
-}
-
-#[inline(always)]
-fn item(heap: &Heap, container: Value, key: Value) -> Option<Value> {
-    match (heap.get(container), key) {
-        (Object::List(items) | Object::Tuple(items), Value::Int(index)) => {
-            let index = if index < 0 { index.wrapping_add(items.len() as i64) } else { index };
-            items.get(usize::try_from(index).ok()?).copied()
-        }
-        (Object::Dict(dict), _) => dict.find_quickly(heap.quick_hash(key)?, key)?,
-        _ => None,
-    }
-}
-
-#[inline(always)]
-fn truth(heap: &Heap, value: Value) -> Option<bool> {
-    match value {
-        Value::Bool(truth) => Some(truth),
-        Value::None => Some(false),
-        Value::Int(number) => Some(number != 0),
-        value => match heap.get(value) {
-            Object::List(items) => Some(!items.is_empty()),
-            Object::Dict(dict) => Some(dict.length() > 0),
-            _ => None,
-        },
-    }
-}
-
-#[inline(always)]
-fn compare(heap: &Heap, names: &Interner, relation: Relation, left: Value, right: Value) -> Option<bool> {
-    let is_equal = match (left, right) {
-        (Value::Int(a), Value::Int(b)) => return Some(relation.holds(a.cmp(&b))),
-        (Value::Object(a), Value::Object(b)) if names.contains(a) && names.contains(b) => a == b,
-        (Value::Object(a), Value::Object(b)) => match (heap.arena.get(a), heap.arena.get(b)) {
-            (Object::Str(first), Object::Str(second)) if a == b || first.hash != second.hash => a == b,
-            _ => return None,
-        },
-        _ => return None,
-    };
-    relation.is_equality().then_some(is_equal == (relation == Relation::Eq))
-}
-
-#[inline(always)]
-fn call_native(heap: &Heap, native: NativeId, arguments: &[Value]) -> Option<Value> {
-    match (native, arguments) {
-        (NativeId::MIN, &[Value::Int(a), Value::Int(b)]) => Some(Value::Int(a.min(b))),
-        (NativeId::MAX, &[Value::Int(a), Value::Int(b)]) => Some(Value::Int(a.max(b))),
-        (NativeId::DICT_GET, &[dict, key, ref default @ ..]) if default.len() <= 1 => {
-            Some(get(heap, dict, key)?.or(default.first().copied()).unwrap_or(Value::None))
-        }
-        (NativeId::LEN, &[container]) => match heap.get(container) {
-            Object::List(items) | Object::Tuple(items) => Some(items.len().into()),
-            Object::Dict(dict) => Some(dict.length().into()),
-            _ => None,
-        },
-        _ => None,
-    }
 }

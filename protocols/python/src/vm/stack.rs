@@ -69,7 +69,8 @@ impl Stack {
 
     pub fn insert(&mut self, index: usize, value: Value) {
         self.push(value);
-        self[index..].rotate_right(1);
+        // There are few values above the index, so a loop is quicker than a call to `memmove`.
+        self[index..].iter_mut().fold(value, |below, slot| std::mem::replace(slot, below));
     }
 
     pub fn remove(&mut self, index: usize) {
