@@ -162,6 +162,7 @@ pub(crate) struct NodeHost<'a> {
     pub effects: Vec<(u32, HostEffect)>,
     bytes_sent: u64,
     wall_ms: i64,
+    pub has_read_wall_clock: bool,
 }
 
 impl Host for NodeHost<'_> {
@@ -177,6 +178,7 @@ impl Host for NodeHost<'_> {
             ("me", []) => return Some(self.require_context(meter, 8).map(|turn| actor_id_value(turn.me))),
             ("now", []) => return Some(self.require_context(meter, 1).map(|turn| Int(turn.now))),
             ("wall_clock", []) => {
+                self.has_read_wall_clock = true;
                 let reading = Int(self.wall_ms);
                 return Some(self.require_context(meter, 1).map(|_| reading));
             }
@@ -224,7 +226,7 @@ impl Host for NodeHost<'_> {
 impl<'a> NodeHost<'a> {
     pub fn new(event_context: Option<&'a mut HandlerContext>) -> Self {
         let wall_ms = WALL_CLOCK_START_MS.saturating_add(event_context.as_ref().map_or(0, |turn| turn.now));
-        Self { event_context, effects: Vec::new(), bytes_sent: 0, wall_ms }
+        Self { event_context, effects: Vec::new(), bytes_sent: 0, wall_ms, has_read_wall_clock: false }
     }
 
     /// Sets the wall clock, which otherwise agrees with the monotonic clock.

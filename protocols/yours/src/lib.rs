@@ -257,6 +257,10 @@ impl Protocol for UserProgramProtocol {
         compare::sketch_node(actor)
     }
 
+    fn lines_never_reached(settings: &Settings, reached: &[bool]) -> Option<Vec<u32>> {
+        Some(settings.program.get().ok()?.lines_never_reached(reached))
+    }
+
     fn interruptible_sends(actor: &Actor) -> u32 {
         actor.node().map_or(0, |node| node.interruptible_sends)
     }

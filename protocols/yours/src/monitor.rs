@@ -298,7 +298,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
         at: Time,
         actor: ActorId,
         state: &Actor,
-        _: &mut sim::coverage::Coverage,
+        coverage: &mut sim::coverage::Coverage,
         report: &mut MonitorReport,
     ) -> u64 {
         if let Some(reports) = &mut self.reports {
@@ -306,7 +306,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
         }
         let cost = self.algorithm.as_mut().map_or(0, |algorithm| algorithm.take_cost());
         let (Some(invariants), Actor::Node(node)) = (&mut self.own_invariants, state) else { return cost };
-        cost + invariants.check(at, actor, node).unwrap_or_else(|failure| {
+        cost + invariants.check(at, actor, node, &mut coverage.reached).unwrap_or_else(|failure| {
             match &self.algorithm {
                 Some(algorithm) => algorithm.report_failure(failure, actor, report),
                 None => failure.report(Requirement::OwnInvariants, actor, report),

@@ -6,7 +6,7 @@ use super::external::report::Reported;
 use super::fact::{self, Fact};
 use super::host::{Clocks, HostEffect, NodeHost};
 use super::host_api::HandlerContext;
-use super::lang::{Map, PerEventLimits, Value, format_bytes};
+use super::lang::{LineRecorder, Map, PerEventLimits, Value, format_bytes};
 use super::limits::OVERHEAD_INTERPRETER_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
@@ -273,6 +273,10 @@ impl Node {
         let clocks = Clocks::read(context);
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
         let mut tests = Vec::new();
+        let mut reached = std::mem::take(&mut context.coverage_mut().reached);
+        if reached.is_empty() {
+            reached.extend(program.reached_at_top_level());
+        }
         let (handled, input_steps) = match self.python.as_mut().zip(program.python()) {
             Some((node, python)) => {
                 let algorithm = context.event_settings().algorithm();
@@ -284,18 +288,31 @@ impl Node {
                     program,
                     disk: context.disk_contents(),
                 };
-                (node.handle(python, &input, environment, lines.as_mut().zip(Some(&mut tests))), 0)
+                (
+                    node.handle(
+                        python,
+                        &input,
+                        environment,
+                        &mut reached,
+                        lines.as_mut().zip(Some(&mut tests)),
+                    ),
+                    0,
+                )
             }
             None => {
                 let (argument, host) =
                     (input.into_rhai_argument(), NodeHost::new(Some(&mut turn)).with_clocks(clocks));
                 let input_steps = argument.size().bytes / 256;
+                let recorder = LineRecorder { reached: &mut reached, in_this_event: lines.as_mut() };
                 (
-                    program.call_handler(handler, argument, &mut self.state.0, host, limits, lines.as_mut()),
+                    program.call_handler(handler, argument, &mut self.state.0, host, limits, recorder),
                     input_steps,
                 )
             }
         };
+        let coverage = context.coverage_mut();
+        coverage.reached = reached;
+        coverage.has_read_wall_clock |= handled.has_read_wall_clock;
         if let Some(lines) = lines {
             context.record_executed_program_lines(lines.iter().copied().collect());
             context.record_program_tests(tests);

@@ -85,10 +85,21 @@ impl OwnInvariants {
     }
 
     /// Checks the invariants after an event at the node `id`. Returns the CPU cost, as a number of typical events.
-    pub fn check(&mut self, at: Time, id: ActorId, node: &Node) -> Result<u64, Failure> {
+    pub fn check(
+        &mut self,
+        at: Time,
+        id: ActorId,
+        node: &Node,
+        reached: &mut Vec<bool>,
+    ) -> Result<u64, Failure> {
         let (program, limits) = (self.program.get().map_err(Failure::Error)?, InvariantBudget::limits(at));
         let steps = match (&mut self.python, program.python(), node.python()) {
-            (Some(checker), Some(program), Some(node)) => checker.check(program, id, node, limits)?,
+            (Some(checker), Some(program), Some(node)) => {
+                checker.swap_reached(reached);
+                let steps = checker.check(program, id, node, limits);
+                checker.swap_reached(reached);
+                steps?
+            }
             _ => {
                 self.rhai_states.insert(id, node.state.0.clone());
                 let cluster: Map = self
@@ -96,7 +107,7 @@ impl OwnInvariants {
                     .iter()
                     .map(|(id, state)| (id.to_string().into(), state.clone()))
                     .collect();
-                program.check_rhai_invariants(&cluster.into(), self.node_count, limits)?
+                program.check_rhai_invariants(&cluster.into(), self.node_count, limits, reached)?
             }
         };
         self.budget

@@ -6,7 +6,9 @@
 use super::errors;
 use super::host::{HostEffect, InvariantHost, NodeHost};
 use super::host_api::{self, HandlerContext, SideEffectWithLine, unknown_function_message};
-use super::lang::{self, EvalInterrupt, Evaluator, Globals, PerEventLimits, ResourceMeter, Script, Value};
+use super::lang::{
+    self, EvalInterrupt, Evaluator, Globals, LineRecorder, PerEventLimits, ResourceMeter, Script, Value,
+};
 use super::limits::EVENT_LIMITS_AT_RUN_START;
 use super::own_invariants::Failure;
 use super::python_node::PythonProgram;
@@ -41,6 +43,8 @@ enum Code {
 struct RhaiProgram {
     script: Script,
     globals: Globals,
+    /// Whether the top level ran each line, indexed by its number.
+    reached_at_top_level: Vec<bool>,
     /// The first line of each handler, in the order of [`HANDLER_ARITY_RANGES`].
     handler_start_line_numbers: [u32; 4],
     /// The name and the first line of each invariant's function.
@@ -68,6 +72,7 @@ pub(crate) struct HandlerResult {
     /// handler later failed.
     pub effects: Vec<(u32, HostEffect)>,
     pub steps_used: u64,
+    pub has_read_wall_clock: bool,
     pub outcome: Result<(), ProgramError>,
     pub traceback: Option<Box<crate::Traceback>>,
 }
@@ -110,11 +115,13 @@ impl Program {
 
     fn from_script(script: Script, text: &str) -> Result<Self, ProgramError> {
         validate_handler_signatures(&script, text)?;
-        let globals = evaluate_constants(&script, text)?;
+        let mut reached_at_top_level = vec![false; text.lines().count() + 1];
+        let globals = evaluate_constants(&script, text, &mut reached_at_top_level)?;
         let handler_start_line_numbers =
             HANDLER_ARITY_RANGES.map(|(name, ..)| find_line_number_by_prefix(text, &format!("fn {name}")));
         let invariants = find_invariants(&script, text);
-        let program = RhaiProgram { script, globals, handler_start_line_numbers, invariants };
+        let program =
+            RhaiProgram { script, globals, reached_at_top_level, handler_start_line_numbers, invariants };
         Ok(Self::new(Code::Rhai(Box::new(program)), text))
     }
 
@@ -148,6 +155,21 @@ impl Program {
         if let Code::Python(program) = &self.code { Some(program) } else { None }
     }
 
+    /// The flags with which a run's coverage starts. Python has one per instruction, and Rhai one per line.
+    pub(crate) fn reached_at_top_level(&self) -> &[bool] {
+        match &self.code {
+            Code::Rhai(program) => &program.reached_at_top_level,
+            Code::Python(program) => &program.reached_at_top_level,
+        }
+    }
+
+    pub(crate) fn lines_never_reached(&self, reached: &[bool]) -> Vec<u32> {
+        match &self.code {
+            Code::Rhai(program) => program.script.lines_never_reached(reached),
+            Code::Python(program) => program.compiled.lines_never_reached(reached),
+        }
+    }
+
     pub(crate) fn has_invariants(&self) -> bool {
         match &self.code {
             Code::Rhai(program) => !program.invariants.is_empty(),
@@ -161,6 +183,7 @@ impl Program {
         cluster: &Value,
         node_count: u16,
         limits: PerEventLimits,
+        reached: &mut [bool],
     ) -> Result<u64, Failure> {
         let Code::Rhai(program) = &self.code else { return Ok(0) };
         let max_value_bytes = limits.max_value_bytes * u64::from(node_count);
@@ -173,6 +196,7 @@ impl Program {
                 reason,
             };
             let evaluator = Evaluator::new(&program.script, &program.globals, &mut host, &mut meter);
+            let evaluator = evaluator.with_line_recorder(LineRecorder::new(reached));
             return Err(match evaluator.run_function(function, cluster.clone()) {
                 Ok(Value::Unit | Value::Bool(true)) => continue,
                 Ok(Value::Bool(false)) => violated(*first_line, String::new()),
@@ -196,8 +220,7 @@ impl Program {
         Ok(meter.steps_used())
     }
 
-    /// Calls a Rhai program's function `handler` with `argument`, and with the node's `state` as `this`. If `executed_lines` is
-    /// given, the source lines that ran are added to it.
+    /// Calls a Rhai program's function `handler` with `argument`, and with the node's `state` as `this`.
     pub(crate) fn call_handler(
         &self,
         handler: &str,
@@ -205,7 +228,7 @@ impl Program {
         state: &mut Value,
         mut host: NodeHost<'_>,
         limits: PerEventLimits,
-        executed_lines: Option<&mut SortedSet<u32>>,
+        lines: LineRecorder<'_>,
     ) -> HandlerResult {
         let Code::Rhai(program) = &self.code else {
             let error = ProgramError {
@@ -216,13 +239,14 @@ impl Program {
             return HandlerResult {
                 effects: Vec::new(),
                 steps_used: 0,
+                has_read_wall_clock: false,
                 outcome: Err(error),
                 traceback: None,
             };
         };
         let mut meter = ResourceMeter::new(limits);
         let evaluator = Evaluator::new(&program.script, &program.globals, &mut host, &mut meter);
-        let evaluator = evaluator.with_line_tracing(executed_lines);
+        let evaluator = evaluator.with_line_recorder(lines);
         let outcome = match evaluator.run_handler(handler, argument, state) {
             Err(interrupt) => Err(runtime_error(&interrupt)),
             Ok(()) if state.size().unserializable_count > 0 => {
@@ -236,7 +260,13 @@ impl Program {
             _ => error,
         };
         let outcome = outcome.map_err(placed);
-        HandlerResult { effects: host.effects, steps_used: meter.steps_used(), outcome, traceback: None }
+        HandlerResult {
+            effects: host.effects,
+            steps_used: meter.steps_used(),
+            has_read_wall_clock: host.has_read_wall_clock,
+            outcome,
+            traceback: None,
+        }
     }
 
     /// The line on which a handler begins, for errors that have no line of their own.
@@ -265,7 +295,7 @@ impl Program {
             &mut value,
             NodeHost::new(Some(&mut handler_context)),
             EVENT_LIMITS_AT_RUN_START,
-            None,
+            LineRecorder::default(),
         );
         *state = lang::to_dynamic(&value);
         self.last_standalone_call_steps.store(handled.steps_used, Ordering::Relaxed);
@@ -336,9 +366,10 @@ fn find_invariants(script: &Script, text: &str) -> Vec<(String, u32)> {
 }
 
 /// Evaluates the top-level statements once, at load time. They may define only constants, which all functions can read.
-fn evaluate_constants(script: &Script, program: &str) -> Result<Globals, ProgramError> {
+fn evaluate_constants(script: &Script, program: &str, reached: &mut [bool]) -> Result<Globals, ProgramError> {
     let (mut host, mut meter) = (NodeHost::new(None), ResourceMeter::new(EVENT_LIMITS_AT_RUN_START));
     let globals = Evaluator::new(script, &Globals::default(), &mut host, &mut meter)
+        .with_line_recorder(LineRecorder::new(reached))
         .run_top_level()
         .map_err(|error| with_default_line_number(runtime_error(&error)))?;
     let Some(name) = globals.first_non_constant_name(script) else { return Ok(globals) };

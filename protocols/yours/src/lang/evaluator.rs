@@ -71,6 +71,21 @@ impl Globals {
     }
 }
 
+/// Receives the source line of every statement, condition and `switch` arm that runs. The default records nothing.
+#[derive(Default)]
+pub struct LineRecorder<'a> {
+    /// Whether each line has run, indexed by its number.
+    pub reached: &'a mut [bool],
+    /// Collects the lines of an event that is being explained.
+    pub in_this_event: Option<&'a mut SortedSet<u32>>,
+}
+
+impl<'a> LineRecorder<'a> {
+    pub fn new(reached: &'a mut [bool]) -> Self {
+        Self { reached, in_this_event: None }
+    }
+}
+
 /// The interpreter's state while it runs one handler, or the program's top-level statements.
 pub struct Evaluator<'a> {
     pub(super) script: &'a Script,
@@ -88,8 +103,7 @@ pub struct Evaluator<'a> {
     /// The source position of the current function call, which is passed to [`Host::call`].
     pub(super) call_position: Position,
     nesting_depth: u32,
-    /// Collects the lines that run, if the caller asked for them.
-    executed_lines: Option<&'a mut SortedSet<u32>>,
+    lines: LineRecorder<'a>,
 }
 
 impl<'a> Evaluator<'a> {
@@ -111,21 +125,21 @@ impl<'a> Evaluator<'a> {
             call_depth: 0,
             call_position: Position::NONE,
             nesting_depth: 0,
-            executed_lines: None,
+            lines: LineRecorder::default(),
         }
     }
 
-    /// Returns this evaluator, set to record in `executed_lines` the source line of every statement, condition and `switch` arm
-    /// that it runs. `None` turns the recording off.
-    pub fn with_line_tracing(self, executed_lines: Option<&'a mut SortedSet<u32>>) -> Self {
-        Self { executed_lines, ..self }
+    pub fn with_line_recorder(self, lines: LineRecorder<'a>) -> Self {
+        Self { lines, ..self }
     }
 
     #[inline]
     fn record_executed_line(&mut self, expression: &Expr) {
-        if let Some(lines) = &mut self.executed_lines
-            && let Some(line) = expression.position.line()
-        {
+        let Some(line) = expression.position.line() else { return };
+        if let Some(flag) = self.lines.reached.get_mut(line) {
+            *flag = true;
+        }
+        if let Some(lines) = &mut self.lines.in_this_event {
             lines.insert(line as u32);
         }
     }

@@ -28,7 +28,7 @@ mod syntax;
 mod value;
 
 pub use error::{EvalInterrupt, EvalResult, throw_text};
-pub use evaluator::{Evaluator, Globals, Host};
+pub use evaluator::{Evaluator, Globals, Host, LineRecorder};
 pub use format::abbreviated_text;
 pub use meter::{PerEventLimits, ResourceMeter, format_bytes, limit_exceeded_error};
 pub use rhai_builtins::{from_dynamic, to_dynamic};

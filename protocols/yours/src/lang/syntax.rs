@@ -8,7 +8,7 @@ use super::value::Value;
 use rhai::{
     AST, ASTFlags, ASTNode, FnCallExpr, ImmutableString, Module, ParseError, Position, RangeCase, Stmt,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// An identifier, as an index into [`Script::names`].
@@ -41,6 +41,8 @@ pub struct Script {
     pub(super) functions: Vec<FunctionDefinition>,
     /// The statements outside of functions.
     pub(super) top_level_statements: Vec<Expr>,
+    /// The lines that have a statement or the result of a `switch` arm.
+    statement_lines: BTreeSet<usize>,
 }
 
 /// A statement or an expression.
@@ -204,6 +206,12 @@ impl Script {
         self.functions.iter().map(|function| (self.name_text(function.name), function.parameters.len()))
     }
 
+    /// The lines whose statements have not run, in order. `reached` is indexed by line number.
+    pub fn lines_never_reached(&self, reached: &[bool]) -> Vec<u32> {
+        let lines = self.statement_lines.iter().filter(|line| reached.get(**line) == Some(&false));
+        lines.map(|line| *line as u32).collect()
+    }
+
     pub(super) fn name_text(&self, name: NameId) -> &str {
         &self.names[name.0].text
     }
@@ -294,6 +302,8 @@ impl AstLowering {
     }
 
     fn lower_statement(&mut self, statement: &Stmt) -> Expr {
+        let position = if let Stmt::Expr(it) = statement { it.position() } else { statement.position() };
+        self.script.statement_lines.extend(position.line());
         let kind = match statement {
             Stmt::Noop(_) => ExprKind::Constant(Value::Unit),
             Stmt::Expr(expression) => return self.lower_expr(expression),
@@ -307,6 +317,7 @@ impl AstLowering {
             Stmt::Switch(switch, _) => {
                 let (subject, table) = &**switch;
                 let arms = table.expressions.iter();
+                self.script.statement_lines.extend(arms.clone().filter_map(|arm| arm.rhs.position().line()));
                 let arms = arms.map(|arm| (self.lower_expr(&arm.lhs), self.lower_expr(&arm.rhs))).collect();
                 let arms_by_literal_hash =
                     table.cases.iter().map(|(hash, case)| (*hash, case.blocks.to_vec())).collect();
@@ -366,7 +377,7 @@ impl AstLowering {
             }
             _ => ExprKind::Unsupported,
         };
-        Expr { kind, position: statement.position() }
+        Expr { kind, position }
     }
 
     fn lower_expr(&mut self, expression: &rhai::Expr) -> Expr {

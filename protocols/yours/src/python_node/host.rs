@@ -46,6 +46,8 @@ pub(super) struct PythonHost<'a> {
     pub syncs: &'a mut Syncs,
     /// The effects requested so far, each with the line that caused it.
     pub effects: Vec<(u32, HostEffect)>,
+    /// The timestamps that `logging` adds do not count.
+    pub has_read_wall_clock: bool,
 }
 
 impl Host for PythonHost<'_> {
@@ -76,7 +78,10 @@ impl Host for PythonHost<'_> {
             ("nodes", _) => new_node_list(machine, names, nodes, None),
             ("others", _) => new_node_list(machine, names, nodes, Some(me)),
             ("monotonic_ns", _) => Ok(Value::Int(self.clocks.monotonic_ns)),
-            ("wall_clock", _) => Ok(Value::Int(self.clocks.wall_ms)),
+            ("wall_clock", _) => {
+                self.has_read_wall_clock = true;
+                Ok(Value::Int(self.clocks.wall_ms))
+            }
             ("setting" | "pothole", &[id]) => {
                 let value = read_setting(machine, self.algorithm, id)?;
                 let struck =
@@ -126,6 +131,7 @@ impl<'a> PythonHost<'a> {
             disk_keys,
             max_value_bytes: limits.max_value_bytes,
             bytes_sent: 0,
+            has_read_wall_clock: false,
             syncs,
             effects: Vec::with_capacity(4),
         }

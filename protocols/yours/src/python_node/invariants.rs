@@ -83,6 +83,11 @@ impl PythonChecker {
         }
     }
 
+    /// See [`Machine::swap_reached`].
+    pub fn swap_reached(&mut self, reached: &mut Vec<bool>) {
+        self.machine.swap_reached(reached);
+    }
+
     pub fn forget(&mut self, id: ActorId) {
         self.copies.remove(&id);
         self.is_checked = false;

@@ -85,12 +85,14 @@ impl PythonNode {
         }
     }
 
-    /// Handles one event. If `coverage` is given, it receives the source lines that ran and the tests that they made.
+    /// Handles one event, and flags the instructions that run in `reached`. If `coverage` is given, it receives the source lines
+    /// that ran and the tests that they made.
     pub fn handle(
         &mut self,
         program: &PythonProgram,
         input: &Input,
         environment: Environment<'_>,
+        reached: &mut Vec<bool>,
         coverage: Option<(&mut SortedSet<u32>, &mut Vec<ProgramTest>)>,
     ) -> HandlerResult {
         let method = self.plain_method(program, input.handler());
@@ -100,8 +102,10 @@ impl PythonNode {
             machine.record_coverage();
         }
         let mut host = PythonHost::new(environment, &mut self.syncs, &mut self.outbox, &mut self.disk_keys);
+        machine.swap_reached(reached);
         let outcome = dispatch(machine, &mut host, program, self.instance, method, input);
-        let effects = host.effects;
+        machine.swap_reached(reached);
+        let PythonHost { effects, has_read_wall_clock, .. } = host;
         if let Some((lines, tests)) = coverage {
             let recorded = machine.take_coverage();
             lines.extend(recorded.lines);
@@ -124,6 +128,7 @@ impl PythonNode {
         let outcome = outcome.and_then(|_| self.machine.end_event(&[self.instance]));
         HandlerResult {
             effects,
+            has_read_wall_clock,
             steps_used: self.machine.usage().steps / PYTHON_STEPS_PER_STEP,
             traceback: outcome.as_ref().err().and_then(Traceback::of).map(Box::new),
             outcome: outcome.map_err(|error| program_error(&error, program.line_of_handler(input.handler()))),

@@ -20,6 +20,9 @@ const HANDLERS: [(&str, &str); 4] =
 
 /// A valid Python program.
 pub(crate) struct PythonProgram {
+    pub compiled: python::Program,
+    /// Whether the top level ran each instruction.
+    pub reached_at_top_level: Vec<bool>,
     /// The state after the top level has run.
     pub(super) machine: Machine,
     pub(super) class: Value,
@@ -49,7 +52,8 @@ pub(super) struct EntryPoints {
 
 impl PythonProgram {
     pub fn load(source: &str) -> Result<Self, ProgramError> {
-        let mut machine = run_top_level(source)?;
+        let compiled = compile(source)?;
+        let (mut machine, reached_at_top_level) = run_top_level(&compiled, source)?;
         let node_names = NODE_NAMES.iter().map_while(|name| machine.new_str(name).ok()).collect();
         let source_key = machine.new_str("src").map_err(|error| program_error(&error, 1))?;
         let is_class = |value: &Value| matches!(machine.view(*value), View::Class { .. });
@@ -71,7 +75,17 @@ impl PythonProgram {
         let invariants = Invariants::new(&machine, global("_invariants"), source)?;
         let methods = HANDLERS.iter().filter_map(|(name, _)| machine.attribute(class, name));
         let methods = methods.filter(|method| machine.type_name(*method) == "function").collect();
-        let program = Self { machine, class, methods, node_names, source_key, entry_points, invariants };
+        let program = Self {
+            compiled,
+            reached_at_top_level,
+            machine,
+            class,
+            methods,
+            node_names,
+            source_key,
+            entry_points,
+            invariants,
+        };
         program.check_handlers(source)?;
         match scan::find_missing_await(source) {
             Some((line, name)) => Err(error_at(
@@ -153,18 +167,25 @@ fn parse_modules() -> Result<python::Environment, python::Error> {
     python::Environment::new(&modules)
 }
 
-fn run_top_level(source: &str) -> Result<Machine, ProgramError> {
+fn compile(source: &str) -> Result<python::Program, ProgramError> {
     static MODULES: LazyLock<Result<python::Environment, python::Error>> = LazyLock::new(parse_modules);
     let modules = MODULES.as_ref().map_err(|error| program_error(error, 1))?;
-    let compiled = python::Program::compile_in(source, modules).map_err(|error| program_error(&error, 1))?;
-    let mut machine = Machine::new(&compiled, python_limits(EVENT_LIMITS_AT_RUN_START));
+    python::Program::compile_in(source, modules).map_err(|error| program_error(&error, 1))
+}
+
+/// Returns the resulting machine, and whether each instruction ran.
+fn run_top_level(compiled: &python::Program, source: &str) -> Result<(Machine, Vec<bool>), ProgramError> {
+    let mut machine = Machine::new(compiled, python_limits(EVENT_LIMITS_AT_RUN_START));
     let mut host = DetachedHost::at_top_level();
+    let mut reached = vec![false; compiled.instruction_count()];
+    machine.swap_reached(&mut reached);
     machine.run_top_level(&mut host, MODULE_NAME).map_err(|error| program_error(&error, 1))?;
+    machine.swap_reached(&mut reached);
     if host.has_drawn_random_number() {
         let text = "the top level runs only once, so every node would get the same random number. Choose it in start()";
         return Err(error_at(scan::first_line_with(source, "random."), text));
     }
-    Ok(machine)
+    Ok((machine, reached))
 }
 
 pub(super) fn error_at(line: u32, text: &str) -> ProgramError {
