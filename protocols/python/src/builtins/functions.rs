@@ -3,7 +3,7 @@
 use super::containers::sort;
 use super::native::{Args, Native, native, none};
 use crate::fault::{Outcome, type_error, unsupported, value_error};
-use crate::heap::{Object, Value};
+use crate::heap::{Handle, Object, Value};
 use crate::names::{ascii_character, name};
 use crate::syntax::ast::{BinaryOp, Relation};
 use crate::vm::Vm;
@@ -17,7 +17,7 @@ pub const FUNCTIONS: &[Native] = &[
     native("hash(value)", |vm, args| vm.hash(args[0]).map(Value::Int)),
     native("id(value)", |vm, args| match args[0] {
         // Objects get even numbers, and scalars odd ones.
-        Value::Object(handle) => Ok(Value::Int(i64::from(handle.0) * 16)),
+        Value::Object(handle) => Ok(object_id(handle)),
         scalar => Ok(Value::Int((vm.hash(scalar)? << 8) | (i64::from(vm.heap.class_of(scalar).0) << 1) | 1)),
     }),
     native("globals()", |vm, _| Ok(vm.frame.globals)),
@@ -86,6 +86,10 @@ pub const FUNCTIONS: &[Native] = &[
         _ => vm.wrong_type("ord() expected string of length 1, but {} found", args.all),
     }),
 ];
+
+pub fn object_id(handle: Handle) -> Value {
+    Value::Int(i64::from(handle.0) * 16)
+}
 
 fn set_attribute(vm: &mut Vm, args: &Args) -> Outcome {
     vm.set_attribute(args[0], vm.attribute_name(args[1])?, args[2]).map(none)

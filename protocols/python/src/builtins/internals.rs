@@ -20,21 +20,14 @@ pub const FUNCTIONS: &[Native] = &[
         name => vm.call_host(&vm.expect_str(name)?, &args.all[1..]),
     }),
     native("_random_below(bound)", |vm, args| match args[0] {
-        // As `Random._below` does with a generator that has no seed.
-        Value::Int(bound @ 1..0x1_0000_0000) => loop {
-            vm.charge(4)?;
-            let number = (vm.host.random() >> bound.leading_zeros()) as i64;
-            if number < bound {
-                return Ok(Value::Int(number));
-            }
-        },
+        Value::Int(bound) => Ok(random_below(vm, bound)?.map_or(Value::None, Value::Int)),
         _ => Ok(Value::None),
     }),
     native("_write(text)", |vm, args| {
         let text = vm.scan_str(args[0])?;
         Ok(vm.host.print(&text, vm.location()).map(none)?)
     }),
-    native("_random_word()", |vm, _| Ok(Value::Int((vm.host.random() >> 32) as i64))),
+    native("_random_word()", |vm, _| Ok(Value::Int(random_word(vm)))),
     native("_wall_clock_ms()", |vm, _| Ok(Value::Int(vm.host.wall_clock_ms()))),
     native("_location()", |vm, _| {
         let at = vm.location();
@@ -42,6 +35,7 @@ pub const FUNCTIONS: &[Native] = &[
         Ok(vm.heap.new_tuple(vec![function, Value::Int(at.line.into())]))
     }),
     native("_unsupported(feature)", |vm, args| unsupported(&vm.expect_str(args[0])?)),
+    native("_shortcut(function, name, data?)", super::shortcuts::attach),
     native("_modules()", |vm, _| Ok(vm.machine.modules)),
     native("_user_module()", |vm, _| {
         let globals = vm.user_frames().next_back().unwrap_or(&vm.frame).globals;
@@ -111,6 +105,24 @@ pub const FUNCTIONS: &[Native] = &[
     }),
     native("_math(name, x, y?)", math),
 ];
+
+pub fn random_word(vm: &mut Vm) -> i64 {
+    (vm.host.random() >> 32) as i64
+}
+
+/// Draws as `Random._below` does with a generator that has no seed, if the bound is positive and fits in one word.
+pub fn random_below(vm: &mut Vm, bound: i64) -> Outcome<Option<i64>> {
+    if !(1..0x1_0000_0000).contains(&bound) {
+        return Ok(None);
+    }
+    loop {
+        vm.charge(4)?;
+        let number = (vm.host.random() >> bound.leading_zeros()) as i64;
+        if number < bound {
+            return Ok(Some(number));
+        }
+    }
+}
 
 fn math(vm: &mut Vm, args: &Args) -> Outcome {
     let (name, x, y) = (vm.expect_str(args[0])?, vm.float(args[1])?, vm.float(args[2].or(Value::Int(0)))?);

@@ -1,9 +1,11 @@
 //! Fast paths for the `json` module. They handle plain data, and return `None` for anything else, including every error, which
 //! the module's own code then handles.
 
-use super::native::{Native, native};
+use super::native::{Args, Native, native};
+use super::shortcuts::Attempt;
 use crate::fault::Outcome;
 use crate::heap::{Object, Value};
+use crate::names::ascii_character;
 use crate::vm::Vm;
 use crate::vm::format::float_repr;
 
@@ -15,18 +17,57 @@ pub const FUNCTIONS: &[Native] = &[
     native("_write_plain_json(value, item_separator, key_separator, sort_keys)", |vm, args| {
         let (item_separator, key_separator) = (vm.scan_str(args[1])?, vm.scan_str(args[2])?);
         let sorts_keys = vm.is_true(args[3])?;
-        let mut writer =
-            Writer { text: String::new(), separators: [&item_separator, &key_separator], sorts_keys };
-        if writer.value(vm, args[0], 0)? { vm.heap.new_str(&writer.text) } else { Ok(Value::None) }
+        Ok(write(vm, args[0], [&item_separator, &key_separator], sorts_keys)?.unwrap_or(Value::None))
     }),
     // The result is in a tuple, because it may itself be `None`.
     native("_read_plain_json(text)", |vm, args| {
-        let text = vm.scan_str(args[0])?;
-        let mut reader = Reader { rest: &text };
-        let value = reader.value(vm, 0)?.filter(|_| reader.skip_space().is_empty());
-        Ok(value.map_or(Value::None, |value| vm.heap.new_tuple(vec![value])))
+        Ok(read(vm, args[0])?.map_or(Value::None, |value| vm.heap.new_tuple(vec![value])))
     }),
 ];
+
+/// The shortcut of `json.dumps`. The data is the module's writer for any value.
+pub fn dumps(vm: &mut Vm, encode: Value, args: &Args) -> Attempt {
+    let &[value] = args.positional() else { return Ok(None) };
+    let (mut separators, mut sorts_keys) = ([", ", ": "], false);
+    for (keyword, option) in args.named() {
+        match (vm.heap.name_text(keyword), option, vm.heap.get(option)) {
+            ("sort_keys", Value::Bool(truth), _) => sorts_keys = truth,
+            ("separators", _, Object::Tuple(pair)) if pair[..] == [b',', b':'].map(ascii_character) => {
+                separators = [",", ":"];
+            }
+            // These make no difference to plain data.
+            ("default" | "ensure_ascii", ..) => {}
+            _ => return Ok(None),
+        }
+    }
+    let Some(text) = write(vm, value, separators, sorts_keys)? else {
+        return vm.call_with(encode, Value::Unset, args.all, args.keywords).map(Some);
+    };
+    // The body's `JSONEncoder` takes a serial number, and serial numbers decide the order of a set of instances.
+    vm.heap.instances_made = vm.heap.instances_made.wrapping_add(1);
+    Ok(Some(text))
+}
+
+/// The shortcut of `json.loads`. The data is the module's parser for any text.
+pub fn loads(vm: &mut Vm, parse: Value, args: &Args) -> Attempt {
+    match (args.all, args.keywords) {
+        (&[text], []) if vm.heap.as_str(text).is_some() => {
+            read(vm, text)?.map_or_else(|| vm.call(parse, &[text]), Ok).map(Some)
+        }
+        _ => Ok(None),
+    }
+}
+
+fn write(vm: &mut Vm, value: Value, separators: [&str; 2], sorts_keys: bool) -> Attempt {
+    let mut writer = Writer { text: String::with_capacity(128), separators, sorts_keys };
+    if writer.value(vm, value, 0)? { vm.heap.new_str(&writer.text).map(Some) } else { Ok(None) }
+}
+
+fn read(vm: &mut Vm, text: Value) -> Attempt {
+    let text = vm.scan_str(text)?;
+    let mut reader = Reader { rest: &text };
+    Ok(reader.value(vm, 0)?.filter(|_| reader.skip_space().is_empty()))
+}
 
 struct Writer<'a> {
     text: String,
@@ -40,7 +81,7 @@ impl Writer<'_> {
     fn value(&mut self, vm: &mut Vm, value: Value, depth: u32) -> Outcome<bool> {
         vm.charge(STEPS_PER_VALUE)?;
         let text = match (value, vm.heap.get(value)) {
-            (Value::None, _) => "null".to_owned(),
+            (Value::None, _) => return vm.write(&mut self.text, "null").map(|()| true),
             (Value::Bool(truth), _) => truth.to_string(),
             (Value::Int(number), _) => number.to_string(),
             (Value::Float(number), _) if number.is_finite() => float_repr(number),
@@ -50,7 +91,14 @@ impl Writer<'_> {
                 if !text.bytes().all(|byte| matches!(byte, b' '..=b'~') && byte != b'\\') {
                     return Ok(false);
                 }
-                format!("\"{}\"", text.replace('"', "\\\""))
+                self.text.push('"');
+                if text.contains('"') {
+                    vm.write(&mut self.text, &text.replace('"', "\\\""))?;
+                } else {
+                    vm.write(&mut self.text, &text)?;
+                }
+                self.text.push('"');
+                return Ok(true);
             }
             (_, Object::List(items) | Object::Tuple(items)) if depth < MAX_DEPTH => {
                 let entries = items.iter().map(|item| (Value::Unset, *item)).collect();
@@ -142,7 +190,7 @@ impl<'a> Reader<'a> {
             let (dict, mut is_first) = (vm.heap.new_dict(), true);
             while !self.eat("}") {
                 let is_separated = std::mem::take(&mut is_first) || self.eat(",");
-                let Some(key) = self.string(vm)?.filter(|_| is_separated && self.eat(":")) else {
+                let Some(key) = self.key(vm)?.filter(|_| is_separated && self.eat(":")) else {
                     return Ok(None);
                 };
                 let Some(value) = self.value(vm, depth + 1)? else { return Ok(None) };
@@ -161,6 +209,19 @@ impl<'a> Reader<'a> {
             .or_else(|| self.number()))
     }
 
+    /// Reads a key. If the program has it as a literal, the two share one string, which makes lookups faster.
+    fn key(&mut self, vm: &mut Vm) -> Outcome<Option<Value>> {
+        if let Some(rest) = self.skip_space().strip_prefix('"')
+            && let Some(end) = rest.bytes().position(|byte| matches!(byte, b'"' | b'\\' | ..b' '))
+            && let Some(after) = rest[end..].strip_prefix('"')
+            && let Some(name) = vm.program.names.get(&rest[..end])
+        {
+            self.rest = after;
+            return Ok(Some(name.value()));
+        }
+        self.string(vm)
+    }
+
     /// Reads a string that has no escapes other than `\"`.
     fn string(&mut self, vm: &mut Vm) -> Outcome<Option<Value>> {
         if !self.eat("\"") {
@@ -170,12 +231,17 @@ impl<'a> Reader<'a> {
         loop {
             let Some(end) = self.rest.find(|c| c == '"' || c == '\\' || c < ' ') else { return Ok(None) };
             let (plain, rest) = self.rest.split_at(end);
-            text.push_str(plain);
             if let Some(rest) = rest.strip_prefix('"') {
                 self.rest = rest;
-                return vm.heap.new_str(&text).map(Some);
+                return if text.is_empty() {
+                    vm.heap.new_str(plain)
+                } else {
+                    vm.heap.new_str(&(text + plain))
+                }
+                .map(Some);
             }
             let Some(rest) = rest.strip_prefix("\\\"") else { return Ok(None) };
+            text.push_str(plain);
             text.push('"');
             self.rest = rest;
         }

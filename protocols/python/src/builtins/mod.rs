@@ -10,6 +10,7 @@ mod json;
 mod native;
 mod objects;
 mod protocols;
+pub mod shortcuts;
 mod strings;
 
 use crate::heap::{Class, Handle, Heap, Object, Overrides, Text, Value};

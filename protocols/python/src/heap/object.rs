@@ -8,6 +8,7 @@ use num_bigint::BigInt;
 use super::members::MemberCache;
 use super::{Dict, Overrides, Set};
 use crate::builtins::NativeId;
+use crate::builtins::shortcuts::Shortcut;
 use crate::bytecode::{CodeId, Label};
 use crate::limits::{ENTRY_BYTES, ITEM_BYTES, OBJECT_BYTES};
 use crate::names::hash_bytes;
@@ -211,11 +212,14 @@ impl Range {
 pub struct Function {
     pub code: CodeId,
     pub globals: Value,
+    /// Native code that a call tries before the body.
+    pub shortcut: Option<Shortcut>,
     /// The defaults of the last named parameters.
     pub defaults: Vec<Value>,
     pub cells: Vec<Value>,
     /// A function that returns `__annotations__`, or unset.
     pub annotator: Value,
+    pub shortcut_data: Value,
     /// A dictionary, or unset until one is needed.
     pub attributes: Value,
 }
@@ -359,8 +363,10 @@ macro_rules! handle_visitor {
                 Self::DictView(_, value) | Self::Cell(value) => visit(value),
                 Self::Method { function, receiver } => [function, receiver].into_iter().for_each(visit),
                 Self::Function(function) => {
-                    let Function { globals, defaults, cells, annotator, attributes, .. } = &$($mutable)? **function;
-                    [globals, annotator, attributes].into_iter().chain(defaults).chain(cells).for_each(visit);
+                    let Function { globals, defaults, cells, annotator, shortcut_data, attributes, .. } =
+                        &$($mutable)? **function;
+                    let values = [globals, annotator, shortcut_data, attributes];
+                    values.into_iter().chain(defaults).chain(cells).for_each(visit);
                 }
                 Self::Class(class) => {
                     let Class { metaclass, bases, mro, subclasses, attributes, slots, .. } = &$($mutable)? **class;

@@ -81,6 +81,9 @@ class defaultdict(dict):
         return type(self)(self.default_factory, self)
 
 
+_shortcut(defaultdict.__missing__, "defaultdict_missing", defaultdict)
+
+
 class OrderedDict(dict):
     __init__ = update = abc.MutableMapping.update
     setdefault = abc.MutableMapping.setdefault
@@ -241,6 +244,10 @@ class _NamedTupleMembers:
         if unknown := [name for name in changes if name not in self._fields]:
             raise ValueError(f"Got unexpected field names: {unknown}")
         return self._make((self._asdict() | changes).values())
+
+
+_shortcut(_TupleField.__get__, "namedtuple_field")
+_shortcut(_NamedTupleMembers.__new__, "namedtuple_new")
 
 
 def namedtuple(typename: str, field_names, *, rename: bool = False, defaults=None, module: str | None = None) -> type:

@@ -65,3 +65,7 @@ def _rebuild(x, duplicate, memo: dict):
     elif isinstance(x, (list, set)):
         (list.extend if isinstance(x, list) else set.update)(result, duplicate(list(x), memo))
     return result
+
+
+_shortcut(copy, "copy")
+_shortcut(deepcopy, "deepcopy", deepcopy)

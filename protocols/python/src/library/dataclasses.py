@@ -102,7 +102,12 @@ def _make_init(cls: type, specs: list, positional: list, assign):
         if has_hook:
             self.__post_init__(*extras)
 
-    return __init__
+    if not is_plain and not all(spec._is_stored for spec in specs):
+        return __init__
+    # For each field: its name, the position of its argument, and its factory.
+    positions = dict(zip(names, range(len(names))))
+    plan = [(spec.name, positions.get(spec.name), spec.default_factory) for spec in specs]
+    return _shortcut(__init__, "dataclass_init", (signature, plan, MISSING, assign is not setattr, has_hook))
 
 
 def _make_repr(names: tuple):
@@ -116,11 +121,11 @@ def _make_comparison(compare, names: tuple):
             return NotImplemented
         return compare(_get_fields(self, names), _get_fields(other, names))
 
-    return method
+    return _shortcut(method, "dataclass_compare", (compare, names))
 
 
 def _make_hash(names: tuple):
-    return lambda self: hash(_get_fields(self, names))
+    return _shortcut(lambda self: hash(_get_fields(self, names)), "dataclass_hash", names)
 
 
 def _make_guard(cls: type, verb: str, inherited):
@@ -224,3 +229,8 @@ def replace(obj, /, **changes):
         if name not in changes and spec.init:
             changes[name] = getattr(obj, name)
     return type(obj)(**changes)
+
+
+_shortcut(asdict, "asdict", (_convert, dict))
+_shortcut(astuple, "astuple", (_convert, lambda pairs: tuple([value for _, value in pairs])))
+_shortcut(replace, "replace")

@@ -135,6 +135,7 @@ class EnumType(type):
 
 
 EnumMeta = EnumType
+_shortcut(EnumType.__call__, "enum_by_value")
 
 
 class Enum(metaclass=EnumType):
@@ -163,10 +164,7 @@ class Enum(metaclass=EnumType):
     def __format__(self, spec: str) -> str:
         return format(str(self), spec)
 
-    def __deepcopy__(self, memo: dict | None = None):
-        return self
-
-    __copy__ = __deepcopy__
+    __copy__ = __deepcopy__ = _singleton_deepcopy
 
 
 class ReprEnum(Enum):

@@ -207,7 +207,11 @@ def loads(s, *, object_hook=None, object_pairs_hook=None, parse_float=None, pars
     if not (object_hook or object_pairs_hook or parse_float or parse_int) and (plain := _read_plain_json(text)):
         return plain[0]
     make_object = object_pairs_hook or (dict if object_hook is None else lambda pairs: object_hook(dict(pairs)))
-    reader = _Reader(text, make_object, parse_float or float, parse_int or int, parse_constant or float)
+    return _parse(text, make_object, parse_float or float, parse_int or int, parse_constant or float)
+
+
+def _parse(text: str, make_object=dict, parse_float=float, parse_int=int, parse_constant=float):
+    reader = _Reader(text, make_object, parse_float, parse_int, parse_constant)
     value = reader.value()
     reader.peek()
     if reader.position < len(text):
@@ -217,3 +221,7 @@ def loads(s, *, object_hook=None, object_pairs_hook=None, parse_float=None, pars
 
 def load(fp, **options):
     return loads(fp.read(), **options)
+
+
+_shortcut(dumps, "dumps", lambda obj, **options: JSONEncoder(**options)._value(obj, "", ()))
+_shortcut(loads, "loads", _parse)

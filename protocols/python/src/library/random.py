@@ -177,3 +177,5 @@ class Random:
 
 _shared = Random()
 globals().update({name: getattr(_shared, name) for name in Random.__dict__ if name[0] != "_"})
+for _name in "choice", "randint", "random", "randrange", "uniform":
+    _shortcut(getattr(Random, _name), _name, _shared)

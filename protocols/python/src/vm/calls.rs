@@ -103,7 +103,13 @@ impl Vm<'_> {
             let target = match (callable, self.heap.get(callable)) {
                 (Value::Native(native), _) => return self.call_native(native, callee, keywords).map(Some),
                 (_, Object::Function(function)) => {
-                    let code = self.program.code(function.code);
+                    let (id, globals) = (function.code, function.globals);
+                    if let Some(shortcut) = function.shortcut
+                        && let Some(result) = self.try_shortcut(shortcut, callee, keywords)?
+                    {
+                        return Ok(Some(result));
+                    }
+                    let code = self.program.code(id);
                     return match code.host_call {
                         Some(call)
                             if keywords.is_empty() && self.stack.len() == callee + 1 + code.locals.len() =>
@@ -111,7 +117,7 @@ impl Vm<'_> {
                             self.charge(code.ops.len() as u64)?;
                             self.forward_to_host(call, callee).map(Some)
                         }
-                        _ => self.enter(function.code, function.globals, callee, keywords),
+                        _ => self.enter(id, globals, callee, keywords),
                     };
                 }
                 (_, &Object::Method { function, receiver }) => (function, receiver),

@@ -251,6 +251,8 @@ impl Vm<'_> {
             defaults: self.pop_many(defaults),
             cells,
             annotator: Value::Unset,
+            shortcut: None,
+            shortcut_data: Value::Unset,
             attributes: Value::Unset,
         };
         self.heap.add(Object::Function(Box::new(function)))

@@ -21,6 +21,7 @@ mod quick;
 mod recording;
 pub mod repr;
 mod sets;
+mod shortcuts;
 mod simple;
 mod stack;
 mod templates;

@@ -30,6 +30,8 @@ impl Vm<'_> {
             defaults: Vec::new(),
             cells: Vec::new(),
             annotator: Value::Unset,
+            shortcut: None,
+            shortcut_data: Value::Unset,
             attributes: Value::Unset,
         };
         let function = self.heap.add(Object::Function(Box::new(function)));

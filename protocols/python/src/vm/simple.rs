@@ -339,6 +339,7 @@ impl Vm<'_> {
                     let code = self.program.code(function.code);
                     let omitted = (or_stop!(code.plain_parameters) as usize).wrapping_sub(given);
                     if omitted > function.defaults.len()
+                        || function.shortcut.is_some()
                         || lacks_receiver != receiver.is_set()
                         || !has_room_for!(code)
                     {

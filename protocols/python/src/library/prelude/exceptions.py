@@ -34,6 +34,9 @@ class _Argument:
         return error.args[self.index] if error is not None and len(error.args) >= self.needed else None
 
 
+_shortcut(_Argument.__get__, "exception_argument")
+
+
 @_extend(KeyError)
 class _KeyError:
     def __str__(self) -> str:

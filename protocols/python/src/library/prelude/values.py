@@ -137,6 +137,9 @@ class _Dict:
         return result
 
 
+_shortcut(dict.fromkeys.__func__, "fromkeys")
+
+
 @_extend(set, frozenset)
 class _Set:
     def __repr__(self) -> str:
@@ -198,6 +201,11 @@ class _Slice:
     def indices(self, length: int) -> tuple:
         fitted = range(length)[self]
         return fitted.start, fitted.stop, fitted.step
+
+
+def _singleton_deepcopy(self, memo: dict | None = None):
+    """The `__deepcopy__` method of an object that is its own copy. Native code recognises it, and saves the call."""
+    return self
 
 
 def _guard_recursion(describe):
