@@ -78,7 +78,8 @@ fn a_correct_submission_earns_all_points() {
     );
     let test = json!({
         "name": "The submission meets the assignment's requirements", "name_format": "text", "score": 20, "max_score": 20,
-        "status": "passed", "output": "", "output_format": "text", "visibility": "visible",
+        "status": "passed", "output": "No faults were injected. Every line of the program ran.",
+        "output_format": "text", "visibility": "visible",
     });
     let expected = json!({
         "score": 20, "output": "Your submission passed.", "output_format": "text", "stdout_visibility": "hidden",

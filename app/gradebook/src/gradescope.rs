@@ -74,7 +74,7 @@ fn results_json(graded: &GradedSubmission, max_points: f64) -> Value {
             )
         }
         Ok(marked) => {
-            let Score { run, run_credit, exercises } = &marked.score;
+            let Score { run, run_credit, exercises, .. } = &marked.score;
             let earned = |credit: f64| if run.done.is_some() { credit } else { 0.0 };
             let (details, passed) = ([&run.why[..], &run.remarks].concat(), run.done == Some(true));
             let mut tests = vec![test_json(

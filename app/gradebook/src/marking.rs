@@ -168,6 +168,7 @@ impl Task {
         if let Some(doubt) = doubt {
             grade.remarks.insert(0, doubt.to_owned());
         }
+        grade.remarks.extend(score.coverage.iter().map(|it| it.to_string().trim_end_matches('.').to_owned()));
         let fingerprint = if run.has_external_program() {
             SubmissionFingerprint::default()
         } else {

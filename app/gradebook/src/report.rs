@@ -57,6 +57,9 @@ fn print_grade(
                 document["why"] = json!(grade.why);
                 document["task"] = json!(title);
                 document["remarks"] = json!(grade.remarks);
+                if let Some(coverage) = &marked.score.coverage {
+                    document["coverage"] = json!(coverage);
+                }
             }
             Err(wrong) => document["error"] = json!(wrong),
         }

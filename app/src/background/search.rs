@@ -4,6 +4,7 @@ use run::Run;
 use run::failure_search::{
     CoveredCase, FailureSearch, FoundViolation, SearchGoal, SearchProgress, ShrinkStats, SingleFaultCoverage,
 };
+use sim::coverage::Coverage;
 
 /// A snapshot of a search's progress.
 #[derive(Clone, Debug, PartialEq)]
@@ -79,6 +80,11 @@ impl BackgroundFailureSearch {
         self.0.covered_cases()
     }
 
+    /// The faults that the runs so far have injected, and the code that they have reached.
+    pub(crate) fn exercised(&self) -> Coverage {
+        self.0.exercised()
+    }
+
     /// Returns the current status. In a browser this also does a few milliseconds of the work, so call it every frame.
     pub fn poll_status(&mut self) -> FailureSearchStatus {
         self.0.poll_status()
@@ -98,7 +104,7 @@ impl BackgroundFailureSearch {
 
 #[cfg(not(target_arch = "wasm32"))]
 mod inner {
-    use super::{FailureSearchStatus, SearchAttemptCounts};
+    use super::{Coverage, FailureSearchStatus, SearchAttemptCounts};
     use run::failure_search::{CoveredCase, FailureSearch, SearchAttemptResult, SearchJob};
     use std::panic::{AssertUnwindSafe, catch_unwind};
     use std::sync::atomic::{AtomicBool, Ordering};
@@ -112,7 +118,7 @@ mod inner {
     const EVENTS_BETWEEN_DEADLINE_CHECKS: u64 = 50_000;
 
     struct SharedSearchState {
-        latest_progress: Mutex<(FailureSearchStatus, SearchAttemptCounts, Vec<CoveredCase>)>,
+        latest_progress: Mutex<(FailureSearchStatus, SearchAttemptCounts, Vec<CoveredCase>, Coverage)>,
         stop_requested: AtomicBool,
     }
 
@@ -126,6 +132,7 @@ mod inner {
                 FailureSearchStatus::from_search(&search, false),
                 SearchAttemptCounts::from_search(&search),
                 Vec::new(),
+                Coverage::default(),
             ));
             let shared =
                 Arc::new(SharedSearchState { latest_progress, stop_requested: AtomicBool::new(false) });
@@ -144,6 +151,10 @@ mod inner {
 
         pub(super) fn covered_cases(&self) -> Vec<CoveredCase> {
             self.shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner).2.clone()
+        }
+
+        pub(super) fn exercised(&self) -> Coverage {
+            self.shared.latest_progress.lock().unwrap_or_else(PoisonError::into_inner).3.clone()
         }
 
         pub(super) fn stop(&mut self) {
@@ -185,6 +196,7 @@ mod inner {
             FailureSearchStatus::from_search(search, has_ended),
             SearchAttemptCounts::from_search(search),
             search.covered_cases(),
+            search.coverage().clone(),
         );
     }
 
@@ -234,7 +246,7 @@ mod inner {
 
 #[cfg(target_arch = "wasm32")]
 mod inner {
-    use super::{FailureSearchStatus, SearchAttemptCounts};
+    use super::{Coverage, FailureSearchStatus, SearchAttemptCounts};
     use crate::background::spare::TimeSlicer;
     use crate::background::workers::WorkerPool;
     use run::failure_search::{CoveredCase, FailureSearch};
@@ -280,6 +292,10 @@ mod inner {
 
         pub(super) fn covered_cases(&self) -> Vec<CoveredCase> {
             self.pool.borrow().coordinator.search.covered_cases()
+        }
+
+        pub(super) fn exercised(&self) -> Coverage {
+            self.pool.borrow().coordinator.search.coverage().clone()
         }
 
         pub(super) fn stop(&mut self) {

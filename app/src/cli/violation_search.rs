@@ -4,8 +4,8 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use ::run::failure_search::{
-    FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats, Variation,
-    describe_coverage, relevant_potholes,
+    CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
+    Variation, describe_coverage, relevant_potholes,
 };
 use ::run::report::JSON_SCHEMA_VERSION;
 use ::run::story::Story;
@@ -92,6 +92,7 @@ pub(crate) fn run_violation_search(
         let execution = simulate_with_guarantee_checks(run, out);
         story::investigate(run, &execution, out)
     });
+    let covered = status.best.is_none().then(|| CoverageReport::new(&base_run, &search.exercised()));
     if args.json {
         let mut document = json_report(&base_run, goal, &status, wall_ms);
         if let Some(story) = &story {
@@ -103,9 +104,13 @@ pub(crate) fn run_violation_search(
             .map(|faults| json!({ "tried": faults.tried_fault_count, "total": faults.total_fault_count }))
             .into();
         document["exhaustive"] = json!(search.covered_cases());
+        document["coverage"] = json!(covered);
         out.print_json(&document)?;
     } else {
         out.print_line(&format_report(&base_run, goal, &status, story.as_ref(), wall_ms, stopped_early))?;
+        if let Some(covered) = covered {
+            out.print_line(&covered.to_string())?;
+        }
         let coverage = describe_coverage(&base_run, &search.covered_cases());
         let coverage = coverage.or_else(|| single_faults.map(|faults| faults.to_string()));
         if let Some(coverage) = coverage.filter(|_| status.best.is_none()) {

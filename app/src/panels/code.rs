@@ -1,5 +1,6 @@
 //! The program panel: the editor, its buttons and its status line, for labs whose nodes run the learner's program.
 
+pub(super) mod coverage;
 mod lines;
 pub(crate) mod log;
 pub(crate) mod reference;
@@ -17,6 +18,7 @@ use crate::state::programs::language::language_setting;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, CodeEditor};
+use coverage::UntestedLines;
 use lines::ExecutedLineHighlights;
 use log::LogPane;
 use typeahead::DeferredKeyBuffer;
@@ -55,6 +57,7 @@ pub struct ProgramPanel {
     /// The editor's text, if it was edited in this frame.
     text_edited_this_frame: Option<String>,
     executed_lines: ExecutedLineHighlights,
+    untested_lines: UntestedLines,
     log_pane: LogPane,
     /// Whether the log is open inside this panel.
     is_log_open: bool,
@@ -301,21 +304,25 @@ impl ProgramPanel {
         let first_suspect = suspects.first().copied();
         let new_suspect = first_suspect
             .filter(|_| std::mem::replace(&mut self.first_suspect_line, first_suspect) != first_suspect);
+        let first_untested = self.untested_lines.update(ui, state, is_running);
         let reveal = self
             .line_to_scroll_to
             .take()
+            .or(first_untested)
             .or(stopped_at.filter(|_| has_stopped))
             .or(new_suspect)
             .or(first_line);
         let error = buffer.syntax_error.clone().or(stopped);
         let traceback = state.program_traceback().filter(|_| is_running && buffer.syntax_error.is_none());
         let callers = traceback.map_or(&[][..], |traceback| &traceback.callers);
+        let has_untested = error.is_none() && !self.untested_lines.line_numbers().is_empty();
         let status = match (&error, self.executed_lines.caption()) {
             (Some(error), _) => traceback.map_or(&error.text, |traceback| &traceback.message).clone(),
             (None, _) if !suspects.is_empty() => {
                 format!("Suspect lines: {}", sim::kit::join_as_prose_list(&suspects))
             }
             (None, Some(caption)) => caption.to_owned(),
+            (None, None) if has_untested => "The grey lines never ran in the tests.".to_owned(),
             (None, None) if show_hint => editor_hint_text(state, is_running),
             (None, None) => String::new(),
         };
@@ -328,7 +335,11 @@ impl ProgramPanel {
             ui.painter().layout(status, theme::text_font(size, FontWeight::Regular), colour, whole.width());
         // Room for two lines keeps the editor's height steady while the learner steps through events.
         let lines = status.size().y.max(if show_hint { 32.0 } else { 0.0 });
-        let heading = if error.is_some() { theme::control_height(ui) + spacing::TIGHT_GAP } else { 0.0 };
+        let heading = if error.is_some() || has_untested {
+            theme::control_height(ui) + spacing::TIGHT_GAP
+        } else {
+            0.0
+        };
         let height = (heading * (1 + callers.len()) as f32 + lines + spacing::STANDARD_GAP)
             .min(whole.height() * 0.45)
             .max(0.0);
@@ -339,6 +350,7 @@ impl ProgramPanel {
             .error_line(error.as_ref().map(|error| error.line))
             .highlighted_lines(self.executed_lines.line_numbers())
             .suspect_lines(&suspects)
+            .untested_lines(self.untested_lines.line_numbers())
             .scroll_to_line(reveal);
         let response =
             editor.show(&mut ui.new_child(UiBuilder::new().id_salt("text").max_rect(text)), &mut buffer.text);
@@ -367,6 +379,9 @@ impl ProgramPanel {
                         node.set_live(eframe::egui::accesskit::Live::Polite)
                     });
                 }
+            }
+            if has_untested {
+                self.line_to_scroll_to = self.untested_lines.show_link_to_next(ui);
             }
             for (function, line) in callers {
                 if widgets::text_link(ui, &format!("Called from {function} at line {line}")).clicked() {

@@ -33,6 +33,7 @@ pub struct CodeEditor<'a> {
     error_line: Option<u32>,
     highlighted_lines: &'a [u32],
     suspect_lines: &'a [u32],
+    untested_lines: &'a [u32],
     scroll_to_line: Option<u32>,
     default_language: Language,
 }
@@ -59,6 +60,7 @@ impl<'a> CodeEditor<'a> {
             error_line: None,
             highlighted_lines: &[],
             suspect_lines: &[],
+            untested_lines: &[],
             scroll_to_line: None,
             default_language: Language::Rhai,
         }
@@ -82,6 +84,11 @@ impl<'a> CodeEditor<'a> {
     /// Marks the lines that a hint has named.
     pub(crate) fn suspect_lines(self, suspect_lines: &'a [u32]) -> Self {
         Self { suspect_lines, ..self }
+    }
+
+    /// Shades the lines that no test has run.
+    pub(crate) fn untested_lines(self, untested_lines: &'a [u32]) -> Self {
+        Self { untested_lines, ..self }
     }
 
     /// Scrolls the given line into view, if there is one. Lines count from 1.
@@ -196,7 +203,10 @@ impl<'a> CodeEditor<'a> {
         if self.suspect_lines.contains(&line) {
             return Some((palette.text, palette.leader.gamma_multiply(0.2)));
         }
-        self.highlighted_lines.contains(&line).then(|| (palette.act, palette.act.gamma_multiply(0.12)))
+        if self.highlighted_lines.contains(&line) {
+            return Some((palette.act, palette.act.gamma_multiply(0.12)));
+        }
+        self.untested_lines.contains(&line).then(|| (palette.soft, palette.soft.gamma_multiply(0.12)))
     }
 
     fn show_text_edit(

@@ -394,6 +394,17 @@ fn grade_file(task: &str, name: &str, text: &str, options: &[&str]) -> Said {
 }
 
 #[test]
+fn only_a_pass_says_what_it_covered() {
+    let coverage = |program: &str| {
+        let said = grade_file(ECHO_TASK, "a.py", program, &["--json"]);
+        serde_json::from_str::<serde_json::Value>(&said.out).unwrap()["coverage"].take()
+    };
+    let passed = coverage(&format!("{ECHO}    def unused(self):\n        log(1)\n"));
+    assert_eq!(passed["never_ran"], serde_json::json!([{ "first_line": 5, "last_line": 5 }]));
+    assert!(coverage(&ECHO.replace("r['echo']", "0")).is_null());
+}
+
+#[test]
 fn a_link_that_a_program_cites_is_not_graded() {
     let wrong =
         grade_file(ECHO_TASK, "a.py", "class Node:\n    def request(self, r): reply(r)\n", &["--json"]);

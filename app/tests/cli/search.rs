@@ -34,6 +34,18 @@ fn a_violation_is_found_shrunk_and_replayable() {
 }
 
 #[test]
+fn a_pass_says_what_it_covered() {
+    let folder = Folder::new();
+    let code = folder.file("echo.rhai");
+    std::fs::write(&code, "fn request(r) { reply(r, #{ echo: r.echo }); }\nfn unused() { log(1); }").unwrap();
+    let words = ["break", "yours", "-w", "echo", "--for", "3s", "--budget", "5k", "--code", &code];
+    let coverage = &json(&[&words[..], &["--json"]].concat()).1["coverage"];
+    assert_eq!(coverage["never_ran"], serde_json::json!([{ "first_line": 2, "last_line": 2 }]));
+    assert!(coverage["faults"].as_array().unwrap().contains(&"crash".into()), "{coverage}");
+    assert!(say(&words).out.contains("Line 2 never ran"));
+}
+
+#[test]
 fn the_result_is_reported_even_if_saving_fails() {
     let folder = Folder::new();
     let save = folder.file("no such folder/small.potholes");

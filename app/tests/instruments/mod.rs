@@ -3,6 +3,7 @@
 
 mod beside;
 mod breaking;
+mod coverage;
 mod drafts;
 mod editor;
 mod exercises;

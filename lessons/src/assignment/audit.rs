@@ -227,6 +227,6 @@ pub fn try_copy(text: &str, author: &str, copier: &str) -> Option<CopyOutcome> {
     }
     run.sort_commands();
     let shown = target.goal_reached_at(&run).unwrap_or(RunPosition::end_of(run.end));
-    let (grade, for_run) = target.score_run(&scheme, &run, shown, &finish);
+    let (grade, for_run, _) = target.score_run(&scheme, &run, shown, &finish);
     outcome(grade.done == Some(true), for_run)
 }

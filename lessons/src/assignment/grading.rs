@@ -3,10 +3,11 @@
 use super::design_test::DesignTest;
 use super::{Assignment, ReferenceSolution};
 use crate::condition::ConditionEventWindow;
-use run::failure_search::{ExecutionUntilViolation, FailureSearch, SearchBudget, SearchGoal};
+use run::failure_search::{CoverageReport, ExecutionUntilViolation, FailureSearch, SearchBudget, SearchGoal};
 use run::guarantee_status::GuaranteeOfferStatus;
 use run::{Playback, PlaybackProgress, Run};
 use serde::{Deserialize, Serialize};
+use sim::coverage::Coverage;
 use sim::lab::InvariantMode;
 use sim::{EventId, RunPosition};
 use std::collections::VecDeque;
@@ -47,6 +48,8 @@ pub struct Grader {
     has_undecided_check: bool,
     /// The number of tests that the program has passed.
     pub(super) survived_runs: u64,
+    /// What the tests of the program have exercised.
+    coverage: Coverage,
 }
 
 /// One of the checks that grading performs in sequence.
@@ -129,6 +132,7 @@ impl Grader {
             grade,
             has_undecided_check: false,
             survived_runs: 0,
+            coverage: Coverage::default(),
         }
     }
 
@@ -157,6 +161,8 @@ impl Grader {
                         found.sentence
                     ));
                     self.grade.remarks.push(how_to_replay(&self.run, found.at));
+                } else {
+                    self.coverage.merge(look.coverage());
                 }
             }
             Some(GradingCheckInProgress::Search(mut search)) => {
@@ -230,6 +236,12 @@ impl Grader {
         &self.grade
     }
 
+    /// What the tests covered, if the assignment has tests and the submission has passed.
+    pub(super) fn coverage_report(&self) -> Option<CoverageReport> {
+        (self.survived_runs > 0 && self.grade.done == Some(true))
+            .then(|| CoverageReport::new(&self.run, &self.coverage))
+    }
+
     /// Grades to completion and returns the result.
     pub fn grade_to_completion(mut self) -> Grade {
         super::scheme::finish(&mut self);
@@ -238,6 +250,7 @@ impl Grader {
 
     fn record_search_result(&mut self, search: &FailureSearch) {
         self.survived_runs = search.passed_test_count();
+        self.coverage.merge(search.coverage());
         if let Some((run, found, _)) = search.smallest_failure() {
             self.record_failure_reason(format!(
                 "another run of the same program (seed {}) violates a guarantee: {}",

@@ -11,6 +11,7 @@ use super::{Assignment, Grade, Grader};
 use crate::condition::Condition;
 use crate::exercise::{Exercise, Spec};
 use run::Run;
+use run::failure_search::CoverageReport;
 use run::story::hints::HintStage;
 use serde::{Deserialize, Serialize};
 use sim::RunPosition;
@@ -64,6 +65,8 @@ pub struct Score {
     /// The share of the assignment's points that the run earns, from 0 to 1.
     pub run_credit: f64,
     pub exercises: ExerciseMarks,
+    /// What the tests covered, if a program has passed them.
+    pub coverage: Option<CoverageReport>,
 }
 
 impl Score {
@@ -332,8 +335,13 @@ impl Assignment {
     #[doc(hidden)]
     pub fn score(&self, run: &Run, shown: RunPosition, finish: &dyn Fn(&mut Grader)) -> Score {
         let scheme = self.scheme();
-        let (run, points) = self.score_run(&scheme, run, shown, finish);
-        Score { run, run_credit: points / scheme.total(), exercises: scheme.mark_exercises(&scheme.answers) }
+        let (run, points, coverage) = self.score_run(&scheme, run, shown, finish);
+        Score {
+            run,
+            run_credit: points / scheme.total(),
+            exercises: scheme.mark_exercises(&scheme.answers),
+            coverage,
+        }
     }
 
     pub(super) fn score_run(
@@ -342,25 +350,26 @@ impl Assignment {
         run: &Run,
         shown: RunPosition,
         finish: &dyn Fn(&mut Grader),
-    ) -> (Grade, f64) {
+    ) -> (Grade, f64, Option<CoverageReport>) {
         if !self.has_run_task() {
-            return (Grade { done: Some(true), ..Grade::default() }, 0.0);
+            return (Grade { done: Some(true), ..Grade::default() }, 0.0, None);
         }
         let grade_as = |assignment: &Assignment| {
             let mut grader = Grader::new(assignment, run, shown);
             finish(&mut grader);
-            (grader.grade().clone(), grader.survived_runs)
+            grader
         };
-        let (mut grade, survived) = grade_as(self);
+        let grader = grade_as(self);
+        let mut grade = grader.grade().clone();
         if grade.done != Some(false) {
             let earned = grade.done.map_or(0.0, |_| scheme.run_points());
-            return (grade, earned);
+            return (grade, earned, grader.coverage_report());
         }
         let mut earned = 0.0;
         for Milestone { points, test, text } in &scheme.milestones {
             let reached = match test {
-                MilestoneTest::Holds(condition) => grade_as(&self.with_only_goal(condition)).0.done,
-                MilestoneTest::Survives(runs) => Some(survived >= *runs),
+                MilestoneTest::Holds(condition) => grade_as(&self.with_only_goal(condition)).grade().done,
+                MilestoneTest::Survives(runs) => Some(grader.survived_runs >= *runs),
             };
             match reached {
                 Some(true) => {
@@ -374,7 +383,7 @@ impl Assignment {
                 }
             }
         }
-        (grade, earned)
+        (grade, earned, None)
     }
 
     /// The same starting run and limits, with `goal` as the only requirement.

@@ -8,6 +8,7 @@ mod random;
 mod support;
 
 mod counterfactual;
+mod coverage;
 mod failure_search;
 mod figure_tolerances;
 mod figures;

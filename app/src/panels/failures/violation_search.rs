@@ -276,7 +276,7 @@ fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, acti
         None if state.assignment.as_ref().is_some_and(|open| open.is_repair() && open.is_being_graded()) => {
             ui.label(theme::body_text("One check remains: replaying the starting run with your program …"));
         }
-        None => show_no_violation_found(ui, search),
+        None => show_no_violation_found(ui, state, search, actions),
     }
 }
 
@@ -375,7 +375,12 @@ fn branch_index_before_search(playback: &Playback) -> Option<usize> {
     others.rfind(|(index, branch)| *index != here && branch.run != *run).map(|(index, _)| index)
 }
 
-fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
+fn show_no_violation_found(
+    ui: &mut Ui,
+    state: &State,
+    search: &ViolationSearch,
+    actions: &mut Vec<UiAction>,
+) {
     let progress = search.describe_progress();
     let (verdict, heading, text) = match (search.is_test(), search.has_passed()) {
         (true, true) => (
@@ -399,6 +404,7 @@ fn show_no_violation_found(ui: &mut Ui, search: &ViolationSearch) {
     };
     widgets::verdict_heading(ui, verdict, heading);
     ui.label(theme::body_text(text));
+    crate::panels::code::coverage::show_report(ui, state, actions);
     if let Some(coverage) = search.exhaustive_coverage() {
         CollapsingHeader::new(theme::secondary_text(ui, "What was tested exhaustively"))
             .show(ui, |ui| ui.label(theme::secondary_text(ui, coverage)));

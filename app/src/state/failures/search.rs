@@ -4,7 +4,7 @@
 //! learner's own run is kept as a branch, and Undo returns to it.
 
 use run::failure_search::{
-    FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
+    CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
     SingleFaultCoverage, Variation, describe_coverage, relevant_potholes,
 };
 use run::{Playback, Run, guarantees};
@@ -35,6 +35,8 @@ pub struct ViolationSearch {
     budget: SearchBudget,
     /// What the search has tried exhaustively. It is set when the search ends.
     exhaustive_coverage: Option<String>,
+    /// It is set when the search ends without a failure.
+    coverage_report: Option<CoverageReport>,
     /// The background task, or `None` once it has ended.
     background_task: Option<background::BackgroundFailureSearch>,
     status: FailureSearchStatus,
@@ -71,6 +73,7 @@ impl ViolationSearch {
             goal,
             budget,
             exhaustive_coverage: None,
+            coverage_report: None,
             background_task,
             status,
             was_stopped: false,
@@ -185,6 +188,10 @@ impl ViolationSearch {
             if self.status.ended {
                 self.coverage = running.coverage();
                 self.exhaustive_coverage = describe_coverage(&self.base_run, &running.covered_cases());
+                let mut exercised = running.exercised();
+                exercised.merge(&self.earlier_failure_replays.coverage);
+                self.coverage_report =
+                    self.status.best.is_none().then(|| CoverageReport::new(&self.base_run, &exercised));
             }
         }
         if self.status.ended {
@@ -346,6 +353,12 @@ impl State {
             .latest_search
             .as_ref()
             .filter(|it| it.has_passed() && it.base_run == self.base_run_for_search())
+    }
+
+    /// What the latest search covered, if it used the current settings and program, and ended without a failure.
+    pub(crate) fn coverage_report(&self) -> Option<&CoverageReport> {
+        let search = self.search.latest_search.as_ref()?;
+        search.coverage_report.as_ref().filter(|_| search.base_run == self.base_run_for_search())
     }
 
     /// Whether the current program has passed the search that grading would make, with a verdict for every run.

@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError};
 
 use run::Run;
 use run::failure_search::{ExecutionUntilViolation, FoundViolation, SearchGoal, is_excused_by_load};
+use sim::coverage::Coverage;
 
 use crate::state::State;
 
@@ -52,6 +53,8 @@ impl ExerciseFailingRuns {
 pub(in crate::state) struct FailingRunRetests {
     replays: Mutex<Vec<ExecutionUntilViolation>>,
     has_any: bool,
+    /// What the finished replays have exercised.
+    pub coverage: Coverage,
     challenge_settings: Option<sim::Parameters>,
 }
 
@@ -68,12 +71,13 @@ impl FailingRunRetests {
     /// Advances the current replay by one frame's worth of events. Returns its run and violation if it has just finished and
     /// still fails.
     pub fn poll_failing_run(&mut self) -> Option<(Run, FoundViolation)> {
-        let (run, violation) = self
+        let replay = self
             .replays
             .get_mut()
             .unwrap_or_else(PoisonError::into_inner)
-            .pop_if(|replay| replay.advance_and_check_done(REPLAY_EVENTS_PER_FRAME))?
-            .into_run_and_violation();
+            .pop_if(|replay| replay.advance_and_check_done(REPLAY_EVENTS_PER_FRAME))?;
+        self.coverage.merge(replay.coverage());
+        let (run, violation) = replay.into_run_and_violation();
         let settings = self.challenge_settings.as_ref()?;
         violation.filter(|it| !is_excused_by_load(settings, &run, it)).map(|violation| (run, violation))
     }
@@ -136,6 +140,7 @@ impl State {
             .collect();
         FailingRunRetests {
             has_any: !replays.is_empty(),
+            coverage: Coverage::default(),
             replays: Mutex::new(replays),
             challenge_settings: Some(challenge.parameters),
         }

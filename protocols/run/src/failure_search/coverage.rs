@@ -1,8 +1,8 @@
 //! Says what a search has covered: the kinds of fault that it injected, and the lines of the program that never ran.
 
 use crate::run::Run;
-use serde::{Serialize, Serializer};
-use sim::coverage::{Coverage, FaultKind, FaultKinds};
+use serde::{Deserialize, Serialize};
+use sim::coverage::{Coverage, FaultKind};
 use sim::prelude::{join_as_prose_list, pluralize};
 use std::fmt;
 
@@ -31,27 +31,19 @@ const FAULT_NAMES: [(FaultKind, &str, &str); 18] = [
 const MAX_LISTED_RANGES: usize = 12;
 
 /// What the runs of a search have covered between them. It is displayed as one or two sentences.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CoverageReport {
-    #[serde(serialize_with = "serialize_ids")]
-    faults: FaultKinds,
+    /// The IDs of the kinds of fault that took effect.
+    pub faults: Vec<String>,
     /// The lines that have code but never ran, in order. `None` if the nodes run no interpreted program.
     pub never_ran: Option<Vec<LineRange>>,
 }
 
 /// Consecutive lines of the program, counted from 1. Both ends are included.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineRange {
     pub first_line: u32,
     pub last_line: u32,
-}
-
-fn ids_and_names(faults: FaultKinds) -> impl Iterator<Item = (&'static str, &'static str)> {
-    FAULT_NAMES.iter().filter(move |(kind, ..)| faults.contains(*kind)).map(|&(_, id, name)| (id, name))
-}
-
-fn serialize_ids<S: Serializer>(faults: &FaultKinds, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_seq(ids_and_names(*faults).map(|(id, _)| id))
 }
 
 impl CoverageReport {
@@ -60,19 +52,24 @@ impl CoverageReport {
         // Asking a simulation, rather than the lab, keeps the interpreters out of the page's first load.
         let simulation = (!coverage.reached.is_empty()).then(|| run.lab().start(run.simulator_setup()));
         let lines = simulation.and_then(|it| it.lines_never_reached(&coverage.reached));
-        Self { faults: coverage.faults, never_ran: lines.as_deref().map(LineRange::group) }
+        let injected = FAULT_NAMES.iter().filter(|(kind, ..)| coverage.faults.contains(*kind));
+        Self {
+            faults: injected.map(|(_, id, _)| (*id).to_owned()).collect(),
+            never_ran: lines.as_deref().map(LineRange::group),
+        }
     }
 
     /// The sentence about faults.
     pub fn describe_faults(&self) -> String {
-        match join_as_prose_list(ids_and_names(self.faults).map(|(_, name)| name)).as_str() {
+        let injected = FAULT_NAMES.iter().filter(|(_, id, _)| self.faults.iter().any(|it| it == id));
+        match join_as_prose_list(injected.map(|(.., name)| name)).as_str() {
             "" => "No faults were injected.".to_owned(),
             faults => format!("The runs included {faults}."),
         }
     }
 
     /// The sentence about the program, if the nodes run one.
-    pub fn describe_lines(&self) -> Option<String> {
+    fn describe_lines(&self) -> Option<String> {
         Some(match self.never_ran.as_deref()? {
             [] => "Every line of the program ran.".to_owned(),
             [only] if only.line_count() == 1 => format!("Line {only} never ran, so it is untested."),
@@ -99,7 +96,7 @@ impl LineRange {
         groups.map(|lines| Self { first_line: lines[0], last_line: lines[lines.len() - 1] }).collect()
     }
 
-    pub fn line_count(&self) -> u64 {
+    fn line_count(&self) -> u64 {
         u64::from(self.last_line - self.first_line) + 1
     }
 }

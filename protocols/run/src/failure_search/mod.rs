@@ -261,6 +261,12 @@ impl ExecutionUntilViolation {
         Self::resume(RunExecution::new(&run), goal)
     }
 
+    /// What the run has exercised so far.
+    #[doc(hidden)]
+    pub fn coverage(&self) -> &sim::coverage::Coverage {
+        self.execution.coverage()
+    }
+
     /// Wraps an execution that is already under way, so that it continues until it violates `property_to_violate` or ends.
     fn resume(mut execution: RunExecution, property_to_violate: SearchGoal) -> Self {
         execution.set_max_events(MAX_EVENTS_PER_CANDIDATE);
