@@ -45,6 +45,7 @@ pub struct SearchAttemptCounts {
     /// How much of the budget is used, and the whole budget.
     pub(crate) budget_used: Option<(u64, u64)>,
     pub(crate) has_passed: bool,
+    pub(crate) shrinking_event_count: u64,
     pub(crate) has_undecided_run: bool,
 }
 
@@ -56,6 +57,7 @@ impl SearchAttemptCounts {
             passed_test_count: search.passed_test_count(),
             budget_used: search.budget_used(),
             has_passed: search.has_passed(),
+            shrinking_event_count: search.shrinking_event_count(),
             has_undecided_run: search.has_undecided_run(),
         }
     }
@@ -115,7 +117,7 @@ mod inner {
     /// How often the search checks whether it should stop.
     const POLL_INTERVAL: Duration = Duration::from_millis(50);
     /// While shrinking a failing run, the search simulates this many events between checks of whether it should stop.
-    const EVENTS_BETWEEN_DEADLINE_CHECKS: u64 = 50_000;
+    const EVENTS_BETWEEN_DEADLINE_CHECKS: u64 = 8_000;
 
     struct SharedSearchState {
         latest_progress: Mutex<(FailureSearchStatus, SearchAttemptCounts, Vec<CoveredCase>, Coverage)>,

@@ -60,13 +60,7 @@ pub(crate) fn run_violation_search(
         if let Some((run, violation, _)) = status.best.as_ref().filter(|_| found_ms.is_none()) {
             found_ms = Some(elapsed_ms());
             if !args.json && !status.ended {
-                let headline = guarantees::violation_headline(
-                    run.lab(),
-                    violation.goal.guarantee_id(run.lab()),
-                    &violation.sentence,
-                );
-                let seconds = started_at.elapsed().as_secs_f64();
-                out.print_error(&format!("Found a failure after {seconds:.1} s ({headline}). Shrinking it…"));
+                announce_failure(run, violation, started_at.elapsed(), out);
             }
         }
         if status.ended {
@@ -99,6 +93,7 @@ pub(crate) fn run_violation_search(
             document["found"]["story"] = json!(story);
         }
         document["interrupted"] = stopped_early.into();
+        document["shrinking_events"] = search.coverage().shrinking_event_count.into();
         document["found_ms"] = found_ms.into();
         document["single_faults"] = single_faults
             .map(|faults| json!({ "tried": faults.tried_fault_count, "total": faults.total_fault_count }))
@@ -130,6 +125,27 @@ pub(crate) fn run_violation_search(
         None if stopped_early || status.tried.0 == 0 => EXIT_INCONCLUSIVE,
         None => EXIT_OK,
     })
+}
+
+/// Reports a failure on standard error, so that it can be opened while it is being shrunk.
+fn announce_failure(run: &Run, violation: &FoundViolation, elapsed: Duration, out: &mut Console<'_>) {
+    let headline = guarantees::violation_headline(
+        run.lab(),
+        violation.goal.guarantee_id(run.lab()),
+        &violation.sentence,
+    );
+    out.print_error(&format!(
+        "Found a failure after {:.1} s ({headline}): {}",
+        elapsed.as_secs_f64(),
+        violation.sentence
+    ));
+    if !run.has_external_program() {
+        out.print_error(&format!(
+            "To open it now: #{}",
+            run.to_link(RunPosition::end_of(violation.at), None)
+        ));
+    }
+    out.print_error("Shrinking it… Press Ctrl-C to stop with the smallest run so far.");
 }
 
 /// Parses `--budget` into a limit on events and a limit on time.

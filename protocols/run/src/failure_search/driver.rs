@@ -7,9 +7,10 @@
 //! settings, but the failure is reported with the settings that were asked for.
 
 use super::planner::SearchJobPlanner;
+use super::shrink::is_same_violation;
 use super::{
-    CandidateRunGenerator, CoveredCase, FoundViolation, SearchAttemptResult, SearchGoal, SearchJob,
-    SearchJobResult, ShrinkStats, Shrinker, SingleFaultCoverage, Variation,
+    CandidateRunGenerator, CoveredCase, FoundViolation, ProgramShrinker, SearchAttemptResult, SearchGoal,
+    SearchJob, SearchJobResult, ShrinkStats, Shrinker, SingleFaultCoverage, Variation,
 };
 use crate::run::Run;
 use crate::sorting::SharedSort;
@@ -78,6 +79,8 @@ pub struct FailureSearch {
     /// The failures that remain to be shrunk, as a stack: the last one is shrunk next.
     failures_to_shrink: Vec<(Run, FoundViolation)>,
     current_shrinker: Option<Shrinker>,
+    /// Takes the place of all the other shrinkers, if it [applies](ProgramShrinker::applies_to).
+    program_shrinker: Option<ProgramShrinker>,
     /// The shrinkers that cannot make their run any smaller without changing its seed. Those with the smallest runs go on to try
     /// other seeds.
     shrinkers_awaiting_other_seeds: Vec<Shrinker>,
@@ -173,6 +176,7 @@ impl FailureSearch {
             prefers_generated_runs: !runs_program,
             failures_to_shrink: Vec::new(),
             current_shrinker: None,
+            program_shrinker: None,
             shrinkers_awaiting_other_seeds: Vec::new(),
             reseeded_shrinker_count: 0,
             events_simulated_while_shrinking: 0,
@@ -276,7 +280,7 @@ impl FailureSearch {
 
     /// Whether the search has stopped trying new runs, because it is shrinking a failure or has finished.
     pub fn is_shrinking(&self) -> bool {
-        self.current_shrinker.is_some() || self.smallest_failure.is_some()
+        self.program_shrinker.is_some() || self.current_shrinker.is_some() || self.smallest_failure.is_some()
     }
 
     /// Hands in an attempt whose number came from [`FailureSearch::claim_attempt_number`]. Attempts may arrive in any order.
@@ -301,11 +305,15 @@ impl FailureSearch {
             if let Some((run, broken)) = attempt.found {
                 let made = ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 0 };
                 self.first_failure.get_or_insert_with(|| (run.clone(), broken.clone(), made));
+                let extra_events = match ProgramShrinker::applies_to(&run, &broken) {
+                    true => ProgramShrinker::extra_search_events(&broken, self.simulated_event_count),
+                    false => self.shrink_event_budget / 2,
+                };
                 let limit = (
                     2 * self.recorded_job_count
                         + EXTRA_RUNS_AFTER_FAILURE
                             * if self.prefers_generated_runs { self.planner.runs_per_test } else { 2 },
-                    self.simulated_event_count + self.shrink_event_budget / 2,
+                    self.simulated_event_count + extra_events,
                 );
                 self.totals_that_start_shrinking.get_or_insert(limit);
                 self.failures.push(ViolatingRun {
@@ -339,6 +347,19 @@ impl FailureSearch {
             random_faults + run.commands.len()
         };
         let mut failures = std::mem::take(&mut self.failures);
+        if let Some((run, first, _)) = &self.first_failure
+            && ProgramShrinker::applies_to(run, first)
+        {
+            // The user has already been told which guarantee is violated.
+            failures.retain(|failure| is_same_violation(&failure.violation, first));
+            failures.order_by(|failure| (failure.violation.event, failure.job_number));
+            let mut shortest = failures.into_iter().map(|failure| (failure.run, failure.violation));
+            self.program_shrinker = shortest.next().map(|failure| {
+                let others = shortest.take(FAILURE_SHRINK_QUOTAS[0]).collect();
+                ProgramShrinker::new(failure, others, self.simulated_event_count)
+            });
+            return;
+        }
         if self.prefers_generated_runs && failures.iter().any(|failure| failure.is_generated_run) {
             failures.retain(|failure| failure.is_generated_run);
         }
@@ -381,6 +402,9 @@ impl FailureSearch {
 
     /// Simulates about `max_events` more events on the calling thread. Returns whether the search is done.
     pub fn advance_and_check_done(&mut self, max_events: u64) -> bool {
+        if let Some(shrinker) = &mut self.program_shrinker {
+            return shrinker.advance_and_check_done(max_events);
+        }
         if self.current_shrinker.is_some() {
             return self.poll_shrinking_done(max_events);
         }
@@ -421,11 +445,17 @@ impl FailureSearch {
 
     /// Whether shrinking has finished, or the search has used its budget without finding a failure.
     pub fn is_done(&self) -> bool {
-        self.has_passed() || self.current_shrinker.is_none() && self.smallest_failure.is_some()
+        self.has_passed()
+            || self.program_shrinker.as_ref().is_some_and(ProgramShrinker::is_done)
+            || self.current_shrinker.is_none() && self.smallest_failure.is_some()
     }
 
     /// How far the search has got.
     pub fn progress(&self) -> SearchProgress {
+        if let Some(shrinker) = &self.program_shrinker {
+            let now = shrinker.smallest_failure().2;
+            return if shrinker.is_done() { SearchProgress::Done } else { SearchProgress::Shrinking { now } };
+        }
         match (&self.current_shrinker, &self.smallest_failure) {
             (Some(shrink), _) => SearchProgress::Shrinking { now: shrink.stats() },
             (None, Some(_)) => SearchProgress::Done,
@@ -440,6 +470,14 @@ impl FailureSearch {
     /// Returns the number of runs tried so far, and the total number of events simulated in them.
     pub fn total_runs_and_events(&self) -> (u64, u64) {
         (self.recorded_job_count, self.simulated_event_count)
+    }
+
+    /// The number of events that shrinking has used.
+    #[doc(hidden)]
+    pub fn shrinking_event_count(&self) -> u64 {
+        self.program_shrinker
+            .as_ref()
+            .map_or(self.events_simulated_while_shrinking, ProgramShrinker::events_used)
     }
 
     /// How many of the runs tried came from [`CandidateRunGenerator::candidate_run`].
@@ -466,6 +504,7 @@ impl FailureSearch {
             .clone()
             .into_iter()
             .chain(now)
+            .chain(self.program_shrinker.as_ref().map(ProgramShrinker::smallest_failure))
             .min_by_key(|(run, _, made)| (made.after, run.end));
         let (mut run, broken, made) = smallest.or_else(|| self.first_failure.clone())?;
         for (id, value) in &self.original_setting_values {

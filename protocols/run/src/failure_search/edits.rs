@@ -5,17 +5,22 @@ use super::{FoundViolation, moment_before_event};
 use crate::loss_cause;
 use crate::report::RunExecution;
 use crate::run::{MAX_COMMANDS, Run};
+use crate::sorting::SharedSort;
 use sim::chaos::ChaosLevel;
 use sim::command::{self, ActorSelector, Command, LinkQualityOverrides, MessageSelector, TimedCommand};
 use sim::ids::{ActorId, EventId};
 use sim::parameter::{Parameter, ParameterValue};
 use sim::time::{RunPosition, Span, Time};
 use sim::timeline_data::{MessageOutcome, OperationRecord};
-use sim::trace::TraceRecorder;
+use sim::trace::{Trace, TraceRecorder};
 use std::cmp::Ordering;
 
 /// How long a truncated run continues after the violation.
 const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
+/// How much of a wait [`long_waits`] leaves, so that the cluster can still react to the command before it.
+const MIN_WAIT: Span = Span::millis(200);
+/// Delta debugging deals with a smaller [`CommandGroup`] as quickly.
+const MIN_GROUP_SIZE: usize = 3;
 
 /// Replaces the random faults that the run's chaos level generates with the equivalent explicit commands. Returns `None` if chaos
 /// is off.
@@ -33,10 +38,14 @@ pub(crate) fn expand_random_faults_to_commands(run: &Run) -> Option<Run> {
 
 /// Removes the commands after the violation, and ends the run shortly after it.
 pub(super) fn truncate_after_violation(run: &Run, violation: &FoundViolation) -> Run {
+    truncate_at(run, violation.at)
+}
+
+pub(super) fn truncate_at(run: &Run, at: Time) -> Run {
     let mut short = run.clone();
-    short.commands.retain(|timed| timed.at.at <= violation.at);
+    short.commands.retain(|timed| timed.at.at <= at);
     // Round up to whole milliseconds for readability.
-    let end = (violation.at + RUN_TIME_KEPT_AFTER_VIOLATION).0.div_ceil(1_000_000) * 1_000_000;
+    let end = (at + RUN_TIME_KEPT_AFTER_VIOLATION).0.div_ceil(1_000_000) * 1_000_000;
     short.end = Time(end).min(run.end);
     short
 }
@@ -69,6 +78,111 @@ pub(super) fn keep_last_commands(run: &Run, attempt: u64) -> Option<Run> {
     shift_commands_earlier(&short, start).filter(|short| short.end.0 < run.end.0 / 3 * 2)
 }
 
+/// How long a fault lasts, if it ends by itself.
+fn duration_mut(command: &mut Command) -> Option<&mut Span> {
+    match command {
+        Command::Cut { span, .. }
+        | Command::CutOneWay { span, .. }
+        | Command::Pause { span, .. }
+        | Command::Slow { span, .. }
+        | Command::Clock { span, .. }
+        | Command::Disk { span, .. }
+        | Command::Lie { span, .. }
+        | Command::Link { span, .. } => span.as_mut(),
+        Command::Delay { by, .. } => Some(by),
+        _ => None,
+    }
+}
+
+/// The stretches in which no command runs and no fault ends, in order. Each has a start, and a round length that could be removed.
+pub(super) fn long_waits(run: &Run) -> Vec<(Time, Span)> {
+    let mut times = vec![Time::ZERO];
+    for mut timed in run.commands.iter().cloned() {
+        times.push(timed.at.at);
+        times.extend(duration_mut(&mut timed.command).map(|span| timed.at.at + *span));
+    }
+    times.retain(|at| *at <= run.end);
+    times.order_by(|at| *at);
+    let waits = times.windows(2).map(|pair| (pair[0] + MIN_WAIT, pair[1]));
+    let long = waits.filter(|(from, to)| *from + MIN_WAIT <= *to);
+    long.map(|(from, to)| (from, Span::millis(to.since(from).0 / 100_000_000 * 100))).collect()
+}
+
+/// Removes a stretch of time. Everything after it happens earlier, including the ends of the faults that span it.
+pub(super) fn without_time(run: &Run, from: Time, length: Span) -> Run {
+    let moved = |at: Time| Time(at.0.saturating_sub(length.0)).max(at.min(from));
+    let mut short = run.clone();
+    short.end = moved(run.end);
+    for timed in &mut short.commands {
+        let start = timed.at.at;
+        timed.at.at = moved(start);
+        if let Some(span) = duration_mut(&mut timed.command) {
+            *span = moved(start + *span).since(moved(start));
+        }
+    }
+    short
+}
+
+/// The index of the command that probably repairs the fault at `index`.
+pub(super) fn repair_of(run: &Run, index: usize) -> Option<usize> {
+    let fault = &run.commands.get(index)?.command;
+    (index + 1..run.commands.len()).find(|later| match (fault, &run.commands[*later].command) {
+        (Command::Crash { who, .. }, Command::Restart(repaired))
+        | (Command::Pause { who, span: None }, Command::Resume(repaired)) => who == repaired,
+        (Command::Cut { span: None, .. } | Command::CutOneWay { span: None, .. }, Command::Mend(_))
+        | (Command::Hold(_), Command::Release(_)) => true,
+        _ => false,
+    })
+}
+
+/// Commands that a failure often needs none of.
+#[derive(PartialEq)]
+pub(super) enum CommandGroup {
+    /// Faults, repairs and changes of settings.
+    AllButRequests,
+    /// One kind of request, or one kind of fault with its repairs.
+    Keyword(String),
+    /// The requests with this first argument.
+    Key(String),
+    Client(ActorSelector),
+}
+
+impl CommandGroup {
+    /// The groups that are worth trying to remove from `run`, largest first.
+    pub fn all_in(run: &Run) -> Vec<Self> {
+        let mut sizes: Vec<(Self, usize)> = Vec::new();
+        for group in run.commands.iter().flat_map(|timed| Self::of(&timed.command)) {
+            match sizes.iter_mut().find(|(known, _)| *known == group) {
+                Some((_, size)) => *size += 1,
+                None => sizes.push((group, 1)),
+            }
+        }
+        sizes.retain(|(_, size)| *size >= MIN_GROUP_SIZE);
+        sizes.order_by(|(_, size)| std::cmp::Reverse(*size));
+        sizes.into_iter().map(|(group, _)| group).collect()
+    }
+
+    pub fn contains(&self, command: &Command) -> bool {
+        Self::of(command).contains(self)
+    }
+
+    fn of(command: &Command) -> Vec<Self> {
+        let keyword = match command {
+            Command::Verb { verb, who, words } => {
+                let mut groups = vec![Self::Keyword(verb.to_string()), Self::Client(who.clone())];
+                groups.extend(words.first().map(|key| Self::Key(key.to_string())));
+                return groups;
+            }
+            Command::Restart(_) => "crash",
+            Command::Resume(_) => "pause",
+            Command::Mend(_) => "cut",
+            Command::Release(_) => "hold",
+            other => other.keyword(),
+        };
+        vec![Self::AllButRequests, Self::Keyword(keyword.to_owned())]
+    }
+}
+
 /// Executes a run to its end, or to the event limit, with a full trace.
 fn execute_with_trace(run: &Run) -> RunExecution {
     let mut execution = RunExecution::new(run);
@@ -81,6 +195,15 @@ fn execute_with_trace(run: &Run) -> RunExecution {
 /// it lost gets its own `drop next 1` command. Returns `None` if the command sets no loss rate or the conversion fails, for
 /// example with too many commands.
 pub(super) fn replace_random_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
+    let Command::Link { quality: Some(quality), .. } = &run.commands.get(command_index)?.command else {
+        return None;
+    };
+    quality.loss.filter(|loss| *loss > 0)?;
+    with_explicit_drops(run, execute_with_trace(run).trace(), command_index)
+}
+
+/// Like [`replace_random_loss_with_drops`], given the run's trace.
+pub(super) fn with_explicit_drops(run: &Run, trace: &Trace, command_index: usize) -> Option<Run> {
     let timed = run.commands.get(command_index)?;
     let Command::Link { links, quality: Some(quality), span } = &timed.command else { return None };
     if quality.loss.unwrap_or(0) == 0 {
@@ -94,8 +217,6 @@ pub(super) fn replace_random_loss_with_drops(run: &Run, command_index: usize) ->
         explicit.commands[command_index].command =
             Command::Link { links: links.clone(), quality: Some(rest), span: *span };
     }
-    let execution = execute_with_trace(run);
-    let trace = execution.trace();
     let until = span.map_or(Time::MAX, |span| timed.at.at + span);
     for arrow in trace.story.arrows.iter().filter(|arrow| arrow.end == MessageOutcome::LostOnLink) {
         let (from, to) = (ActorSelector::Actor(arrow.from), ActorSelector::Actor(arrow.to));
@@ -120,15 +241,18 @@ pub(super) fn replace_random_loss_with_drops(run: &Run, command_index: usize) ->
 /// Replaces the automatic client workload with one explicit command per request, so that the shrinker can remove requests
 /// individually. Returns `None` if there is no such workload or it cannot be converted.
 pub(super) fn convert_workload_to_commands(run: &Run, delay: Span) -> Option<Run> {
+    can_stop_load(run).then(|| with_explicit_requests(run, execute_with_trace(run).trace(), delay))?
+}
+
+fn can_stop_load(run: &Run) -> bool {
+    run.lab().quiet().iter().any(|set| would_change_parameters(run, set))
+}
+
+/// Like [`convert_workload_to_commands`], given the run's trace.
+pub(super) fn with_explicit_requests(run: &Run, trace: &Trace, delay: Span) -> Option<Run> {
     let lab = run.lab();
-    let quiet = lab.quiet();
-    if quiet.is_empty() || !quiet.iter().any(|set| would_change_parameters(run, set)) {
-        return None;
-    }
-    let execution = execute_with_trace(run);
-    let trace = execution.trace();
-    let mut explicit = run.clone();
-    for set in quiet {
+    let mut explicit = can_stop_load(run).then(|| run.clone())?;
+    for set in lab.quiet() {
         explicit.parameters.assign(set).ok()?;
     }
     // Manual requests are already commands.
@@ -343,6 +467,18 @@ mod tests {
         let short = keep_last_commands(&run, 0).unwrap();
         assert_eq!(short.commands, parse(&["600ms crash n1", "1.1s restart n1"]));
         assert!(keep_last_commands(&short, 0).is_none());
+    }
+
+    #[test]
+    fn removing_a_wait_shortens_the_faults_that_span_it() {
+        let parse = |lines: [&str; 3]| lines.map(|line| command::parse_timed_command(line).unwrap());
+        let mut run = Run::new(catalog::lab("raft").unwrap());
+        run.commands = parse(["200ms pause n2 for 20s", "300ms crash n1", "20.3s restart n1"]).into();
+        let (from, length) = (Time::millis(500), Span::millis(19_700));
+        assert_eq!(long_waits(&run), [(from, length)]);
+        let short = without_time(&run, from, length);
+        assert_eq!(short.commands, parse(["200ms pause n2 for 300ms", "300ms crash n1", "600ms restart n1"]));
+        assert_eq!((short.end, repair_of(&short, 1)), (Time::millis(10_300), Some(2)));
     }
 
     #[test]

@@ -10,9 +10,11 @@
 //!   `corpus`, and later runs fork from them (`origin`).
 //! - `small_cases` have one or two requests, and try every placement of up to three faults.
 //!
-//! [`Shrinker`] then reduces a failing run, one attempt at a time, to a smaller one that still fails.
+//! [`Shrinker`] then reduces a failing run, one attempt at a time, to a smaller one that still fails. For an interpreted
+//! program, `program_shrinker` makes the most promising of those `edits` within a budget, and `attempts` tests them.
 
 mod adversary;
+mod attempts;
 mod corpus;
 mod coverage;
 pub(crate) mod delta_debugging;
@@ -27,6 +29,7 @@ mod novelty;
 mod origin;
 mod planner;
 mod policy;
+mod program_shrinker;
 pub mod relevant_potholes;
 mod roles;
 mod scenario;
@@ -42,9 +45,10 @@ pub use shrink::{ShrinkStats, Shrinker};
 pub use small_cases::{MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH, SingleFaultCoverage};
 #[doc(hidden)]
 pub use {
-    coverage::CoverageReport, coverage::LineRange, driver::SearchBudget, scenario::Variation,
-    scenario::is_excused_by_load, small_cases::CoveredCase, small_cases::describe_coverage,
-    workers::SearchCoordinator, workers::SearchWorker, workers::SearchWorkerError,
+    coverage::CoverageReport, coverage::LineRange, driver::SearchBudget, program_shrinker::ProgramShrinker,
+    scenario::Variation, scenario::is_excused_by_load, small_cases::CoveredCase,
+    small_cases::describe_coverage, workers::SearchCoordinator, workers::SearchWorker,
+    workers::SearchWorkerError,
 };
 
 use crate::guarantee_status::ViolationCause;

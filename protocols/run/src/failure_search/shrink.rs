@@ -128,7 +128,7 @@ const MAX_SHRINK_ATTEMPTS: u64 = 6_000;
 /// How many more times the shrinker tries to replace the background load with explicit requests.
 const WORKLOAD_RETRIES: u64 = 16;
 /// The number of simplifications to try per command; see [`simplify_command`].
-const SIMPLIFICATION_ATTEMPTS_PER_COMMAND: u8 = 9;
+pub(super) const SIMPLIFICATION_ATTEMPTS_PER_COMMAND: u8 = 9;
 /// How many lengths and seeds to try with [`keep_last_commands`].
 const ATTEMPTS_TO_SKIP_PRELUDE: u64 = 40;
 /// After simulating this many events of an external program, the shrinker only truncates the run and removes chunks of commands.
@@ -304,7 +304,7 @@ impl Shrinker {
     /// Makes `run` the smallest failing run if `found`, its violation, has the same guarantee and cause as the current one.
     /// Returns whether it did.
     fn adopt_if_same_violation(&mut self, run: Run, found: Option<FoundViolation>) -> bool {
-        let Some(violation) = found.filter(|violation| self.is_same_violation(violation)) else {
+        let Some(violation) = found.filter(|violation| is_same_violation(violation, &self.violation)) else {
             return false;
         };
         // Some potholes widen the fault model, so that every run with them fails in that way.
@@ -332,19 +332,6 @@ impl Shrinker {
         control.advance_and_check_done(u64::MAX);
         self.simulated_event_count += control.event_count();
         control.violation().is_some_and(|it| matches!(it.blame, ViolationCause::Outside { .. }))
-    }
-
-    /// Whether `violation` has the same guarantee and cause as the one being shrunk. Comparing causes keeps a failure due to a
-    /// pothole (a planted bug) from shrinking into one that no protocol could avoid.
-    fn is_same_violation(&self, violation: &FoundViolation) -> bool {
-        let blame = match (&violation.blame, &self.violation.blame) {
-            (ViolationCause::Pothole { id, .. }, ViolationCause::Pothole { id: before, .. }) => id == before,
-            (now, before) => std::mem::discriminant(now) == std::mem::discriminant(before),
-        };
-        let name = crate::guarantees::reported_name;
-        blame
-            && violation.goal == self.violation.goal
-            && name(&violation.sentence) == name(&self.violation.sentence)
     }
 
     /// Applies the current stage's transformation to the smallest failing run, and returns the run to try next. Returns `None` if
@@ -533,6 +520,17 @@ impl Shrinker {
             ShrinkStage::Done => ShrinkStage::Done,
         }
     }
+}
+
+/// Whether two violations have the same guarantee and cause. Comparing causes keeps a failure due to a pothole (a planted bug) from
+/// shrinking into one that no protocol could avoid.
+pub(super) fn is_same_violation(violation: &FoundViolation, original: &FoundViolation) -> bool {
+    let blame = match (&violation.blame, &original.blame) {
+        (ViolationCause::Pothole { id, .. }, ViolationCause::Pothole { id: before, .. }) => id == before,
+        (now, before) => std::mem::discriminant(now) == std::mem::discriminant(before),
+    };
+    let name = crate::guarantees::reported_name;
+    blame && violation.goal == original.goal && name(&violation.sentence) == name(&original.sentence)
 }
 
 crate::deprecated::aliases!(failure_search::shrink);

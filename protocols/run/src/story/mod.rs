@@ -44,7 +44,7 @@ mod topic;
 pub(crate) use harm::Violated;
 pub use harm::{Harm, HarmKind};
 pub(crate) use investigation::counterfactual_causes;
-pub(crate) use reruns::Task;
+pub(crate) use reruns::{Meter, Task};
 
 use crate::run::Run;
 use serde::Serialize;
