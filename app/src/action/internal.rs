@@ -9,6 +9,8 @@ pub(crate) enum InternalAction {
     NextHint,
     /// Opens the smaller rerun that the story describes, at this moment.
     OpenRerun(sim::RunPosition),
+    /// Replaces a failure that was opened while it was being shrunk with the result.
+    OpenShrunkRun,
 }
 
 /// An action on the learner's work in the open assignment or problem.

@@ -26,7 +26,9 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
     let had = window.state().state().playback.run().clone();
     window.get_all_by_label("Break it for me").last().unwrap().click_accesskit();
     window.run_steps(2);
-    window.get_by_label("Trying to violate Linearizability");
+    // The failure takes the place of the progress report as soon as it is found.
+    let has_found = window.state().state().search.latest_search().unwrap().smallest_failing_run().is_some();
+    window.get_by_label(if has_found { "Not linearizable" } else { "Trying to violate Linearizability" });
     window.get_by_role_and_label(Role::Button, "Stop");
     until(&mut window, |state| !state.search.is_running());
     until(&mut window, |state| state.working.is_none());

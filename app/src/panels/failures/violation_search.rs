@@ -10,7 +10,7 @@ use sim::lab::Pothole;
 use sim::{Lab, RunPosition};
 
 use super::guarantees::{clause_to_sentence, describe_broken_guarantees};
-use crate::action::{self, RunEdit, SidePanelTab, UiAction};
+use crate::action::{self, InternalAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::panels::workbench::settings;
 use crate::state::State;
@@ -27,13 +27,13 @@ pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec
     let is_challenge = state.is_program_challenge();
     let title = if is_challenge { "Test your program" } else { "Break something" };
     // A failed test has a heading of its own, and its story needs the room.
-    if !is_challenge
-        || search.is_none_or(|search| search.is_running() || search.smallest_failing_run().is_none())
-    {
+    if !is_challenge || search.is_none_or(|search| search.smallest_failing_run().is_none()) {
         widgets::heading(ui, 2, theme::title_text(title));
     }
     match search {
-        Some(search) if search.is_running() => show_search_progress(ui, search, actions),
+        Some(search) if search.is_running() && search.smallest_failing_run().is_none() => {
+            show_search_progress(ui, search, actions)
+        }
         Some(search) => show_search_result(ui, state, search, actions),
         None if is_challenge => _ = ui.label(theme::body_text("Press “Test” above your program.")),
         None => {
@@ -227,17 +227,14 @@ fn search_goal_text(search: &ViolationSearch) -> String {
     }
 }
 
-/// Shows the progress of a running search.
+/// Shows the progress of a search that has found nothing yet.
 fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
     if !search.is_test() {
         ui.label(theme::heading_text(format!("Trying to violate {}", search_goal_text(search))));
     }
     let text = ui.label(theme::body_text(search.describe_progress()));
     ui.ctx().accesskit_node_builder(text.id, |node| node.set_live(eframe::egui::accesskit::Live::Polite));
-    if search.smallest_failing_run().is_some() {
-        // The picture shows the first failure, so a description of a smaller one would contradict it.
-        ui.spinner();
-    } else if let Some(share) = search.share_done() {
+    if let Some(share) = search.share_done() {
         ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
     }
     ui.add_space(spacing::STANDARD_GAP);
@@ -265,7 +262,7 @@ fn show_violation(ui: &mut Ui, lab: &'static dyn Lab, violation: &FoundViolation
 }
 
 fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
-    match search.smallest_failing_run() {
+    match search.shown_failure(state.playback.run()) {
         Some((run, violation, shrink_stats)) => {
             show_failing_run(ui, state, search, (run, violation, shrink_stats), actions)
         }
@@ -277,6 +274,28 @@ fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, acti
             ui.label(theme::body_text("One check remains: replaying the starting run with your program …"));
         }
         None => show_no_violation_found(ui, state, search, actions),
+    }
+}
+
+/// Says that the failure in `shown` is being shrunk, or offers the result if that is another run.
+fn show_shrinking(
+    ui: &mut Ui,
+    state: &State,
+    search: &ViolationSearch,
+    shown: &Run,
+    actions: &mut Vec<UiAction>,
+) {
+    if search.is_running() {
+        let text = ui.label(theme::secondary_text(ui, "Shrinking this failure to the fewest commands …"));
+        ui.ctx().accesskit_node_builder(text.id, |node| node.set_live(eframe::egui::accesskit::Live::Polite));
+        if Button::secondary("Stop").full_width().show(ui).clicked() {
+            actions.push(UiAction::Search(action::ViolationSearchAction::StopSearch));
+        }
+    } else if search.smallest_failing_run().is_some_and(|(smallest, ..)| smallest != shown) {
+        ui.label(theme::secondary_text(ui, "Shrinking has found a simpler failing run."));
+        if Button::secondary("Show the shrunk run").full_width().show(ui).clicked() {
+            state.queued_actions.push(InternalAction::OpenShrunkRun);
+        }
     }
 }
 
@@ -292,6 +311,7 @@ fn show_failing_run(
         ui.label(theme::muted_text(ui, violation.blame.describe_for_lab(run.lab())));
     }
     ui.add_space(spacing::STANDARD_GAP);
+    show_shrinking(ui, state, search, run, actions);
     let here = state.playback.run() == run;
     if here {
         super::verdict::show_story(ui, state, &clause_to_sentence(&violation.sentence), actions);
@@ -307,8 +327,14 @@ fn show_failing_run(
     if !here && Button::primary("Show the failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Search(action::ViolationSearchAction::OpenFoundRun));
     }
+    // Until it has been shrunk, a run may have hundreds of commands.
+    if search.is_running() {
+        return;
+    }
     ui.add_space(spacing::STANDARD_GAP);
-    if run.commands.is_empty() {
+    if run.commands.is_empty() && run.chaos != sim::chaos::ChaosLevel::None {
+        ui.label(theme::secondary_text(ui, "This run has random faults, and no commands."));
+    } else if run.commands.is_empty() {
         ui.label(theme::secondary_text(
             ui,
             "No commands are needed. This seed triggers the failure by itself.",

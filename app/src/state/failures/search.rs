@@ -1,7 +1,7 @@
 //! The automatic search for a run that violates a guarantee.
 //!
-//! The search runs in the background, shrinks the failure that it finds, and opens it at the moment of the violation. The
-//! learner's own run is kept as a branch, and Undo returns to it.
+//! The search runs in the background. Its first failure is described at once, and can be opened while it is being shrunk. Otherwise
+//! the shrunk run opens at the moment of the violation. The learner's own run is kept as a branch, and Undo returns to it.
 
 use run::failure_search::{
     CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
@@ -43,11 +43,10 @@ pub struct ViolationSearch {
     was_stopped: bool,
     earlier_failure_replays: FailingRunRetests,
     coverage: background::SearchAttemptCounts,
-    /// Whether the learner has been told of the first failure.
-    is_failure_announced: bool,
-    /// The failing run that was opened as a preview while the search was still shrinking it, if any. The final result replaces
-    /// it.
-    failing_run_opened_early: Option<Run>,
+    /// The failure that the learner was first told of.
+    announced_failure: Option<(Run, FoundViolation, ShrinkStats)>,
+    /// Whether the learner opened that failure while it was being shrunk, and has not asked for the shrunk run since.
+    was_opened_early: bool,
 }
 
 impl ViolationSearch {
@@ -79,8 +78,8 @@ impl ViolationSearch {
             was_stopped: false,
             earlier_failure_replays,
             coverage: background::SearchAttemptCounts::default(),
-            is_failure_announced: false,
-            failing_run_opened_early: None,
+            announced_failure: None,
+            was_opened_early: false,
         }
     }
 
@@ -104,6 +103,20 @@ impl ViolationSearch {
     /// The smallest failing run so far, with its violation and how much it has been shrunk.
     pub fn smallest_failing_run(&self) -> Option<(&Run, &FoundViolation, ShrinkStats)> {
         self.status.best.as_ref().map(|(run, violation, shrink_stats)| (run, violation, *shrink_stats))
+    }
+
+    /// The failure to describe and open. It stays the same while shrinking goes on, and while the learner has it open.
+    pub(crate) fn shown_failure(&self, open_run: &Run) -> Option<(&Run, &FoundViolation, ShrinkStats)> {
+        match &self.announced_failure {
+            Some((run, violation, stats)) if self.is_running() || self.is_open_early(open_run) => {
+                Some((run, violation, *stats))
+            }
+            _ => self.smallest_failing_run(),
+        }
+    }
+
+    fn is_open_early(&self, open_run: &Run) -> bool {
+        self.was_opened_early && self.announced_failure.as_ref().is_some_and(|(run, ..)| run == open_run)
     }
 
     /// The progress of the exhaustive part of the search, which tries each possible single fault, such as one lost message or one
@@ -396,8 +409,7 @@ impl State {
         let Some(search) = self.search.latest_search.as_ref().filter(|search| search.is_running()) else {
             return;
         };
-        let shows_preview = search.failing_run_opened_early.as_ref() == Some(self.playback.run());
-        if search.lab().about().id != self.lab().about().id || shows_preview {
+        if search.lab().about().id != self.lab().about().id || search.is_open_early(self.playback.run()) {
             return;
         }
         if search.base_run != self.base_run_for_search() || search.goal != self.search_goal() {
@@ -414,8 +426,8 @@ impl State {
         }
     }
 
-    /// Polls the running search. If the search panel is visible, the first failing run opens at once, and the shrunk version
-    /// replaces it when the search ends. If the learner has moved on to something else, a toast announces the failure instead.
+    /// Polls the running search. If the search panel is visible, the shrunk run opens when the search ends, unless the learner has
+    /// already opened the failure. If the learner has moved on to something else, a toast announces the failure instead.
     pub(in crate::state) fn poll_search(&mut self) {
         self.restart_search_if_inputs_changed();
         let ended = self
@@ -425,8 +437,11 @@ impl State {
             .is_some_and(|search| search.is_running() && search.poll_for_completion());
         self.record_passing_run_count();
         let is_first = (self.search.latest_search.as_mut()).is_some_and(|search| {
-            search.smallest_failing_run().is_some()
-                && !std::mem::replace(&mut search.is_failure_announced, true)
+            let is_first = search.announced_failure.is_none() && search.status.best.is_some();
+            if is_first {
+                search.announced_failure = search.status.best.clone();
+            }
+            is_first
         });
         let Some(search) = self.search.latest_search.as_ref().filter(|_| ended || is_first) else { return };
         if let Some(tested) = search.has_passed().then(|| search.base_run.clone())
@@ -446,15 +461,12 @@ impl State {
             && self.home.is_none()
             && layout.tab == SidePanelTab::ViolationSearch
             && self.is_inspector_shown();
+        let is_in_view = same_lab
+            && (watched || layout.sheet == SidePanelTab::ViolationSearch)
+            && !self.is_prediction_pending();
         match found {
-            Some(_)
-                if same_lab
-                    && (watched || layout.sheet == SidePanelTab::ViolationSearch)
-                    && !self.is_prediction_pending() =>
-            {
-                self.open_found_run(false);
-            }
-            Some(headline) if is_first => {
+            Some(_) if is_in_view && ended && !search.was_opened_early => self.open_found_run(false),
+            Some(headline) if is_first && !is_in_view => {
                 let panel = Key::SearchForViolation.entry().label;
                 self.toasts.show_message(format!(
                     "The search found a failure ({headline}). Open “{panel}” to see it"
@@ -504,24 +516,24 @@ impl State {
         self.check_lesson_goal();
     }
 
-    /// Opens the smallest failing run that the search has found, positioned at the violation. If `should_play` is true, it
-    /// instead plays the run from shortly before its first fault or other command.
-    fn open_found_run(&mut self, should_play: bool) {
-        let Some((run, violation, _)) =
-            self.search.latest_search.as_ref().and_then(ViolationSearch::smallest_failing_run)
-        else {
-            return;
-        };
-        let (run, at) = (run.clone(), violation.at);
-        let name = violation_headline(run.lab(), violation);
-        let preview = self.search.latest_search.as_mut().and_then(|search| {
-            let shown = search.is_running().then(|| run.clone());
-            std::mem::replace(&mut search.failing_run_opened_early, shown)
-        });
-        if preview.is_some_and(|preview| preview != run && preview == *self.playback.run()) {
-            // The smaller failure takes the place of the preview, so one undo still leads back to the learner's own run.
+    /// Replaces a failure that was opened early with the shrunk run, so that one undo still leads back to the learner's own run.
+    pub(in crate::state) fn open_shrunk_run(&mut self) {
+        let Some(search) = &mut self.search.latest_search else { return };
+        if search.is_open_early(self.playback.run()) && search.base_run != *self.playback.run() {
             self.playback.discard_last_edit();
         }
+        search.was_opened_early = false;
+        self.open_found_run(false);
+    }
+
+    /// Opens the failure that the panel describes, positioned at the violation. If `should_play` is true, it instead plays the
+    /// run from shortly before its first fault or other command.
+    fn open_found_run(&mut self, should_play: bool) {
+        let Some(search) = &mut self.search.latest_search else { return };
+        let Some((run, violation, _)) = search.shown_failure(self.playback.run()) else { return };
+        let (run, at) = (run.clone(), violation.at);
+        let name = violation_headline(run.lab(), violation);
+        search.was_opened_early |= search.is_running();
         let began = run.commands.first().map_or(Time::ZERO, |first| first.at.at);
         let moment = if should_play {
             RunPosition::at(Time(began.0.saturating_sub(PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND.0)))
@@ -641,7 +653,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_failure_is_opened_while_it_is_still_being_shrunk() {
+    fn a_failure_that_is_opened_early_stays_until_the_learner_asks_for_the_shrunk_run() {
         let bug = testkit::pick_by_test_depth(EASY, MEDIUM);
         let mut state = state(&bug, bug.pothole);
         let own = state.playback.run().clone();
@@ -661,9 +673,12 @@ mod tests {
             best: chase.smallest_failure(),
             ended: false,
         };
+        search.announced_failure = chase.smallest_failure();
         state.open_found_run(false);
-        assert_eq!(*state.playback.run(), first);
         until_ended(&mut state);
+        assert_eq!(*state.playback.run(), first);
+        assert_eq!(*state.search.latest_search().unwrap().shown_failure(&first).unwrap().0, first);
+        state.open_shrunk_run();
         let (small, smaller, _) =
             state.search.latest_search().and_then(ViolationSearch::smallest_failing_run).unwrap();
         assert!(small == state.playback.run() && *small != first, "{broken:?} {smaller:?}");
