@@ -1,5 +1,6 @@
 //! Grades one submission. That runs the student's program, so `potholes grade` calls it in a child process.
 
+use std::cell::Cell;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -204,7 +205,14 @@ fn version_mismatch(linked: &Assignment, current: &Assignment) -> Option<&'stati
 }
 
 /// Grades a submission. This runs the submitted program, so it is called in a child process.
-pub fn grade_submission(request: &GradingRequest, attach: AttachProgram) -> GradingResult {
+///
+/// If the program fails a test, `checkpoint` gets the finished grade before the run is shrunk for the feedback. That grade stands if
+/// the process then exceeds a limit.
+pub fn grade_submission(
+    request: &GradingRequest,
+    attach: AttachProgram,
+    checkpoint: &dyn Fn(&Marked),
+) -> GradingResult {
     let (file, ids) = (request.assignment.as_ref(), &request.ids);
     let text = match &request.submission {
         Submission::Text(text) => text,
@@ -234,10 +242,18 @@ pub fn grade_submission(request: &GradingRequest, attach: AttachProgram) -> Grad
             Task { assignment, is_foreign: false, doubt: None }
         }
     };
-    let mut marked = task.mark(&run, shown, &scheme::finish);
+    let failed_test = Cell::new(None);
+    let mut marked = task.mark(&run, shown, &|grader| {
+        scheme::finish(grader);
+        failed_test.set(failed_test.take().or(grader.take_failed_test()));
+    });
     marked.score.run.remarks.extend(warning);
     if let Some(goal) = task.assignment.goal.as_ref().filter(|_| file.is_none()) {
         marked.score.run.remarks.extend(lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
+    }
+    if let Some(test) = failed_test.take() {
+        checkpoint(&marked);
+        test.shrink_feedback(&mut marked.score.run);
     }
     Ok(marked)
 }

@@ -4,7 +4,7 @@
 //! still grades the other submissions and `serve` keeps serving.
 //!
 //! The child is this same program, started with [`WORKER_MODE_FLAG`]. It reads a [`WorkerRequest`] as JSON on standard input and writes its
-//! result to standard output.
+//! result to standard output. It may first write a checkpoint, which is the result if it does not finish.
 
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
@@ -24,6 +24,9 @@ pub(super) const WORKER_MODE_FLAG: &str = "--internal-worker";
 const TIMEOUT_TO_CPU_LIMIT_RATIO: u32 = if cfg!(unix) { 5 } else { 1 };
 /// The maximum number of bytes that are read from a worker subprocess's standard output.
 const MAX_JOB_OUTPUT_BYTES: u64 = 16 << 20;
+
+/// Encloses a checkpoint at the start of a worker's output. JSON never contains this byte, and a PNG does not start with it.
+const CHECKPOINT_DELIMITER: u8 = 0;
 
 /// The path of this executable, which is started again to run jobs in a worker subprocess. It stays unset when another program
 /// calls this module as a library, because that program would not understand [`WORKER_MODE_FLAG`].
@@ -92,7 +95,7 @@ pub(super) fn run_job_with_limits(job: WorkerJob, limits: ResourceLimits) -> Res
             run_child_with_timeout(&mut command, &request, timeout).map_err(|error| other(&error))?
         }
         Some(Err(error)) => Err(other(error)),
-        None => std::panic::catch_unwind(|| execute_job_in_process(&job))
+        None => std::panic::catch_unwind(|| execute_job_in_process(&job, &|_| {}))
             .map_err(|_| WorkerFailure::Other("internal panic".to_owned())),
     }
 }
@@ -109,27 +112,50 @@ fn run_child_with_timeout(
         return Err(io::Error::other("the child process has no pipes"));
     };
     std::thread::scope(|scope| {
-        let (finished, output) = mpsc::channel();
-        scope.spawn(move || {
+        let (finished, completion) = mpsc::channel();
+        let output = scope.spawn(move || {
             // If the child dies early, its exit status says why.
             let _ = stdin.write_all(request);
             drop(stdin);
             let mut bytes = Vec::new();
             let _ = stdout.take(MAX_JOB_OUTPUT_BYTES).read_to_end(&mut bytes);
-            let _ = finished.send(bytes);
+            let _ = finished.send(());
+            bytes
         });
         let stderr_tail = scope.spawn(|| read_stream_tail(stderr));
-        let output = output.recv_timeout(timeout);
-        if output.is_err() {
+        let is_late = completion.recv_timeout(timeout).is_err();
+        if is_late {
             child.kill()?;
         }
-        let status = child.wait()?;
-        Ok(match output {
-            Ok(bytes) if status.success() => Ok(bytes),
-            Ok(_) => Err(classify_child_failure(status, &stderr_tail.join().unwrap_or_default())),
-            Err(_) => Err(WorkerFailure::TimeLimitExceeded),
+        let (status, output) = (child.wait()?, output.join().unwrap_or_default());
+        Ok(match split_checkpoint(&output) {
+            (_, result) if status.success() => Ok(result.to_vec()),
+            (Some(checkpoint), _) => Ok(checkpoint.to_vec()),
+            _ if is_late => Err(WorkerFailure::TimeLimitExceeded),
+            _ => Err(classify_child_failure(status, &stderr_tail.join().unwrap_or_default())),
         })
     })
+}
+
+/// Splits a worker's output into its checkpoint, if it has a complete one, and the rest.
+fn split_checkpoint(output: &[u8]) -> (Option<&[u8]>, &[u8]) {
+    let mut parts = output.splitn(3, |byte| *byte == CHECKPOINT_DELIMITER);
+    match (parts.next(), parts.next(), parts.next()) {
+        (Some([]), checkpoint, Some(rest)) => (checkpoint, rest),
+        _ => (None, output),
+    }
+}
+
+fn write_checkpoint(marked: &marking::Marked) {
+    if let Ok(json) = serde_json::to_vec(&Ok::<_, String>(marked)) {
+        // If the pipe is broken, writing the result fails too.
+        let _ = write_output(&[&[CHECKPOINT_DELIMITER][..], &json[..], &[CHECKPOINT_DELIMITER][..]].concat());
+    }
+}
+
+fn write_output(bytes: &[u8]) -> io::Result<()> {
+    io::stdout().write_all(bytes)?;
+    io::stdout().flush()
 }
 
 /// Reads a child process's standard error to the end and returns only the last few hundred bytes, because a learner's program may
@@ -158,11 +184,13 @@ fn classify_child_failure(status: ExitStatus, stderr_tail: &str) -> WorkerFailur
     }
 }
 
-fn execute_job_in_process(job: &WorkerJob) -> Vec<u8> {
+fn execute_job_in_process(job: &WorkerJob, checkpoint: &dyn Fn(&marking::Marked)) -> Vec<u8> {
     let json = match job {
-        WorkerJob::GradeSubmission(request) => {
-            serde_json::to_vec(&marking::grade_submission(request, external::attach_external_program))
-        }
+        WorkerJob::GradeSubmission(request) => serde_json::to_vec(&marking::grade_submission(
+            request,
+            external::attach_external_program,
+            checkpoint,
+        )),
         WorkerJob::DescribeLink { link } => serde_json::to_vec(&card_content::build_link_preview(link)),
         WorkerJob::RenderPreview { link } => {
             return card_content::render_preview_png(link).unwrap_or_default();
@@ -178,7 +206,7 @@ pub(super) fn worker_main() -> ExitCode {
         return ExitCode::FAILURE;
     };
     apply_resource_limits(limits);
-    match io::stdout().write_all(&execute_job_in_process(&job)).and_then(|()| io::stdout().flush()) {
+    match write_output(&execute_job_in_process(&job, &write_checkpoint)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,
     }
@@ -208,6 +236,15 @@ mod tests {
     fn run_shell_script(script: &str, timeout: Duration) -> Result<Vec<u8>, WorkerFailure> {
         run_child_with_timeout(Command::new("sh").args(["-c", script]), b"request", timeout)
             .expect("sh starts")
+    }
+
+    #[test]
+    fn a_complete_checkpoint_is_the_result_of_a_child_that_exceeds_its_limit() {
+        let run = |script| run_shell_script(script, Duration::from_secs(600)).ok();
+        assert_eq!(run(r"printf '\0early\0final'").unwrap(), b"final");
+        assert_eq!(run(r"printf '\0early\0fi'; ulimit -c 0; kill -XCPU $$").unwrap(), b"early");
+        assert_eq!(run(r"printf '\0ear'; ulimit -c 0; kill -XCPU $$"), None);
+        assert_eq!(run(r"printf 'P\0N\0G'").unwrap(), b"P\0N\0G");
     }
 
     #[test]

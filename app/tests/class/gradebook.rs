@@ -405,6 +405,23 @@ fn only_a_pass_says_what_it_covered() {
 }
 
 #[test]
+fn the_feedback_links_to_a_shrunk_run() {
+    let always = "class Node:\n    def request(self, r): reply(r)\n";
+    let after_restart = format!(
+        "{ECHO}    def start(self, disk):\n        assert not disk\n        write('used', 1)\n        flush()\n"
+    );
+    for (program, commands) in [(always, 1), (after_restart.as_str(), 2)] {
+        let said =
+            grade_file(&ECHO_TASK.replace("survives: 1", "survives: 20"), "a.py", program, &["--json"]);
+        let remarks = serde_json::from_str::<serde_json::Value>(&said.out).unwrap()["remarks"].to_string();
+        let link = remarks.split('\'').nth(1).expect("a link to the failure");
+        let run = run::Run::from_link(link, catalog::labs()).unwrap().run;
+        assert!(run.commands.len() <= commands && !run.parameters.get_switch("load"), "{run:?}");
+        assert_eq!((said.code, say_if(&["run", link], false).code), (1, 1));
+    }
+}
+
+#[test]
 fn a_link_that_a_program_cites_is_not_graded() {
     let wrong =
         grade_file(ECHO_TASK, "a.py", "class Node:\n    def request(self, r): reply(r)\n", &["--json"]);

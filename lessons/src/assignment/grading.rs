@@ -1,6 +1,7 @@
 //! Grades a run against an assignment. The work is done in slices, so that the UI or a batch grader stays responsive.
 
 use super::design_test::DesignTest;
+use super::failed_test::FailedTest;
 use super::{Assignment, ReferenceSolution};
 use crate::condition::ConditionEventWindow;
 use run::failure_search::{CoverageReport, ExecutionUntilViolation, FailureSearch, SearchBudget, SearchGoal};
@@ -46,6 +47,7 @@ pub struct Grader {
     running_check: Option<GradingCheckInProgress>,
     grade: Grade,
     has_undecided_check: bool,
+    failed_test: Option<Box<FailedTest>>,
     /// The number of tests that the program has passed.
     pub(super) survived_runs: u64,
     /// What the tests of the program have exercised.
@@ -131,6 +133,7 @@ impl Grader {
             running_check: None,
             grade,
             has_undecided_check: false,
+            failed_test: None,
             survived_runs: 0,
             coverage: Coverage::default(),
         }
@@ -155,14 +158,12 @@ impl Grader {
             Some(GradingCheckInProgress::ViolationsInSubmittedRun(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
                     self.running_check = Some(GradingCheckInProgress::ViolationsInSubmittedRun(look));
-                } else if let Some(found) = look.violation() {
-                    self.record_failure_reason(format!(
-                        "the submitted run violates a guarantee: {}",
-                        found.sentence
-                    ));
-                    self.grade.remarks.push(how_to_replay(&self.run, found.at));
-                } else {
-                    self.coverage.merge(look.coverage());
+                } else if let Some(violation) = look.violation().cloned() {
+                    self.record_failed_test(FailedTest {
+                        run: self.run.clone(),
+                        violation,
+                        search_events: None,
+                    });
                 }
             }
             Some(GradingCheckInProgress::Search(mut search)) => {
@@ -248,15 +249,24 @@ impl Grader {
         self.grade
     }
 
+    /// Takes the run in which the program failed, if there is one.
+    #[doc(hidden)]
+    pub fn take_failed_test(&mut self) -> Option<Box<FailedTest>> {
+        self.failed_test.take()
+    }
+
+    fn record_failed_test(&mut self, test: FailedTest) {
+        self.record_failure_reason(test.reason());
+        self.grade.remarks.push(test.remark());
+        self.failed_test = Some(Box::new(test));
+    }
+
     fn record_search_result(&mut self, search: &FailureSearch) {
         self.survived_runs = search.passed_test_count();
         self.coverage.merge(search.coverage());
-        if let Some((run, found, _)) = search.smallest_failure() {
-            self.record_failure_reason(format!(
-                "another run of the same program (seed {}) violates a guarantee: {}",
-                run.seed, found.sentence
-            ));
-            self.grade.remarks.push(how_to_replay(&run, found.at));
+        if let Some((run, violation, _)) = search.smallest_failure() {
+            let search_events = Some(search.total_runs_and_events().1);
+            self.record_failed_test(FailedTest { run, violation, search_events });
         } else if search.has_undecided_run() {
             self.record_undecided(
                 "the checker could not tell whether another run of the same program violates a guarantee",
@@ -299,13 +309,6 @@ impl Grader {
             }
         }
     }
-}
-
-/// A remark with the command that replays a failing run.
-fn how_to_replay(run: &Run, failed_at: sim::Time) -> String {
-    let link = run.to_link(RunPosition::end_of(failed_at), None);
-    let program = if run.has_external_program() { " --bin PROGRAM" } else { "" };
-    format!("to see that run, use `potholes run '#{link}'{program}`")
 }
 
 impl RequirementCheckingReplay {

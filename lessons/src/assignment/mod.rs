@@ -10,6 +10,8 @@ pub mod deadline;
 #[doc(hidden)]
 pub mod design_test;
 #[doc(hidden)]
+pub mod failed_test;
+#[doc(hidden)]
 pub mod feedback;
 mod file;
 mod grading;
