@@ -4,7 +4,8 @@ use eframe::egui::{Id, Ui};
 
 use crate::action::{SidePanelTab, UiAction};
 use crate::state::State;
-use crate::{theme, widgets};
+use crate::theme::{self, spacing};
+use crate::widgets;
 
 /// The key under which another panel asks the editor to scroll to the first untested line.
 fn scroll_request_id() -> Id {
@@ -14,6 +15,7 @@ fn scroll_request_id() -> Id {
 /// Says what the latest search covered, with a link to the untested lines.
 pub fn show_report(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some(report) = state.coverage_report() else { return };
+    ui.add_space(spacing::STANDARD_GAP);
     let is_edited = state.restorable_program_draft().is_some_and(|draft| state.program_text() != Some(draft));
     if is_edited || !state.has_editor() {
         ui.label(theme::secondary_text(ui, report.describe_faults()));

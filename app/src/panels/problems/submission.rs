@@ -24,7 +24,8 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     }
     super::practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
     if let Some(score) = open.winning_score() {
-        return super::practice::show_debrief(ui, &state.saved, open, score, &state.queued_actions, actions);
+        super::practice::show_debrief(ui, &state.saved, open, score, &state.queued_actions, actions);
+        return crate::panels::code::coverage::show_report(ui, state, actions);
     }
     if let Some(student) = &open.scheme.student {
         ui.label(theme::muted_text(ui, format!("This is the variant for {student}.")));
