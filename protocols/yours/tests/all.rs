@@ -16,6 +16,7 @@ mod programs;
 mod python;
 mod reports;
 mod requirements;
+mod stores;
 mod workloads;
 
 #[test]
