@@ -175,12 +175,35 @@
     }
   }
 
+  // Divides a module into one with its data and one with its code, because Chromium compiles at most 8 MB synchronously.
+  function separateData(bytes) {
+    const [HEADER_BYTES, IMPORT_SECTION, CODE_SECTION] = [8, 2, 10];
+    const ends = [];
+    for (let next = HEADER_BYTES; next < bytes.length;) {
+      const id = bytes[next++];
+      let [size, scale] = [0, 1];
+      do {
+        size += (bytes[next] & 127) * scale;
+        scale *= 128;
+      } while (bytes[next++] & 128);
+      ends[id] = next += size;
+    }
+    if (!ends[CODE_SECTION]) return [bytes];
+    const [imports, data] = [bytes.subarray(0, ends[IMPORT_SECTION]), bytes.subarray(ends[CODE_SECTION])];
+    const dataModule = new Uint8Array(imports.length + data.length);
+    dataModule.set(imports);
+    dataModule.set(data, imports.length);
+    return [dataModule, bytes.subarray(0, ends[CODE_SECTION])];
+  }
+
   // The second WebAssembly module, which runs every lab except the first. Instantiating it completes the main module.
   const labs = {
     url: `labs.wasm?v=${VERSION}`,
     // The main module's exports.
     main: null,
-    isInstalled: false,
+    // The compiled module, or its parts, once it is installed. The workers share them.
+    modules: null,
+    get isInstalled() { return this.modules !== null; },
     // Whether the server has sent the module of another version, so that only a reload helps.
     isOutdated: false,
     // Aborts the download that is in progress.
@@ -217,8 +240,8 @@
     async install(bytes) {
       if (this.isInstalled || !bytes) return this.isInstalled;
       try {
-        await WebAssembly.instantiate(bytes, { main: this.main });
-        this.isInstalled = true;
+        const { module } = await WebAssembly.instantiate(bytes, { main: this.main });
+        this.modules = [module];
       } catch (error) {
         this.isOutdated = error instanceof WebAssembly.LinkError;
       }
@@ -238,8 +261,9 @@
         request.send();
         const text = request.responseText;
         const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index));
-        new WebAssembly.Instance(new WebAssembly.Module(bytes), { main: this.main });
-        this.isInstalled = true;
+        const modules = separateData(bytes).map((part) => new WebAssembly.Module(part));
+        for (const module of modules) new WebAssembly.Instance(module, { main: this.main });
+        this.modules = modules;
       } catch (error) {
         this.isOutdated = error instanceof WebAssembly.LinkError;
       }
@@ -335,15 +359,18 @@
     });
   }
 
-  // Lets the search for failures start a worker for each core.
-  function offerSearchWorkers(program, module) {
+  // Lets the search for failures start a worker for each core. The workers use the modules that the page has compiled, so the
+  // browser optimises each hot function once, for all workers and all later searches.
+  function offerSearchWorkers(program, module, loadReading) {
     program.offer_search_workers(Math.min(navigator.hardwareConcurrency || 1, MAX_SEARCH_WORKERS), (receive) => {
       const worker = new Worker(`search-worker.js?v=${VERSION}`, { type: 'module' });
       worker.onmessage = ({ data }) => receive(data);
       worker.onerror = () => { receive(null); return true; };
-      worker.postMessage(module);
+      const started = Promise.resolve(labs.isInstalled || loadReading())
+        .then(() => worker.postMessage([module, ...labs.modules ?? []]));
+      started.catch(() => worker.onerror?.());
       return (message) => {
-        if (message !== null) return worker.postMessage(message);
+        if (message !== null) return started.then(() => worker.postMessage(message), () => {});
         worker.onmessage = worker.onerror = null;
         worker.terminate();
       };
@@ -533,9 +560,9 @@
       program.pageImports.load = requireLabs;
       labs.main = await program.default({ module_or_path: compiled });
       offer(program);
-      offerSearchWorkers(program, await compiled);
       if (webgl) {
         const loadReading = readingLoader(program);
+        offerSearchWorkers(program, await compiled, loadReading);
         if (download) loadReading();
         if (program.start_needs_reading(location.hash) && !await loadReading()) throw labs.error();
         await program.start(at('app'));

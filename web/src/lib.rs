@@ -40,3 +40,8 @@ pub mod workbench;
 
 #[cfg(target_arch = "wasm32")]
 mod page;
+
+/// A learner's program makes many small allocations, which the default allocator serves more slowly.
+#[cfg(target_arch = "wasm32")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();

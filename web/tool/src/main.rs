@@ -4,11 +4,13 @@
 //!   and the [`manual`].
 //! - [`server`] serves it locally.
 //! - [`browser`] drives it in Chromium with real mouse, touch and key events, and [`scenarios`] holds the tests.
+//! - [`mod@bench`] compares its speed with a native build's.
 //! - [`package`] builds the installable packages.
 //!
 //! The exit code is 0 on success, 1 on failure, and 2 if the task could not be attempted (no compiler, browser or build, or a bad
 //! argument).
 
+mod bench;
 mod browser;
 mod build;
 mod deferred_text;
@@ -25,7 +27,7 @@ mod split;
 mod toolchain;
 mod workspace;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Args, Parser, Subcommand};
@@ -74,6 +76,8 @@ enum WebCommand {
         #[command(flatten)]
         build: BuildArguments,
     },
+    /// Compare the CPU time of a Python Raft in Chromium and in a native build
+    Bench(bench::BenchArguments),
     /// Take a screenshot of the web app in web/dist
     Shot(screenshot::ScreenshotArguments),
     /// Package the desktop app and the web app as a Python wheel, an archive and, on Linux, a Debian package
@@ -146,7 +150,7 @@ fn run_subcommand(action: WebCommand) -> Result<()> {
             if !no_build {
                 build.run(&workspace)?;
             }
-            let server = serve_dist(&workspace, port)?;
+            let server = serve_dist(&workspace.dist_dir, port)?;
             println!("{}   (press Ctrl-C to stop)", server.url());
             server.serve_forever();
             Ok(())
@@ -163,17 +167,18 @@ fn run_subcommand(action: WebCommand) -> Result<()> {
             }
             scenarios::run_scenarios(&workspace, &chromium, &only, pictures.as_deref())
         }
+        WebCommand::Bench(arguments) => bench::run_benchmark(&workspace, &arguments),
         WebCommand::Shot(arguments) => screenshot::take_screenshot(&workspace, &arguments),
         WebCommand::Package(arguments) => package::build_packages(&workspace, &arguments),
     }
 }
 
-/// Starts a localhost server for the built web app in `web/dist`. A `port` of 0 picks a free port.
-fn serve_dist(workspace: &Workspace, port: u16) -> Result<Server> {
-    if !workspace.dist_dir.join("index.html").is_file() {
-        return Err(Error::WebAppNotBuilt(workspace.dist_dir.clone()));
+/// Starts a localhost server for the built web app in `folder`. A `port` of 0 picks a free port.
+fn serve_dist(folder: &Path, port: u16) -> Result<Server> {
+    if !folder.join("index.html").is_file() {
+        return Err(Error::WebAppNotBuilt(folder.to_owned()));
     }
-    Server::start_on_localhost(&workspace.dist_dir, port).map_err(|error| {
+    Server::start_on_localhost(folder, port).map_err(|error| {
         Error::InvalidInvocation(format!("cannot serve on port {port} of localhost: {error}"))
     })
 }

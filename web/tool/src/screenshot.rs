@@ -62,7 +62,7 @@ fn parse_screen_size(text: &str) -> std::result::Result<(u32, u32), String> {
 /// Fails if the web app is not built, there is no browser, or the app does not start.
 pub fn take_screenshot(workspace: &Workspace, arguments: &ScreenshotArguments) -> Result<()> {
     let chromium = browser::find_chromium().ok_or(Error::NoBrowser)?;
-    let server = crate::serve_dist(workspace, 0)?;
+    let server = crate::serve_dist(&workspace.dist_dir, 0)?;
     let browser = Browser::start(&chromium, &[])?;
     let (width, height) = arguments.size;
     let prefers_dark = arguments.theme == Theme::Dark;

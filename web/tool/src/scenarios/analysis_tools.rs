@@ -11,7 +11,7 @@ use crate::browser::EmulatedScreen;
 use crate::browser::page::{CTRL_MODIFIER, Page, Rect, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::error::Result;
 
-pub const SCENARIOS: [BrowserTestScenario; 11] = [
+pub const SCENARIOS: [BrowserTestScenario; 10] = [
     BrowserTestScenario {
         name: "why",
         description: "a lamp, a node and a message answer why, each step of the answer is a jump",
@@ -41,12 +41,6 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
         description: "a pothole is switched on, its broken promise found, and the moment at which it was decided looked for",
         chromium_flags: &[],
         run: search_finds_violation,
-    },
-    BrowserTestScenario {
-        name: "workers",
-        description: "a Web Worker runs jobs of the search",
-        chromium_flags: &[],
-        run: search_uses_workers,
     },
     BrowserTestScenario {
         name: "diagram",
@@ -81,7 +75,7 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
 ];
 
 /// The timeout for slow analyses in the app, such as searching for a failure or simulating a few hundred runs.
-const SLOW_ANALYSIS_TIMEOUT: Duration = Duration::from_secs(180);
+pub const SLOW_ANALYSIS_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A JavaScript expression for the accessible names of everything on screen.
 const JS_TO_LIST_ACCESSIBLE_NAMES: &str =
@@ -204,21 +198,6 @@ fn compares_labs_side_by_side(env: &TestEnvironment<'_>) -> Result<()> {
     page.press_key("v", 0)?;
     page.click_on("Stop comparing")?;
     wait_until_accessible_name_gone(&page, "PBFT (right)")
-}
-
-fn search_uses_workers(env: &TestEnvironment<'_>) -> Result<()> {
-    const RECORD_RESPONSES: &str = "window.responses = []; window.Worker = class extends Worker { constructor(...args) { \
-        super(...args); this.addEventListener('message', ({ data }) => responses.push(data)); } }; true";
-    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
-    page.eval_js(RECORD_RESPONSES)?;
-    page.click_on("Break it for me")?;
-    // A worker that has failed responds with null, and then stops.
-    page.wait_until(
-        "responses.length >= 5 || responses.includes(null)",
-        SLOW_ANALYSIS_TIMEOUT,
-        "results from a worker",
-    )?;
-    ensure(page.eval_js("responses.includes(null)")? == false, || "a worker has failed".to_owned())
 }
 
 fn search_finds_violation(env: &TestEnvironment<'_>) -> Result<()> {

@@ -8,7 +8,7 @@ use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
 use crate::error::{Error, Result};
 
-pub const SCENARIOS: [BrowserTestScenario; 2] = [
+pub const SCENARIOS: [BrowserTestScenario; 3] = [
     BrowserTestScenario {
         name: "same-hashes",
         description: "fifty runs have the trace hashes here that they have in every native build",
@@ -21,7 +21,48 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
         chromium_flags: &[],
         run: validates_run_requests,
     },
+    BrowserTestScenario {
+        name: "recursion",
+        description: "Python's recursion limit is reached before the browser's stack overflows",
+        chromium_flags: &[],
+        run: recursion_fits_the_stack,
+    },
 ];
+
+/// Recurses through built-ins. They use the native stack, and the size of their frames depends on the optimisation level.
+const RECURSIVE_PROGRAM: &str = "
+class Deep:
+    def __repr__(self): return repr([self])
+    def __eq__(self, other): return [self] == [Deep()]
+    def __hash__(self): return hash((self,))
+    def __getattr__(self, name): return getattr(self, name)
+    def __format__(self, spec): return '{}'.format(self)
+    def __iter__(self): yield sum(self)
+    def sort(self): return sorted([self], key=Deep.sort)
+
+class Node:
+    def request(self, r): pass
+    def start(self, disk):";
+
+fn recursion_fits_the_stack(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
+    for call in [
+        "repr(Deep())",
+        "Deep() == 0",
+        "hash(Deep())",
+        "Deep().x",
+        "format(Deep())",
+        "list(Deep())",
+        "Deep().sort()",
+    ] {
+        let code = format!("{RECURSIVE_PROGRAM} {call}");
+        let request = json!({ "lab": "yours", "for": "1ms", "set": { "language": "python" }, "code": code });
+        // A stack overflow would throw an exception.
+        let report = page.eval_js(&format!("potholes.run({request})"))?.to_string();
+        ensure(report.contains("too deeply nested"), || format!("{call} did not reach the limit: {report}"))?;
+    }
+    Ok(())
+}
 
 fn wasm_run_hashes_match_native(env: &TestEnvironment<'_>) -> Result<()> {
     // The native builds are checked against the same file by `tests/src/hashes.rs`.

@@ -23,6 +23,7 @@ mod saved_work;
 mod sharing;
 mod sub_path;
 mod window;
+mod workers;
 
 use std::path::Path;
 use std::rc::Rc;
@@ -49,13 +50,14 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 19] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 20] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
     &window::SCENARIOS,
     &sharing::SCENARIOS,
     &analysis_tools::SCENARIOS,
+    &workers::SCENARIOS,
     &lessons::SCENARIOS,
     &accessibility::SCENARIOS,
     &manual::SCENARIOS,
@@ -262,7 +264,7 @@ fn run_scenario(
     scenario: &BrowserTestScenario,
     screenshot_dir: Option<&Path>,
 ) -> Result<()> {
-    let server = crate::serve_dist(workspace, 0)?;
+    let server = crate::serve_dist(&workspace.dist_dir, 0)?;
     let env = TestEnvironment {
         app_url: server.url(),
         port: server.port(),

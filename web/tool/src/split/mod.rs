@@ -15,6 +15,8 @@ mod plan;
 #[cfg(test)]
 mod tests;
 
+use wasmparser::{Parser, Payload};
+
 use crate::error::{Error, Result};
 
 /// The largest module that Chromium compiles synchronously, as the placeholders require.
@@ -44,16 +46,31 @@ pub fn split(linked: &[u8], finished: &[u8]) -> Result<Modules> {
     let modules = plan::Plan::from_linked(linked)
         .and_then(|plan| emit::apply(&plan, finished))
         .map_err(|error| Error::SplitFailed(error.to_string()))?;
-    if modules.deferred.len() > MAX_DEFERRED_BYTES {
-        return Err(Error::SplitFailed(format!(
-            "the deferred module has {} bytes, but Chromium compiles at most {MAX_DEFERRED_BYTES} synchronously. Make it smaller",
-            modules.deferred.len()
-        )));
-    }
+    check_deferred_size(&modules.deferred).map_err(|error| Error::SplitFailed(error.to_string()))?;
     for module in [&modules.main, &modules.deferred] {
         crate::optimise::validate_wasm(module).map_err(Error::SplitFailed)?;
     }
     Ok(modules)
+}
+
+/// Checks both parts that `page.js` compiles synchronously: the module without its data, and the module without its code.
+fn check_deferred_size(deferred: &[u8]) -> Fallible<()> {
+    for payload in Parser::new(0).parse_all(deferred) {
+        let (part, omitted) = match payload? {
+            Payload::CodeSectionStart { range, .. } => ("data", range),
+            Payload::DataSection(data) => ("code", data.range()),
+            _ => continue,
+        };
+        let bytes = deferred.len() - omitted.len();
+        if bytes > MAX_DEFERRED_BYTES {
+            return Err(format!(
+                "the deferred module's {part} takes {bytes} bytes, but Chromium compiles at most {MAX_DEFERRED_BYTES} synchronously. \
+                 Make it smaller"
+            )
+            .into());
+        }
+    }
+    Ok(())
 }
 
 /// Makes the JavaScript bindings export `pageImports`, the object in which `page.js` supplies the placeholders' `load` function.

@@ -156,6 +156,20 @@ fn an_interpreter_in_the_first_load_is_traced_to_its_user() {
 }
 
 #[test]
+fn deferred_code_and_data_are_limited_separately() {
+    let fits = |code: usize, data: usize| {
+        let mut module = Module::new();
+        module
+            .section(FunctionSection::new().function(0))
+            .section(CodeSection::new().raw(&vec![0; code]))
+            .section(DataSection::new().passive(vec![0; data]));
+        check_deferred_size(module.as_slice()).is_ok()
+    };
+    assert!(fits(MAX_DEFERRED_BYTES - 100, 1000));
+    assert!(!fits(MAX_DEFERRED_BYTES, 0));
+}
+
+#[test]
 fn unsuitable_input_is_refused() {
     assert!(error(&compile(&app(), DATA_BYTES).finish()).contains("--emit-relocs"));
     let mut symbols = app();
