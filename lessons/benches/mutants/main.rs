@@ -6,9 +6,10 @@
 //!
 //! A mutant that no search fails may be harmless, or a bug that both missed. Only reading it can tell.
 
+mod challenge;
 mod mutation;
 
-use lessons::{Assignment, Lesson, LessonSession};
+use challenge::Challenge;
 use run::Run;
 use run::failure_search::{
     FailureSearch, SearchBudget, SearchGoal, Variation, is_excused_by_load, run_until_violation,
@@ -19,13 +20,6 @@ use std::error::Error;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
-/// A lesson's programming step or a find-the-bug problem, with its reference solution.
-struct Challenge {
-    name: String,
-    run: Run,
-    tests: u64,
-}
-
 struct Mutant<'a> {
     challenge: &'a Challenge,
     mutation: mutation::Mutation,
@@ -34,33 +28,6 @@ struct Mutant<'a> {
 
 /// The runs and events that a find needed, or `None` for a miss.
 type Find = Option<(u64, u64)>;
-
-fn challenge_of(lesson: &'static Lesson) -> Option<Challenge> {
-    let (mut session, mut playback) = LessonSession::begin(lesson).ok()?;
-    session.skip_solution_program_tests();
-    loop {
-        session.skip_step(&mut playback);
-        if let Some((run, tests)) =
-            session.base_run_for_testing_program(playback.run()).zip(session.required_test_count())
-        {
-            return Some(Challenge { name: lesson.id.clone(), run, tests });
-        }
-        session.advance_to_next_step(&mut playback).ok().filter(|has_next| *has_next)?;
-    }
-}
-
-fn find_the_bug_problems() -> Result<Vec<Challenge>, Box<dyn Error>> {
-    let mut problems = Vec::new();
-    for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/practice"))? {
-        let entry = entry?;
-        let name = entry.file_name().to_string_lossy().into_owned();
-        let problem = Assignment::parse(&name, &std::fs::read_to_string(entry.path())?)?;
-        let run = problem.solution.as_ref().and_then(|it| problem.base_run_for_grading_program(&it.run));
-        problems.extend(run.map(|run| Challenge { name, run, tests: problem.survives }));
-    }
-    problems.sort_by(|one, other| one.name.cmp(&other.name));
-    Ok(problems)
-}
 
 fn draw(challenges: &[Challenge], seed: u64, count: usize) -> Vec<Mutant<'_>> {
     let mut rng = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, 0, 0, 0);
@@ -135,8 +102,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let arguments = Vec::from_iter(std::env::args().skip(1).filter(|argument| argument != "--bench"));
     let number = |index: usize| arguments.get(index).map(|text| text.parse::<u64>()).transpose();
     let (seed, count, events) = (number(0)?.unwrap_or(1), number(1)?.unwrap_or(32), number(2)?);
-    let challenges =
-        Vec::from_iter(lessons::all().iter().filter_map(challenge_of).chain(find_the_bug_problems()?));
+    let challenges = challenge::built_in()?;
     let mutants = draw(&challenges, seed, usize::try_from(count)?);
     println!("mutant\tchallenge\ttest runs\ttest events\tbreak runs\tbreak events\tline\tnew text");
     let queue = Mutex::new(mutants.iter().enumerate());

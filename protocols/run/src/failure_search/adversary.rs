@@ -19,8 +19,8 @@ use sim::random::KeyedRng;
 use sim::time::{RunPosition, Span, Time};
 
 /// The timers of the standard client that make it give up on its current request, and send the next one.
-const GIVE_UP_TIMER: &str = "give-up";
-const THINK_TIMER: &str = "think";
+pub(super) const GIVE_UP_TIMER: &str = "give-up";
+pub(super) const THINK_TIMER: &str = "think";
 /// How often one run may have its past edited, because each time costs a replay.
 const MAX_REVIVALS: u32 = 1;
 /// After a forced failover, other faults resume if no leader is elected within this time.
@@ -309,7 +309,7 @@ impl Adversary {
     }
 
     fn random_node(&mut self) -> ActorId {
-        ActorId::node(1 + self.rng.random_below(self.node_count.into()) as u16)
+        self.rng.node(self.node_count)
     }
 
     /// Makes a client of `node` send `count` requests at once, each time giving up on any that is still open. A node that has just

@@ -7,6 +7,7 @@
 //! settings, but the failure is reported with the settings that were asked for.
 
 use super::planner::SearchJobPlanner;
+use super::schedule::Schedule;
 use super::shrink::is_same_violation;
 use super::{
     CandidateRunGenerator, CoveredCase, FoundViolation, ProgramShrinker, SearchAttemptResult, SearchGoal,
@@ -163,7 +164,7 @@ impl FailureSearch {
             budget,
             has_undecided_run: false,
             coverage: Coverage::default(),
-            planner: SearchJobPlanner::new(candidate_generator.clone()),
+            planner: SearchJobPlanner::new(candidate_generator.clone(), Schedule::new(base, budget)),
             candidate_generator,
             next_job_number: 0,
             recorded_job_count: 0,
@@ -224,8 +225,12 @@ impl FailureSearch {
         Some(tests.max(1 + self.candidate_generator.scripts.len() as u64))
     }
 
+    pub(super) fn schedule(&self) -> Schedule {
+        self.planner.schedule
+    }
+
     fn max_runs(&self) -> Option<u64> {
-        self.max_tests().map(|tests| (tests - 1).saturating_mul(self.planner.runs_per_test).saturating_add(1))
+        self.max_tests().map(|tests| self.schedule().runs_in(tests))
     }
 
     /// Returns `(used, total)` in the budget's unit, tests or events, or `None` if the budget is unlimited.
@@ -247,7 +252,7 @@ impl FailureSearch {
     /// The number of tests that have passed before the first failure, if any.
     #[doc(hidden)]
     pub fn passed_test_count(&self) -> u64 {
-        self.passed_run_count.div_ceil(self.planner.runs_per_test)
+        self.schedule().tests_in(self.passed_run_count)
     }
 
     /// Searches for about `max_events` more events, without shrinking. Returns whether the search has passed or found a failure.
@@ -295,7 +300,7 @@ impl FailureSearch {
             && !self.has_passed()
             && let Some(result) = self.out_of_order_results.remove(&self.recorded_job_count)
         {
-            let is_generated_run = self.recorded_job_count.is_multiple_of(self.planner.runs_per_test);
+            let is_generated_run = self.schedule().is_candidate(self.recorded_job_count);
             self.has_undecided_run |= result.is_undecided;
             self.coverage.merge(&result.coverage);
             let attempt = self.planner.record_result(result);
@@ -312,7 +317,7 @@ impl FailureSearch {
                 let limit = (
                     2 * self.recorded_job_count
                         + EXTRA_RUNS_AFTER_FAILURE
-                            * if self.prefers_generated_runs { self.planner.runs_per_test } else { 2 },
+                            * if self.prefers_generated_runs { self.schedule().runs_per_test() } else { 2 },
                     self.simulated_event_count + extra_events,
                 );
                 self.totals_that_start_shrinking.get_or_insert(limit);
@@ -482,7 +487,7 @@ impl FailureSearch {
 
     /// How many of the runs tried came from [`CandidateRunGenerator::candidate_run`].
     pub fn generated_run_count(&self) -> u64 {
-        self.recorded_job_count.div_ceil(self.planner.runs_per_test)
+        self.schedule().tests_in(self.recorded_job_count)
     }
 
     /// Returns how many single faults of the first small case have been tried, or `None` if the search has no small case.

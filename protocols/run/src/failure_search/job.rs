@@ -1,6 +1,7 @@
 //! One run of a search. A job can be done on any thread, and in slices.
 
 use super::corpus::NovelStateVisit;
+use super::drill::{Drill, DrillPlan};
 use super::exploration::Exploration;
 use super::origin::BranchPoint;
 use super::small_cases::{self, Fault, Listing};
@@ -19,6 +20,7 @@ pub(super) enum JobPlan {
     Candidate(Run),
     SmallCase(Run, Option<Listing>),
     Exploration(Arc<BranchPoint>, ExplorationPlan),
+    Drill(DrillPlan),
 }
 
 /// How an adversary treats a run from its branch point on.
@@ -59,6 +61,7 @@ enum Phase {
     NotStarted,
     Listing(RunExecution, Vec<Fault>),
     Exploring(Box<Exploration>),
+    Drilling(Box<Drill>),
     Checking(ExecutionUntilViolation),
     /// Replays a failure from the start, so that a reported run never depends on a snapshot.
     Confirming(ExecutionUntilViolation),
@@ -135,6 +138,7 @@ impl SearchJob {
                 JobPlan::Candidate(run) | JobPlan::SmallCase(run, None) => {
                     Phase::Checking(ExecutionUntilViolation::new(run.clone(), self.goal))
                 }
+                JobPlan::Drill(plan) => Phase::Drilling(Box::new(Drill::new(plan, self.goal))),
                 JobPlan::Exploration(origin, plan) => {
                     Phase::Exploring(Box::new(Exploration::new(origin, *plan)))
                 }
@@ -149,6 +153,10 @@ impl SearchJob {
                     self.result.attempt_result.events += outcome.discarded_events;
                     Phase::Checking(ExecutionUntilViolation::resume(outcome.execution, self.goal))
                 }
+            },
+            Phase::Drilling(mut drill) => match drill.advance(max_events) {
+                false => Phase::Drilling(drill),
+                true => Phase::Checking(ExecutionUntilViolation::resume(drill.finish(), self.goal)),
             },
             Phase::Checking(mut check) => match check.advance_and_check_done(max_events) {
                 true => self.finish_checking(check),
@@ -191,7 +199,7 @@ impl SearchJob {
                 self.result.findings = Findings::Requests(small_cases::sample_requests(&check.execution));
             }
             JobPlan::SmallCase(_, None) => self.result.findings = Findings::NextFaults(None),
-            JobPlan::Exploration(..) if check.violation().is_some() => {
+            JobPlan::Exploration(..) | JobPlan::Drill(_) if check.violation().is_some() => {
                 self.result.attempt_result.events +=
                     check.event_count() - std::mem::take(&mut self.inherited_events);
                 return Phase::Confirming(ExecutionUntilViolation::new(check.run, self.goal));

@@ -1,7 +1,7 @@
 //! Searches for a run that violates a guarantee, and shrinks it.
 //!
 //! [`FailureSearch`] is the whole search, which `potholes break`, the window, lessons and grading all use. Each of its runs draws
-//! its own sizes and workload (`scenario`). The `planner` divides the effort among three strategies:
+//! its own sizes and workload (`scenario`). The `planner` divides the effort among four strategies:
 //!
 //! - *Candidates* ([`CandidateRunGenerator::candidate_run`]) are full-length runs, each determined by a number alone: the lab's
 //!   [fault scripts](sim::Protocol::fault_scripts), and then runs with random faults ([`sim::chaos`]).
@@ -9,15 +9,18 @@
 //!   such as a change of `roles`, and revives `late_messages`. Runs that reach a new kind of state (`novelty`) are kept in a
 //!   `corpus`, and later runs fork from them (`origin`).
 //! - `small_cases` have one or two requests, and try every placement of up to three faults.
+//! - A `drill` gives a program long outages, bursts of requests and very old messages.
 //!
 //! [`Shrinker`] then reduces a failing run, one attempt at a time, to a smaller one that still fails. For an interpreted
 //! program, `program_shrinker` makes the most promising of those `edits` within a budget, and `attempts` tests them.
 
 mod adversary;
 mod attempts;
+mod clocks;
 mod corpus;
 mod coverage;
 pub(crate) mod delta_debugging;
+mod drill;
 mod driver;
 mod edits;
 mod exploration;
@@ -33,6 +36,7 @@ mod program_shrinker;
 pub mod relevant_potholes;
 mod roles;
 mod scenario;
+mod schedule;
 mod shrink;
 mod small_cases;
 mod trigger;
@@ -56,7 +60,7 @@ use crate::report::{DEFAULT_CHECKER_STEP_BUDGET, RunExecution, run_checkers_to_c
 use crate::run::{MAX_RUN_LENGTH, Run};
 use sim::chaos::ChaosLevel;
 use sim::command::TimedCommand;
-use sim::ids::EventId;
+use sim::ids::{ActorId, EventId};
 use sim::lab::{InvariantMode, Lab};
 use sim::names::NameKind;
 use sim::random::{KeyedRng, RandomPurpose};
@@ -67,7 +71,7 @@ use std::sync::Arc;
 /// Identifies the sequence of runs that a search makes. It rises whenever that sequence changes, so two grading reports with the
 /// same number tested programs alike.
 #[doc(hidden)]
-pub const GENERATOR_VERSION: u32 = 4;
+pub const GENERATOR_VERSION: u32 = 5;
 
 /// The property that a search tries to violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -352,6 +356,9 @@ fn rng_for(seed: u64, purpose: &str, number: u64) -> KeyedRng {
 /// Random choices.
 trait Draw {
     fn one_in(&mut self, count: u64) -> bool;
+    /// A number in `min..=max`, of which each binary order of magnitude is equally likely. `min` must be positive.
+    fn log_uniform(&mut self, min: u64, max: u64) -> u64;
+    fn node(&mut self, node_count: u16) -> ActorId;
     /// `items` must not be empty.
     fn pick<T: Copy>(&mut self, items: &[T]) -> T;
     /// Removes a random item. `items` must not be empty.
@@ -360,6 +367,15 @@ trait Draw {
 }
 
 impl Draw for KeyedRng {
+    fn log_uniform(&mut self, min: u64, max: u64) -> u64 {
+        let low = min << self.random_below(u64::from((max / min).max(1).ilog2()) + 1);
+        self.random_between(low, (2 * low).min(max + 1))
+    }
+
+    fn node(&mut self, node_count: u16) -> ActorId {
+        ActorId::node(1 + self.random_below(node_count.into()) as u16)
+    }
+
     fn one_in(&mut self, count: u64) -> bool {
         self.random_below(count) == 0
     }

@@ -1,13 +1,15 @@
 //! Decides what each job of a search runs.
 //!
-//! The jobs come in *tests*. Each test ends with a full-length candidate, and all but the first begin with a fixed number of small
-//! cases and explorations. Job `n` is planned when the result of job `n - JOBS_PLANNED_AHEAD` is recorded, and results are
-//! recorded in order. A search therefore makes the same runs on any number of threads.
+//! Each result that is recorded lets one more job be planned, and results are recorded in order. A search therefore makes the same
+//! runs on any number of threads. Drills add nothing to the corpus, so they do not count towards [`JOBS_PLANNED_AHEAD`].
 
+use super::clocks::ClockFaults;
 use super::corpus::ExplorationCorpus;
+use super::drill::DrillPlan;
 use super::job::{ExplorationPlan, Findings, JobPlan, SearchJob, SearchJobResult};
 use super::origin::BranchPoint;
 use super::scenario::is_heavier_load;
+use super::schedule::{Schedule, Slot};
 use super::small_cases::{Placement, SmallCases};
 use super::{CandidateRunGenerator, Draw, SearchAttemptResult, rng_for};
 use sim::command::{Command, TimedCommand};
@@ -24,12 +26,6 @@ const MAX_RESUMED_SHARE: u32 = 8_500;
 /// One run in this many tests liveness: it starts afresh, keeps the usual load, and waits for a full recovery. Every other
 /// such run has a single outage, which can last long enough for a failure detector to give up on the node.
 const RUNS_PER_LIVENESS_RUN: u64 = 16;
-/// The number of runs in a test of a learner's program.
-const RUNS_PER_TEST_OF_PROGRAM: u64 = 64;
-/// The same for a built-in protocol. Those model many faults that only candidates inject, and their candidates are cheap.
-const RUNS_PER_TEST_OF_LAB: u64 = 12;
-/// The same for an external program, each of whose events is a step of a real process.
-const RUNS_PER_TEST_OF_EXTERNAL_PROGRAM: u64 = 4;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ExplorationKind {
@@ -69,6 +65,7 @@ impl ExplorationKind {
 /// What the planner must remember about a job until its result arrives.
 enum PendingJob {
     Candidate,
+    Drill,
     SmallCase(Placement),
     Exploration { origin: Arc<BranchPoint>, policy_seed: u64 },
 }
@@ -78,7 +75,10 @@ pub(super) struct SearchJobPlanner {
     /// One for each number of nodes. A larger cluster has more kinds of state, and would crowd a smaller one out of a shared corpus.
     corpora: SortedMap<i64, ExplorationCorpus>,
     pub small_cases: SmallCases,
-    pub runs_per_test: u64,
+    pub schedule: Schedule,
+    clocks: ClockFaults,
+    /// Whether the base run has a request that is called `read`.
+    has_reads: bool,
     /// Jobs that have been planned but not handed out.
     planned_jobs: VecDeque<SearchJob>,
     /// Each job whose result has not been recorded, oldest first.
@@ -87,18 +87,14 @@ pub(super) struct SearchJobPlanner {
 }
 
 impl SearchJobPlanner {
-    pub fn new(candidates: CandidateRunGenerator) -> Self {
-        let base = &candidates.base_run;
-        let runs_per_test = match base.lab().code(&base.parameters) {
-            _ if base.has_external_program() => RUNS_PER_TEST_OF_EXTERNAL_PROGRAM,
-            Some(_) => RUNS_PER_TEST_OF_PROGRAM,
-            None => RUNS_PER_TEST_OF_LAB,
-        };
+    pub fn new(candidates: CandidateRunGenerator, schedule: Schedule) -> Self {
         let mut planner = Self {
+            clocks: ClockFaults::of(&candidates.base_run),
             candidates,
             corpora: SortedMap::new(),
             small_cases: SmallCases::default(),
-            runs_per_test,
+            schedule,
+            has_reads: false,
             planned_jobs: VecDeque::new(),
             pending_jobs: VecDeque::new(),
             planned_job_count: 0,
@@ -121,11 +117,16 @@ impl SearchJobPlanner {
     /// Learns from `result`, which must belong to the oldest pending job. Then plans one more job, and returns the outcome of the
     /// finished one.
     pub fn record_result(&mut self, result: SearchJobResult) -> SearchAttemptResult {
-        let SearchJobResult { attempt_result, findings, .. } = result;
+        let SearchJobResult { attempt_result, findings, coverage, .. } = result;
+        self.clocks.is_wall_clock_read |= coverage.has_read_wall_clock;
         let base = &self.candidates.base_run;
         match (self.pending_jobs.pop_front(), findings) {
+            (Some(PendingJob::Drill), _) => return attempt_result,
             _ if attempt_result.found.is_some() => {}
             (Some(PendingJob::Candidate), Findings::Requests(requests)) => {
+                self.has_reads = requests
+                    .iter()
+                    .any(|it| matches!(&it.command, Command::Verb { verb, .. } if &**verb == "read"));
                 self.small_cases =
                     SmallCases::new(base, &self.candidates.variation, attempt_result.events, &requests);
             }
@@ -163,35 +164,54 @@ impl SearchJobPlanner {
         attempt_result
     }
 
+    /// Plans the next job that is not a drill, and any drills before it.
     fn plan_next_job(&mut self) {
-        let (number, base) = (self.planned_job_count, &self.candidates.base_run);
-        let mut rng = rng_for(base.seed, "plan", number);
-        let (pending, plan) = if number.is_multiple_of(self.runs_per_test) {
-            (
-                PendingJob::Candidate,
-                JobPlan::Candidate(self.candidates.candidate_run(number / self.runs_per_test)),
-            )
-        } else if number % 2 == 1
+        loop {
+            let slot = self.schedule.slot(self.planned_job_count);
+            let (pending, plan) = match slot {
+                Slot::Candidate(number) => {
+                    (PendingJob::Candidate, JobPlan::Candidate(self.candidates.candidate_run(number)))
+                }
+                Slot::ShortRun(number) => self.plan_short_run(number),
+                Slot::Drill(number) => (PendingJob::Drill, JobPlan::Drill(self.plan_drill(number))),
+            };
+            self.planned_jobs.push_back(SearchJob::new(self.planned_job_count, &self.candidates, plan));
+            self.pending_jobs.push_back(pending);
+            self.planned_job_count += 1;
+            if !matches!(slot, Slot::Drill(_)) {
+                return;
+            }
+        }
+    }
+
+    fn plan_drill(&self, number: u64) -> DrillPlan {
+        let base = &self.candidates.base_run;
+        let mut rng = rng_for(base.seed, "plan of drill", number);
+        let seeded = base.with_seed(rng.random_below(1_000_000));
+        let run = self.candidates.variation.draw_for_drill(&seeded, &mut rng);
+        let is_heavy = is_heavier_load(&base.parameters, &run.parameters);
+        DrillPlan { run, clocks: self.clocks, is_heavy, has_reads: self.has_reads }
+    }
+
+    fn plan_short_run(&mut self, number: u64) -> (PendingJob, JobPlan) {
+        let mut rng = rng_for(self.candidates.base_run.seed, "plan", number);
+        if number % 2 == 1
             && let Some((placement, run, listing)) = self.small_cases.take(&mut rng)
         {
-            (PendingJob::SmallCase(placement), JobPlan::SmallCase(run, listing))
-        } else {
-            let (origin, plan) = self.plan_exploration(number, &mut rng);
-            (
-                PendingJob::Exploration { origin: Arc::clone(&origin), policy_seed: plan.policy_seed },
-                JobPlan::Exploration(origin, plan),
-            )
-        };
-        self.planned_jobs.push_back(SearchJob::new(number, &self.candidates, plan));
-        self.pending_jobs.push_back(pending);
-        self.planned_job_count += 1;
+            return (PendingJob::SmallCase(placement), JobPlan::SmallCase(run, listing));
+        }
+        let (origin, plan) = self.plan_exploration(number, &mut rng);
+        let pending = PendingJob::Exploration { origin: Arc::clone(&origin), policy_seed: plan.policy_seed };
+        (pending, JobPlan::Exploration(origin, plan))
     }
 
     fn plan_exploration(&mut self, number: u64, rng: &mut KeyedRng) -> (Arc<BranchPoint>, ExplorationPlan) {
         let base = &self.candidates.base_run;
         let seeded = base.with_seed((base.seed + number) % crate::run::SEED_UPPER_BOUND);
         let kind = ExplorationKind::of_job(number);
-        let run = if kind.tests_liveness() { seeded } else { self.candidates.variation.draw(&seeded, rng) };
+        let mut run =
+            if kind.tests_liveness() { seeded } else { self.candidates.variation.draw(&seeded, rng) };
+        self.clocks.skew(&mut run, &mut rng_for(base.seed, "skew", number));
         let corpus = self.corpora.get_mut(&run.parameters.get_integer("nodes"));
         let corpus =
             corpus.filter(|_| !kind.tests_liveness() && rng.chance_in_basis_points(MAX_RESUMED_SHARE));

@@ -12,6 +12,8 @@ use std::ops::RangeInclusive;
 const USUAL_NODE_COUNTS: RangeInclusive<i64> = 3..=5;
 /// The percentages by which a run may scale the clients' think time.
 const THINK_TIME_PERCENTAGES: [u64; 7] = [10, 10, 30, 30, 30, 100, 500];
+/// A think time with which a client sends nothing during a drill unless it is prompted.
+const SILENT_THINK_TIME: Span = Span::secs(600);
 pub(super) const WORKLOAD_SETTINGS: [&str; 6] =
     ["clients", "think", "keys", "request_mix", "give_up", "timeout"];
 
@@ -48,6 +50,25 @@ impl Variation {
     pub(super) fn for_challenge(run: &Run) -> Self {
         let varies_nodes = run.parameters.get("vary_nodes") == Some(ParameterValue::Switch(true));
         Self { nodes: usual_node_counts(run).filter(|_| varies_nodes), ..Self::around(run, &[]) }
+    }
+
+    /// Like [`Self::draw`], but with clients that wait to be prompted, and that are usually patient.
+    pub(super) fn draw_for_drill(&self, base: &Run, rng: &mut KeyedRng) -> Run {
+        let mut run = Self { nodes: self.nodes.clone(), ..Self::none() }.draw(base, rng);
+        let mix = if rng.one_in(3) { 0 } else { 1 + rng.random_below(999) as i64 };
+        for (id, value) in [
+            ("think", ParameterValue::Span(SILENT_THINK_TIME)),
+            (
+                "timeout",
+                ParameterValue::Span(base.parameters.get_span("timeout") * rng.pick(&[1, 10, 10, 10])),
+            ),
+            ("request_mix", ParameterValue::Count(mix)),
+        ] {
+            if !self.fixed.iter().any(|fixed| fixed == id) {
+                set_if_equivalent(&mut run, id, value);
+            }
+        }
+        run
     }
 
     /// Returns `base` with other sizes and another workload, under which the lab still offers the same guarantees.

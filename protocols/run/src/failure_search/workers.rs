@@ -5,6 +5,7 @@
 
 use super::job::{Findings, SearchJob, SearchJobResult};
 use super::planner::SearchJobPlanner;
+use super::schedule::Schedule;
 use super::{CandidateRunGenerator, FailureSearch, SearchAttemptResult, SearchGoal, Variation};
 use crate::run::Run;
 use serde::{Deserialize, Serialize};
@@ -28,6 +29,7 @@ struct Blueprint {
     guarantee: Option<String>,
     invariant: Option<usize>,
     variation: Variation,
+    schedule: Schedule,
 }
 
 /// What the planner learns from a job.
@@ -83,6 +85,7 @@ impl SearchCoordinator {
             guarantee: if let SearchGoal::Guarantee(id) = goal { Some((*id).to_owned()) } else { None },
             invariant: if let SearchGoal::Invariant(index) = goal { Some(*index) } else { None },
             variation: variation.clone(),
+            schedule: search.schedule(),
         };
         let workers = Vec::from_iter((0..worker_count).map(|_| WorkerState::Starting));
         let mut coordinator = Self { search, workers, local_jobs: VecDeque::new(), outbox: Vec::new() };
@@ -199,14 +202,15 @@ impl SearchWorker {
 }
 
 fn planner_from(blueprint: &str, labs: &LabList) -> Option<SearchJobPlanner> {
-    let Blueprint { run, guarantee, invariant, variation } = serde_json::from_str(blueprint).ok()?;
+    let Blueprint { run, guarantee, invariant, variation, schedule } =
+        serde_json::from_str(blueprint).ok()?;
     let run = Run::parse(&run, labs).ok()?.run;
     let goal = match (guarantee, invariant) {
         (Some(id), _) => SearchGoal::parse(&run, &id).ok()?,
         (_, Some(index)) => SearchGoal::Invariant(index),
         _ => SearchGoal::AnyViolation,
     };
-    Some(SearchJobPlanner::new(CandidateRunGenerator::with_variation(&run, goal, variation)))
+    Some(SearchJobPlanner::new(CandidateRunGenerator::with_variation(&run, goal, variation), schedule))
 }
 
 #[cfg(test)]

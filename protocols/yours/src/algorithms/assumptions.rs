@@ -10,6 +10,8 @@ pub(super) const SWITCH: &str = "assumptions";
 #[derive(Debug, Default)]
 pub(crate) struct Assumptions {
     pub faults: Vec<FaultClass>,
+    /// Whether the guarantees hold whatever the clocks do, although chaos leaves the clocks alone.
+    pub has_arbitrary_clocks: bool,
     pub has_fifo_links: bool,
     pub is_crash_stop: bool,
     pub max_down: Option<u16>,
@@ -19,6 +21,15 @@ pub(crate) struct Assumptions {
 }
 
 impl Assumptions {
+    /// The faults under which the guarantees must hold.
+    pub(super) fn tolerated_faults(&self) -> Vec<FaultClass> {
+        let is_added = |fault: &&FaultClass| {
+            let is_of_clock = matches!(fault, FaultClass::ClockDrift { .. } | FaultClass::ClockStep);
+            self.has_arbitrary_clocks && is_of_clock && !self.faults.contains(fault)
+        };
+        self.faults.iter().chain(ToleratedFaults::standard().iter().filter(is_added)).cloned().collect()
+    }
+
     /// Each finer assumption as a clause, with whether `command` would break it.
     fn clauses(&self, command: Option<&Command>, down: usize, calm_for: Span) -> Vec<(String, bool)> {
         let is_crash = matches!(command, Some(Command::Crash { .. }));

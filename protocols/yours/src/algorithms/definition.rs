@@ -188,6 +188,7 @@ impl Header {
                 let faults = value.split(',').map(|name| look_up(&FAULTS, name.trim()));
                 self.assumptions.faults = faults.collect::<Result<_, _>>()?;
             }
+            "clocks" => self.assumptions.has_arbitrary_clocks = look_up(&[("unsynchronised", true)], value)?,
             "assume" => value.split(',').try_for_each(|text| self.read_assumption(text.trim()))?,
             "try" => {
                 let commands = value.split(';').map(|text| sim::command::parse_timed_command(text.trim()));

@@ -115,7 +115,8 @@ impl Lab for Algorithm {
         let has_invariants = Settings::of(parameters).program.get().is_ok_and(Program::has_invariants);
         let own = self.header.guarantees.iter().filter(|it| self.offers(it, parameters)).map(|it| it.id);
         let shared = SHARED_GUARANTEES.into_iter().filter(|id| *id != OWN_INVARIANTS || has_invariants);
-        own.chain(shared).map(|id| GuaranteeClaim::always(id, &self.header.assumptions.faults)).collect()
+        let faults = self.header.assumptions.tolerated_faults();
+        own.chain(shared).map(|id| GuaranteeClaim::always(id, &faults)).collect()
     }
 
     fn code(&self, _: &Parameters) -> Option<&'static str> {

@@ -1,0 +1,90 @@
+//! Divides a search's jobs into tests.
+//!
+//! The first test is the base run. Each later one has short runs (small cases and explorations), then drills, and finally one
+//! candidate.
+
+use super::{SearchBudget, scenario};
+use crate::run::Run;
+use serde::{Deserialize, Serialize};
+
+/// The number of short runs in a test of a learner's program.
+const SHORT_RUNS_OF_PROGRAM: u64 = 63;
+/// The same for a built-in protocol. Those model many faults that only candidates inject, and their candidates are cheap.
+const SHORT_RUNS_OF_LAB: u64 = 11;
+/// The same for an external program, each of whose events is a step of a real process.
+const SHORT_RUNS_OF_EXTERNAL_PROGRAM: u64 = 3;
+const DRILLS_OF_PROGRAM: u64 = 16;
+
+/// The strategy of a job, and the number that determines its random choices.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Slot {
+    Candidate(u64),
+    ShortRun(u64),
+    Drill(u64),
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Schedule {
+    short_runs: u64,
+    drills: u64,
+    /// How many tests after the first the budget pays for. Any others exist only to run a fault script, and have no other job.
+    full_tests: u64,
+}
+
+impl Schedule {
+    pub fn new(base: &Run, budget: SearchBudget) -> Self {
+        // A drill decides when every request is sent.
+        let is_scripted = base.commands.iter().any(|it| !it.disabled) || !scenario::has_automatic_load(base);
+        let (short_runs, drills) = match base.lab().code(&base.parameters) {
+            _ if base.has_external_program() => (SHORT_RUNS_OF_EXTERNAL_PROGRAM, 0),
+            Some(_) => (SHORT_RUNS_OF_PROGRAM, if is_scripted { 0 } else { DRILLS_OF_PROGRAM }),
+            None => (SHORT_RUNS_OF_LAB, 0),
+        };
+        let tests = if let SearchBudget::Tests(tests) = budget { tests } else { u64::MAX };
+        Self { short_runs, drills, full_tests: tests.saturating_sub(1) }
+    }
+
+    pub fn runs_per_test(self) -> u64 {
+        self.short_runs + self.drills + 1
+    }
+
+    /// The number of jobs in the first `tests` tests.
+    pub fn runs_in(self, tests: u64) -> u64 {
+        let full_tests = tests.saturating_sub(1).min(self.full_tests);
+        full_tests.saturating_mul(self.short_runs + self.drills).saturating_add(tests)
+    }
+
+    /// The number of tests that the first `runs` jobs complete.
+    pub fn tests_in(self, runs: u64) -> u64 {
+        let scripts = runs.saturating_sub(self.runs_in(self.full_tests.saturating_add(1)));
+        (runs - scripts).div_ceil(self.runs_per_test()) + scripts
+    }
+
+    pub fn is_candidate(self, job: u64) -> bool {
+        self.tests_in(job + 1) > self.tests_in(job)
+    }
+
+    pub fn slot(self, job: u64) -> Slot {
+        let (test, index) = (job / self.runs_per_test(), job % self.runs_per_test());
+        match index.checked_sub(self.short_runs + 1) {
+            _ if self.is_candidate(job) => Slot::Candidate(self.tests_in(job)),
+            Some(drill) => Slot::Drill(test * self.drills + drill),
+            None => Slot::ShortRun(job - test * self.drills),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Slot::*;
+    use super::*;
+
+    #[test]
+    fn a_test_beyond_the_budget_is_only_its_candidate() {
+        let schedule = Schedule { short_runs: 1, drills: 1, full_tests: 2 };
+        let slots = Vec::from_iter((0..schedule.runs_in(5)).map(|job| schedule.slot(job)));
+        assert_eq!(slots[..4], [Candidate(0), ShortRun(1), Drill(0), Candidate(1)]);
+        assert_eq!(slots[4..], [ShortRun(3), Drill(1), Candidate(2), Candidate(3), Candidate(4)]);
+        assert!((0..6).all(|tests| schedule.tests_in(schedule.runs_in(tests)) == tests));
+    }
+}
