@@ -1,8 +1,8 @@
 //! Measures how many one-line bugs the search finds: `cargo bench -p potholes-lessons --bench mutants -- SEED COUNT`.
 //!
 //! It draws mutants of the reference solutions of the Python challenges and find-the-bug problems, from each in turn. A mutant that survives a plain
-//! run gets the challenge's tests, and then the search of `potholes break`. A third argument limits that search to so many events.
-//! A fourth names a folder that receives each survivor's run file.
+//! run gets the challenge's tests, and then the search of `potholes break`. A third argument limits that search to so many events,
+//! and 0 skips it. A fourth names a folder that receives each survivor's run file.
 //!
 //! A mutant that no search fails may be harmless, or a bug that both missed. Only reading it can tell.
 
