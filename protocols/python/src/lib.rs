@@ -31,8 +31,8 @@ pub use {
     limits::{Limits, Usage},
     machine::{Host, Location, Machine},
     names::Key,
-    packet::Packet,
+    packet::{Packet, Token},
     parcel::Parcel,
     program::{Environment, Module, Program},
-    view::View,
+    view::{Entries, View},
 };

@@ -1,6 +1,6 @@
 //! Lets the embedder read values without running code or charging the meter.
 
-use crate::heap::{Object, Value};
+use crate::heap::{Entry, Object, Value};
 use crate::machine::Machine;
 use crate::names::Key;
 
@@ -42,6 +42,40 @@ pub enum View<'a> {
     Other,
 }
 
+/// The keys and values of a dictionary, in its order.
+#[derive(Clone, Debug)]
+pub struct Entries<'a> {
+    slots: std::slice::Iter<'a, Entry>,
+    length: usize,
+}
+
+impl Iterator for Entries<'_> {
+    type Item = (Value, Value);
+
+    #[inline]
+    fn next(&mut self) -> Option<Self::Item> {
+        let entry = self.slots.find(|entry| entry.key.is_set())?;
+        self.length -= 1;
+        Some((entry.key, entry.value))
+    }
+
+    #[inline]
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        (self.length, Some(self.length))
+    }
+}
+
+impl DoubleEndedIterator for Entries<'_> {
+    #[inline]
+    fn next_back(&mut self) -> Option<Self::Item> {
+        let entry = self.slots.rfind(|entry| entry.key.is_set())?;
+        self.length -= 1;
+        Some((entry.key, entry.value))
+    }
+}
+
+impl ExactSizeIterator for Entries<'_> {}
+
 impl Machine {
     pub fn global(&self, module: &str, name: &str) -> Option<Value> {
         self.own_attribute(self.heap.lookup_text(self.modules, module)?, Key::new(name))
@@ -72,6 +106,19 @@ impl Machine {
     #[inline]
     pub fn as_exact_str(&self, value: Value) -> Option<&str> {
         if let Object::Str(text) = self.heap.get(value) { Some(&text.utf8) } else { None }
+    }
+
+    /// The entries of a dictionary, or of an instance of a subclass of `dict`. Unlike [`Machine::view`], this copies nothing.
+    #[inline]
+    pub fn entries(&self, dict: Value) -> Option<Entries<'_>> {
+        let dict = match self.heap.get(dict) {
+            Object::Instance(instance) if instance.payload.is_set() && self.view_enum(dict).is_none() => {
+                self.heap.get(instance.payload)
+            }
+            other => other,
+        };
+        let Object::Dict(dict) = dict else { return None };
+        Some(Entries { slots: dict.entries.iter(), length: dict.length() })
     }
 
     /// Whether the value is a string that stays at its address for good, so that no other value will ever be identical to it.

@@ -81,6 +81,9 @@ pub struct WorkloadClient {
     generator: workload::WorkloadClient,
     /// The request that the client has sent and is still waiting on, if any.
     pending_request: Option<SharedRequest>,
+    /// The [`request_label`] of the latest request.
+    #[serde(skip)]
+    label: Arc<str>,
     /// Whether the client has just committed offsets, and should now list them.
     must_list_commits: bool,
     /// The latest response that this client received. The monitor reads it here, because the events that the client reports
@@ -112,6 +115,7 @@ impl WorkloadClient {
         Self {
             generator,
             pending_request: None,
+            label: Arc::default(),
             must_list_commits: false,
             last_reply: None,
             timed: TimedClient::start(context),
@@ -148,6 +152,7 @@ impl WorkloadClient {
         let label = format!("{verb} {}", words.join(" ")).trim_end().to_owned();
         let id = context.invoke_operation(request.function, &request.key, input, label);
         (self.scripted.last_request, self.last_reply) = (Some((request.body.clone(), node)), None);
+        self.label = request_label(&request).into();
         self.pending_request = Some(Arc::new(request));
         Some((id, node))
     }
@@ -165,18 +170,23 @@ pub(super) fn request_type(request: &WorkloadRequest) -> &str {
 
 /// A short label for a request, such as `write 1 2` or `send 0 7`.
 pub(super) fn request_label(request: &WorkloadRequest) -> String {
-    let key = Some(request.key.clone()).filter(|key| !key.is_empty());
-    let input = match (request.function, request.input.as_slice()) {
+    let mut label = String::with_capacity(32) + request.function;
+    let mut add = |word: &str| label.extend([" ", word]);
+    if !request.key.is_empty() {
+        add(&request.key);
+    }
+    match (request.function, request.input.as_slice()) {
         // The history records these requests as steps. Skip each step's first element, which names the operation.
         ("send" | "poll", [Json::Array(steps)]) => {
-            steps.iter().filter_map(Json::as_array).flatten().skip(1).map(summarize_json_for_trace).collect()
+            let parts = steps.iter().filter_map(Json::as_array).flatten().skip(1);
+            parts.for_each(|part| add(&summarize_json_for_trace(part)));
         }
-        ("assign" | "commit_offsets", _) => Vec::new(),
+        ("assign" | "commit_offsets", _) => {}
         // A read has no value yet, so only its key is shown.
-        ("txn", steps) => vec![join_with(steps.iter().map(format_txn_step), ", ")],
-        (_, input) => input.iter().map(summarize_json_for_trace).collect(),
-    };
-    join_with(std::iter::once(request.function.to_owned()).chain(key).chain(input), " ")
+        ("txn", steps) => add(&format_txn(steps)),
+        (_, input) => input.iter().for_each(|value| add(&summarize_json_for_trace(value))),
+    }
+    label
 }
 
 /// The wording that users see for `label`, which the trace records for `request`. The trace calls a broadcast an addition.
@@ -187,10 +197,18 @@ pub(super) fn displayed_label(label: &str, request: &WorkloadRequest) -> String 
     }
 }
 
-/// Formats one step of a transaction, such as `append 1 7`, `r 1` or `r 1 [7]`.
-fn format_txn_step(step: &Json) -> String {
-    let parts = step.as_array().into_iter().flatten().filter(|part| !part.is_null());
-    join_with(parts.map(summarize_json_for_trace), " ")
+/// Formats the steps of a transaction, as in `append 1 7, r 2, r 1 [7]`.
+fn format_txn(steps: &[Json]) -> String {
+    let mut text = String::with_capacity(16 * steps.len());
+    for (index, step) in steps.iter().enumerate() {
+        text += if index > 0 { ", " } else { "" };
+        for (index, part) in step.as_array().into_iter().flatten().filter(|part| !part.is_null()).enumerate()
+        {
+            text += if index > 0 { " " } else { "" };
+            text += &summarize_json_for_trace(part);
+        }
+    }
+    text
 }
 
 /// Returns a short label for a successful response, such as `ok`, the value read (`7`), or the offset that a Kafka `send`
@@ -204,7 +222,7 @@ fn response_label(request: &WorkloadRequest, output: &[Json]) -> String {
             let count: usize = logs.filter_map(|(_, log)| log.as_array()).map(Vec::len).sum();
             pluralize(count as u64, "message")
         }
-        ("txn", _) => join_with(output.iter().map(format_txn_step), ", "),
+        ("txn", _) => format_txn(output),
         (_, Some(value)) => summarize_json_for_trace(value),
     }
 }
@@ -323,7 +341,8 @@ impl Requests for WorkloadClient {
         // An exported history needs a poll's offsets to tell a seek from a consumer that goes backwards.
         let offsets = question.body.get("offsets").filter(|_| question.function == "poll");
         let input: Vec<Value> = question.input.iter().chain(offsets).map(json_to_value).collect();
-        let shown = displayed_label(&request_label(&question), &question);
+        self.label = request_label(&question).into();
+        let shown = displayed_label(&self.label, &question);
         let id = context.invoke_operation(question.function, &question.key, input, shown);
         self.must_list_commits =
             question.function == "commit_offsets" && context.settings().more().list_commits;
@@ -339,7 +358,7 @@ impl Requests for WorkloadClient {
     ) -> Option<Span> {
         let question = self.pending_request.clone()?;
         let message = Message::client_request(question.function, &question.body, open.number);
-        context.report_fact(Fact::Asked { text: request_label(&question).into(), node: open.node, question });
+        context.report_fact(Fact::Asked { text: Arc::clone(&self.label), node: open.node, question });
         context.rule("client", || format!("sends its request {} to {}", open.number, open.node));
         context.send(open.node, message);
         None
@@ -357,9 +376,9 @@ impl Requests for WorkloadClient {
         let Some(number) = message.in_reply_to() else { return };
         let Some(open) = client.take_request_for_response(number, context) else { return };
         let Some(question) = client.memory.pending_request.take() else { return };
-        let body = Json::Object((*message.body).clone());
-        let answer = match context.settings().algorithm().and_then(|it| it.interpret_response(&message.body))
-        {
+        let scripted = context.settings().algorithm().and_then(|it| it.interpret_response(&message.body));
+        let body = Json::Object(Arc::unwrap_or_clone(message.body));
+        let answer = match scripted {
             Some(outcome) => Ok(outcome),
             None => match &mut client.memory.timed {
                 Some(timed) => timed.on_response(node, &question, &body, context),
@@ -367,11 +386,13 @@ impl Requests for WorkloadClient {
             },
         };
         let is_indefinite = matches!(answer, Ok(RequestOutcome::Unknown(..)));
-        client.memory.last_reply = Some(ReceivedReply { body: message.body, is_indefinite });
+        if let Json::Object(body) = body {
+            client.memory.last_reply = Some(ReceivedReply { body: Arc::new(body), is_indefinite });
+        }
         let (outcome, output) = match answer {
             Ok(RequestOutcome::Ok(output)) => {
                 let (text, answer) =
-                    (request_label(&question).into(), response_label(&question, &output).into());
+                    (Arc::clone(&client.memory.label), response_label(&question, &output).into());
                 let values: Vec<Value> = output.iter().map(json_to_value).collect();
                 context.report_fact(Fact::Answered { text, answer, node, question, output: output.into() });
                 (OperationOutcome::Ok, values)

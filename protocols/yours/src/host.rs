@@ -137,7 +137,7 @@ impl HostEffect {
         Some(match self {
             HostEffect::Send { to, body, .. } => SideEffect::Send { to, body },
             HostEffect::SendMessage { to, message, .. } => {
-                SideEffect::Send { to, body: Arc::unwrap_or_clone(message.body) }
+                SideEffect::Send { to, body: message.fields().clone() }
             }
             HostEffect::SetTimer { name, delay } => SideEffect::Set { name, after: delay },
             HostEffect::CancelTimer { name } => SideEffect::Cancel { name },

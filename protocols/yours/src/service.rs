@@ -41,15 +41,16 @@ impl ServiceActor {
             self.1.insert(self.1.partition_point(|(other, ..)| *other <= due), (due, from, message));
         }
         while let Some((_, from, message)) = self.1.pop_front_if(|(due, ..)| *due <= now) {
-            self.respond(from, &message, context);
+            self.respond(from, message, context);
         }
         if let Some((due, ..)) = self.1.front() {
             context.set_timer(Timer::ClientNextRequest, due.since(now));
         }
     }
 
-    fn respond(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
+    fn respond(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         let budgets = RunBudgets::new(context.settings());
+        let id = message.body.get("msg_id").cloned();
         // A small read can return a large value, so the service must not copy anything once the budget is spent.
         let response = if budgets.can_send(context) {
             // A course's command stores far more than a lesson does, so only the JSON text counts, as in real time.
@@ -58,15 +59,15 @@ impl ServiceActor {
             } else {
                 message.heap_bytes()
             };
-            let (body, bytes) = (Json::Object((*message.body).clone()), size.into());
+            let (body, bytes) = (Json::Object(Arc::unwrap_or_clone(message.body)), size.into());
             let service = Arc::make_mut(&mut self.0);
             service.handle_request_with_value_size(&from.to_string(), &body, bytes, &mut context.new_rng())
         } else {
             json!({"type": "error", "code": 11, "text": format!("{} is overloaded", self.0.name())})
         };
         let Json::Object(mut body) = response else { return };
-        body.extend(message.body.get("msg_id").map(|id| ("in_reply_to".to_owned(), id.clone())));
-        let ready = context.settings().program.clone();
+        body.extend(id.map(|id| ("in_reply_to".to_owned(), id)));
+        let ready = &context.settings().program;
         let response = match ready.get() {
             Ok(program) => Message::from_body(body, program),
             Err(_) if ready.external.is_some() => Message::new(None, body),

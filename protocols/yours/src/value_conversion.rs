@@ -14,14 +14,23 @@ pub struct SerializableValue(pub(crate) Value);
 
 impl Serialize for SerializableValue {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let state = |value: &Value| SerializableValue(value.clone());
-        match &self.0 {
+        Borrowed(&self.0).serialize(serializer)
+    }
+}
+
+struct Borrowed<'a>(&'a Value);
+
+impl Serialize for Borrowed<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0 {
             Value::Int(number) => serializer.serialize_i64(*number),
             Value::Float(number) => serializer.serialize_f64(*number),
             Value::Bool(flag) => serializer.serialize_bool(*flag),
             Value::Str(text) => serializer.serialize_str(text),
-            Value::Array(array) => serializer.collect_seq(array.iter().map(state)),
-            Value::Map(map) => serializer.collect_map(map.iter().map(|(key, it)| (key.as_str(), state(it)))),
+            Value::Array(array) => serializer.collect_seq(array.iter().map(Borrowed)),
+            Value::Map(map) => {
+                serializer.collect_map(map.iter().map(|(key, it)| (key.as_str(), Borrowed(it))))
+            }
             _ => serializer.serialize_none(),
         }
     }
@@ -53,7 +62,8 @@ pub fn to_json(value: &Value) -> Result<Json, String> {
 pub fn summarize_json_for_trace(value: &Json) -> String {
     match value {
         Json::Null => "nothing".to_owned(),
-        Json::String(text) => text.chars().take(16).collect(),
+        Json::String(text) => shorten::prefix(text, 16).to_owned(),
+        Json::Number(number) if let Some(number) = number.as_i64() => number.to_string(),
         Json::Array(list) if fits_in_label(list) => {
             format!("[{}]", list.iter().map(summarize_json_for_trace).collect::<Vec<_>>().join(" "))
         }

@@ -53,15 +53,25 @@ fn on_start(body: &str) -> String {
 }
 
 #[test]
-fn a_reused_message_is_hashed_like_a_new_one() {
-    // A key that is built at run time keeps a message out of the outbox.
-    let [reused, new] = ["'rows'", "''.join(['ro', 'ws'])"].map(|key| {
-        let body = format!("{{'type': 'm', 'delay': 0, {key}: [{{'b': i % 3 == 0, 'a': -i}}, None, str(i // 4 + 10)], 'response': {{'i': i}}}}");
-        let code = on_start(&format!("for i in range(12):\n  log([r['i'] for r in await gather(*[rpc(n, {body}) for n in ['n2', 'n3']])])"));
-        assert_eq!(logs(&code, &[]), Vec::from_iter((0..12).map(|i| format!("[{i}, {i}]"))));
-        play(&code, &[]).simulation.digest()
+fn a_packed_message_behaves_like_its_json() {
+    // A key whose class is not exactly `str` keeps a message from being packed.
+    let [packed, json] = ["str", "Key"].map(|key| {
+        let code = on_start(&format!(
+            "class Kind(enum.StrEnum): A = 'a'
+gaps = {{str(7 * k % 40): k for k in range(30)}}
+del gaps['14']
+values = [-1, -0.0, True, None, 'é' * 70, (), [{{'b': [1], 'a': {{}}}}], gaps, Kind.A, collections.Counter('aba')]
+for v, more in zip(values, [{{}}, {{'type': 'm'}}, {{'src': 'x'}}, {{'in_reply_to': 1}}, {{'a': [[1]], 'j': 2}}] * 2):
+  body = {{'type': 'm', 'delay': 0, {key}('v'): v, 'more': more}}
+  for r in await gather(rpc('n2', body), rpc('n3', body)): log(r)"
+        ));
+        let response = format!("{{**m['more'], {key}('v'): m['v']}}");
+        let code = format!("import collections, enum\nclass Key(str): pass\n{code}").replace("m.get('response', {})", &response);
+        let played = play(&code, &[]);
+        (logs(&code, &[]), played.simulation.digest())
     });
-    assert_eq!(reused, new);
+    assert_eq!(packed.0.len(), 20);
+    assert_eq!(packed, json);
 }
 
 #[test]

@@ -2,15 +2,15 @@
 
 use super::key_lists::KeyLists;
 use crate::lang::{self, format_bytes};
-use python::{Error, Machine, Value, View};
+use crate::message::sizes::{DICT_BYTES, VALUE_BYTES};
+use python::{Entries, Error, Machine, Value, View};
 use serde_json::{Map, Value as Json};
 use std::sync::Arc;
 
 /// The deepest nesting of lists and dicts, as for Rhai. It also stops the conversion of a value that contains itself.
 const MAX_DEPTH: u32 = 100;
-/// The size that the limits count for a number, a key or a list, and for a dict without its entries.
-const VALUE_BYTES: u64 = 32;
-const DICT_BYTES: u64 = 128;
+/// Space is reserved for a list before its items have been counted against the limits.
+const MAX_RESERVED_ITEMS: usize = 1_024;
 const ENCODED_BYTES_PER_STEP: u64 = 8;
 
 pub(super) fn decode(machine: &mut Machine, json: &Json) -> Result<Value, Error> {
@@ -24,14 +24,14 @@ pub(super) fn decode(machine: &mut Machine, json: &Json) -> Result<Value, Error>
         },
         Json::String(text) => machine.new_str(text),
         Json::Array(items) => {
-            let items = items.iter().map(|item| decode(machine, item)).collect::<Result<_, _>>()?;
+            let items = try_map(items.len(), items, |item| decode(machine, item))?;
             machine.new_list(items)
         }
         Json::Object(fields) => decode_object(machine, fields, None),
     }
 }
 
-/// Converts a JSON object to a dict. The `extra` entry is added last.
+/// Converts a JSON object to a dict. The `extra` entry, whose key must be interned, is set last.
 pub(super) fn decode_object(
     machine: &mut Machine,
     fields: &Map<String, Json>,
@@ -41,8 +41,48 @@ pub(super) fn decode_object(
     for (key, value) in fields {
         entries.push((machine.new_str(key)?, decode(machine, value)?));
     }
-    entries.extend(extra);
-    machine.new_dict(&entries)
+    if let Some(extra) = extra {
+        match entries.iter_mut().find(|(key, _)| *key == extra.0) {
+            Some(entry) => *entry = extra,
+            None => entries.push(extra),
+        }
+    }
+    machine.new_json_object(&entries)
+}
+
+/// Like [`decode`], for a value on disk.
+pub(super) fn decode_stored(machine: &mut Machine, stored: &lang::Value) -> Result<Value, Error> {
+    match stored {
+        lang::Value::Bool(flag) => Ok(Value::Bool(*flag)),
+        lang::Value::Int(number) => Ok(Value::Int(*number)),
+        lang::Value::Float(number) => Ok(Value::Float(*number)),
+        lang::Value::Str(text) => machine.new_str(text),
+        lang::Value::Array(items) => {
+            let items = try_map(items.len(), items.iter(), |item| decode_stored(machine, item))?;
+            machine.new_list(items)
+        }
+        lang::Value::Map(map) => {
+            let entries = try_map(map.keys().len(), map.iter(), |(key, item)| {
+                Ok((machine.new_str(key)?, decode_stored(machine, item)?))
+            })?;
+            machine.new_json_object(&entries)
+        }
+        _ => Ok(Value::None),
+    }
+}
+
+/// Converts `count` items with one allocation. Collecting into a `Result` would lose the count.
+#[inline]
+fn try_map<T, U>(
+    count: usize,
+    items: impl IntoIterator<Item = T>,
+    mut convert: impl FnMut(T) -> Result<U, Error>,
+) -> Result<Vec<U>, Error> {
+    let mut converted = Vec::with_capacity(count.min(MAX_RESERVED_ITEMS));
+    for item in items {
+        converted.push(convert(item)?);
+    }
+    Ok(converted)
 }
 
 /// Converts a value of at most `max_bytes` to JSON, and returns it with its size. The work is charged even if it fails.
@@ -77,6 +117,15 @@ pub(super) fn encode_for_disk(
 
 /// Whether writing `value` would store exactly `stored`.
 fn is_stored_as(machine: &Machine, value: Value, stored: &lang::Value) -> bool {
+    if let lang::Value::Map(old) = stored {
+        let is_kept = |(key, new)| {
+            let old = as_text(machine, key).and_then(|key| old.get(key));
+            old.is_some_and(|old| is_stored_as(machine, new, old))
+        };
+        return machine
+            .entries(value)
+            .is_some_and(|mut new| new.len() == old.keys().len() && new.all(is_kept));
+    }
     match (view_as_data(machine, value), stored) {
         (View::None, lang::Value::Unit) => true,
         (View::Bool(new), lang::Value::Bool(old)) => new == *old,
@@ -86,11 +135,6 @@ fn is_stored_as(machine: &Machine, value: Value, stored: &lang::Value) -> bool {
         (View::List(new) | View::Tuple(new), lang::Value::Array(old)) => {
             new.len() == old.len()
                 && new.iter().zip(old.iter()).all(|(new, old)| is_stored_as(machine, *new, old))
-        }
-        (View::Dict(new), lang::Value::Map(old)) => {
-            let find = |key: Value| old.get(as_text(machine, key)?);
-            new.len() == old.keys().len()
-                && new.iter().all(|(key, new)| find(*key).is_some_and(|old| is_stored_as(machine, *new, old)))
         }
         _ => false,
     }
@@ -133,6 +177,9 @@ impl Encoder<'_> {
         depth: u32,
     ) -> Result<lang::Value, Error> {
         let machine = self.machine;
+        if let Some(entries) = machine.entries(value).filter(|_| depth < MAX_DEPTH) {
+            return self.update_map(entries, old.and_then(lang::Value::as_map), keys, depth).map(Into::into);
+        }
         match (machine.view(value), old) {
             (View::List(items), Some(lang::Value::Array(old))) => {
                 let kept = items
@@ -150,21 +197,9 @@ impl Encoder<'_> {
                 }
                 Ok(lang::Value::Array(array))
             }
-            (View::Dict(entries), old) if depth < MAX_DEPTH => {
-                let old = old.and_then(lang::Value::as_map);
-                self.count(DICT_BYTES + VALUE_BYTES * (entries.len() as u64 + u64::from(old.is_none())))?;
-                let mut fields = Vec::with_capacity(entries.len());
-                for &(key, item) in &entries {
-                    let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
-                    self.count(key.len() as u64)?;
-                    fields.push((key, self.update(item, old.and_then(|old| old.get(key)), keys, depth + 1)?));
-                }
-                Ok(keys.map(machine, &entries, fields).into())
-            }
             (View::List(items) | View::Tuple(items), _) if depth < MAX_DEPTH => {
                 self.count(VALUE_BYTES)?;
-                let items = items.iter().map(|item| self.update(*item, None, keys, depth + 1));
-                Ok(items.collect::<Result<Vec<_>, _>>()?.into())
+                Ok(try_map(items.len(), items, |item| self.update(*item, None, keys, depth + 1))?.into())
             }
             (View::Str(text), _) if depth < MAX_DEPTH => {
                 self.count(VALUE_BYTES + text.len() as u64).map(|()| text.into())
@@ -181,6 +216,38 @@ impl Encoder<'_> {
         }
     }
 
+    fn update_map(
+        &mut self,
+        entries: Entries<'_>,
+        old: Option<&lang::Map>,
+        keys: &mut KeyLists,
+        depth: u32,
+    ) -> Result<lang::Map, Error> {
+        let machine = self.machine;
+        self.count(DICT_BYTES + VALUE_BYTES * (entries.len() as u64 + u64::from(old.is_none())))?;
+        let values = try_map(entries.len(), entries.clone(), |(key, item)| {
+            let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
+            self.count(key.len() as u64)?;
+            self.update(item, old.and_then(|old| old.get(key)), keys, depth + 1)
+        })?;
+        Ok(keys.map(machine, entries, values))
+    }
+
+    fn encode_object(
+        &mut self,
+        entries: impl ExactSizeIterator<Item = (Value, Value)>,
+        depth: u32,
+    ) -> Result<Json, Error> {
+        let (machine, mut fields) = (self.machine, Map::new());
+        self.count(DICT_BYTES + VALUE_BYTES * entries.len() as u64)?;
+        for (key, item) in entries {
+            let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
+            self.count(key.len() as u64)?;
+            fields.insert(key.to_owned(), self.encode(item, depth + 1)?);
+        }
+        Ok(Json::Object(fields))
+    }
+
     fn encode(&mut self, value: Value, depth: u32) -> Result<Json, Error> {
         let machine = self.machine;
         self.count(VALUE_BYTES)?;
@@ -190,6 +257,12 @@ impl Encoder<'_> {
             );
             return Err(Error::limit(text));
         }
+        if let Value::Int(number) = value {
+            return Ok(number.into());
+        }
+        if let Some(entries) = machine.entries(value) {
+            return self.encode_object(entries, depth);
+        }
         Ok(match view_as_data(machine, value) {
             View::None => Json::Null,
             View::Bool(flag) => flag.into(),
@@ -197,18 +270,9 @@ impl Encoder<'_> {
             View::Float(number) if number.is_finite() => number.into(),
             View::Str(text) => self.count(text.len() as u64).map(|()| text.into())?,
             View::List(items) | View::Tuple(items) => {
-                Json::Array(items.iter().map(|item| self.encode(*item, depth + 1)).collect::<Result<_, _>>()?)
+                Json::Array(try_map(items.len(), items, |item| self.encode(*item, depth + 1))?)
             }
-            View::Dict(entries) => {
-                self.count(DICT_BYTES + VALUE_BYTES * entries.len() as u64)?;
-                let mut fields = Map::new();
-                for (key, item) in entries {
-                    let key = as_text(machine, key).ok_or_else(|| invalid_key(machine.type_name(key)))?;
-                    self.count(key.len() as u64)?;
-                    fields.insert(key.to_owned(), self.encode(item, depth + 1)?);
-                }
-                Json::Object(fields)
-            }
+            View::Dict(entries) => self.encode_object(entries.into_iter(), depth)?,
             other => return Err(invalid_value(&other, machine.type_name(value))),
         })
     }

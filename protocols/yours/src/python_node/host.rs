@@ -14,7 +14,7 @@ use crate::message::Message;
 use crate::program::Program;
 use crate::storage::{Storage, WriteKind, WriteRecord};
 use crate::value_conversion::SerializableValue;
-use python::{Error, Host, Location, Machine, Value, View};
+use python::{Error, Host, Location, Machine, Value};
 use serde_json::{Map, Value as Json};
 use sim::prelude::*;
 
@@ -149,16 +149,17 @@ impl<'a> PythonHost<'a> {
     }
 
     fn effect(&mut self, machine: &mut Machine, name: &str, args: &[Value]) -> Result<HostEffect, Error> {
-        let timer_name = |value| name_argument(machine, value, "a timer's name");
+        let timer_name = |value| name_argument(machine, value, "a timer's name").map(Arc::<str>::from);
         Ok(match (name, args) {
             ("send", &[to, body])
                 if let Some(to) = self.node_named(machine, to)
-                    && machine.pack(body, &mut self.outbox.draft) =>
+                    && let Some(packed) = self.outbox.message(machine, self.program, body)
+                    && packed.1 <= self.max_value_bytes =>
             {
-                self.send_draft(machine, to, body)?
+                self.send_packed(machine, to, packed)?
             }
             ("send", &[to, body]) => {
-                let to = name_argument(machine, to, "the destination of a message")?;
+                let to = name_argument(machine, to, "the destination of a message")?.to_owned();
                 let (body, bytes) = self.encode_body(machine, body)?;
                 self.send(&to, body, bytes)?
             }
@@ -206,21 +207,18 @@ impl<'a> PythonHost<'a> {
     fn node_named(&self, machine: &Machine, name: Value) -> Option<ActorId> {
         let id = match self.program.python()?.node_names.iter().zip(1..).find(|(known, _)| **known == name) {
             Some((_, number)) => ActorId::node(number),
-            None => as_text(machine, name)?.parse().ok()?,
+            None => as_text(machine, name).filter(|text| text.starts_with('n'))?.parse().ok()?,
         };
         (id.is_node() && id.number() <= self.context.nodes).then_some(id)
     }
 
-    /// Sends `body`, which the outbox has just packed.
-    fn send_draft(&mut self, machine: &mut Machine, to: ActorId, body: Value) -> Result<HostEffect, Error> {
-        let (message, size_bytes) = match self.outbox.reuse_for_draft() {
-            Some(sent) => charge_for_encoding(machine, sent.1).map(|()| sent)?,
-            None => {
-                let (body, bytes) = self.encode_body(machine, body)?;
-                check_type(&body)?;
-                (self.outbox.remember(Message::from_body(body, self.program), bytes), bytes)
-            }
-        };
+    fn send_packed(
+        &mut self,
+        machine: &mut Machine,
+        to: ActorId,
+        (message, size_bytes): (Message, u64),
+    ) -> Result<HostEffect, Error> {
+        charge_for_encoding(machine, size_bytes)?;
         self.count_bytes_sent(size_bytes)?;
         Ok(HostEffect::SendMessage { to, message, size_bytes })
     }
@@ -255,21 +253,37 @@ impl<'a> PythonHost<'a> {
     }
 
     fn reply(&mut self, machine: &mut Machine, request: Value, body: Value) -> Result<HostEffect, Error> {
-        let entries = if let View::Dict(entries) = machine.view(request) { entries } else { Vec::new() };
-        machine.charge_steps(4 * entries.len() as u64)?;
-        let is_key = |key, name| machine.type_name(key) == "str" && as_text(machine, key) == Some(name);
-        let field = |name| entries.iter().find(|(key, _)| is_key(*key, name)).map(|(_, value)| *value);
-        let (Some(to), Some(id)) = (field("src"), field("msg_id")) else {
+        let (mut sender, mut id, mut kind, mut steps) = (None, None, None, 0);
+        for (key, value) in machine.entries(request).into_iter().flatten() {
+            steps += 4;
+            match machine.as_exact_str(key) {
+                Some("src") => sender = Some(value),
+                Some("msg_id") => id = Some(value),
+                Some("type") => kind = Some(value),
+                _ => {}
+            }
+        }
+        machine.charge_steps(steps)?;
+        let (Some(sender), Some(id)) = (sender, id) else {
             return Err(type_error(
                 "the first argument of reply() or fail() must be a request, which is a dict with \"src\" and \"msg_id\". \
                  To respond to a plain message, call send(m[\"src\"], …)",
             ));
         };
-        let kind = field("type").map(|kind| name_argument(machine, kind, "a request's type")).transpose()?;
-        let to = name_argument(machine, to, "a request's \"src\"")?;
+        let kind = kind.map_or(Ok(""), |kind| name_argument(machine, kind, "a request's type"))?;
+        let to = name_argument(machine, sender, "a request's \"src\"")?;
+        // The ID 0 may be that of `topology`, whose response is not sent.
+        if let Value::Int(id @ 1..) = id
+            && let Some(to) = self.node_named(machine, sender)
+            && let Some(packed) = self.outbox.response(machine, self.program, body, (kind, id))
+            && packed.1 <= self.max_value_bytes
+        {
+            return self.send_packed(machine, to, packed);
+        }
+        let (to, default_type) = (to.to_owned(), [kind, "_ok"].concat());
         let (mut body, bytes) = self.encode_body(machine, body)?;
         let (id, id_bytes) = encode(machine, id, self.max_value_bytes)?;
-        body.entry("type").or_insert_with(|| format!("{}_ok", kind.unwrap_or_default()).into());
+        body.entry("type").or_insert(Json::String(default_type));
         body.insert("in_reply_to".to_owned(), id);
         // A response that is passed on still names its first sender.
         body.remove("src");
@@ -334,11 +348,11 @@ pub(super) fn read_setting(
     id: Value,
 ) -> Result<Value, Error> {
     let id = name_argument(machine, id, "the name of a setting or a pothole")?;
-    let Some(value) = algorithm.and_then(|it| it.setting(&id)) else {
+    let Some(value) = algorithm.and_then(|it| it.setting(id)) else {
+        let id = shorten::to_fit(id, 40);
         machine.charge_steps(STEPS_PER_FAILED_CALL)?;
         return Err(value_error(format!(
-            "this lab gives programs no setting or pothole named “{}”. Run a textbook algorithm in its own lab",
-            shorten::to_fit(&id, 40)
+            "this lab gives programs no setting or pothole named “{id}”. Run a textbook algorithm in its own lab"
         )));
     };
     decode(machine, &value)
@@ -359,7 +373,7 @@ pub(super) fn node_name(machine: &mut Machine, names: &[Value], id: ActorId) -> 
     }
 }
 
-fn new_node_list(
+pub(super) fn new_node_list(
     machine: &mut Machine,
     names: &[Value],
     count: u16,
@@ -373,9 +387,9 @@ fn new_node_list(
 }
 
 /// Reads an argument that names something. `what` describes it in errors.
-fn name_argument(machine: &Machine, value: Value, what: &str) -> Result<Arc<str>, Error> {
+fn name_argument<'a>(machine: &'a Machine, value: Value, what: &str) -> Result<&'a str, Error> {
     match as_text(machine, value) {
-        Some(text) if text.len() <= MAX_NAME_BYTES => Ok(text.into()),
+        Some(text) if text.len() <= MAX_NAME_BYTES => Ok(text),
         Some(_) => Err(value_error(format!("{what} can be at most {MAX_NAME_BYTES} bytes long"))),
         None => Err(type_error(format!("{what} must be a string, not {}", machine.type_name(value)))),
     }
@@ -390,7 +404,7 @@ fn delay(ms: Value) -> Result<Span, Error> {
 }
 
 fn write(machine: &Machine, key: Value, value: lang::Value, kind: WriteKind) -> Result<HostEffect, Error> {
-    let key = name_argument(machine, key, "a key on disk")?;
+    let key = name_argument(machine, key, "a key on disk")?.into();
     Ok(HostEffect::Write(WriteRecord { key, value: SerializableValue(value), kind }))
 }
 

@@ -1,6 +1,6 @@
 //! Runs a Python program's `@invariant` functions on a machine of their own, which holds a copy of each node.
 
-use super::host::DetachedHost;
+use super::host::{DetachedHost, node_name};
 use super::program::error_at;
 use super::{
     MAX_ERROR_CHARS, PYTHON_STEPS_PER_STEP, PythonNode, PythonProgram, program_error, python_limits, scan,
@@ -60,7 +60,8 @@ impl Invariants {
 
     fn may_read(&self, attribute: &str) -> bool {
         // A private attribute's name is mangled.
-        attribute.contains("__") || self.readable.as_ref().is_none_or(|words| words.contains(attribute))
+        attribute.as_bytes().windows(2).any(|pair| pair == b"__")
+            || self.readable.as_ref().is_none_or(|words| words.contains(attribute))
     }
 }
 
@@ -71,6 +72,8 @@ pub(crate) struct PythonChecker {
     host: DetachedHost,
     /// Whether the invariants have passed on the present copies.
     is_checked: bool,
+    /// The version of each node that has been found equal to its copy since the invariants last ran.
+    compared_versions: Vec<(ActorId, u64)>,
 }
 
 impl PythonChecker {
@@ -80,6 +83,7 @@ impl PythonChecker {
             copies: SortedMap::new(),
             host: DetachedHost::for_invariants(node_count),
             is_checked: false,
+            compared_versions: Vec::new(),
         }
     }
 
@@ -101,6 +105,9 @@ impl PythonChecker {
         node: &PythonNode,
         limits: PerEventLimits,
     ) -> Result<u64, Failure> {
+        if self.is_checked && self.compared_versions.contains(&(id, node.version)) {
+            return Ok(0);
+        }
         let mut limits = python_limits(limits);
         limits.max_live_bytes *= self.copies.len() as u64 + 1;
         self.machine.begin_event(limits);
@@ -110,13 +117,16 @@ impl PythonChecker {
         self.machine.charge_steps(attributes.len() as u64).map_err(failed)?;
         attributes.retain(|(name, _)| program.invariants.may_read(name));
         if self.is_checked && self.is_up_to_date(id, node, &attributes) {
+            self.compared_versions.retain(|(other, _)| *other != id);
+            self.compared_versions.push((id, node.version));
             return Ok(self.machine.usage().steps / PYTHON_STEPS_PER_STEP);
         }
         self.is_checked = false;
+        self.compared_versions.clear();
         let copy = self.copy(program, node, &attributes).map_err(failed)?;
         self.copies.insert(id, copy);
         for (function, name, line) in &program.invariants.functions {
-            let cluster = self.cluster().map_err(failed)?;
+            let cluster = self.cluster(program).map_err(failed)?;
             let violated = |line, reason: &str| Failure::Violated {
                 name: name.clone(),
                 line,
@@ -171,10 +181,12 @@ impl PythonChecker {
         self.machine.call(&mut self.host, program.entry_points.copy_node, &[program.class, attributes])
     }
 
-    fn cluster(&mut self) -> Result<Value, Error> {
-        let entries =
-            self.copies.iter().map(|(id, copy)| Ok((self.machine.new_str(&id.to_string())?, *copy)));
+    fn cluster(&mut self, program: &PythonProgram) -> Result<Value, Error> {
+        let entries = self
+            .copies
+            .iter()
+            .map(|(id, copy)| Ok((node_name(&mut self.machine, &program.node_names, *id)?, *copy)));
         let entries = entries.collect::<Result<Vec<_>, Error>>()?;
-        self.machine.new_dict(&entries)
+        self.machine.new_json_object(&entries)
     }
 }

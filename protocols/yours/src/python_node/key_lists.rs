@@ -1,7 +1,8 @@
 //! Lets the dicts that a node writes to disk share their keys. Most entries of a log have the same keys.
 
+use super::data::as_text;
 use crate::lang;
-use python::{Machine, Value};
+use python::{Entries, Machine, Value};
 use rhai::ImmutableString;
 use std::sync::Arc;
 
@@ -19,22 +20,21 @@ struct KeyList {
 }
 
 impl KeyLists {
-    /// Makes a map of `fields`, which are the converted `entries` of a dict.
-    pub fn map(
-        &mut self,
-        machine: &Machine,
-        entries: &[(Value, Value)],
-        fields: Vec<(&str, lang::Value)>,
-    ) -> lang::Map {
-        let keys = || entries.iter().map(|(key, _)| *key);
-        if let Some(list) = self.0.iter().find(|list| list.keys.iter().map(|(key, _)| *key).eq(keys())) {
-            let mut values = Vec::from_iter(keys().map(|_| lang::Value::Unit));
-            for ((_, position), (_, value)) in list.keys.iter().zip(fields) {
-                values[*position] = value;
+    /// Makes a map of a dict's `entries`, given their converted `values`.
+    pub fn map(&mut self, machine: &Machine, entries: Entries<'_>, values: Vec<lang::Value>) -> lang::Map {
+        let keys = || entries.clone().map(|(key, _)| key);
+        let matches = |list: &&Arc<KeyList>| {
+            list.keys.len() == values.len() && list.keys.iter().map(|(key, _)| *key).eq(keys())
+        };
+        if let Some(list) = self.0.iter().find(matches) {
+            let mut sorted = Vec::from_iter(list.keys.iter().map(|_| lang::Value::Unit));
+            for ((_, position), value) in list.keys.iter().zip(values) {
+                sorted[*position] = value;
             }
-            return lang::Map::with_keys(Arc::clone(&list.sorted), values);
+            return lang::Map::with_keys(Arc::clone(&list.sorted), sorted);
         }
-        let map = lang::Map::from_fields(fields);
+        let map =
+            lang::Map::from_fields(keys().map(|key| as_text(machine, key).unwrap_or_default()).zip(values));
         // Only interned strings keep their address.
         if self.0.len() < MAX_LISTS && entries.len() <= MAX_KEYS && keys().all(|key| machine.is_interned(key))
         {

@@ -20,7 +20,7 @@ use crate::lang::{self, PerEventLimits};
 use crate::node::Input;
 use crate::program::HandlerResult;
 use crate::storage::Storage;
-use crate::value_conversion::{SerializableValue, to_json};
+use crate::value_conversion::SerializableValue;
 use host::{PythonHost, Syncs, node_name};
 pub(crate) use invariants::PythonChecker;
 use key_lists::KeyLists;
@@ -41,6 +41,8 @@ pub(crate) const ALARM_TIMER: &str = "(await)";
 const PYTHON_STEPS_PER_STEP: u64 = 4;
 /// `rpc` numbers its requests from here upwards.
 pub(crate) const MIN_RPC_ID: u64 = 100_000_000_000;
+/// `potholes.py` never takes a response with this ID or a lower one for the response to an `rpc`.
+const RPC_IDS_PER_START: u64 = 1_000_000_000;
 const MAX_ERROR_CHARS: usize = 400;
 
 /// What a node's program can see and use during one event.
@@ -64,6 +66,8 @@ pub(crate) struct PythonNode {
     disk_keys: KeyLists,
     /// The name of the last handler, and its method if it is a plain one. Any change of state clears it.
     last_handler: Option<(&'static str, Option<Value>)>,
+    /// The number of events that may have changed the state.
+    version: u64,
     /// The declared role and term after the latest event.
     role: Option<Role>,
     /// The interned string from which the role was last read, and that role. Most changes of state keep the role, and
@@ -80,6 +84,7 @@ impl PythonNode {
             outbox: Outbox::default(),
             disk_keys: KeyLists::default(),
             last_handler: None,
+            version: 0,
             role: None,
             last_role: None,
         }
@@ -95,7 +100,10 @@ impl PythonNode {
         reached: &mut Vec<bool>,
         coverage: Option<(&mut SortedSet<u32>, &mut Vec<ProgramTest>)>,
     ) -> HandlerResult {
-        let method = self.plain_method(program, input.handler());
+        let method = match input {
+            Input::Message { .. } | Input::Timer(_) => self.plain_method(program, input.handler()),
+            _ => None,
+        };
         let machine = &mut self.machine;
         machine.begin_event(python_limits(environment.limits));
         if coverage.is_some() {
@@ -124,6 +132,7 @@ impl PythonNode {
         }
         if machine.is_dirty() {
             (self.role, self.last_handler) = (self.read_role(), None);
+            self.version += 1;
         }
         let outcome = outcome.and_then(|_| self.machine.end_event(&[self.instance]));
         HandlerResult {
@@ -223,7 +232,7 @@ fn dispatch(
     let entries = &program.entry_points;
     let (entry, argument, may_answer_rpc) = match input {
         Input::Start { disk, incarnation } => {
-            let disk = data::decode(machine, &to_json(disk).unwrap_or_default())?;
+            let disk = data::decode_stored(machine, disk)?;
             return machine.call(
                 host,
                 entries.start,
@@ -241,7 +250,7 @@ fn dispatch(
                 Some(packet) => machine.unpack(packet, source)?,
                 None => data::decode_object(machine, &message.body, Some(source))?,
             };
-            (entry, body, message.in_reply_to().is_some())
+            (entry, body, message.in_reply_to() > Some(RPC_IDS_PER_START))
         }
         Input::Timer(name) => {
             let name = machine.new_str(name.as_str().unwrap_or_default())?;
@@ -259,7 +268,8 @@ fn dispatch(
     };
     match machine.call(host, method, &[instance, argument])? {
         Value::None if matches!(machine.view(entries.ready), View::List([])) => Ok(Value::None),
-        result => machine.call(host, entries.after_handler, &[result]),
+        result if machine.type_name(result) == "coroutine" => machine.call(host, entries.run_task, &[result]),
+        _ => machine.call(host, entries.run_ready, &[]),
     }
 }
 

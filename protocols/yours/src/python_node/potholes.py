@@ -121,17 +121,20 @@ def rpc(dest: str, body: dict[str, Any], timeout_ms: float = 1000) -> Awaitable[
     deadline = _deadline(timeout_ms)
     _last_rpc_id += 1
     msg_id = _last_rpc_id
-    send(dest, {**body, "msg_id": msg_id})
-    problem = f"{dest} did not respond to {body['type']!r} within {timeout_ms} ms"
-    response = _calls[msg_id] = _Future()
-    _set_alarm(response, deadline, lambda: _calls.pop(msg_id).finish(error=TimeoutError(problem)))
+    _host("send", dest, {**body, "msg_id": msg_id})
+    response = _Future()
+    _calls[msg_id] = (response, dest, body["type"], timeout_ms)
+    _set_alarm(msg_id, deadline)
     return response
 
 
 def sleep(ms: float) -> Awaitable[None]:
     """Waits for `ms`, while the node handles other events."""
+    global _last_sleep_id
     alarm = _Future()
-    _set_alarm(alarm, _deadline(ms), alarm.finish)
+    _last_sleep_id += 1
+    _set_alarm(_last_sleep_id, _deadline(ms))
+    _sleeps[_last_sleep_id] = alarm
     return alarm
 
 
@@ -172,11 +175,13 @@ _MAX_DELAY_MS = 3_600_000
 _node: Any = None
 _invariants: list[Callable[..., Any]] = []
 _ready: list[tuple[Callable[[_Future], None], _Future]] = []
-_calls: dict[int, _Future] = {}
+_calls: dict[int, tuple[_Future, str, str, float]] = {}  # Each has its destination, type and timeout.
+_sleeps: dict[int, _Future] = {}
 _syncs: dict[int, _Future] = {}
-_alarms: dict[_Future, tuple[int, Callable[[], None]]] = {}
+_alarms: dict[int, int] = {}  # The deadlines by ID. A sleep's ID is far below any call's.
 _next_alarm: int | None = None
 _last_rpc_id = 0
+_last_sleep_id = 0
 
 
 class _Future:
@@ -209,9 +214,17 @@ class _Future:
 
     def finish(self, value: Any = None, error: BaseException | None = None) -> None:
         if not self.is_done:
-            self.is_done, self.value, self.error = True, value, error
-            _ready.extend([(callback, self) for callback in self.callbacks])
-            self.callbacks = []
+            self.is_done = True
+            self.value = value
+            self.error = error
+            if len(self.callbacks) == 1:
+                _ready.append((self.callbacks.pop(), self))
+            elif self.callbacks:
+                self.schedule_callbacks()
+
+    def schedule_callbacks(self) -> None:
+        _ready.extend([(callback, self) for callback in self.callbacks])
+        self.callbacks = []
 
     def when_done(self, callback: Callable[[_Future], None]) -> None:
         if self.is_done:
@@ -233,7 +246,7 @@ class _Task(_Future):
     must_cancel = False
 
     def __init__(self, coroutine: Coroutine[_Future, None, Any]) -> None:
-        super().__init__()
+        _Future.__init__(self)
         self.coroutine = coroutine
         self.awaited: _Future | None = self
         _ready.append((self.resume, self))
@@ -306,8 +319,8 @@ def _deadline(ms: float) -> int:
     return _host("monotonic_ns") + int(ms * 1_000_000)
 
 
-def _set_alarm(future: _Future, deadline: int, action: Callable[[], None]) -> None:
-    _alarms[future] = (deadline, action)
+def _set_alarm(alarm_id: int, deadline: int) -> None:
+    _alarms[alarm_id] = deadline
     if _next_alarm is None or deadline < _next_alarm:
         _wake_at(deadline)
 
@@ -318,29 +331,28 @@ def _wake_at(deadline: int | None) -> None:
     _host("wake_at", deadline)
 
 
-def _remove_alarm(future: _Future) -> Callable[[], None]:
-    deadline, action = _alarms.pop(future)
-    if deadline == _next_alarm:
-        _wake_at(min([due for due, _ in _alarms.values()], default=None))
-    return action
+def _remove_alarm(alarm_id: int) -> None:
+    if _alarms.pop(alarm_id) == _next_alarm:
+        _wake_at(min(_alarms.values()) if _alarms else None)
 
 
 def _run_ready() -> None:
-    while _ready:
-        batch = _ready.copy()
-        _ready.clear()
-        for callback, future in batch:
+    if _ready:
+        for callback, future in _ready:  # The callbacks may append more.
             callback(future)
+        _ready.clear()
+
+
+def _run_task(coroutine: Any) -> None:
+    _Task(coroutine)
+    _run_ready()
 
 
 def _call_handler(name: str, argument: object) -> None:
     handler = getattr(_node, name, None)
     if not callable(handler) and callable(getattr(type(_node), name, None)):
         raise TypeError(f"the attribute self.{name} hides the handler {name}(). Rename the attribute")
-    _after_handler(handler(argument) if callable(handler) else None)
-
-
-def _after_handler(result: Any) -> None:
+    result = handler(argument) if callable(handler) else None
     if _is_coroutine(result):
         _Task(result)
     _run_ready()
@@ -369,21 +381,28 @@ def _is_rpc_id(msg_id: object) -> bool:
 
 
 def _on_message(message: dict[str, Any]) -> None:
-    if "in_reply_to" not in message or not _is_rpc_id(message["in_reply_to"]):
-        _call_handler("message", message)
-    elif (response := _calls.pop(message["in_reply_to"], None)) is not None:
-        _remove_alarm(response)
+    msg_id: Any = message.get("in_reply_to")
+    if isinstance(msg_id, int) and msg_id in _calls:
+        response = _calls.pop(msg_id)[0]
+        _remove_alarm(msg_id)
         if message["type"] == "error":
             response.finish(error=RpcError(message.get("code", 13), message.get("text", "")))
         else:
             response.finish(message)
         _run_ready()
+    elif msg_id is None or not _is_rpc_id(msg_id):
+        _call_handler("message", message)
 
 
 def _on_alarm() -> None:
-    for future, (deadline, _) in _alarms.items():
+    for alarm_id, deadline in _alarms.items():
         if deadline == _next_alarm:
-            _remove_alarm(future)()
+            _remove_alarm(alarm_id)
+            if alarm_id in _sleeps:
+                _sleeps.pop(alarm_id).finish()
+            else:
+                response, dest, kind, timeout_ms = _calls.pop(alarm_id)
+                response.finish(error=TimeoutError(f"{dest} did not respond to {kind!r} within {timeout_ms} ms"))
             break
     _run_ready()
 

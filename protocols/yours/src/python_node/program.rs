@@ -45,7 +45,8 @@ pub(super) struct EntryPoints {
     pub alarm: Value,
     pub sync: Value,
     pub copy_node: Value,
-    pub after_handler: Value,
+    pub run_task: Value,
+    pub run_ready: Value,
     /// The list of callbacks that are waiting to run.
     pub ready: Value,
 }
@@ -68,7 +69,8 @@ impl PythonProgram {
             timer: global("_on_timer"),
             alarm: global("_on_alarm"),
             sync: global("_on_sync"),
-            after_handler: global("_after_handler"),
+            run_task: global("_run_task"),
+            run_ready: global("_run_ready"),
             ready: global("_ready"),
             copy_node: global("_copy_node"),
         };

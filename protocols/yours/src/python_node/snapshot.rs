@@ -68,6 +68,11 @@ impl Shaped for Object<'_> {
             View::Int(number) => number as u64,
             _ => 0,
         };
+        if let Some(entries) = self.machine.entries(self.value) {
+            let mut parts = Vec::from_iter(entries.rev().take(max_parts).map(|it| (key(&it.0), wrap(&it.1))));
+            parts.reverse();
+            return Shape::Map(parts);
+        }
         match self.machine.view(self.value) {
             View::Int(number) => Shape::Number(number),
             View::Bool(flag) => Shape::Number(flag.into()),
@@ -78,9 +83,6 @@ impl Shaped for Object<'_> {
             View::Deque(items) => Shape::List(items.len(), last(&items, max_parts).map(wrap).collect()),
             View::Set(items) => {
                 Shape::Map(last(&items, max_parts).map(|it| (key(it), wrap(&Value::None))).collect())
-            }
-            View::Dict(entries) => {
-                Shape::Map(last(&entries, max_parts).map(|it| (key(&it.0), wrap(&it.1))).collect())
             }
             View::Instance { fields, .. } => {
                 Shape::Map(last(&fields, max_parts).map(|it| (hash_of(it.0), wrap(&it.1))).collect())

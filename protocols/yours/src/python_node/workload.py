@@ -62,11 +62,11 @@ class BaseChecker:
 
 
 def nodes() -> list[str]:
-    return [f"n{number + 1}" for number in range(setting("nodes"))]
+    return _host("nodes")
 
 
 def live_nodes() -> list[str]:
-    return [node for node in nodes() if node not in _down]
+    return [node for node in nodes() if node not in _down] if _down else nodes()
 
 
 def now() -> int:
