@@ -7,4 +7,5 @@ mod embedding;
 mod errors;
 mod fuzz;
 mod runaway;
+mod shortcuts;
 mod support;
