@@ -21,6 +21,7 @@ mod measures;
 mod names;
 mod playback;
 mod program_bugs;
+mod program_shrinking;
 mod released;
 mod siblings;
 mod stories;
