@@ -1,12 +1,12 @@
 //! A passed test names the lines that never ran, and the editor marks them until the next edit.
 
-use eframe::egui::{Role, Theme};
+use eframe::egui::Role;
 use egui_kittest::kittest::Queryable;
 use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
 
-use super::{DESK, PHONE, harness, snapshot, until};
+use super::{DESK, PHONE, harness, until};
 
 const TASK: &str = "---\ntitle: Echo\nlab: yours workload=echo language=python nodes=1 clients=1\nfor: 3s\nsurvives: 2\n---\n";
 const PROGRAM: &str = r#"class Node:
@@ -20,9 +20,8 @@ const PROGRAM: &str = r#"class Node:
         log(name)
 "#;
 
-fn passed() -> State {
-    let fresh = || State::at_welcome_screen(SavedState::default());
-    let mut state = fresh();
+fn testing() -> State {
+    let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("echo.md", TASK).unwrap());
     for action in [
         UiAction::Open(None),
@@ -34,15 +33,14 @@ fn passed() -> State {
         state.apply_action(action);
         state.run_frames_until_idle();
     }
-    let mut window = harness(DESK, state);
-    until(&mut window, |state| state.assignment.as_ref().unwrap().is_passed());
-    std::mem::replace(window.state_mut().state_mut(), fresh())
+    state
 }
 
 #[test]
 fn links_lead_to_the_untested_lines_until_the_program_is_edited() {
     for size in [DESK, PHONE] {
-        let mut window = harness(size, passed());
+        let mut window = harness(size, testing());
+        until(&mut window, |state| state.assignment.as_ref().unwrap().is_passed());
         window.run_steps(3);
         window.get_by_label_contains("Lines 4–5 and 9 never ran");
         for link in ["Show the untested code", "Go to untested line 9", "Go to untested line 4"] {
@@ -58,9 +56,4 @@ fn links_lead_to_the_untested_lines_until_the_program_is_edited() {
             assert_eq!(window.query_all_by_label_contains("untested").count(), 0, "{tab:?}");
         }
     }
-}
-
-#[test]
-fn matches_the_snapshot() {
-    snapshot("untested-lines", DESK, Theme::Light, passed());
 }

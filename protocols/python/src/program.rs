@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::bytecode::{ANNOTATOR_NAME, Code, CodeId};
+use crate::bytecode::{ANNOTATOR_NAME, Code, CodeId, Op};
 use crate::compiler::{Import, compile};
 use crate::error::Error;
 use crate::library;
@@ -130,8 +130,14 @@ impl Program {
     pub fn lines_never_reached(&self, reached: &[bool]) -> Vec<u32> {
         let mut has_run = BTreeMap::<u32, bool>::new();
         for code in self.0.codes.iter().filter(|code| code.is_user && code.name != ANNOTATOR_NAME) {
-            for (index, &line) in (code.first_instruction..).zip(&code.lines) {
-                *has_run.entry(line).or_default() |= reached.get(index) == Some(&true);
+            for (index, &line) in code.lines.iter().enumerate() {
+                // The jump that ends a block belongs to its header, such as `case _:`, and is skipped if the block returns.
+                let ends_block =
+                    matches!(code.ops[index], Op::Jump(_)) && code.lines[..index].last() > Some(&line);
+                if !ends_block {
+                    *has_run.entry(line).or_default() |=
+                        reached.get(code.first_instruction + index) == Some(&true);
+                }
             }
         }
         has_run.into_iter().filter(|(_, has_run)| !has_run).map(|(line, _)| line).collect()

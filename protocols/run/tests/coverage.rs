@@ -12,7 +12,12 @@ use sim::{ProgramSource, Time};
 const PYTHON: &str = r#"
 def initial():
     """Runs only at the top level."""
-    return 0
+    match 0:
+        case _:
+            while (
+                len("a")
+            ):
+                return 0
 
 ZERO = initial()
 
@@ -93,7 +98,7 @@ fn assert_never_ran(run: &Run, coverage: &Coverage, comments: &[&str]) {
 }
 
 fn search(run: &Run, worker_count: usize) -> Coverage {
-    let search = FailureSearch::for_challenge(run, SearchBudget::Tests(3));
+    let search = FailureSearch::for_challenge(run, SearchBudget::Tests(testkit::pick_by_test_depth(2, 5)));
     let mut coordinator = SearchCoordinator::new(search, worker_count);
     let mut workers = Vec::from_iter((0..worker_count).map(|_| SearchWorker::default()));
     while !coordinator.search.is_done() {
