@@ -32,8 +32,8 @@ const WELL_KNOWN: &[&str] = &[
     "__xor__", "_bad_star_argument", "_call_until", "_is_stored", "_match_field", "_new_bytes",
     "_refuse_abstract", "_repeated_keyword", "_round_to_tens", "_signature", "_singleton_deepcopy", "_state",
     "_subscript_class", "_value2member_map_", "_zip_strictly", "builtins", "chr", "close", "decode",
-    "default_factory", "defaults", "fget", "index", "init", "keys", "names", "needed", "positional", "send",
-    "stdout", "strict", "sys", "throw", "value", "write",
+    "default_factory", "defaults", "fget", "index", "init", "isascii", "isprintable", "items", "keys",
+    "names", "needed", "positional", "send", "stdout", "strict", "sys", "throw", "value", "write",
 ];
 
 /// A string on the heap together with its hash.

@@ -4,8 +4,9 @@
 use super::native::{Args, Native, native};
 use super::shortcuts::Attempt;
 use crate::fault::Outcome;
-use crate::heap::{Object, Value};
-use crate::names::ascii_character;
+use crate::heap::{Heap, Object, Value};
+use crate::names::{Name, ascii_character, name};
+use crate::types;
 use crate::vm::Vm;
 use crate::vm::format::float_repr;
 
@@ -58,6 +59,51 @@ pub fn loads(vm: &mut Vm, parse: Value, args: &Args) -> Attempt {
     }
 }
 
+/// The shortcut of `JSONEncoder._scalar`.
+pub fn scalar(vm: &mut Vm, _: Value, args: &Args) -> Attempt {
+    let (&[_, value], []) = (args.all, args.keywords) else { return Ok(None) };
+    let value = plain_payload(&mut vm.heap, value);
+    let needs_no_escape = |byte: u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\');
+    let text = match (value, vm.heap.get(value)) {
+        (Value::Int(number), _) => number.to_string(),
+        (_, Object::Str(text)) if text.utf8.bytes().all(needs_no_escape) => {
+            ["\"", &*text.utf8, "\""].concat()
+        }
+        (_, Object::List(_) | Object::Tuple(_) | Object::Dict(_)) => return Ok(Some(Value::None)),
+        _ => return Ok(None),
+    };
+    vm.charge_scan(text.len())?;
+    vm.heap.new_str(&text).map(Some)
+}
+
+/// The built-in value of an instance such as a `StrEnum` member or a `defaultdict`, if the instance overrides none of the methods
+/// that the module calls. Otherwise the value itself.
+fn plain_payload(heap: &mut Heap, value: Value) -> Value {
+    const STR_METHODS: &[Name] = &[
+        name!("__contains__"),
+        name!("__iter__"),
+        name!("__radd__"),
+        name!("isascii"),
+        name!("isprintable"),
+    ];
+    const DICT_METHODS: &[Name] = &[name!("items")];
+    const SEQUENCE_METHODS: &[Name] = &[name!("__iter__")];
+    let &Object::Instance(instance) = heap.get(value) else { return value };
+    let base = heap.class_of(instance.payload);
+    let methods = match base {
+        types::INT => return instance.payload,
+        types::STR => STR_METHODS,
+        types::DICT => DICT_METHODS,
+        types::LIST | types::TUPLE => SEQUENCE_METHODS,
+        _ => return value,
+    };
+    let is_inherited = |&name: &Name| {
+        heap.special(value, name) == heap.inherited(base, 0, name)
+            && heap.lookup(instance.attributes, name).is_none()
+    };
+    if methods.iter().all(is_inherited) { instance.payload } else { value }
+}
+
 fn write(vm: &mut Vm, value: Value, separators: [&str; 2], sorts_keys: bool) -> Attempt {
     let mut writer = Writer { text: String::with_capacity(128), separators, sorts_keys };
     if writer.value(vm, value, 0)? { vm.heap.new_str(&writer.text).map(Some) } else { Ok(None) }
@@ -80,6 +126,7 @@ impl Writer<'_> {
     /// Appends `value`, and returns whether it is plain data.
     fn value(&mut self, vm: &mut Vm, value: Value, depth: u32) -> Outcome<bool> {
         vm.charge(STEPS_PER_VALUE)?;
+        let value = plain_payload(&mut vm.heap, value);
         let text = match (value, vm.heap.get(value)) {
             (Value::None, _) => return vm.write(&mut self.text, "null").map(|()| true),
             (Value::Bool(truth), _) => truth.to_string(),

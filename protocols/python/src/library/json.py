@@ -225,3 +225,4 @@ def load(fp, **options):
 
 _shortcut(dumps, "dumps", lambda obj, **options: JSONEncoder(**options)._value(obj, "", ()))
 _shortcut(loads, "loads", _parse)
+_shortcut(JSONEncoder._scalar, "json_scalar")

@@ -8,6 +8,7 @@ from enum import Enum, IntEnum
 
 Role = Enum("Role", {"LEADER": "leader", "FOLLOWER": 2})
 Level = IntEnum("Level", "LOW HIGH")
+Kind = Enum("Kind", {"VOTE": "vote"}, type=str)
 Point = namedtuple("Point", "x y", defaults=[7])
 Wide = make_dataclass("Wide", [f"f{index}" for index in range(20)], frozen=True)
 
@@ -66,6 +67,11 @@ class Forgetful(Entry):
 class Meddler(Entry):
     def __deepcopy__(self, memo):
         self.command["added"] = 1
+
+
+class Masked(dict):
+    def items(self):
+        return [("hidden", True)]
 
 
 def aliasing():
@@ -146,6 +152,7 @@ CASES = [
     lambda: json.dumps({"b": ['"', None, True], "a": (1.5, {})}, sort_keys=True, separators=(",", ":")),
     lambda: (json.dumps(["é\n", Level.LOW, Entry(1)], default=asdict), json.dumps([1], indent=1)),
     lambda: json.dumps({1}),
+    lambda: (json.dumps([Kind.VOTE, Level.HIGH, Point(1), defaultdict(int, a=1)]), json.dumps(Masked(a=1))),
     lambda: (json.loads('{"term": 1, "t\\"m": "a\\"b", "": null}'), json.loads('["\\n", 1e3]')),
     lambda: json.loads('{"term" 1}'),
 ]

@@ -42,6 +42,7 @@ pub(super) fn attach(vm: &mut Vm, args: &Args) -> Outcome {
         "enum_by_value" => enum_by_value,
         "exception_argument" => exception_argument,
         "fromkeys" => collections::fromkeys,
+        "json_scalar" => json::scalar,
         "loads" => json::loads,
         "namedtuple_field" => collections::tuple_field,
         "namedtuple_new" => collections::new_named_tuple,
