@@ -148,10 +148,11 @@ impl RunExecution {
 
     /// Adds commands at or after the current moment.
     pub(crate) fn add_commands(&mut self, new: Vec<TimedCommand>) {
-        let mut commands = std::mem::take(&mut self.run.commands);
-        commands.extend(new);
-        TimedCommand::sort(&mut commands);
-        self.set_commands(commands);
+        self.simulation.add_commands(&new);
+        for timed in new {
+            let index = self.run.commands.partition_point(|earlier| earlier.at <= timed.at);
+            self.run.commands.insert(index, timed);
+        }
     }
 
     /// Returns the position at which to schedule a new command so that it runs before the next event. Of the possible times, it

@@ -114,6 +114,13 @@ pub trait Running: Send {
     /// Replaces the run's scheduled commands. Those at or before the current position have already run, so they must be the same
     /// in the new list.
     fn set_commands(&mut self, commands: Arc<[TimedCommand]>);
+    /// Schedules more commands, at or after the current position. [`Running::setup`] need not list them.
+    #[doc(hidden)]
+    fn add_commands(&mut self, added: &[TimedCommand]) {
+        let mut commands = [&self.setup().commands, added].concat();
+        TimedCommand::sort(&mut commands);
+        self.set_commands(commands.into());
+    }
     /// A running hash of the events simulated so far (the trace hash).
     fn digest(&self) -> u64;
     /// A hash of all actor states, disks and messages in flight. A replay must reproduce it.

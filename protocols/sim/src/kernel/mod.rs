@@ -109,6 +109,8 @@ pub struct Kernel {
     next_history_process_id: u64,
     pub(crate) scripted_commands: Arc<[TimedCommand]>,
     next_scripted_command_index: u32,
+    /// How many of the run's first commands have run and are no longer in `scripted_commands`.
+    dropped_scripted_command_count: u32,
     pub(crate) chaos_commands: Arc<[TimedCommand]>,
     next_chaos_command_index: u32,
     /// The command that is due next, whether it comes from the run's script or from the randomly generated faults.
@@ -190,6 +192,7 @@ impl Kernel {
             next_history_process_id: count as u64,
             scripted_commands,
             next_scripted_command_index: 0,
+            dropped_scripted_command_count: 0,
             chaos_commands,
             next_chaos_command_index: 0,
             next_scripted_or_chaos_command: None,
@@ -430,6 +433,18 @@ impl Kernel {
 
     pub(crate) fn set_commands(&mut self, commands: Arc<[TimedCommand]>) {
         self.scripted_commands = commands;
+        self.next_scripted_command_index += std::mem::take(&mut self.dropped_scripted_command_count);
+        self.update_next_command();
+    }
+
+    /// Drops the commands that have run, so the cost does not grow with their number.
+    pub(crate) fn add_commands(&mut self, added: &[TimedCommand]) {
+        let executed = std::mem::take(&mut self.next_scripted_command_index);
+        let mut pending =
+            Vec::from_iter(self.scripted_commands.iter().skip(executed as usize).chain(added).cloned());
+        TimedCommand::sort(&mut pending);
+        self.scripted_commands = pending.into();
+        self.dropped_scripted_command_count += executed;
         self.update_next_command();
     }
 

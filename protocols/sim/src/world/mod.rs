@@ -562,6 +562,10 @@ impl<P: Protocol> Running for World<P> {
         self.kernel.set_commands(commands);
     }
 
+    fn add_commands(&mut self, added: &[TimedCommand]) {
+        self.kernel.add_commands(added);
+    }
+
     fn digest(&self) -> u64 {
         crate::random::finalize_hash(self.kernel.trace_hash)
     }

@@ -117,6 +117,20 @@ fn a_manual_command_runs_before_the_next_event() {
     assert_eq!(again.world.state_digest(), run.world.state_digest());
 }
 
+#[test]
+fn adding_commands_during_a_run_is_the_same_as_scripting_them() {
+    let all = ["100ms crash n1", "200ms restart n1", "400ms crash n2", "500ms restart n2", "700ms pause n3"];
+    let mut run = chatter(5, ChaosLevel::None, &[all[0], all[3]]).after(150);
+    run.world.add_commands(&list(&all[1..2]));
+    run.to(300);
+    run.world.add_commands(&list(&all[2..3]));
+    run.to(600);
+    run.world.set_commands(list(&all));
+    run.to(800);
+    assert_eq!(run.trace.story.marks.len(), all.len());
+    assert_eq!(run.world.state_digest(), chatter(5, ChaosLevel::None, &all).after(800).world.state_digest());
+}
+
 /// Counts the events by time, actor and kind, ignoring their run-wide IDs.
 fn events(run: &Run<Chatter>, from: Time) -> BTreeMap<(u64, Option<ActorId>, u8), u32> {
     let mut events = BTreeMap::new();
