@@ -137,6 +137,7 @@ fn only_faults_that_take_effect_are_listed() {
         // The nodes have no leader, and never talk to each other.
         ("1s crash @leader", ""),
         ("1s link n1→n2 loss 100%", ""),
+        ("1s fire c1 think", ""),
     ] {
         let run = echo(RHAI, &[command]);
         assert_eq!(CoverageReport::new(&run, &coverage_of(&run)).faults.join(" "), expected, "{command}");

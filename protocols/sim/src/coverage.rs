@@ -2,7 +2,7 @@
 //!
 //! Nothing in a run reads this record, and no hash includes it.
 
-use crate::command::syntax::{ClockChange, Command, DiskFaultOrRepair};
+use crate::command::syntax::{ActorSelector, ClockChange, Command, DiskFaultOrRepair};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// What one simulation has exercised so far, or the union of that over several.
@@ -77,6 +77,8 @@ impl FaultKind {
             Command::Delay { .. } => Self::Delay,
             Command::Pause { .. } => Self::Pause,
             Command::Slow { .. } => Self::SlowNode,
+            // A search fires a client's timers only to choose when requests are sent.
+            Command::Fire { who: ActorSelector::Actor(actor), .. } if !actor.is_node() => return None,
             Command::Fire { .. } => Self::EarlyTimer,
             Command::Clock { change: ClockChange::Drift(ppb), .. } if *ppb != 0 => Self::ClockDrift,
             Command::Clock { change: ClockChange::Step(_), .. } => Self::ClockStep,
