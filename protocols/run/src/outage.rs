@@ -40,7 +40,11 @@ pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
     // Writes may take much longer than reads.
     let in_vain =
         |operations: &[&OperationRecord]| detect_outage(operations, now, outage_threshold(operations, now));
-    in_vain(&all).or_else(|| is_mixed.then(|| in_vain(&writes)).flatten())
+    let mut outage = in_vain(&all).or_else(|| is_mixed.then(|| in_vain(&writes)).flatten())?;
+    // Without reads, a request may be for something other than data, such as a lock.
+    outage.only_writes &=
+        is_mixed || writes.iter().any(|it| matches!(it.function, "write" | "put" | "cas" | "append"));
+    Some(outage)
 }
 
 pub(crate) fn is_read(operation: &OperationRecord) -> bool {
@@ -146,6 +150,11 @@ mod tests {
         all.extend((1..20).map(|n| (2, "get", n * 50, n * 50 + 40)));
         all.sort_by_key(|operation| operation.2);
         assert_eq!(at(900, &all), Some((100, 1, true)));
+    }
+
+    #[test]
+    fn a_request_for_a_lock_is_not_a_write() {
+        assert_eq!(at(900, &[(1, "enter", 0, 50), (1, "enter", 100, 0)]), Some((100, 1, false)));
     }
 
     #[test]
