@@ -10,6 +10,9 @@ use sim::time::{RunPosition, Span, Time};
 
 const MIN_STEP_MS: u64 = 16;
 const MAX_STEP_MS: u64 = 130_000;
+const MAX_STEPS_PER_RUN: u64 = 31;
+/// No exploration ends its faults sooner, so a step never delays its recovery.
+const LAST_STEP_MS: u64 = 1_000;
 
 /// The clock faults that every guarantee of a task tolerates.
 #[derive(Clone, Copy)]
@@ -47,13 +50,17 @@ impl ClockFaults {
         self.max_drift_ppb.map(|ppb| command(node, ClockChange::Drift(rng.pick(&[ppb, -ppb]))))
     }
 
-    /// In half of the runs, steps the wall clock of a random node just after the start.
+    /// In half of the runs, steps a wall clock just after the start, and then makes a random number of further steps.
     pub fn skew(self, run: &mut Run, rng: &mut KeyedRng) {
-        let node = rng.node(run.lab().population(&run.parameters).nodes);
-        if let Some(step) = self.step(node, rng).filter(|_| rng.one_in(2)) {
-            run.commands.push(TimedCommand::new(RunPosition::at(Time::millis(1)), step));
-            run.sort_commands();
+        let node_count = run.lab().population(&run.parameters).nodes;
+        let first = self.step(rng.node(node_count), rng).filter(|_| rng.one_in(2));
+        let Some(first) = first else { return };
+        run.commands.push(TimedCommand::new(RunPosition::at(Time::millis(1)), first));
+        for _ in 1..rng.log_uniform(1, MAX_STEPS_PER_RUN) {
+            let at = RunPosition::at(Time::millis(rng.random_between(1, LAST_STEP_MS)));
+            run.commands.extend(self.step(rng.node(node_count), rng).map(|step| TimedCommand::new(at, step)));
         }
+        run.sort_commands();
     }
 }
 
