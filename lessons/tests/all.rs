@@ -17,3 +17,4 @@ mod notes;
 mod staged_challenges;
 mod teaching;
 mod typed;
+mod wrong_repairs;

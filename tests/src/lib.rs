@@ -45,6 +45,7 @@ mod outside_lab;
 mod platforms;
 #[cfg(test)]
 mod shrinking;
+pub mod store;
 
 /// The recorded seeds, trace hashes and text samples of the built-in labs.
 pub const RECORDED_RUNS_FOLDER: conformance::GoldenFilesFolder =

@@ -5,24 +5,12 @@ use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::code::ProgramSource;
 use tests::run_helpers::{build_run_setup, run_to_end};
+use tests::store::bundle;
 use yours::LAB;
-
-const SOURCE_FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/programs/store/src");
-const SHARED_MODULES: [&str; 3] = ["raft", "store", "server"];
 
 /// n3 falls far enough behind to need a snapshot, and n1 recovers from its disk.
 const FAULTS: [&str; 5] =
     ["1s crash n3", "1s link all loss 5%", "3s restart n3", "4s crash n1 keep 1 torn", "4500ms restart n1"];
-
-/// Joins a store's modules as `bundle.sh` does.
-fn bundle(main: &str) -> String {
-    let read = |module: &str| std::fs::read_to_string(format!("{SOURCE_FOLDER}/{module}.py")).unwrap();
-    let text = SHARED_MODULES.map(read).concat() + read(main).as_str();
-    let imports = SHARED_MODULES.map(|module| format!("from {module} import"));
-    text.split_inclusive('\n')
-        .filter(|line| !imports.iter().any(|import| line.starts_with(import.as_str())))
-        .collect()
-}
 
 fn trace_hash(main: &str, nodes: &str, end: Time) -> String {
     let settings =

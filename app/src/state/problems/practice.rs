@@ -277,7 +277,7 @@ mod tests {
 
     #[test]
     fn a_repair_is_graded_in_the_frame_in_which_its_tests_pass() {
-        let text = find("bug-duplicate-id").unwrap().assignment.text.replace("survives: 60", "survives: 2");
+        let text = find("bug-duplicate-id").unwrap().assignment.text.replace("survives: 10", "survives: 2");
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_assignment(
             Assignment::parse("p.md", &text.replace("> self.limit", ">= self.limit")).unwrap(),
@@ -289,28 +289,6 @@ mod tests {
         }
         assert!(state.has_passed_conclusively());
         assert!(state.assignment.unwrap().is_being_graded());
-    }
-
-    #[test]
-    fn an_incomplete_repair_fails() {
-        let repairs = [
-            ("bug-high-count", "self.applied.add(request_id)", "self.applied.add(request_id); self.save()"),
-            ("bug-two-leaders", r#"self.term = m["term"]"#, r#"self.term, self.votes = m["term"], set()"#),
-            ("bug-undelivered", "in list(self.held):", "in self.held * len(nodes()):"),
-        ];
-        for (id, line, repair) in every_nth_unless_deep(repairs, 2) {
-            let assignment = &find(id).unwrap().assignment;
-            let mut run = assignment.given.as_ref().unwrap().run.clone();
-            let program = run.parameters.code().unwrap().text().to_owned();
-            assert_eq!(program.matches(line).count(), 1, "{id}");
-            run.parameters.set_code(Some(sim::ProgramSource::new(&program.replace(line, repair))));
-            let mut calm = run.clone();
-            calm.commands.clear();
-            let goal = run::failure_search::SearchGoal::AnyViolation;
-            assert_eq!(run::failure_search::run_until_violation(&calm, goal).0, None, "{id}");
-            let grade = Grader::new(assignment, &run, RunPosition::START).grade_to_completion();
-            assert_eq!(grade.done, Some(false), "{id}");
-        }
     }
 
     #[test]

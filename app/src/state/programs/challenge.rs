@@ -305,7 +305,7 @@ mod tests {
     fn a_repair_wins_a_problem_with_a_goal_while_a_counterexample_is_open() {
         let text = built_in_text("bug-double-append").unwrap();
         // Requiring progress adds a test for the loss of each node.
-        let with_one_test = text.replace("survives: 40", "survives: 1").replace(" majority_progress=on", "");
+        let with_one_test = text.replace("survives: 6", "survives: 1").replace(" majority_progress=on", "");
         let text = testkit::pick_by_test_depth(with_one_test.as_str(), text);
         let problem = Assignment::parse("x.md", text).unwrap();
         let mut state = State::at_welcome_screen(SavedState::default());

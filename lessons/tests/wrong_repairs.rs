@@ -1,0 +1,66 @@
+//! The tests of a program fail repairs that only hide the symptom. This is what the built-in budgets must be large enough for.
+
+use lessons::Assignment;
+use lessons::assignment::Grader;
+use lessons::assignment::practice::built_in_text;
+use run::failure_search::{SearchGoal, run_until_violation};
+use sim::{ProgramSource, RunPosition};
+
+struct Repair {
+    problem: &'static str,
+    name: &'static str,
+    diff: &'static str,
+}
+
+fn repairs() -> impl Iterator<Item = Repair> {
+    include_str!("wrong_repairs.txt").split("\n== ").skip(1).map(|entry| {
+        let (header, diff) = entry.split_once('\n').unwrap();
+        let (problem, name) = header.split_once(':').unwrap().0.split_once(' ').unwrap();
+        Repair { problem, name, diff }
+    })
+}
+
+fn apply(diff: &str, program: &str) -> String {
+    diff.split("@@\n").fold(program.to_owned(), |program, hunk| {
+        let [old, new] = ['+', '-'].map(|omitted| {
+            let lines = hunk.lines().filter(|line| !line.starts_with(omitted));
+            String::from_iter(lines.flat_map(|line| [line.get(1..).unwrap_or_default(), "\n"]))
+        });
+        assert_eq!(program.matches(&old).count(), 1, "{hunk}");
+        program.replace(&old, &new)
+    })
+}
+
+/// Grades a program that works in a run without commands.
+fn passes(assignment: &Assignment, program: &str) -> bool {
+    let mut run = assignment.given.as_ref().unwrap().run.clone();
+    run.parameters.set_code(Some(ProgramSource::new(program)));
+    let mut calm = run.clone();
+    calm.commands.clear();
+    assert_eq!(run_until_violation(&calm, SearchGoal::AnyViolation).0, None, "{program}");
+    Grader::new(assignment, &run, RunPosition::START).grade_to_completion().done.unwrap()
+}
+
+#[test]
+fn a_wrong_repair_fails_its_problem() {
+    let sample = ["mutex-from-clock", "resend-twenty-times"];
+    let mut repairs = testkit::sample_unless_deep(repairs(), &sample, |repair, name| repair.name == name);
+    repairs.retain(|repair| {
+        let problem = Assignment::parse("problem.md", built_in_text(repair.problem).unwrap()).unwrap();
+        let program = problem.given.as_ref().unwrap().run.parameters.code().unwrap().text();
+        passes(&problem, &apply(repair.diff, program))
+    });
+    assert_eq!(Vec::from_iter(repairs.iter().map(|repair| repair.name)), [""; 0]);
+}
+
+#[testkit::needs(deep)]
+#[test]
+fn a_store_that_installs_a_stale_snapshot_fails_and_the_correct_one_passes() {
+    let mut assignment =
+        Assignment::parse("kv.md", include_str!("../../tests/programs/store/kv.md")).unwrap();
+    assignment.survives = 10;
+    let store = tests::store::bundle("kv");
+    let patch = include_str!("../../tests/programs/store/bugs/stale-snapshot.patch");
+    assert!(!passes(&assignment, &apply(patch.rsplit_once("@@\n").unwrap().1, &store)));
+    assert!(passes(&assignment, &store));
+}
