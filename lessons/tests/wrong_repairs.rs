@@ -5,6 +5,7 @@ use lessons::assignment::Grader;
 use lessons::assignment::practice::built_in_text;
 use run::failure_search::{SearchGoal, run_until_violation};
 use sim::{ProgramSource, RunPosition};
+use tests::store::{bundle, read};
 
 struct Repair {
     problem: &'static str,
@@ -56,11 +57,10 @@ fn a_wrong_repair_fails_its_problem() {
 #[testkit::needs(deep)]
 #[test]
 fn a_store_that_installs_a_stale_snapshot_fails_and_the_correct_one_passes() {
-    let mut assignment =
-        Assignment::parse("kv.md", include_str!("../../tests/programs/store/kv.md")).unwrap();
+    let mut assignment = Assignment::parse("kv.md", &read("kv.md")).unwrap();
     assignment.survives = 10;
-    let store = tests::store::bundle("kv");
-    let patch = include_str!("../../tests/programs/store/bugs/stale-snapshot.patch");
+    let store = bundle("kv");
+    let patch = read("bugs/stale-snapshot.patch");
     assert!(!passes(&assignment, &apply(patch.rsplit_once("@@\n").unwrap().1, &store)));
     assert!(passes(&assignment, &store));
 }
