@@ -64,8 +64,11 @@ def read_challenge(source: str) -> Problem:
     text = git("show", source)
     lab = only_match(r"^first: lab ([^;\n]+)", text, source)
     tests = only_match(r"^until: survived\(\) >= (\d+)$", text, source)
-    assignment = f"---\ntitle: A challenge\nlab: {lab}\nsurvives: {tests}\n---\nPass the tests.\n"
-    return Problem(assignment, code_block("program model", text, source))
+    solution = code_block("program model", text, source)
+    # `grade` holds a copy of a built-in lesson for review, unless the starter code is that copy too.
+    starter = f"```program\n{solution}Node.request = lambda self, r: None\n```"
+    assignment = f"---\ntitle: A challenge\nlab: {lab}\nsurvives: {tests}\n---\n{starter}\nPass the tests.\n"
+    return Problem(assignment, solution)
 
 
 def code_block(label: str, text: str, source: str) -> str:
