@@ -45,6 +45,7 @@ pub struct SearchAttemptCounts {
     /// How much of the budget is used, and the whole budget.
     pub(crate) budget_used: Option<(u64, u64)>,
     pub(crate) has_passed: bool,
+    #[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "only the command line reports it"))]
     pub(crate) shrinking_event_count: u64,
     pub(crate) has_undecided_run: bool,
 }
