@@ -422,6 +422,9 @@
         stay(place, program.left_link());
         for (place += 1; place < now; place += 1) history.pushState({ visit, place }, '', location.pathname + location.search);
         history.pushState({ visit, place }, '', location.pathname + location.search);
+        // Until the new entry has its address, a reload would open the home page.
+        written = 0;
+        follow();
       } else if (now < place) {
         // Undo returned to an earlier run. Do not go back past our first entry, which would leave the site.
         const steps = Math.max(now, first) - place;
