@@ -21,7 +21,6 @@ pub(super) enum JobPlan {
     SmallCase(Run, Option<Listing>),
     Exploration(Arc<BranchPoint>, ExplorationPlan),
     Drill(DrillPlan),
-    Soak(Run),
 }
 
 /// How an adversary treats a run from its branch point on.
@@ -136,7 +135,7 @@ impl SearchJob {
         self.phase = match std::mem::replace(&mut self.phase, Phase::Done) {
             Phase::NotStarted => match &self.plan {
                 JobPlan::SmallCase(run, Some(_)) => Phase::Listing(RunExecution::new(run), Vec::new()),
-                JobPlan::Candidate(run) | JobPlan::Soak(run) | JobPlan::SmallCase(run, None) => {
+                JobPlan::Candidate(run) | JobPlan::SmallCase(run, None) => {
                     Phase::Checking(ExecutionUntilViolation::new(run.clone(), self.goal))
                 }
                 JobPlan::Drill(plan) => Phase::Drilling(Box::new(Drill::new(plan, self.goal))),

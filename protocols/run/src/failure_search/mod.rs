@@ -9,8 +9,7 @@
 //!   such as a change of `roles`, and revives `late_messages`. Runs that reach a new kind of state (`novelty`) are kept in a
 //!   `corpus`, and later runs fork from them (`origin`).
 //! - `small_cases` have one or two requests, and try every placement of up to three faults.
-//! - A `drill` gives a program long outages, bursts of requests and very old messages. A *soak* is a long run under
-//!   the usual load.
+//! - A `drill` gives a program long outages, bursts of requests and very old messages.
 //!
 //! [`Shrinker`] then reduces a failing run, one attempt at a time, to a smaller one that still fails. For an interpreted
 //! program, `program_shrinker` makes the most promising of those `edits` within a budget, and `attempts` tests them.

@@ -12,11 +12,10 @@ use super::scenario::is_heavier_load;
 use super::schedule::{Schedule, Slot};
 use super::small_cases::{Placement, SmallCases};
 use super::{CandidateRunGenerator, Draw, SearchAttemptResult, rng_for};
-use crate::run::Run;
 use sim::command::{Command, TimedCommand};
 use sim::ordered::SortedMap;
 use sim::random::KeyedRng;
-use sim::time::{RunPosition, Span, Time};
+use sim::time::{RunPosition, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -27,9 +26,6 @@ const MAX_RESUMED_SHARE: u32 = 8_500;
 /// One run in this many tests liveness: it starts afresh, keeps the usual load, and waits for a full recovery. Every other
 /// such run has a single outage, which can last long enough for a failure detector to give up on the node.
 const RUNS_PER_LIVENESS_RUN: u64 = 16;
-/// A soak lasts for about this many events, but no longer than this. More requests would strain a correct program's resource limits.
-const SOAK_EVENTS: u64 = 6_000;
-const MAX_SOAK_LENGTH: Span = Span::secs(60);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ExplorationKind {
@@ -83,8 +79,6 @@ pub(super) struct SearchJobPlanner {
     clocks: ClockFaults,
     /// Whether the base run has a request that is called `read`.
     has_reads: bool,
-    /// The number of events in the base run, or 0 until it has been recorded.
-    base_run_events: u64,
     /// Jobs that have been planned but not handed out.
     planned_jobs: VecDeque<SearchJob>,
     /// Each job whose result has not been recorded, oldest first.
@@ -101,7 +95,6 @@ impl SearchJobPlanner {
             small_cases: SmallCases::default(),
             schedule,
             has_reads: false,
-            base_run_events: 0,
             planned_jobs: VecDeque::new(),
             pending_jobs: VecDeque::new(),
             planned_job_count: 0,
@@ -131,7 +124,6 @@ impl SearchJobPlanner {
             (Some(PendingJob::Drill), _) => return attempt_result,
             _ if attempt_result.found.is_some() => {}
             (Some(PendingJob::Candidate), Findings::Requests(requests)) => {
-                self.base_run_events = attempt_result.events;
                 self.has_reads = requests
                     .iter()
                     .any(|it| matches!(&it.command, Command::Verb { verb, .. } if &**verb == "read"));
@@ -182,12 +174,11 @@ impl SearchJobPlanner {
                 }
                 Slot::ShortRun(number) => self.plan_short_run(number),
                 Slot::Drill(number) => (PendingJob::Drill, JobPlan::Drill(self.plan_drill(number))),
-                Slot::Soak(number) => (PendingJob::Drill, JobPlan::Soak(self.plan_soak(number))),
             };
             self.planned_jobs.push_back(SearchJob::new(self.planned_job_count, &self.candidates, plan));
             self.pending_jobs.push_back(pending);
             self.planned_job_count += 1;
-            if !matches!(slot, Slot::Drill(_) | Slot::Soak(_)) {
+            if !matches!(slot, Slot::Drill(_)) {
                 return;
             }
         }
@@ -200,15 +191,6 @@ impl SearchJobPlanner {
         let run = self.candidates.variation.draw_for_drill(&seeded, &mut rng);
         let is_heavy = is_heavier_load(&base.parameters, &run.parameters);
         DrillPlan { run, clocks: self.clocks, is_heavy, has_reads: self.has_reads }
-    }
-
-    /// The base run with another seed, made as long as is affordable.
-    fn plan_soak(&self, number: u64) -> Run {
-        let base = &self.candidates.base_run;
-        let mut run = base.with_seed(rng_for(base.seed, "soak", number).random_below(1_000_000));
-        let length = Span(base.end.0.saturating_mul(SOAK_EVENTS / self.base_run_events.max(1)));
-        run.end = base.end.max(Time::ZERO + length.min(MAX_SOAK_LENGTH));
-        run
     }
 
     fn plan_short_run(&mut self, number: u64) -> (PendingJob, JobPlan) {

@@ -1,7 +1,7 @@
 //! Divides a search's jobs into tests.
 //!
-//! The first test is the base run. Each later one has short runs (small cases and explorations), then drills, of which the
-//! last is a soak, and finally one candidate.
+//! The first test is the base run. Each later one has short runs (small cases and explorations), then drills, and finally one
+//! candidate.
 
 use super::{SearchBudget, scenario};
 use crate::run::Run;
@@ -13,8 +13,7 @@ const SHORT_RUNS_OF_PROGRAM: u64 = 63;
 const SHORT_RUNS_OF_LAB: u64 = 11;
 /// The same for an external program, each of whose events is a step of a real process.
 const SHORT_RUNS_OF_EXTERNAL_PROGRAM: u64 = 3;
-/// This includes the soak.
-const DRILLS_OF_PROGRAM: u64 = 17;
+const DRILLS_OF_PROGRAM: u64 = 16;
 
 /// The strategy of a job, and the number that determines its random choices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,7 +21,6 @@ pub(super) enum Slot {
     Candidate(u64),
     ShortRun(u64),
     Drill(u64),
-    Soak(u64),
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -70,8 +68,7 @@ impl Schedule {
         let (test, index) = (job / self.runs_per_test(), job % self.runs_per_test());
         match index.checked_sub(self.short_runs + 1) {
             _ if self.is_candidate(job) => Slot::Candidate(self.tests_in(job)),
-            Some(drill) if drill + 1 == self.drills => Slot::Soak(test),
-            Some(drill) => Slot::Drill(test * (self.drills - 1) + drill),
+            Some(drill) => Slot::Drill(test * self.drills + drill),
             None => Slot::ShortRun(job - test * self.drills),
         }
     }
@@ -84,10 +81,10 @@ mod tests {
 
     #[test]
     fn a_test_beyond_the_budget_is_only_its_candidate() {
-        let schedule = Schedule { short_runs: 1, drills: 2, full_tests: 2 };
+        let schedule = Schedule { short_runs: 1, drills: 1, full_tests: 2 };
         let slots = Vec::from_iter((0..schedule.runs_in(5)).map(|job| schedule.slot(job)));
-        assert_eq!(slots[..5], [Candidate(0), ShortRun(1), Drill(0), Soak(0), Candidate(1)]);
-        assert_eq!(slots[5..], [ShortRun(3), Drill(1), Soak(1), Candidate(2), Candidate(3), Candidate(4)]);
+        assert_eq!(slots[..4], [Candidate(0), ShortRun(1), Drill(0), Candidate(1)]);
+        assert_eq!(slots[4..], [ShortRun(3), Drill(1), Candidate(2), Candidate(3), Candidate(4)]);
         assert!((0..6).all(|tests| schedule.tests_in(schedule.runs_in(tests)) == tests));
     }
 }
