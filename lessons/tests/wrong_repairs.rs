@@ -1,4 +1,4 @@
-//! The tests of a program fail repairs that only hide the symptom. This is what the built-in budgets must be large enough for.
+//! Checks that the built-in test budgets are large enough to reject repairs that only hide the symptom.
 
 use lessons::Assignment;
 use lessons::assignment::Grader;
@@ -32,7 +32,7 @@ fn apply(diff: &str, program: &str) -> String {
     })
 }
 
-/// Grades a program that works in a run without commands.
+/// Returns whether `program` passes the assignment. Panics if it fails even without injected faults.
 fn passes(assignment: &Assignment, program: &str) -> bool {
     let mut run = assignment.given.as_ref().unwrap().run.clone();
     run.parameters.set_code(Some(ProgramSource::new(program)));
@@ -44,7 +44,7 @@ fn passes(assignment: &Assignment, program: &str) -> bool {
 
 #[test]
 fn a_wrong_repair_fails_its_problem() {
-    let sample = ["mutex-from-clock", "resend-twenty-times"];
+    let sample = ["mutex-from-clock", "resend-twenty-times", "saves-twice", "scans-once-per-node"];
     let mut repairs = testkit::sample_unless_deep(repairs(), &sample, |repair, name| repair.name == name);
     repairs.retain(|repair| {
         let problem = Assignment::parse("problem.md", built_in_text(repair.problem).unwrap()).unwrap();

@@ -2,12 +2,12 @@
 
 const SHARED_MODULES: [&str; 3] = ["raft", "store", "server"];
 
-/// Reads a file in the stores' folder.
+/// Returns the contents of `path`, which is relative to `tests/programs/store`.
 pub fn read(path: &str) -> String {
     std::fs::read_to_string(format!("{}/programs/store/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-/// Joins a store's modules as `bundle.sh` does.
+/// Concatenates the shared modules and `main` into one program, like `bundle.sh`.
 pub fn bundle(main: &str) -> String {
     let source = |module: &str| read(&format!("src/{module}.py"));
     let text = SHARED_MODULES.map(source).concat() + source(main).as_str();

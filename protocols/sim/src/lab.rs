@@ -114,7 +114,7 @@ pub trait Running: Send {
     /// Replaces the run's scheduled commands. Those at or before the current position have already run, so they must be the same
     /// in the new list.
     fn set_commands(&mut self, commands: Arc<[TimedCommand]>);
-    /// Schedules more commands, at or after the current position. [`Running::setup`] need not list them.
+    /// Adds commands to the run. They must not be scheduled in the past, and they may not appear in [`Running::setup`].
     #[doc(hidden)]
     fn add_commands(&mut self, added: &[TimedCommand]) {
         let mut commands = [&self.setup().commands, added].concat();

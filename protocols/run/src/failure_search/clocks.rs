@@ -11,7 +11,7 @@ use sim::time::{RunPosition, Span, Time};
 const MIN_STEP_MS: u64 = 16;
 const MAX_STEP_MS: u64 = 130_000;
 const MAX_STEPS_PER_RUN: u64 = 31;
-/// No exploration ends its faults sooner, so a step never delays its recovery.
+/// All clock steps happen by this time, which is before any exploration starts to recover.
 const LAST_STEP_MS: u64 = 1_000;
 
 /// The clock faults that every guarantee of a task tolerates.

@@ -437,7 +437,7 @@ impl Kernel {
         self.update_next_command();
     }
 
-    /// Drops the commands that have run, so the cost does not grow with their number.
+    /// Merges `added` into the pending commands. Executed commands are discarded, so later calls do not copy them.
     pub(crate) fn add_commands(&mut self, added: &[TimedCommand]) {
         let executed = std::mem::take(&mut self.next_scripted_command_index);
         let mut pending =

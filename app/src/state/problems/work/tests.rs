@@ -1,3 +1,5 @@
+//! Tests that a learner's work on a problem is saved and restored.
+
 use lessons::assignment::incident::DiagnosisVerdict;
 use sim::Time;
 
