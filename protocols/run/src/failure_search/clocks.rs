@@ -1,6 +1,7 @@
 //! Clock faults for programs. A task may tolerate them although its chaos never injects them.
 
 use super::Draw;
+use super::planner::MIN_FAULT_PHASE_MS;
 use crate::run::Run;
 use sim::command::{ActorSelector, ClockChange, Command, TimedCommand};
 use sim::ids::ActorId;
@@ -11,8 +12,6 @@ use sim::time::{RunPosition, Span, Time};
 const MIN_STEP_MS: u64 = 16;
 const MAX_STEP_MS: u64 = 130_000;
 const MAX_STEPS_PER_RUN: u64 = 31;
-/// All clock steps happen by this time, which is before any exploration starts to recover.
-const LAST_STEP_MS: u64 = 1_000;
 
 /// The clock faults that every guarantee of a task tolerates.
 #[derive(Clone, Copy)]
@@ -57,7 +56,7 @@ impl ClockFaults {
         let Some(first) = first else { return };
         run.commands.push(TimedCommand::new(RunPosition::at(Time::millis(1)), first));
         for _ in 1..rng.log_uniform(1, MAX_STEPS_PER_RUN) {
-            let at = RunPosition::at(Time::millis(rng.random_between(1, LAST_STEP_MS)));
+            let at = RunPosition::at(Time::millis(rng.random_between(1, MIN_FAULT_PHASE_MS)));
             run.commands.extend(self.step(rng.node(node_count), rng).map(|step| TimedCommand::new(at, step)));
         }
         run.sort_commands();

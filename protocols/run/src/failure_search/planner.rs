@@ -19,6 +19,8 @@ use sim::time::{RunPosition, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+/// No exploration starts to recover before this time, counted from the start of the run.
+pub(super) const MIN_FAULT_PHASE_MS: u64 = 1_000;
 /// How many jobs can be planned before their results are recorded. This limits how many can run in parallel.
 const JOBS_PLANNED_AHEAD: u64 = 24;
 /// The share of explorations that continue an earlier run while the corpus has rare states, in basis points.
@@ -55,7 +57,7 @@ impl ExplorationKind {
         let (min_ms, max_ms) = match self {
             Self::Fresh => (1_500, 6_000),
             Self::Resumed => (750, 3_000),
-            Self::Liveness => (1_000, 4_000),
+            Self::Liveness => (MIN_FAULT_PHASE_MS, 4_000),
             Self::SingleOutage => (4_000, 6_000),
         };
         Span::millis(rng.random_between(min_ms, max_ms))
