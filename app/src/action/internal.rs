@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 
 pub(crate) enum InternalAction {
+    Debug(super::DebugAction),
     Study(StudyAction),
     Work(WorkAction),
     /// Shows the next stage of the hints about a failing program.
@@ -43,8 +44,8 @@ pub(crate) enum StudyAction {
 pub(crate) struct ActionQueue(RefCell<Vec<InternalAction>>);
 
 impl ActionQueue {
-    pub fn push(&self, action: InternalAction) {
-        self.0.borrow_mut().push(action);
+    pub fn push(&self, action: impl Into<InternalAction>) {
+        self.0.borrow_mut().push(action.into());
     }
 
     pub fn take(&mut self) -> Vec<InternalAction> {

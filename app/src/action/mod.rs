@@ -3,6 +3,7 @@
 //! Panels, the canvas and the timeline never change the state. They return a list of actions after painting, and `State::apply_action`
 //! carries those out.
 
+mod debug;
 pub(crate) mod fault_controls;
 mod focus;
 mod internal;
@@ -15,6 +16,7 @@ use sim::{ActorId, Command, EventId, RunPosition};
 
 use crate::command;
 
+pub(crate) use debug::*;
 pub(crate) use focus::TimelineAutoFitTarget;
 pub(crate) use internal::{ActionQueue, InternalAction, StudyAction, WorkAction};
 pub(crate) use layout::PictureId;

@@ -1,10 +1,11 @@
 //! The panels around the canvas. Each paints the state it is given and reports user input as actions. None modifies the run.
 //!
-//! `workbench`, `failures`, `learning`, `problems` and [`pages`] each show the part of [`state`](crate::state) that has the same
+//! `workbench`, `failures`, `debugger`, `learning`, `problems` and [`pages`] each show the part of [`state`](crate::state) that has the same
 //! name, and [`code`] shows `programs`. The other modules, such as [`top_bar`], belong to the whole window.
 
 pub mod code;
 pub mod command_palette;
+pub(crate) mod debugger;
 pub mod export;
 pub(crate) mod failures;
 pub(crate) mod learning;

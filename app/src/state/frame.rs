@@ -70,6 +70,7 @@ impl State {
         busy |= cfg!(target_arch = "wasm32") && self.search.is_running();
         self.update_highlight();
         busy |= self.poll_alternative_runs();
+        busy |= self.poll_debugger();
         let shows_figures = self.page == Some(AppPage::Figures);
         busy |= self.figures.poll_computations(shows_figures) && shows_figures;
         busy

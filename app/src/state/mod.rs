@@ -18,6 +18,7 @@
 //! |-|-|
 //! | `workbench` | the selection, commands, playback and views |
 //! | `failures` | verdicts, stories, searches and comparisons |
+//! | `debugger` | the position in a handler, values and the questions about them |
 //! | `learning` | lessons and lectures |
 //! | `problems` | assignments and practice problems |
 //! | `programs` | the learner's program and its drafts |
@@ -26,6 +27,7 @@
 //! | `pages` | the home page, the gallery and other pages that cover the run |
 
 mod apply;
+pub(crate) mod debugger;
 pub(crate) mod failures;
 mod frame;
 pub(crate) mod learning;
@@ -116,6 +118,7 @@ pub struct State {
     /// Background analyses of how the run could have gone: a comparison with another branch, and replays with new seeds that find
     /// when a violation became inevitable.
     alternative_runs: AlternativeRunsState,
+    pub(crate) debugger: debugger::Debugger,
     /// The section of the home page that is shown in place of the run, if any.
     pub home: Option<AppPage>,
     /// While `home` is set, the section of the Practice page that takes its place.
@@ -197,6 +200,7 @@ impl State {
             highlight_mode: HighlightMode::default(),
             linkable_view_state: LinkableViewState::default(),
             alternative_runs: AlternativeRunsState::default(),
+            debugger: debugger::Debugger::default(),
             home: None,
             practice_section: None,
             page: None,
