@@ -207,7 +207,7 @@ pub struct Signature {
 }
 
 /// A compiled function, class body or module. The fields that the inner loop reads come first, in as few cache lines as possible.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 #[repr(C, align(64))]
 pub struct Code {
     /// The number of parameters, if a call with that many positional arguments needs nothing but a new frame.

@@ -9,6 +9,7 @@ mod bytecode;
 mod compiler;
 mod coverage;
 mod error;
+mod expression;
 mod fault;
 mod heap;
 mod library;
@@ -27,6 +28,7 @@ mod vm;
 pub use {
     coverage::{Coverage, Test},
     error::{Error, ErrorKind, TraceEntry},
+    expression::{EvaluationError, Expression},
     heap::Value,
     limits::{Limits, Usage},
     machine::{Host, Location, Machine},

@@ -117,7 +117,7 @@ impl Machine {
         }
     }
 
-    fn run(&mut self, host: &mut dyn Host, task: &dyn Fn(&mut Vm) -> Outcome) -> Result<Value, Error> {
+    pub(crate) fn run(&mut self, host: &mut dyn Host, task: &dyn Fn(&mut Vm) -> Outcome) -> Result<Value, Error> {
         let Spare(spare) = std::mem::take(&mut self.spare);
         let (program, scratch) = spare.unwrap_or_else(|| (self.program.clone(), Scratch::default()));
         let mut vm = Vm::new(&program.0, self, host, scratch);
@@ -126,6 +126,13 @@ impl Machine {
         let scratch = vm.finish();
         self.spare = Spare(Some((program, scratch)));
         result
+    }
+
+    /// A copy that records nothing and runs `program`, which must be an extension of its own.
+    pub(crate) fn fork_for(&self, program: &Program) -> Self {
+        let mut copy = self.clone();
+        (copy.program, copy.coverage, copy.reached) = (program.clone(), None, Vec::new());
+        copy
     }
 
     /// Runs every module, and the learner's file as the module `name`. What they leave reachable stays valid in every clone.

@@ -99,7 +99,7 @@ impl<'a> Key<'a> {
     }
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Interner {
     pub texts: Vec<Arc<str>>,
     names: BTreeMap<Arc<str>, Name>,

@@ -57,11 +57,11 @@ impl Environment {
 #[derive(Clone, Debug)]
 pub struct Program(pub(crate) Arc<Compiled>);
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Compiled {
     pub names: Interner,
     /// The learner's come first.
-    codes: Vec<Code>,
+    pub codes: Vec<Code>,
     /// The parts of the `builtins` module.
     pub prelude: Vec<CodeId>,
     /// The embedder's modules, followed by the library's.

@@ -5,6 +5,7 @@
 mod conformance;
 mod embedding;
 mod errors;
+mod expressions;
 mod fuzz;
 mod runaway;
 mod shortcuts;

@@ -116,10 +116,11 @@ pub const FUNCTION: &[Native] = &[
     native("__closure__", |vm, args| {
         let (code, cells) = (code(vm, args), &vm.heap.function(args.this).cells);
         let names =
-            code.captures.iter().map(|capture| vm.program.names.text(code.locals[capture.inner as usize]));
+            code.captures.iter().map(|capture| vm.heap.name_text(code.locals[capture.inner as usize]));
         let by_name: std::collections::BTreeMap<_, _> = names.zip(cells.iter().copied()).collect();
-        vm.charge(8 * by_name.len() as u64)?;
-        tuple_or_none(vm, by_name.into_values().collect())
+        let cells: Vec<Value> = by_name.into_values().collect();
+        vm.charge(8 * cells.len() as u64)?;
+        tuple_or_none(vm, cells)
     }),
     native("__code__", |vm, args| {
         let code = code(vm, args);

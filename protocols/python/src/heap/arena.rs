@@ -117,6 +117,34 @@ impl Arena {
         (0..(self.chunks.len() * CHUNK_OBJECTS) as u32).map(Handle)
     }
 
+    /// The first address after the last chunk.
+    pub fn end(&self) -> usize {
+        self.chunks.len() * CHUNK_OBJECTS
+    }
+
+    /// The start of a chunk that the arena will reach once it has grown by an eighth.
+    pub fn address_beyond_end(&self) -> usize {
+        self.end() + (self.chunks.len() / 8 + 1) * CHUNK_OBJECTS
+    }
+
+    /// Makes a clone put its new objects in new chunks, at `first` and after it, so that only a real write copies a shared chunk.
+    /// It also stops using the cache of globals.
+    pub fn allocate_from(&mut self, first: usize) {
+        (self.free, self.globals) = (None, None);
+        if first > self.end() {
+            let vacant = Arc::new(std::array::from_fn(|_| Object::Vacant(None)));
+            self.chunks.resize(first / CHUNK_OBJECTS, vacant);
+        }
+    }
+
+    /// The addresses in the chunks that this clone no longer shares with `original`.
+    pub fn unshared_with<'a>(&'a self, original: &'a Self) -> impl Iterator<Item = Handle> + 'a {
+        let pairs = self.chunks.iter().zip(&original.chunks).enumerate();
+        (pairs.filter(|(_, (chunk, other))| !Arc::ptr_eq(chunk, other)))
+            .flat_map(|(index, _)| index * CHUNK_OBJECTS..(index + 1) * CHUNK_OBJECTS)
+            .map(|address| Handle(address as u32))
+    }
+
     pub fn is_permanent(&self, handle: Handle) -> bool {
         handle.index() / CHUNK_OBJECTS < self.permanent().len()
     }

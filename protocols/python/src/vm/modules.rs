@@ -23,7 +23,7 @@ impl Vm<'_> {
         self.run_module(self.attribute_name(name)?, self.program.main).map(|(_, globals)| globals)
     }
 
-    fn run_in(&mut self, code: CodeId, globals: Value) -> Outcome {
+    pub fn run_in(&mut self, code: CodeId, globals: Value) -> Outcome {
         let function = Function {
             code,
             globals,
