@@ -142,6 +142,25 @@ impl<P: Protocol> Context<'_, P> {
         &mut self.kernel.coverage
     }
 
+    /// The ID of the event that is being handled. A real node could not know it.
+    #[doc(hidden)]
+    pub fn current_event(&self) -> EventId {
+        self.current_event
+    }
+
+    /// Takes the debugger's probe, if this is a replay that has one. The handler must [put it back](Self::restore_probe), and
+    /// nothing that affects the run may depend on it.
+    #[doc(hidden)]
+    #[inline]
+    pub fn take_probe(&mut self) -> Option<Box<crate::debug::Probe>> {
+        self.kernel.probe.get().take()
+    }
+
+    #[doc(hidden)]
+    pub fn restore_probe(&mut self, probe: Box<crate::debug::Probe>) {
+        *self.kernel.probe.get() = Some(probe);
+    }
+
     /// Returns a new, independent random number generator.
     pub fn new_rng(&mut self) -> KeyedRng {
         self.kernel.actor_rng(self.actor_index, RandomPurpose::ProtocolChoice)

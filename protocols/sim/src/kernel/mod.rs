@@ -85,6 +85,7 @@ pub struct Kernel {
     /// A record of each protocol rule that an actor applied, used to explain events to the user. It is collected only while
     /// events are replayed for that purpose, and is otherwise `None`.
     pub(crate) rule_firings: Option<Vec<crate::rules::RuleFiring>>,
+    pub(crate) probe: crate::debug::ProbeSlot,
     /// The remaining balance of each resource budget. A budget is a token bucket, shared by all nodes, that limits what the
     /// user-written programs on them may consume.
     pub(crate) remaining_program_budgets: crate::budget::TokenBuckets,
@@ -172,6 +173,7 @@ impl Kernel {
             extra_cpu_event_equivalents: 0,
             halt_reason: None,
             rule_firings: None,
+            probe: crate::debug::ProbeSlot::default(),
             remaining_program_budgets: crate::budget::TokenBuckets::default(),
             trace_hash: mix_u64(0, seed),
             coverage: Coverage::default(),

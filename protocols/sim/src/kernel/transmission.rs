@@ -428,6 +428,10 @@ impl Kernel {
         }
     }
 
+    pub(crate) fn handle_of_message(&self, id: MessageId) -> Option<u32> {
+        self.in_flight_messages.matching_handles(|flight| flight.id == id).first().copied()
+    }
+
     /// Frees a delivered message's handle. Returns its ID, its sender and the event that sent it.
     pub(crate) fn remove_delivered_message(&mut self, handle: u32) -> (MessageId, ActorIndex, EventId) {
         let flight = self.in_flight_messages.get(handle);

@@ -48,6 +48,12 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
         None
     }
 
+    /// The call by which a learner's program sent this message.
+    #[doc(hidden)]
+    fn send_call(&self) -> Option<crate::debug::SendCall> {
+        None
+    }
+
     /// Mixes the message into `seed` for the trace hash. An override must return the same value, but may cache it.
     #[doc(hidden)]
     #[inline]
