@@ -82,6 +82,7 @@ fn hints_name_the_faulty_line_in_stages_and_never_its_repair() {
     assert!(hints.lines.len() <= 3 && hints.lines.iter().any(|it| it.line == 19), "{hints:#?}");
     assert!(!serde_json::to_string(&hints).unwrap().contains("max("), "{hints:#?}");
     let [question, function, lines] = HintStage::ALL.map(|stage| hints.clone().up_to(stage));
+    assert!(question.question.contains("self.counts"), "{hints:#?}");
     assert!(question.question.ends_with('?') && question.function.is_none() && question.lines.is_empty());
     assert!(function.function.is_some_and(|it| it.name == "message") && function.lines.is_empty());
     assert_eq!(lines, hints);

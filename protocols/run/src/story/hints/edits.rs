@@ -79,13 +79,14 @@ const MAX_BORROWED: usize = 10;
 const MAX_SUBSTITUTES: usize = 3;
 const NEARBY_LINES: u32 = 2;
 
-/// How rarely an edit is the right one, from 0. Rare edits are numerous and often mask a bug, so they are tried last and count for less.
+/// How rarely an edit is the right one, from 0. Rare edits are numerous and often mask a bug, so they are tried last.
 pub(super) type Rarity = usize;
 const COMMON: Rarity = 0;
-pub(super) const OCCASIONAL: Rarity = 1;
+const OCCASIONAL: Rarity = 1;
 const UNCOMMON: Rarity = 2;
 const RARE: Rarity = 3;
 
+#[derive(Clone)]
 pub(super) struct Edit {
     /// The index of the statement that it casts suspicion on, and the line within that.
     pub statement: usize,

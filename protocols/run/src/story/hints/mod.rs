@@ -1,32 +1,27 @@
 //! Helps a learner to find the faulty line of their own program, in three stages: a question, the function, and at most three lines.
 //!
-//! It is mutation-based fault localisation (Papadakis and Le Traon, "Metallaxis-FL", 2015). The program is edited in many small ways
-//! (`edits`), and each edit is tried on several failing and passing runs (`suite`, `trials`). A line is suspect if some edit of it prevents the
-//! failures and disturbs little else (`ranking`). The edits are never shown, and no correct program is consulted.
+//! The question names a value to follow (`question`). The later stages use mutation-based fault localisation (Papadakis and Le Traon,
+//! "Metallaxis-FL", 2015). The program is edited in many small ways (`edits`), and each edit is tried on several failing and passing runs
+//! (`suite`). A line is named only if an edit of it repairs the program (`repairs`). The edits are never shown, and no correct program is
+//! consulted.
 
 mod edits;
-mod ranking;
+mod question;
+mod repairs;
 mod suite;
-mod trials;
 
-use super::evidence::Evidence;
 use super::harm::Harm;
-use super::investigation::reproduce;
-use super::program::source::Source;
-use super::replay::Replay;
-use super::reruns::{Meter, Reruns, Task};
-use super::steps::{Narrator, polish};
+use super::program::syntax::{Statement, statements};
+use super::reruns::{Meter, Task};
+use crate::failure_search::expand_random_faults_to_commands;
+use crate::on_demand::complete;
 use crate::run::Run;
 use serde::Serialize;
-use sim::ids::EventId;
-use sim::time::{Span, Time};
+use sim::code::Language;
 use std::sync::Arc;
 
 /// The number of events that the reruns for one set of hints may simulate.
-const BUDGET: u64 = 3_000_000;
-const MAX_LINES: usize = 3;
-/// The first difference that an edit makes is looked for in this many events before the harm.
-const MAX_EVENTS_COMPARED: u64 = 6_000;
+const BUDGET: u64 = 2_000_000;
 
 /// How much help a learner has asked for. Each stage includes the earlier ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,9 +63,9 @@ impl HintStage {
 pub struct Hints {
     /// The first stage.
     pub question: String,
-    /// The second stage. It is `None` if nothing stands out.
+    /// The second stage. It is `None` without strong evidence.
     pub function: Option<SuspectFunction>,
-    /// The third stage, most suspect first. It is empty if nothing stands out.
+    /// The third stage, most suspect first. It is empty without strong evidence.
     pub lines: Vec<SuspectLine>,
 }
 
@@ -104,7 +99,7 @@ impl Hints {
     pub fn find(run: &Run, harm: &Harm) -> Self {
         let mut builder = HintBuilder::new(run, harm);
         while !builder.advance(u64::MAX) {}
-        builder.hints.unwrap_or_default()
+        builder.hints
     }
 
     /// These hints without the stages after `stage`.
@@ -118,111 +113,99 @@ impl Hints {
     pub fn describe_function(&self) -> String {
         match &self.function {
             Some(SuspectFunction { name, line }) => format!("Look at {name}(), which starts at line {line}."),
-            None => "No part of the program stands out. A whole step may be missing, or the fix may take more than one line.".to_owned(),
+            None => "No part of the program can be blamed with confidence. Follow the value in the debugger instead.".to_owned(),
         }
     }
 }
 
 /// Finds [`Hints`] incrementally.
 pub struct HintBuilder {
-    task: Task<Hints>,
-    hints: Option<Hints>,
+    question: Task<String>,
+    suspects: Task<(Option<SuspectFunction>, Vec<SuspectLine>)>,
+    hints: Hints,
 }
 
 impl HintBuilder {
     /// Prepares to look for the cause of `harm`, which happened in `run`.
     pub fn new(run: &Run, harm: &Harm) -> Self {
         Self {
-            task: Task::new(run, BUDGET, |meter| {
-                crate::on_demand::complete(find_hints(run.clone(), harm.clone(), meter))
+            question: Task::new(run, BUDGET, |meter| {
+                complete(question::ask(run.clone(), harm.clone(), meter))
             }),
-            hints: None,
+            suspects: Task::new(run, BUDGET, |meter| complete(find_suspects(run.clone(), harm.at, meter))),
+            hints: Hints::default(),
         }
     }
 
-    /// Simulates about `events` events of reruns. Returns true once the hints are ready.
+    /// Simulates about `events` events of reruns. Returns true once all stages are ready.
     pub fn advance(&mut self, events: u64) -> bool {
-        self.hints = self.hints.take().or_else(|| self.task.advance(events));
-        self.hints.is_some()
+        self.advance_to(HintStage::Lines, events)
     }
 
-    /// The hints, once they are ready.
+    /// Like [`Self::advance`], but does no work for the stages after `stage`.
+    pub fn advance_to(&mut self, stage: HintStage, events: u64) -> bool {
+        if let Some(question) = self.question.advance(events) {
+            self.hints.question = question;
+        } else if self.question.is_done()
+            && stage > HintStage::Question
+            && let Some(suspects) = self.suspects.advance(events)
+        {
+            (self.hints.function, self.hints.lines) = suspects;
+        }
+        self.hints_up_to(stage).is_some()
+    }
+
+    /// The hints, once all stages are ready.
     pub fn hints(&self) -> Option<&Hints> {
-        self.hints.as_ref()
+        self.hints_up_to(HintStage::Lines)
+    }
+
+    /// The hints, once `stage` is ready. Later stages may still be empty.
+    pub fn hints_up_to(&self, stage: HintStage) -> Option<&Hints> {
+        let task_is_done =
+            if stage == HintStage::Question { self.question.is_done() } else { self.suspects.is_done() };
+        task_is_done.then_some(&self.hints)
     }
 
     /// The share of the budget that has been used. The hints are often ready before it is all used.
     pub fn share_done(&self) -> f32 {
-        (self.task.events_used() as f32 / BUDGET as f32).min(1.0)
+        (self.suspects.events_used() as f32 / BUDGET as f32).min(1.0)
     }
 }
 
-async fn find_hints(run: Run, harm: Harm, meter: Arc<Meter>) -> Hints {
-    let question =
-        format!("{} Which step of the story is the first that a correct node would not take?", harm.sentence);
-    let mut hints = Hints { question, ..Hints::default() };
-    let mut reruns = Reruns::new(meter.clone(), &harm, run.end.min(harm.at + Span::secs(1)));
-    let Some(failure) = reproduce(&mut reruns, &run, &harm).await else { return hints };
-    let evidence = Evidence::gather(&reruns, &failure).await;
-    let narrator = Narrator::new(&failure, &evidence, &failure.run, None);
-    let (source, mut own) = (Source::of(&run), failure.run.clone());
-    own.end = reruns.until;
+async fn find_suspects(
+    run: Run,
+    failed_at: sim::Time,
+    meter: Arc<Meter>,
+) -> (Option<SuspectFunction>, Vec<SuspectLine>) {
+    // Random faults depend on the run's length, so they must become commands before it is cut short.
+    let mut own = expand_random_faults_to_commands(&run).unwrap_or(run);
+    own.end = own.end.min(failed_at + suite::MARGIN);
     let suite = suite::Suite::gather(&meter, own).await;
-    if suite.own_count == 0 {
-        return hints;
-    }
-    let suspects =
-        ranking::rank(&meter, &suite, &source, &super::program::involved_lines(&meter, &narrator).await)
-            .await;
-    let Some(first) = suspects.first() else { return hints };
-    hints.function =
-        source.function_of(first.line).map(|(line, name)| SuspectFunction { name: name.to_owned(), line });
-    let diverges = match &first.edited_program {
-        Some(program) => first_difference(&meter, &narrator, program).await,
-        None => None,
-    };
-    let runs_line =
-        evidence.firings.iter().rfind(|it| it.executed_program_line_numbers.contains(&first.line));
-    if let Some(event) = diverges.or(runs_line.map(|it| it.event))
-        && let Some(call) = super::program::describe_call(&meter, &narrator, event).await
-    {
-        let clause = format!("at {}, {call}", failure.time_of(event));
-        hints.question = format!(
-            "{} Is that what a correct node would do?",
-            polish(&run.lab().cast(&run.parameters), &clause)
-        );
-    }
-    let line = |it: ranking::Suspect| SuspectLine {
-        line: it.line,
-        text: source.line(it.line).to_owned(),
-        evidence: it.evidence,
-    };
-    hints.lines = suspects.into_iter().take(MAX_LINES).map(line).collect();
-    hints
+    let (program, language) = (suite.program(), Language::of(suite.program()));
+    let statements = statements(program, language);
+    let repairs = repairs::find(&meter, &suite, &statements, language).await;
+    let runs = sim::kit::pluralize(suite.failing.len() as u64, "failing run");
+    let lines = repairs.iter().map(|edit| SuspectLine {
+        line: edit.line,
+        text: program.lines().nth(edit.line as usize - 1).unwrap_or_default().trim().to_owned(),
+        evidence: format!(
+            "A small change or addition here fixes {runs}, and a new search then finds no failure."
+        ),
+    });
+    (repairs.first().and_then(|edit| function_around(&statements, edit.statement)), lines.collect())
 }
 
-/// The first event of the failing run in which a node of the edited `program` acts differently.
-async fn first_difference(
-    meter: &Meter,
-    narrator: &Narrator<'_>,
-    program: &sim::ProgramSource,
-) -> Option<EventId> {
-    let (failure, mut edited) = (narrator.failure, narrator.failure.run.clone());
-    edited.parameters.set_code(Some(program.clone()));
-    let (mut ours, mut theirs) = (Replay::new(&failure.run, meter), Replay::new(&edited, meter));
-    for event in
-        (failure.harm.event.0.saturating_sub(MAX_EVENTS_COMPARED)..=failure.harm.event.0).map(EventId)
-    {
-        let Some(node) = failure.trace.event(event).and_then(|it| it.actor).filter(|it| it.is_node()) else {
-            continue;
-        };
-        ours.skip_to(EventId(event.0 + 1)).await;
-        theirs.skip_to(EventId(event.0 + 1)).await;
-        meter.charge_for_reading(4).await;
-        if ours.simulation.effect_digest(node) != theirs.simulation.effect_digest(node) {
-            // How a node first starts says little about the harm.
-            return Some(event).filter(|it| failure.time_of(*it) > Time::ZERO);
-        }
-    }
-    None
+/// The innermost function that contains the statement at `index`.
+fn function_around(statements: &[Statement<'_>], index: usize) -> Option<SuspectFunction> {
+    let mut indent = statements[index].indent.len();
+    let mut headers = statements[..index].iter().rev().filter(|it| {
+        let is_outer = it.indent.len() < indent;
+        indent = indent.min(it.indent.len());
+        is_outer
+    });
+    headers.find_map(|header| {
+        let name = header.word(header.find("def|fn").next()?.whole.end);
+        Some(SuspectFunction { name: name.to_owned(), line: header.line() })
+    })
 }

@@ -24,7 +24,7 @@ const SEARCH_EVENTS: u64 = 400_000;
 /// The length of the passing runs that are not variations of a failing one.
 const PASSING_RUN_LENGTH: Time = Time::millis(4_000);
 /// How long a failing run goes on after its violation, so that an edit which only postpones it does not pass.
-const MARGIN: Span = Span::millis(1_000);
+pub(super) const MARGIN: Span = Span::millis(1_000);
 /// An edited program that needs this many times the original's events, plus a few, is given up.
 const MAX_SLOWDOWN: u64 = 3;
 
@@ -47,10 +47,8 @@ pub(super) struct Case {
 }
 
 pub(super) struct Suite {
-    /// The learner's own run comes first, and then its variations that fail too.
+    /// The learner's own run comes first. The list is empty if that run does not fail again.
     pub failing: Vec<Case>,
-    /// How many of `failing` those are. The others may fail because of another bug.
-    pub own_count: usize,
     pub passing: Vec<Case>,
     /// Where searches start.
     base: Run,
@@ -165,13 +163,14 @@ impl Suite {
         others.extend(found.iter().cloned().chain([2, 3].map(|step| short(step, ChaosLevel::High))));
         others.extend((1..=3).flat_map(|step| found.iter().take(2).map(move |run| reseeded(run, step))));
         others.extend((4..12).map(|step| short(step, ChaosLevel::High)));
-        let mut suite =
-            Self { failing: Vec::new(), own_count: 0, passing: Vec::new(), base, events_per_failure };
+        let mut suite = Self { failing: Vec::new(), passing: Vec::new(), base, events_per_failure };
         suite.add_cases(meter, variations).await;
-        suite.own_count = suite.failing.len();
+        if suite.failing.is_empty() {
+            return suite;
+        }
         suite.add_cases(meter, others).await;
         // Most edits fail, and should do so cheaply.
-        suite.failing[suite.own_count..].order_by(|it| it.outcome.events);
+        suite.failing[1..].order_by(|it| it.outcome.events);
         suite.passing.order_by(|it| it.outcome.events);
         suite
     }
