@@ -13,6 +13,7 @@ mod menu;
 pub mod qr;
 mod row;
 mod search_result;
+pub(crate) mod tree;
 pub(crate) mod view_tabs;
 
 pub(crate) use button::link_width;
