@@ -367,6 +367,15 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
+    /// Records the whole of what a line of a learner's program printed. `text` is called only if the debugger has asked for it.
+    #[doc(hidden)]
+    pub fn record_output(&mut self, line: u32, text: impl FnOnce() -> String) {
+        let (actor, event) = (self.me(), self.current_event);
+        if let Some(output) = &mut self.kernel.output {
+            output.push(crate::debug::Printed { actor, event, line, text: text() });
+        }
+    }
+
     /// Says what the latest [rule](Self::rule) was applied to, such as a partition or an order. A failure's story uses this to tell
     /// the application that did the damage from the others. It does nothing unless the event is being explained.
     #[inline]

@@ -152,6 +152,55 @@ pub trait Running: Send {
     fn program_state(&self, _node: ActorId) -> Option<String> {
         None
     }
+    /// A running actor's state, whose type only its lab knows.
+    #[doc(hidden)]
+    fn actor_state(&self, _actor: ActorId) -> Option<&dyn std::any::Any> {
+        None
+    }
+    /// See [`Protocol::compile_expression`].
+    #[doc(hidden)]
+    fn compile_expression(&self, _source: &str) -> Option<crate::debug::CompiledExpression> {
+        None
+    }
+    /// See [`Protocol::debuggee`].
+    #[doc(hidden)]
+    fn debuggee(&self, _node: ActorId) -> Option<Box<dyn crate::debug::Debuggee>> {
+        None
+    }
+    /// Installs a probe for the events to come, or removes it. Returns the previous one. A fork has none.
+    #[doc(hidden)]
+    fn replace_probe(&mut self, probe: Option<Box<crate::debug::Probe>>) -> Option<Box<crate::debug::Probe>> {
+        probe
+    }
+    /// The call by which a learner's program sent a message that is still in flight.
+    #[doc(hidden)]
+    fn send_call(&self, _message: MessageId) -> Option<crate::debug::SendCall> {
+        None
+    }
+    /// Writes a value as it is now, or nothing if it does not exist.
+    #[doc(hidden)]
+    fn write_value(&self, _root: crate::debug::Root, _writer: &mut crate::debug::TreeWriter<'_>) {}
+    /// A number that changes whenever a handler may have changed the value, or `None` if there is no such count. It says nothing
+    /// about crashes, restarts and commands.
+    #[doc(hidden)]
+    fn value_version(&self, _root: crate::debug::Root) -> Option<u64> {
+        None
+    }
+    /// What the latest advance cost on top of its number of events, in units of a typical event.
+    #[doc(hidden)]
+    fn extra_cost(&self) -> u64 {
+        0
+    }
+    /// Advances like [`Running::advance`] without recording a trace, and returns what the nodes' programs print.
+    #[doc(hidden)]
+    fn advance_collecting_output(
+        &mut self,
+        until: RunPosition,
+        max_events: u64,
+    ) -> Vec<crate::debug::Printed> {
+        self.advance(until, max_events, &mut TraceRecorder::discarding());
+        Vec::new()
+    }
     /// See [`Protocol::sketch`].
     #[doc(hidden)]
     fn sketch(&self, _node: ActorId) -> Option<crate::search_support::StateSketch> {

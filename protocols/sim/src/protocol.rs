@@ -480,9 +480,47 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         0
     }
 
+    /// Compiles an expression in the language of the learner's program, or returns `None` if that language cannot be evaluated.
+    #[doc(hidden)]
+    fn compile_expression(
+        _settings: &Self::Settings,
+        _source: &str,
+    ) -> Option<crate::debug::CompiledExpression> {
+        None
+    }
+
+    /// A copy of a node between events, for the debugger, or `None` unless the nodes run a Python program. `actor` is `None` while
+    /// the node is down.
+    #[doc(hidden)]
+    fn debuggee(
+        _settings: &Self::Settings,
+        _actor: Option<&Self::Actor>,
+        _durable: &Self::Durable,
+    ) -> Option<Box<dyn crate::debug::Debuggee>> {
+        None
+    }
+
     /// The state of the learner's program on an actor, as a JSON object, or `None` if the actor runs none.
     #[doc(hidden)]
     fn program_state(_actor: &Self::Actor) -> Option<String> {
+        None
+    }
+
+    /// Describes an actor's state to the debugger.
+    #[doc(hidden)]
+    fn write_state(actor: &Self::Actor, writer: &mut crate::debug::TreeWriter<'_>) {
+        writer.serialize(actor);
+    }
+
+    /// Describes a disk's contents to the debugger.
+    #[doc(hidden)]
+    fn write_disk(durable: &Self::Durable, writer: &mut crate::debug::TreeWriter<'_>) {
+        writer.serialize(durable);
+    }
+
+    /// A number that changes whenever a handler may have changed what [`Protocol::write_state`] writes, if the actor keeps one.
+    #[doc(hidden)]
+    fn state_version(_actor: &Self::Actor) -> Option<u64> {
         None
     }
 

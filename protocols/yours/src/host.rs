@@ -126,7 +126,12 @@ pub(crate) enum HostEffect {
     },
     Write(WriteRecord),
     Sync,
-    Log(String),
+    Log {
+        /// The line for the trace, which may be cut short.
+        text: String,
+        /// What was logged, if `text` may not show all of it.
+        whole: Option<Value>,
+    },
     Print(String),
 }
 
@@ -145,7 +150,7 @@ impl HostEffect {
                 SideEffect::Write { key, value: to_json(&value.0).unwrap_or_default() }
             }
             HostEffect::Sync => SideEffect::Sync,
-            HostEffect::Log(text) => SideEffect::Say { text },
+            HostEffect::Log { text, .. } => SideEffect::Say { text },
             HostEffect::Write(_)
             | HostEffect::Print(_)
             | HostEffect::Pothole { .. }
@@ -209,7 +214,9 @@ impl Host for NodeHost<'_> {
                 build_write_effect(key, &Value::Unit, WriteKind::Truncate(length.unsigned_abs()), meter)
             }
             ("flush", []) => Ok(HostEffect::Sync),
-            ("log", [value]) => meter.charge_steps(50).map(|()| HostEffect::Log(describe_value(value))),
+            ("log", [value]) => meter
+                .charge_steps(50)
+                .map(|()| HostEffect::Log { text: describe_value(value), whole: Some(value.clone()) }),
             ("print", [_]) if self.event_context.is_none() => return Some(Ok(Value::Unit)),
             ("print", [Str(text)]) => {
                 meter.charge_steps(200).map(|()| HostEffect::Print(shorten::to_fit(text, MAX_PRINTED_CHARS)))

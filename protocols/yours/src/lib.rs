@@ -70,6 +70,7 @@ mod scan;
 mod service;
 pub mod settings;
 mod storage;
+mod tree;
 mod trivial;
 mod value_conversion;
 mod view;
@@ -265,10 +266,26 @@ impl Protocol for UserProgramProtocol {
         actor.node().map_or(0, |node| node.interruptible_sends)
     }
 
+    fn compile_expression(settings: &Settings, source: &str) -> Option<sim::debug::CompiledExpression> {
+        python_node::PythonWatch::compile(source, settings)
+    }
+
     fn program_state(actor: &Actor) -> Option<String> {
         let node = actor.node()?;
         let state = node.python().map_or_else(|| node.fields(), |python| python.data());
         Some(value_conversion::to_json(&state).ok()?.to_string())
+    }
+
+    fn write_state(actor: &Actor, writer: &mut sim::debug::TreeWriter<'_>) {
+        tree::write_actor(actor, writer);
+    }
+
+    fn write_disk(disk: &Storage, writer: &mut sim::debug::TreeWriter<'_>) {
+        tree::write_entries(&mut disk.entries(), writer);
+    }
+
+    fn state_version(actor: &Actor) -> Option<u64> {
+        Some(actor.node()?.python()?.version())
     }
 
     fn reason_client_cannot_request(settings: &Settings, client: ActorId) -> Option<String> {

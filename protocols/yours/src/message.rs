@@ -178,6 +178,10 @@ impl sim::Message for Message {
         serde_json::to_string(self.fields()).ok()
     }
 
+    fn write_body(&self, writer: &mut sim::debug::TreeWriter<'_>) {
+        writer.serialize(self.fields());
+    }
+
     fn trace_digest(&self, mut seed: u64) -> u64 {
         sim::digest::mix_into_hash(&mut seed, self.message_kind);
         if let Some(packed) = &self.packed {

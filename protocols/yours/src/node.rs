@@ -403,8 +403,11 @@ impl Node {
             HostEffect::Pothole { rule, explanation } => {
                 context.rule(rule, || format!("{explanation} (line {line} of the program)"));
             }
-            HostEffect::Log(text) => {
+            HostEffect::Log { text, whole } => {
                 env.run_budgets.charge_log_line(&text, context)?;
+                context.record_output(line, || {
+                    whole.as_ref().map_or_else(|| text.clone(), super::tree::to_text)
+                });
                 self.interruptible_sends = 0;
                 context.report_fact(Fact::Says { text: text.into(), line });
             }

@@ -90,6 +90,10 @@ impl Storage {
         self.entries.get(key).map(|value| &value.0)
     }
 
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (&str, &Value)> {
+        self.entries.iter().map(|(key, value)| (&**key, &value.0))
+    }
+
     /// The string that is stored under this key.
     pub(crate) fn get_str(&self, key: &str) -> Option<&str> {
         self.get(key)?.as_str()

@@ -127,6 +127,12 @@ impl Keyframes {
         (frame.event_count, frame.simulation.as_ref())
     }
 
+    /// Returns the state of the latest keyframe that includes at most `events` events.
+    pub fn latest_within(&self, events: u64) -> &dyn Running {
+        let count = self.frames.partition_point(|frame| frame.event_count <= events);
+        self.frames[count.saturating_sub(1)].simulation.as_ref()
+    }
+
     /// Returns the moment of the latest keyframe (`None` for the initial state) and a copy of its state.
     pub fn clone_latest_keyframe(&self) -> (Option<RunPosition>, Box<dyn Running>) {
         (self.last().taken_at, self.last().simulation.fork())

@@ -694,6 +694,14 @@ impl Playback {
         Some((RunPosition { at: at.at, after: at.after.saturating_sub(1) }, at))
     }
 
+    /// The latest saved simulation that has not yet simulated `event`: a keyframe, or the one that is being shown.
+    pub(crate) fn latest_simulation_before(&self, event: EventId) -> &dyn Running {
+        let (keyframe, shown) = (self.keyframes.latest_within(event.0), self.shown_simulation());
+        let is_closer =
+            !self.shown_state_predates_edit && (keyframe.events()..=event).contains(&shown.events());
+        if is_closer { shown } else { keyframe }
+    }
+
     /// Returns a new copy of the simulation at `moment`, replayed from the nearest earlier keyframe.
     fn replay_to(&self, moment: RunPosition) -> Box<dyn Running> {
         let (_, frame) = self.keyframes.latest_at_or_before(moment);

@@ -85,6 +85,8 @@ pub struct Kernel {
     /// A record of each protocol rule that an actor applied, used to explain events to the user. It is collected only while
     /// events are replayed for that purpose, and is otherwise `None`.
     pub(crate) rule_firings: Option<Vec<crate::rules::RuleFiring>>,
+    /// What programs have printed, while a replay is collecting that.
+    pub(crate) output: Option<Vec<crate::debug::Printed>>,
     pub(crate) probe: crate::debug::ProbeSlot,
     /// The remaining balance of each resource budget. A budget is a token bucket, shared by all nodes, that limits what the
     /// user-written programs on them may consume.
@@ -173,6 +175,7 @@ impl Kernel {
             extra_cpu_event_equivalents: 0,
             halt_reason: None,
             rule_firings: None,
+            output: None,
             probe: crate::debug::ProbeSlot::default(),
             remaining_program_budgets: crate::budget::TokenBuckets::default(),
             trace_hash: mix_u64(0, seed),

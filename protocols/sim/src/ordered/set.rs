@@ -6,15 +6,22 @@ use std::borrow::Borrow;
 use std::fmt;
 use std::ops::{BitAnd, BitOr, RangeBounds, Sub};
 
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{borrow_as_lookup_key, index_range_for_key_bounds};
 
 /// An ordered set with the interface of `BTreeSet`, stored as a sorted vector.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(transparent)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SortedSet<T> {
     items: Vec<T>,
+}
+
+impl<T: Serialize> Serialize for SortedSet<T> {
+    #[inline]
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        // Hashes and JSON ignore the name, and the debugger recognises a set by it.
+        serializer.serialize_newtype_struct("SortedSet", &self.items)
+    }
 }
 
 impl<T> SortedSet<T> {

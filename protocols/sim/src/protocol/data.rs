@@ -54,6 +54,12 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
         None
     }
 
+    /// Describes the message's contents to the debugger.
+    #[doc(hidden)]
+    fn write_body(&self, writer: &mut crate::debug::TreeWriter<'_>) {
+        writer.serialize(self);
+    }
+
     /// Mixes the message into `seed` for the trace hash. An override must return the same value, but may cache it.
     #[doc(hidden)]
     #[inline]

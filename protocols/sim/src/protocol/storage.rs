@@ -2,6 +2,7 @@
 
 use super::Protocol;
 use crate::kernel::ActorIndex;
+use std::borrow::Cow;
 use std::collections::VecDeque;
 
 /// One node's simulated disk. Writes become durable in the order in which they were issued. Until then they wait in a cache, and
@@ -51,6 +52,16 @@ impl<P: Protocol> Disk<P> {
             pending.iter().for_each(|write| P::apply_write(&mut latest, write));
             latest
         })
+    }
+
+    /// Like [`Self::contents_with_unsynced`], but does not cache the result.
+    pub(crate) fn peek_with_unsynced(&self) -> Cow<'_, P::Durable> {
+        if let Some(latest) = &self.contents_with_unsynced {
+            return Cow::Borrowed(latest);
+        }
+        let mut latest = Cow::Borrowed(&self.durable);
+        self.unsynced.iter().for_each(|write| P::apply_write(latest.to_mut(), write));
+        latest
     }
 
     pub(crate) fn write(&mut self, write: P::Write) {

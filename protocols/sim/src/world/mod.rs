@@ -2,6 +2,7 @@
 
 mod commands;
 mod no_effect;
+mod values;
 mod views;
 
 pub use crate::protocol::storage::ProtocolTypedStorage;
@@ -613,6 +614,45 @@ impl<P: Protocol> Running for World<P> {
 
     fn program_state(&self, node: ActorId) -> Option<String> {
         P::program_state(self.actor(node)?)
+    }
+
+    fn actor_state(&self, actor: ActorId) -> Option<&dyn std::any::Any> {
+        Some(self.actor(actor)?)
+    }
+
+    fn compile_expression(&self, source: &str) -> Option<crate::debug::CompiledExpression> {
+        P::compile_expression(&self.settings, source)
+    }
+
+    fn debuggee(&self, node: ActorId) -> Option<Box<dyn crate::debug::Debuggee>> {
+        let slot = usize::from(self.kernel.actor_index_of(node)?);
+        P::debuggee(&self.settings, self.actors[slot].as_ref(), self.messages_and_disks.disks[slot].durable())
+    }
+
+    fn replace_probe(&mut self, probe: Option<Box<crate::debug::Probe>>) -> Option<Box<crate::debug::Probe>> {
+        std::mem::replace(self.kernel.probe.get(), probe)
+    }
+
+    fn send_call(&self, message: MessageId) -> Option<crate::debug::SendCall> {
+        self.messages_and_disks.get_message(self.kernel.handle_of_message(message)?)?.send_call()
+    }
+
+    fn write_value(&self, root: crate::debug::Root, writer: &mut crate::debug::TreeWriter<'_>) {
+        self.write_root(root, writer);
+    }
+
+    fn value_version(&self, root: crate::debug::Root) -> Option<u64> {
+        self.root_version(root)
+    }
+
+    fn extra_cost(&self) -> u64 {
+        self.kernel.extra_cpu_event_equivalents
+    }
+
+    fn advance_collecting_output(&mut self, until: RunPosition, events: u64) -> Vec<crate::debug::Printed> {
+        self.kernel.output = Some(Vec::new());
+        self.advance(until, events, &mut TraceRecorder::discarding());
+        self.kernel.output.take().unwrap_or_default()
     }
 
     fn sketch(&self, node: ActorId) -> Option<crate::search_support::StateSketch> {

@@ -291,7 +291,8 @@ impl ExternalNode {
 
     fn read_stderr_line(&mut self, line: &str, budgets: &RunBudgets, context: &mut Context<'_>) {
         let had_violation = self.reported.has_violation;
-        let text = match Report::parse(line).filter(|_| self.program.makes_reports()) {
+        let report = Report::parse(line).filter(|_| self.program.makes_reports());
+        let text = match report {
             Some(report) => self.reported.read(report),
             None => Some(line.chars().take(MAX_LOG_LINE_CHARS).collect()),
         };
@@ -301,6 +302,7 @@ impl ExternalNode {
             && (budgets.charge_log_line(&text, context).is_ok()
                 || self.reported.has_violation != had_violation)
         {
+            context.record_output(0, || if report.is_some() { text.clone() } else { line.to_owned() });
             context.report_fact(Fact::Says { text: text.into(), line: 0 });
         }
     }

@@ -52,8 +52,10 @@ pub(super) struct PythonHost<'a> {
 
 impl Host for PythonHost<'_> {
     fn print(&mut self, text: &str, at: Location<'_>) -> Result<(), Error> {
-        let line = shorten::to_fit(text.trim_end(), MAX_LOGGED_CHARS).replace('\n', " ");
-        self.record(HostEffect::Log(line), at.line)
+        let whole = text.trim_end();
+        let text = shorten::to_fit(whole, MAX_LOGGED_CHARS).replace('\n', " ");
+        let whole = (whole != text).then(|| whole.into());
+        self.record(HostEffect::Log { text, whole }, at.line)
     }
 
     fn random(&mut self) -> u64 {

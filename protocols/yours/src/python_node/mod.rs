@@ -12,6 +12,8 @@ mod program;
 mod scan;
 mod snapshot;
 mod traceback;
+pub(crate) mod tree;
+mod watch;
 mod workload_script;
 
 use crate::host::Clocks;
@@ -31,6 +33,7 @@ use sim::prelude::{Role, SortedSet};
 use sim::rules::ProgramTest;
 pub use traceback::Traceback;
 use traceback::program_error;
+pub(crate) use watch::PythonWatch;
 pub(crate) use workload_script::WorkloadScript;
 
 /// The source of the `potholes` module, which runs a Python node under CPython.
@@ -167,6 +170,14 @@ impl PythonNode {
     /// Like [`Self::state`], without tasks and functions.
     pub fn data(&self) -> lang::Value {
         snapshot::attributes(self, snapshot::Placeholder::Nothing)
+    }
+
+    pub fn write_state(&self, writer: &mut sim::debug::TreeWriter<'_>) {
+        tree::write(&self.machine, self.instance, writer);
+    }
+
+    pub fn version(&self) -> u64 {
+        self.version
     }
 
     pub fn shaped(&self) -> impl crate::compare::Shaped {
