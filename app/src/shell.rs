@@ -3,6 +3,7 @@
 
 mod cluster_pane;
 pub(crate) mod cluster_views;
+mod debugger;
 mod divider;
 mod editor_column;
 mod exercise;
@@ -109,6 +110,7 @@ struct PanelStates {
     /// Whether this frame shows the selection's card in a column, instead of beside the selection.
     is_card_docked: bool,
     code_editor: ProgramPanel,
+    debugger: debugger::DebuggerPanes,
     language_reference: LanguageReferencePage,
     /// The value of [`State::run_navigation_index`] when the Rhai language reference was opened, or `None` while it is closed.
     /// Opening another run changes that value, which closes the reference.
@@ -464,7 +466,11 @@ impl App {
             && self.state.stage == WindowLayoutMode::AllPanels;
         let shows_run =
             self.state.history.is_none() && self.state.home.is_none() && !self.state.is_welcome_screen();
-        let shows_editor = is_desk && shows_run && self.state.has_editor() && self.state.is_inspector_shown();
+        let shows_editor = is_desk
+            && shows_run
+            && self.state.has_editor()
+            && self.state.is_inspector_shown()
+            && !self.state.is_debugging();
         if self.panel_states.language_reference_opened_in_run.is_some() && !shows_editor {
             self.language_reference_ui(ui);
             return self.overlays_ui(ui, 0.0, actions);
@@ -521,6 +527,9 @@ impl App {
                 self.exercise_layout_ui(ui, width_class == WidthClass::Phone, actions);
                 0.0
             }
+            (false, _) if self.state.is_debugging() => run::on_demand::call(|| {
+                self.debugger_layout_ui(ui, width_class == WidthClass::Phone, actions)
+            }),
             (false, _) if is_short_landscape(size) => {
                 self.landscape_layout_ui(ui, actions);
                 0.0

@@ -65,6 +65,7 @@ const MAX_RUNS_PER_SEARCH_ACTION: u64 = 1_000;
 /// `plain` and `lists` turn on a display mode instead of revealing an element. `plain` is for complete beginners: it hides
 /// technical terms and every element that has not been revealed. `lists` displays each node's stored items beside the node.
 /// `story` and `fix` apply only to their own step: they open the failure's story, and a recording's fixed build beside the run.
+/// So does `debugger`, which opens the debugger.
 pub const REVEALABLE_UI_ELEMENTS: &[&str] = &[
     "plain",
     "lists",
@@ -79,6 +80,7 @@ pub const REVEALABLE_UI_ELEMENTS: &[&str] = &[
     "program",
     "story",
     "fix",
+    "debugger",
 ];
 
 /// A parsed lesson.

@@ -84,8 +84,7 @@ fn start_comparison(state: &mut State, setting_or_lab_id: &str) -> Result<(), Cl
 fn find_tab_id(state: &State, tab_name: &str) -> Result<&'static str, CliError> {
     let (names, tabs) = (state.lab().names(), state.view_tab_ids());
     let by_id = tabs.iter().find(|id| **id == names.id_for_alias(NameKind::StatePanel, tab_name));
-    let by_title = || tabs.iter().find(|id| state.view_matches_name(id, tab_name));
-    by_id.or_else(by_title).copied().ok_or_else(|| {
+    by_id.copied().or_else(|| state.find_view(tab_name)).ok_or_else(|| {
         let titles: Vec<_> = tabs.iter().map(|id| state.view_title(id)).collect();
         let known = if titles.is_empty() {
             "This screen has no tabs".to_owned()

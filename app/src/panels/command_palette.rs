@@ -169,7 +169,8 @@ fn show_result_row(ui: &mut Ui, entry: &SearchEntry, is_highlighted: bool) -> ef
         "" => entry.category_label().to_owned(),
         lab => format!("{} · {lab}", entry.category_label()),
     };
-    let key = entry.key.map(|key| key.shortcut_label(ui.ctx())).unwrap_or_default();
+    let key = entry.key.map(|key| key.shortcut_label(ui.ctx()));
+    let key = key.or_else(|| Some(entry.debug_command()?.shortcut_label(ui.ctx()))).unwrap_or_default();
     // Show a term's whole definition, but only the start of other descriptions.
     let lines = match entry.kind {
         SearchEntryKind::GlossaryTerm => usize::MAX,

@@ -5,7 +5,7 @@ use eframe::egui::{
     Align, Layout, OpenUrl, Popup, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText, vec2,
 };
 
-use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
+use crate::action::{AppPage, DebugAction, DebugCommandInfo, Selection, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::files::web_app;
 use crate::icons::{self, Icon};
@@ -22,7 +22,7 @@ const MIN_WIDTH_FOR_SEARCH_LABEL: f32 = 760.0;
 const MIN_WIDTH_FOR_APP_NAME: f32 = 900.0;
 const MIN_WIDTH_FOR_ASSIGNMENT: f32 = 1_340.0;
 /// The width reserved to the right of the lab's title for the verdict and the buttons, in points.
-const WIDTH_RIGHT_OF_TITLE: f32 = 260.0;
+const WIDTH_RIGHT_OF_TITLE: f32 = 330.0;
 /// The minimum width, in points, that the top bar allows for the button that opens the lab menu.
 const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
 
@@ -68,6 +68,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         let assignment = state.assignment.as_ref().filter(|_| has_room_for_assignment(ui, state));
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
+            show_debug_button(ui, state);
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
                 show_verdict_badge(ui, state, assignment.is_none() && ui.available_width() > 300.0, actions);
@@ -81,6 +82,20 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             }
         });
     });
+}
+
+/// Shows the button that opens and closes the debugger. A lesson has it only where there is a program to debug.
+fn show_debug_button(ui: &mut Ui, state: &State) {
+    let is_relevant = state.lesson.is_none() || state.has_editor() || state.is_debugging();
+    if !is_relevant || !state.can_debug() {
+        return;
+    }
+    let info = DebugCommandInfo::TOGGLE;
+    let tooltip = format!("{} ({})", info.tooltip, info.shortcut_label(ui.ctx()));
+    if widgets::Button::secondary("Debug").selected(state.is_debugging()).tooltip(&tooltip).show(ui).clicked()
+    {
+        state.queued_actions.push(DebugAction::Run(info.command));
+    }
 }
 
 /// Shows the top bar of a phone: the title, the verdict and the menu.
@@ -195,6 +210,11 @@ pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<UiAction>) {
     Popup::menu(button).show(|ui| {
         widgets::show_scrollable_menu(ui, button, |ui| {
             for key in MENU_COMMANDS {
+                // Only a phone has this menu, and its top bar has no room for the button.
+                if *key == Key::EditProgram && ui.button(DebugCommandInfo::TOGGLE.label).clicked() {
+                    actions.push(UiAction::OpenText(DebugCommandInfo::TOGGLE.address.to_owned()));
+                    ui.close();
+                }
                 show_menu_entry(ui, *key, actions);
             }
             show_manual_entry(ui);

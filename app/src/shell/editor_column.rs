@@ -1,9 +1,10 @@
-//! The right column of a lab that runs the learner's program: the editor, and below it the log or one of the side panels.
+//! The right column of a lab that runs the learner's program: the editor, and below it any panel that has no room on the stage.
 //! The editor stays in place whatever is selected.
 
 use eframe::egui::{CentralPanel, Frame, Margin, Panel, Rect, Ui, UiBuilder, pos2, vec2};
 
 use super::divider::resize_handle_ui;
+use super::side_panel::tab_title;
 use super::stage::TimeBar;
 use super::{App, scrollable_tab_ui, with_clipped_ui};
 use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
@@ -21,24 +22,19 @@ const MIN_CENTER_WIDTH: f32 = 220.0;
 /// The minimum window width, in points, at which a lesson gets its own column next to the editor. In a narrower window it is a
 /// tab below the editor.
 pub(super) const LESSON_COLUMN_WIDTH_BREAKPOINT: f32 = 1_000.0;
-/// The default height of the pane below the editor, as a fraction of the column's height: first when it shows the log, then when
-/// it shows any other tab.
-const DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS: [f32; 2] = [0.3, 0.48];
+/// The default height of the pane below the editor, as a fraction of the column's height.
+const LOWER_PANE_HEIGHT_FRACTION: f32 = 0.48;
 /// The width that the playback controls and a short time axis need, in points.
 const MIN_TIME_BAR_WIDTH: f32 = 430.0;
-/// The width, in points, that the stage needs in order to show the result of a test.
-const MIN_RESULT_WIDTH: f32 = 380.0;
+/// The width, in points, that the stage needs in order to show a panel, such as the result of a test.
+const MIN_PANEL_WIDTH: f32 = 380.0;
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
 
 /// The editor column's width and the height of its lower pane, as dragged by the user. `None` means the default size.
 #[derive(Default)]
 pub(super) struct EditorColumnSizes {
     width: Option<f32>,
-    /// The heights, in points, to which the user has dragged the pane below the editor: `[for the Log tab, for any other tab]`.
-    /// `None` means the default height.
-    lower_pane_heights: [Option<f32>; 2],
-    /// Whether the user has unfolded the log.
-    is_log_open: bool,
+    lower_pane_height: Option<f32>,
 }
 
 impl App {
@@ -61,14 +57,14 @@ impl App {
         // The editor has the full height, unless the time bar needs the room below it.
         let bar = (available.width() - width < MIN_TIME_BAR_WIDTH).then(|| self.reserve_time_bar(ui));
         let available = ui.available_rect_before_wrap();
-        // A test's result takes the picture's place if there is room, so that the editor keeps its height.
-        let has_result = self.is_result_open()
-            && available.width() - width >= MIN_RESULT_WIDTH
+        // A panel takes the picture's place if there is room, so that the editor keeps its height.
+        let is_panel_on_stage = self.panel_beside_editor().is_some()
+            && available.width() - width >= MIN_PANEL_WIDTH
             && self.state.beside.is_none()
             && self.panel_states.language_reference_opened_in_run.is_none();
         let frame = Frame::new().fill(theme::palette(ui).panel);
         Panel::right("workbench").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
-            self.editor_column_ui(ui, has_lesson_tab, has_result, actions);
+            self.editor_column_ui(ui, has_lesson_tab, is_panel_on_stage, actions);
         });
         let bar = bar.unwrap_or_else(|| self.reserve_time_bar(ui));
         if self.panel_states.language_reference_opened_in_run.is_some() {
@@ -76,7 +72,7 @@ impl App {
         } else {
             self.central_stage_ui(
                 ui,
-                has_result || !has_lesson_tab && self.is_story_beside_editor(),
+                is_panel_on_stage || !has_lesson_tab && self.is_story_beside_editor(),
                 actions,
             );
         }
@@ -91,6 +87,13 @@ impl App {
             &mut self.panel_states.editor_column_sizes.width,
         );
         bar
+    }
+
+    /// The panel that is open in addition to the editor.
+    pub(super) fn panel_beside_editor(&self) -> Option<SidePanelTab> {
+        let layout = &self.state.saved.layout;
+        let is_closed = layout.tab == SidePanelTab::Inspector && !layout.drawer;
+        Some(layout.tab).filter(|tab| *tab != SidePanelTab::CodeEditor && !is_closed)
     }
 
     /// Whether the open panel is the verdict or the search for a violation.
@@ -120,29 +123,29 @@ impl App {
         &mut self,
         ui: &mut Ui,
         has_lesson_tab: bool,
-        is_result_on_stage: bool,
+        is_panel_on_stage: bool,
         actions: &mut Vec<UiAction>,
     ) {
         let whole = ui.max_rect();
         ui.expand_to_include_rect(whole);
-        let layout = &self.state.saved.layout;
-        let active_tab = if has_lesson_tab && layout.sheet == SidePanelTab::Lesson {
-            SidePanelTab::Lesson
-        } else if is_result_on_stage || layout.tab == SidePanelTab::Inspector && !layout.drawer {
-            SidePanelTab::CodeEditor
-        } else {
-            layout.tab
+        let open_panel = self.panel_beside_editor();
+        let shown = match open_panel.filter(|_| !is_panel_on_stage) {
+            _ if has_lesson_tab && self.state.saved.layout.sheet == SidePanelTab::Lesson => {
+                Some(SidePanelTab::Lesson)
+            }
+            panel => panel,
         };
-        let kind = usize::from(active_tab != SidePanelTab::CodeEditor);
-        let header = theme::control_height(ui) + spacing::STANDARD_GAP;
-        let sizes = &self.panel_states.editor_column_sizes;
-        let share = match active_tab {
-            _ if !self.state.is_program_editable() => 1.0,
-            SidePanelTab::CodeEditor if !sizes.is_log_open => 0.0,
-            _ => DEFAULT_LOWER_PANE_HEIGHT_FRACTIONS[kind],
-        };
-        let height = sizes.lower_pane_heights[kind].unwrap_or(whole.height() * share);
-        let height = height.min(whole.height() - MIN_EDITOR_HEIGHT).max(header).round();
+        let has_tests = self.state.search.latest_search().is_some();
+        let listed = [(SidePanelTab::Lesson, has_lesson_tab), (SidePanelTab::ViolationSearch, has_tests)];
+        let mut tabs: Vec<SidePanelTab> =
+            listed.into_iter().filter_map(|(tab, is_listed)| is_listed.then_some(tab)).collect();
+        tabs.extend(shown.filter(|tab| !tabs.contains(tab)));
+        let header = if tabs.is_empty() { 0.0 } else { theme::control_height(ui) + spacing::STANDARD_GAP };
+        let share = if self.state.is_program_editable() { LOWER_PANE_HEIGHT_FRACTION } else { 1.0 };
+        let height =
+            self.panel_states.editor_column_sizes.lower_pane_height.unwrap_or(whole.height() * share);
+        let height =
+            shown.map_or(header, |_| height.min(whole.height() - MIN_EDITOR_HEIGHT).max(header).round());
         let (upper, lower) = whole.split_top_bottom_at_y(whole.bottom() - height);
         let margin = vec2(12.0, 0.0);
         with_clipped_ui(ui, upper, "editor", |ui| {
@@ -151,66 +154,31 @@ impl App {
             self.panel_states.code_editor.show_editor(ui, &self.state, false, actions);
         });
         self.save_editor_draft_if_changed();
+        if tabs.is_empty() {
+            return;
+        }
         ui.painter().hline(whole.x_range(), lower.top(), theme::divider_stroke(ui));
-        let (tabs, body) = lower.shrink2(margin).split_top_bottom_at_y(lower.top() + header);
-        let tabs = tabs.with_min_y(tabs.top() + spacing::TIGHT_GAP);
-        with_clipped_ui(ui, tabs, "pane tabs", |ui| {
-            self.lower_pane_tabs_ui(ui, active_tab, has_lesson_tab, actions)
+        let (head, body) = lower.shrink2(margin).split_top_bottom_at_y(lower.top() + header);
+        with_clipped_ui(ui, head.with_min_y(head.top() + spacing::TIGHT_GAP), "pane tabs", |ui| {
+            let titles: Vec<&str> = tabs.iter().map(|tab| tab_title(*tab, &self.state)).collect();
+            let active = tabs.iter().position(|tab| Some(*tab) == shown.or(open_panel)).unwrap_or(tabs.len());
+            actions.extend(widgets::tab_bar(ui, &titles, active).map(|index| UiAction::ShowTab(tabs[index])));
         });
-        if body.height() >= 1.0 {
-            with_clipped_ui(ui, body, "pane", |ui| match active_tab {
-                SidePanelTab::CodeEditor => self.panel_states.code_editor.show_log(ui, &self.state, actions),
-                SidePanelTab::Lesson if self.state.lesson.is_some() => {
-                    self.side_panel_tab_ui(ui, active_tab, actions)
-                }
-                _ => scrollable_tab_ui(ui, (active_tab, self.state.run_navigation_index()), |ui| {
-                    self.side_panel_tab_ui(ui, active_tab, actions)
-                }),
-            });
-        }
-        let line = Rect::from_min_max(lower.left_top(), pos2(lower.right(), lower.top()));
-        resize_handle_ui(
-            ui,
-            "Resize the pane below the editor",
-            line,
-            height,
-            &mut self.panel_states.editor_column_sizes.lower_pane_heights[kind],
-        );
-    }
-
-    fn lower_pane_tabs_ui(
-        &mut self,
-        ui: &mut Ui,
-        active_tab: SidePanelTab,
-        has_lesson_tab: bool,
-        actions: &mut Vec<UiAction>,
-    ) {
-        let state = &self.state;
-        // A tab for tests that are already open beside the editor would do nothing.
-        let can_open_tests = state.search.latest_search().is_some()
-            && (has_lesson_tab || state.saved.layout.tab != SidePanelTab::ViolationSearch);
-        let mut tabs = vec![
-            (SidePanelTab::Lesson, if state.lesson.is_some() { "Lesson" } else { "Story" }, has_lesson_tab),
-            (SidePanelTab::CodeEditor, "Log", true),
-            (SidePanelTab::Inspector, "Inspector", state.lesson_allows_ui_element("inspector")),
-            (SidePanelTab::ViolationSearch, "Tests", can_open_tests),
-            (SidePanelTab::Verdict, "Verdict", false),
-            (SidePanelTab::Commands, "Commands", false),
-            (SidePanelTab::Settings, "Settings", false),
-            (SidePanelTab::ClientRequests, "Client", false),
-            (SidePanelTab::Comparison, "Side by side", false),
-        ];
-        tabs.retain(|(tab, _, is_listed)| *is_listed || *tab == active_tab);
-        let names: Vec<&str> = tabs.iter().map(|(_, name, _)| *name).collect();
-        let current = tabs.iter().position(|(tab, ..)| *tab == active_tab).unwrap_or(0);
-        if let Some(pressed) = widgets::tab_bar(ui, &names, current) {
-            if tabs[pressed].0 == SidePanelTab::CodeEditor {
-                let sizes = &mut self.panel_states.editor_column_sizes;
-                (sizes.is_log_open, sizes.lower_pane_heights[0]) =
-                    (!sizes.is_log_open || pressed != current, None);
+        let Some(tab) = shown else { return };
+        with_clipped_ui(ui, head.with_min_x(head.right() - header), "close pane", |ui| {
+            if widgets::icon_button(ui, Icon::ChevronDown, "Fold this pane", "").clicked() {
+                actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
             }
-            actions.push(UiAction::ShowTab(tabs[pressed].0));
-        }
+        });
+        with_clipped_ui(ui, body, "pane", |ui| match tab {
+            SidePanelTab::Lesson if self.state.lesson.is_some() => self.side_panel_tab_ui(ui, tab, actions),
+            _ => scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
+                self.side_panel_tab_ui(ui, tab, actions)
+            }),
+        });
+        let line = Rect::from_min_max(lower.left_top(), pos2(lower.right(), lower.top()));
+        let chosen = &mut self.panel_states.editor_column_sizes.lower_pane_height;
+        resize_handle_ui(ui, "Resize the pane below the editor", line, height, chosen);
     }
 
     /// Saves the editor's text as a draft if the user changed it in this frame.

@@ -3,7 +3,7 @@
 use eframe::egui::{self, Context, Key};
 
 use super::App;
-use crate::action::{AppPage, Selection, UiAction};
+use crate::action::{AppPage, DEBUG_COMMANDS, DebugAction, Selection, UiAction};
 use crate::command;
 
 impl App {
@@ -18,12 +18,16 @@ impl App {
         let is_covered = is_covered || self.panel_states.language_reference_opened_in_run.is_some();
         let is_overlay_open =
             self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
-        let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
         let is_run_hidden =
             at_home || self.state.shown_exercise().is_some() || self.state.shown_problem().is_some();
+        if !is_overlay_open && !is_run_hidden && self.state.history.is_none() {
+            self.handle_debugger_shortcuts(context);
+        }
+        let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
         for command in pressed.commands {
             match command {
                 command::Command::OpenCommandPalette => self.focus_page_search(&pressed.typed),
+                command::Command::CopyLink if crate::widgets::tree::has_focus(context) => {}
                 // Ignore commands that would affect a run that the user cannot see.
                 command if is_run_hidden && command.entry().topic != command::CommandCategory::Window => {}
                 command => self.apply_action(UiAction::Window(command)),
@@ -41,6 +45,25 @@ impl App {
         let chosen = self.state.selection != Selection::None || self.state.why.is_some();
         if escaped && chosen && !egui::Popup::is_any_open(context) {
             self.apply_action(UiAction::Select(Selection::None));
+        }
+    }
+
+    /// It runs before the other shortcuts, which would take Shift+D for D.
+    fn handle_debugger_shortcuts(&self, context: &Context) {
+        let state = &self.state;
+        let can_step = state.is_debugging() && state.is_program_editable();
+        let is_free = |key: Key| match key {
+            Key::F10 => can_step,
+            // A focused control keeps the arrow keys.
+            Key::ArrowUp | Key::ArrowDown => can_step && context.memory(|memory| memory.focused().is_none()),
+            _ => state.saved.preferences.letter_keys && !context.text_edit_focused(),
+        };
+        for info in &DEBUG_COMMANDS {
+            for shortcut in info.keys.iter().filter(|shortcut| is_free(shortcut.logical_key)) {
+                let presses = context
+                    .input_mut(|input| input.count_and_consume_key(shortcut.modifiers, shortcut.logical_key));
+                (0..presses).for_each(|_| state.queued_actions.push(DebugAction::Run(info.command)));
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 
 use eframe::egui::{self, Align, CentralPanel, Frame, Layout, Margin, Panel, Rect, Ui, pos2, vec2};
 
+use super::side_panel::tab_title;
 use super::{
     App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, PHONE_BOTTOM_BAR_HEIGHT, scrollable_tab_ui, with_clipped_ui,
 };
@@ -105,11 +106,15 @@ impl App {
         });
     }
 
-    /// Shows the layout for a short, wide window: a top bar, the cluster diagram on the left and the tabbed panels on the right.
-    pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn landscape_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
         let line = Panel::top("top").exact_size(theme::control_height(ui) + 4.0).frame(frame);
         line.show(ui, |ui| top_bar::show_landscape_phone_bar(ui, &self.state, actions));
+    }
+
+    /// Shows the layout for a short, wide window: a top bar, the cluster diagram on the left and the tabbed panels on the right.
+    pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        self.landscape_bar_ui(ui, actions);
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let (left, right) = ui.max_rect().split_left_right_at_fraction(LANDSCAPE_CLUSTER_WIDTH_FRACTION);
             // A plain lesson has no tabs, so its timeline goes below the cluster, except during a question.
@@ -328,16 +333,15 @@ impl App {
         if layout.sheet == SidePanelTab::Verdict {
             tabs.push((SidePanelTab::Verdict, "Verdict"));
         }
-        let extra = match layout.sheet {
-            SidePanelTab::Commands => Some("Commands"),
-            SidePanelTab::Settings => Some("Settings"),
-            SidePanelTab::ClientRequests => Some("Client"),
-            SidePanelTab::ViolationSearch if self.state.program_text().is_some() => Some("Tests"),
-            SidePanelTab::ViolationSearch => Some("Break it"),
-            SidePanelTab::Comparison => Some("Side by side"),
-            _ => None,
-        };
-        tabs.extend(extra.map(|name| (layout.sheet, name)));
+        let is_on_demand = matches!(
+            layout.sheet,
+            SidePanelTab::Commands
+                | SidePanelTab::Settings
+                | SidePanelTab::ClientRequests
+                | SidePanelTab::ViolationSearch
+                | SidePanelTab::Comparison
+        );
+        tabs.extend(is_on_demand.then(|| (layout.sheet, tab_title(layout.sheet, &self.state))));
         if layout.sheet == SidePanelTab::CodeEditor
             && !areas.has_cluster_pane
             && self.state.program_text().is_some()
@@ -350,7 +354,7 @@ impl App {
 }
 
 /// Shows the playback controls in a phone's bottom bar.
-fn bottom_bar_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(super) fn bottom_bar_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     ui.horizontal_centered(|ui| {
         let controls = 3.0 * spacing::TOUCH_CONTROL_HEIGHT + 2.0 * spacing::STANDARD_GAP;
         // With very large text, only the playback buttons fit.

@@ -11,6 +11,7 @@ use crate::panels::learning::lesson;
 use crate::shell::cluster_views::{
     preferred_lab_view_height, preferred_timeline_height, timeline_ui, view_ui,
 };
+use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets;
 
@@ -104,6 +105,26 @@ impl App {
                 panel_states.inspector.show(ui, state, actions)
             }
         }
+    }
+}
+
+/// The title of a panel where it is a tab beside others.
+pub(super) fn tab_title(tab: SidePanelTab, state: &State) -> &'static str {
+    match tab {
+        SidePanelTab::Lesson if state.lesson.is_some() => "Lesson",
+        SidePanelTab::Lesson => "Story",
+        SidePanelTab::Inspector => "Details",
+        SidePanelTab::LabSpecificViews => state.view_title(state.active_view_id()),
+        SidePanelTab::Timeline => "Timeline",
+        SidePanelTab::Verdict => "Verdict",
+        SidePanelTab::Commands => "Commands",
+        SidePanelTab::Settings => "Settings",
+        SidePanelTab::ClientRequests => "Client",
+        SidePanelTab::ViolationSearch if state.program_text().is_some() => "Tests",
+        SidePanelTab::ViolationSearch => "Break it",
+        SidePanelTab::CodeEditor => "Program",
+        SidePanelTab::Comparison => "Side by side",
+        SidePanelTab::Cluster => "Cluster",
     }
 }
 

@@ -83,7 +83,7 @@ impl App {
             ui.painter().rect_filled(pane, 0.0, theme::palette(ui).panel);
             let inside = pane.shrink2(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP));
             with_clipped_ui(ui, inside, "details", |ui| {
-                if self.is_story_beside_editor() && !self.is_result_open() {
+                if self.is_story_beside_editor() && self.panel_beside_editor().is_none() {
                     self.panel_states.is_panel_expanded = false;
                     self.lesson_column_ui(ui, actions)
                 } else if is_below_cluster {

@@ -20,10 +20,10 @@ impl State {
         // A program that shows our panels in its own window does not know about the queue.
         self.apply_queued_actions();
         self.poll_deferred_action();
-        self.working = match self.playback.advance_seek_and_checks(SIM_EVENTS_PER_FRAME) {
-            PlaybackProgress::Done => None,
-            PlaybackProgress::Working { share } => Some(share),
-        };
+        self.continue_seeking();
+        if self.finish_looking_for_failure() {
+            self.continue_seeking();
+        }
         if self.working.is_none() && self.pace.is_playing() {
             if self.is_prediction_pending() {
                 self.pause_playback();
@@ -50,6 +50,13 @@ impl State {
         let working = self.poll_background_work(frame_seconds);
         // Pausing at a violation seeks back to it, which takes another frame.
         self.pace.is_playing() || self.working.is_some() || self.playback.seek_target().is_some() || working
+    }
+
+    fn continue_seeking(&mut self) {
+        self.working = match self.playback.advance_seek_and_checks(SIM_EVENTS_PER_FRAME) {
+            PlaybackProgress::Done => None,
+            PlaybackProgress::Working { share } => Some(share),
+        };
     }
 
     /// Does one frame's work on each long-running task, such as grading, consistency checks, searches and figures. Returns

@@ -15,7 +15,7 @@ use super::pages::history::ImportedHistorySession;
 use super::storage::deferred;
 use super::workbench::narration::NarrationState;
 use super::workbench::playback_speed::PlaybackDirection;
-use crate::action::{Selection, SidePanelTab};
+use crate::action::{DebugAction, DebugCommandInfo, Selection, SidePanelTab};
 
 impl State {
     /// Starts a new run of a lab and plays it.
@@ -45,6 +45,10 @@ impl State {
         // Some editors start a file with a byte order mark.
         let text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
         if self.try_open_practice_link(text) {
+            return Ok(());
+        }
+        if let Some(info) = DebugCommandInfo::from_address(text) {
+            self.queued_actions.push(DebugAction::Run(info.command));
             return Ok(());
         }
         let link = if run::text_format::has_run_header(text) || ProblemAddress::parse(text).is_some() {
@@ -150,6 +154,7 @@ impl State {
     pub(super) fn reset_for_new_run(&mut self) {
         self.selection = Selection::None;
         self.why = None;
+        self.debugger = Default::default();
         self.reset_run_analyses();
         self.linkable_view_state = view_params::LinkableViewState::default();
         self.preview = None;

@@ -20,7 +20,7 @@ pub use self::entries::all_entries;
 pub use self::index::SearchIndex;
 use self::matcher::QueryMatcher;
 use super::State;
-use crate::action::{SidePanelTab, UiAction};
+use crate::action::{DebugCommandInfo, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 
 /// The category of a search result. Equally good results are listed in this order.
@@ -102,6 +102,14 @@ impl SearchEntry {
         match &self.chosen {
             SearchEntryAction::Does(actions) => actions,
             SearchEntryAction::Opens(_) | SearchEntryAction::NoAction => &[],
+        }
+    }
+
+    /// The debugger's command that the entry runs, if any.
+    pub(crate) fn debug_command(&self) -> Option<&'static DebugCommandInfo> {
+        match self.actions_when_chosen() {
+            [UiAction::OpenText(address)] => DebugCommandInfo::from_address(address),
+            _ => None,
         }
     }
 

@@ -39,7 +39,10 @@ impl State {
             Key::StepBack | Key::PreviousKeyEvent => {
                 self.pause_playback();
                 let moved = match ui_command {
-                    Key::StepBack => self.playback.step_back(),
+                    Key::StepBack => match self.actor_to_step_through() {
+                        Some(actor) => self.step_back_through(actor),
+                        None => self.playback.step_back(),
+                    },
                     _ => self.playback.try_seek_previous_significant_event(),
                 };
                 if !moved {
@@ -56,13 +59,18 @@ impl State {
             return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
         let from = self.playback.view().events;
-        let moved = match ui_command {
-            Key::StepForward => self.playback.try_step_one_event(),
+        let actor = self.actor_to_step_through().filter(|_| ui_command == Key::StepForward);
+        let moved = match (ui_command, actor) {
+            (_, Some(actor)) => self.step_forward_through(actor),
+            (Key::StepForward, None) => self.playback.try_step_one_event(),
             _ => self.playback.try_seek_next_significant_event(),
         };
         if moved {
             self.pause_at_violation(from);
             self.check_lesson_goal();
+        } else if let Some(actor) = actor {
+            self.toasts
+                .show_message(format!("{actor} has no further event. Press Esc to step through all events"));
         } else {
             self.toasts.show_message("There are no more events in this run");
         }
@@ -165,8 +173,10 @@ impl State {
             }
             Key::ShowConsistencyModels => self.page = Some(AppPage::ConsistencyModels),
             Key::ShowFigures => self.page = Some(AppPage::Figures),
+            Key::NextLabView if self.is_debugging() => self.close_debugger(),
             Key::NextLabView => self.show_next_view(),
             Key::ToggleNodePointOfView => self.toggle_actor_point_of_view(),
+            Key::ToggleInspector if self.is_debugging() => self.show_tab(SidePanelTab::Inspector),
             Key::ToggleInspector => {
                 let (shown, wide) = (self.is_inspector_shown(), self.wide);
                 let layout = &mut self.saved.layout;

@@ -1,4 +1,4 @@
-//! The picture of any program: the panels that it asks for, the clients' requests and each node's state.
+//! The picture of any program: the panels that it asks for, the clients' requests and the state that an external program reports.
 
 mod drawing;
 mod items;
@@ -41,7 +41,9 @@ pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar
     }
     // A violation that requests prove is explained where those requests are marked.
     let noted = if past.violation().is_some_and(|it| it.operations.is_empty()) { 0 } else { panels.len() };
-    panels.extend([requests_panel(cluster, past), node_states_panel(cluster)]);
+    panels.push(requests_panel(cluster, past));
+    // The lessons about real libraries read this table, and compare it between two builds.
+    panels.extend(cluster.settings.program.external.is_some().then(|| reported_state_panel(cluster)));
     if let Some(text) = violation {
         panels[noted].add_note(&text, ItemStyle::Violation);
     }
@@ -128,16 +130,10 @@ fn terms_panel(nodes: &[DrawnNode], past: &TraceSoFar<'_>) -> Panel {
     Panel::new("Leaders over time", Diagram::Lanes(lanes))
 }
 
-/// Builds the table of node states, with a column for each node and a row for each state field.
-fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
+/// Builds the table of the state that an external program reports, with a column for each node and a row for each state field.
+fn reported_state_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
     let mut grid = Grid { corner_label: "node".to_owned(), ..Grid::default() };
     let row = |name: &str| GridRow::new(DiagramItem::new(name, ItemStyle::Plain));
-    let is_external = cluster.settings.program.external.is_some();
-    let prefix = if is_external {
-        String::new()
-    } else {
-        format!("{}.", cluster.settings.program.language().state_variable())
-    };
     grid.rows.push(row("status"));
     for (column, (id, actor, disk)) in cluster.actors.iter().filter(|(id, ..)| id.is_node()).enumerate() {
         grid.column_headings.push(id.to_string());
@@ -152,8 +148,7 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
         };
         let detail = format!("Its disk holds {}.", pluralize(disk.key_count() as u64, "key"));
         grid.rows[0].cells.push(Some(DiagramItem::new(status, style).tooltip(&detail).selecting(*id)));
-        for (name, value) in state.as_ref().map(|state| displayed_fields(state, &prefix)).unwrap_or_default()
-        {
+        for (name, value) in state.as_ref().map(displayed_fields).unwrap_or_default() {
             let index = grid.rows.iter().position(|row| row.heading.text == name).unwrap_or(grid.rows.len());
             if index > MAX_SHOWN_FIELDS {
                 continue;
@@ -168,20 +163,24 @@ fn node_states_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
             cells.push(Some(DiagramItem::new(&one_line_label(&text), ItemStyle::Plain).tooltip(&text)));
         }
     }
-    let needs_hint = is_external && grid.rows.len() == 1;
-    let mut panel = Panel::new("Each node's state in the program", Diagram::Grid(grid));
+    let needs_hint = grid.rows.len() == 1;
+    let is_full = grid.rows.len() > MAX_SHOWN_FIELDS;
+    let mut panel = Panel::new("Each node's reported state", Diagram::Grid(grid));
     panel.notes.extend(needs_hint.then(|| DiagramItem::new(super::view::STATE_LINE_HINT, ItemStyle::Faint)));
+    panel
+        .notes
+        .extend(is_full.then(|| DiagramItem::new("The debugger shows every field.", ItemStyle::Faint)));
     panel
 }
 
-/// Returns up to [`MAX_SHOWN_FIELDS`] fields of a node's `state` for display, as `(label, value)` pairs with labels such as
-/// `this.log`. A small map that contains arrays, maps or functions is expanded into one field per entry.
-fn displayed_fields<'a>(state: &'a Value, prefix: &str) -> Vec<(String, &'a Value)> {
+/// Returns up to [`MAX_SHOWN_FIELDS`] fields of a node's `state` for display, as `(label, value)` pairs.
+/// A small map that contains arrays, maps or functions is expanded into one field per entry.
+fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
     let Some(state) = state.as_map() else { return Vec::new() };
     let mut spare = MAX_SHOWN_FIELDS.saturating_sub(state.keys().len());
     let mut fields = Vec::new();
     for (name, value) in state.iter().take(MAX_SHOWN_FIELDS) {
-        let name = format!("{prefix}{}", one_line_label(name));
+        let name = one_line_label(name);
         let is_nested = |values: &[Value]| {
             values.len() <= MAX_EXPANDED_MAP_ENTRIES.min(spare + 1) && values.iter().any(Value::is_container)
         };

@@ -1,16 +1,18 @@
 //! Actions on the debugger.
 
 mod code;
+mod command;
 mod values;
 
 use run::debug::Position;
 
 pub(crate) use code::{CodeAction, LineMotion};
+pub(crate) use command::{DEBUG_COMMANDS, DebugCommand, DebugCommandInfo};
 pub(crate) use values::ValuesAction;
 
 pub(crate) enum DebugAction {
-    Open,
-    Close,
+    Run(DebugCommand),
+    BringToFront(Pane),
     /// Opens the debugger at this position.
     GoTo(Position),
     /// Opens the debugger with this answer in front.
@@ -33,6 +35,19 @@ pub(crate) enum Answer {
     Origin,
     /// The times that a line ran, or why it did not.
     LineRuns,
+    /// A side panel, such as the tests or the settings.
+    Panel(super::SidePanelTab),
+}
+
+/// A part of the debugger's layout. In a small window, several share an area as tabs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Pane {
+    Lesson,
+    /// The program, or the rule card of a lab that has none.
+    Code,
+    Values,
+    Answer,
+    Cluster,
 }
 
 impl From<DebugAction> for super::InternalAction {

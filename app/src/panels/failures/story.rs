@@ -5,7 +5,7 @@ use run::Playback;
 use run::story::StoryBuilder;
 use sim::{RunPosition, Span};
 
-use crate::action::{ComparisonAction, InternalAction, UiAction};
+use crate::action::{CodeAction, ComparisonAction, InternalAction, UiAction};
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
@@ -26,11 +26,12 @@ pub(super) fn current_step(playback: &Playback, moments: impl Iterator<Item = Ru
     (shown.at < playback.run().end || shown.at < moment.at + Span::secs(1)).then_some(index)
 }
 
-/// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step seeks to it.
+/// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step opens the debugger there.
 pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
     let (story, playback) = (builder.story(), &state.playback);
     if !builder.is_done() {
         ui.label(theme::muted_text(ui, "Rerunning it to find the causes…"));
+        ui.add(eframe::egui::ProgressBar::new(builder.share_done()).desired_width(ui.available_width()));
     }
     if let Some(settings) = story.settings.as_ref().filter(|_| !state.is_showing_missed_requirement()) {
         ui.label(theme::secondary_text(ui, plain(settings)));
@@ -49,7 +50,14 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
             .map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
         if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked()
         {
+            // A lesson or a comparison keeps its own layout.
+            let opens_debugger =
+                state.is_debugging() || state.can_debug() && state.lesson.is_none() && state.beside.is_none();
             match story.smaller_run {
+                _ if opens_debugger => {
+                    let (moment, position) = (step.moment, step.position());
+                    state.queued_actions.push(CodeAction::OpenStoryStep { moment, position });
+                }
                 Some(_) => state.queued_actions.push(InternalAction::OpenRerun(step.moment)),
                 None => actions.push(UiAction::Seek(step.moment)),
             }

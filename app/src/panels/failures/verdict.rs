@@ -250,11 +250,23 @@ pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut 
     let Some(builder) = state.story() else { return };
     let is_ahead = state.playback.shown_moment().at < builder.harm().at;
     ui.label(theme::heading_text(if is_ahead { "How this run will fail" } else { "How did this happen?" }));
+    crate::panels::debugger::failure::show_debug_button(ui, state);
+    show_story_without_heading(ui, state, above, actions);
+}
+
+pub(in crate::panels) fn show_story_without_heading(
+    ui: &mut Ui,
+    state: &State,
+    above: &str,
+    actions: &mut Vec<UiAction>,
+) {
+    let Some(builder) = state.story() else { return };
     let headline = &builder.story().headline;
     if !above.starts_with(headline) && !prefix_actor_ids_with_roles(state, above).starts_with(headline) {
         ui.label(theme::body_text(headline));
     }
     // The steps often fill the pane.
+    crate::panels::debugger::origin::show_trail_starts(ui, state, &builder.harm().witnesses);
     super::hints::show_hints(ui, state, actions);
     story::show_steps(ui, state, builder, actions);
     story::show_conclusions(ui, builder);

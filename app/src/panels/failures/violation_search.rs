@@ -14,7 +14,7 @@ use crate::action::{self, InternalAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::panels::workbench::settings;
 use crate::state::State;
-use crate::state::failures::search::{ViolationSearch, available_search_goals};
+use crate::state::failures::search::{ViolationSearch, available_search_goals, with_program_of};
 use crate::state::pages::pothole_demos::{self, InjectedBugDemo};
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, Verdict, spacing};
@@ -312,7 +312,12 @@ fn show_failing_run(
     }
     ui.add_space(spacing::STANDARD_GAP);
     show_shrinking(ui, state, search, run, actions);
-    let here = state.playback.run() == run;
+    let current = with_program_of(state.playback.run(), run);
+    if current != *run {
+        let note = "An earlier version of your program failed like this. The same faults now run on the current one.";
+        ui.label(theme::secondary_text(ui, note));
+    }
+    let here = *state.playback.run() == current;
     if here {
         super::verdict::show_story(ui, state, &clause_to_sentence(&violation.sentence), actions);
     }

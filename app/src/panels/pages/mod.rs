@@ -244,6 +244,18 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
             });
         ui.add_space(spacing::STANDARD_GAP);
     }
+    ui.label(theme::heading_text("Debugging"));
+    Grid::new("debugging").num_columns(2).spacing(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP)).show(
+        ui,
+        |ui| {
+            for info in crate::action::DEBUG_COMMANDS.iter().filter(|info| !info.keys.is_empty()) {
+                widgets::shortcut_keycap(ui, &info.shortcut_label(ui.ctx()));
+                ui.label(theme::body_text(info.label)).on_hover_text(info.tooltip);
+                ui.end_row();
+            }
+        },
+    );
+    ui.add_space(spacing::STANDARD_GAP);
     ui.label(theme::secondary_text(
         ui,
         "Press 1 to 9 to select a node, or hold Shift to add it to the selection. Esc clears the selection.",

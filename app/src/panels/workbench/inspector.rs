@@ -11,7 +11,7 @@ use sim::{ActorId, Command, EventId, MessageId, RunPosition, TimelineData};
 
 use super::client::ClientRequestForm;
 use super::rules;
-use crate::action::{Selection, UiAction};
+use crate::action::{DebugAction, DebugCommand, Selection, UiAction};
 use crate::canvas::nodes::role_with_article;
 use crate::command::Command as Key;
 use crate::number_format::format_grouped_digits;
@@ -324,7 +324,18 @@ fn show_actor_details(
     show_fault_preview(ui, state);
     show_node_knowledge_toggle(ui, state, actor.id, actions);
     ui.add_space(spacing::STANDARD_GAP);
+    if has_values_in_debugger(state, actor.id)
+        && !state.is_debugging()
+        && widgets::text_link(ui, "Show its values in the debugger").clicked()
+    {
+        state.queued_actions.push(DebugAction::Run(DebugCommand::Toggle));
+    }
     show_actor_fields(ui, &state.playback, actor, actions);
+}
+
+/// Whether `actor`'s state is a program's, which only the debugger can show whole.
+pub(super) fn has_values_in_debugger(state: &State, actor: ActorId) -> bool {
+    actor.is_node() && state.program_text().is_some() && state.can_debug()
 }
 
 /// Shows the button that switches between the view of the whole cluster and `actor`'s point of view, which shows only what that

@@ -5,7 +5,7 @@ use sim::kit::capitalized;
 
 use super::client::ClientRequestForm;
 use super::inspector;
-use crate::action::{Selection, SidePanelTab, UiAction};
+use crate::action::{Answer, DebugAction, Selection, SidePanelTab, UiAction};
 use crate::icons::Icon;
 use crate::state::State;
 use crate::theme;
@@ -26,7 +26,12 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
                 actions.push(UiAction::Select(Selection::None));
             }
             if widgets::text_link(ui, "Details").clicked() {
-                actions.push(UiAction::ShowTab(SidePanelTab::Inspector));
+                match actor.is_some_and(|it| inspector::has_values_in_debugger(state, it.id)) {
+                    true => {
+                        state.queued_actions.push(DebugAction::Show(Answer::Panel(SidePanelTab::Inspector)))
+                    }
+                    false => actions.push(UiAction::ShowTab(SidePanelTab::Inspector)),
+                }
             }
         });
     });

@@ -1,22 +1,26 @@
 //! The debugger: where it is in the run, and the questions that it is answering.
-//!
-//! Its event follows the playhead, and its node follows the selection, so the cluster, the code and the values always agree.
 
+mod failure;
+mod position;
 pub(crate) mod questions;
 pub(crate) mod stepping;
 pub(crate) mod values;
 
-use run::debug::Position;
-use sim::{ActorId, EventId};
-
 use super::State;
-use crate::action::{Answer, DebugAction, Selection};
+use crate::action::{
+    Answer, CodeAction, ComparisonAction, DebugAction, DebugCommand, Pane, Selection, SidePanelTab,
+    WindowLayoutMode,
+};
 
 #[derive(Default)]
 pub(crate) struct Debugger {
     is_open: bool,
-    /// The position that the user last went to. Its step counts only while the playhead stays at its event.
-    target: Option<Position>,
+    /// Whether a lesson's step opened it, so that the next step closes it.
+    is_opened_by_lesson: bool,
+    target: Option<position::Target>,
+    look_ahead: Option<failure::LookAhead>,
+    /// The panes that have been brought to the front, the latest last.
+    raised: Vec<Pane>,
     pub answer: Answer,
     /// The [`run::Playback::trace_version`] to which the answers belong.
     trace_version: u64,
@@ -25,59 +29,110 @@ pub(crate) struct Debugger {
     pub questions: questions::Questions,
 }
 
+impl Debugger {
+    pub fn bring_to_front(&mut self, pane: Pane) {
+        self.raised.retain(|other| *other != pane);
+        self.raised.push(pane);
+    }
+
+    /// The one of `panes` that is shown if they share an area.
+    pub fn frontmost(&self, panes: &[Pane]) -> Option<Pane> {
+        const AT_FIRST: [Pane; 5] = [Pane::Lesson, Pane::Code, Pane::Values, Pane::Answer, Pane::Cluster];
+        self.raised.iter().rev().chain(&AT_FIRST).copied().find(|pane| panes.contains(pane))
+    }
+}
+
 impl State {
+    /// Whether the debugger may be opened. It would give away an incident's cause, and a lesson may introduce it later.
+    pub(crate) fn can_debug(&self) -> bool {
+        let is_incident_open = self.assignment.as_ref().is_some_and(|open| {
+            open.attempt.as_ref().is_some_and(|it| it.investigation.is_some()) && !open.is_passed()
+        });
+        self.stage == WindowLayoutMode::AllPanels
+            && !is_incident_open
+            && !self.is_welcome_screen()
+            && self.shown_problem().is_none()
+            && self.lesson_allows_ui_element("debugger")
+    }
+
+    /// Whether the window shows the debugger. A comparison of two runs covers it.
     pub(crate) fn is_debugging(&self) -> bool {
-        self.debugger.is_open
-    }
-
-    /// The actor to which stepping is confined.
-    pub(crate) fn focused_actor(&self) -> Option<ActorId> {
-        match self.selection {
-            Selection::Actor(actor) => Some(actor),
-            _ => None,
-        }
-    }
-
-    /// The latest event at the playhead, or the focused actor's latest, with the step in it.
-    pub(crate) fn debug_position(&self) -> Option<Position> {
-        let trace = self.playback.trace();
-        let mut events = (0..self.playback.shown_event_count().0).rev().map(EventId);
-        let event = match self.focused_actor() {
-            Some(actor) => events.find(|id| trace.event(*id).is_some_and(|it| it.actor == Some(actor))),
-            None => events.next(),
-        }?;
-        Some(self.debugger.target.filter(|it| it.event == event).unwrap_or(Position { event, step: None }))
-    }
-
-    /// Opens the debugger at `position`. The playhead arrives there in a later frame, unless it is in that event already.
-    pub(crate) fn debug_at(&mut self, position: Position) {
-        let Some(record) = self.playback.trace().event(position.event) else { return };
-        self.open_debugger();
-        if self.focused_actor().is_some() {
-            self.selection = record.actor.map_or(Selection::None, Selection::Actor);
-        }
-        if self.playback.seek_target().is_some() || self.playback.shown_event_count().0 != position.event.0 + 1 {
-            self.seek_to_event(position.event);
-        }
-        self.debugger.target = Some(position);
+        self.debugger.is_open && self.beside.is_none() && self.can_debug()
     }
 
     /// Opens the debugger with `answer` in front.
     pub(crate) fn show_answer(&mut self, answer: Answer) {
         self.open_debugger();
         self.debugger.answer = answer;
+        self.debugger.bring_to_front(Pane::Answer);
     }
 
     pub(crate) fn open_debugger(&mut self) {
+        if !self.can_debug() {
+            return;
+        }
         self.pause_playback();
-        self.debugger.is_open = true;
+        if self.beside.is_some() {
+            self.apply_comparison_action(ComparisonAction::EndComparison);
+        }
+        self.home = None;
+        let was_open = std::mem::replace(&mut self.debugger.is_open, true);
+        // The task of a find-the-bug problem describes how its run fails.
+        let is_repair = self.assignment.as_ref().is_some_and(|open| open.is_repair());
+        if !was_open && is_repair && self.story().is_none() && self.playback.harm().is_none() {
+            self.look_for_failure(self.playback.run().end);
+        }
+    }
+
+    pub(in crate::state) fn close_debugger(&mut self) {
+        self.debugger.is_open = false;
+        // Otherwise a node that was only focused would get its card.
+        self.is_selected_by_user = false;
+    }
+
+    /// Opens the debugger if the lesson's step shows it, without pausing the step. Otherwise closes it, unless the learner opened it.
+    pub(in crate::state) fn set_debugger_for_lesson_step(&mut self, is_shown: bool) {
+        let was_shown = std::mem::replace(&mut self.debugger.is_opened_by_lesson, is_shown);
+        if is_shown || was_shown {
+            self.debugger.is_open = is_shown;
+        }
+        self.debugger.bring_to_front(Pane::Lesson);
+    }
+
+    /// Shows a side panel where the debugger has room for it.
+    pub(in crate::state) fn show_tab_in_debugger(&mut self, tab: SidePanelTab) {
+        match tab {
+            SidePanelTab::Verdict => self.show_answer(Answer::Failure),
+            SidePanelTab::CodeEditor => self.debugger.bring_to_front(Pane::Code),
+            SidePanelTab::Lesson => self.debugger.bring_to_front(Pane::Lesson),
+            SidePanelTab::LabSpecificViews => self.close_debugger(),
+            SidePanelTab::Timeline | SidePanelTab::Cluster => {}
+            _ => self.show_answer(Answer::Panel(tab)),
+        }
+    }
+
+    /// Shows the inspector for a selection that the values pane cannot show.
+    pub(in crate::state) fn show_selection_in_debugger(&mut self) {
+        if matches!(self.selection, Selection::Link(..) | Selection::Operation(_) | Selection::Violation(_)) {
+            self.show_answer(Answer::Panel(SidePanelTab::Inspector));
+        }
+    }
+
+    pub(crate) fn run_debug_command(&mut self, command: DebugCommand) {
+        match command {
+            _ if !self.can_debug() => self.toasts.show_message("The debugger is not available here"),
+            DebugCommand::Toggle if self.is_debugging() => self.close_debugger(),
+            DebugCommand::Toggle => self.open_debugger(),
+            DebugCommand::GoToFailure => self.debug_failure(),
+            DebugCommand::Step(motion) => self.apply_code_action(CodeAction::Step(motion)),
+        }
     }
 
     pub(super) fn apply_debug_action(&mut self, action: DebugAction) {
         self.discard_stale_answers();
         match action {
-            DebugAction::Open => self.open_debugger(),
-            DebugAction::Close => self.debugger.is_open = false,
+            DebugAction::Run(command) => self.run_debug_command(command),
+            DebugAction::BringToFront(pane) => self.debugger.bring_to_front(pane),
             DebugAction::GoTo(position) => self.debug_at(position),
             DebugAction::Show(answer) => self.show_answer(answer),
             DebugAction::Values(action) => self.apply_values_action(action),
@@ -87,7 +142,7 @@ impl State {
 
     /// Does one frame's work on the open questions. Returns whether another frame is needed immediately.
     pub(super) fn poll_debugger(&mut self) -> bool {
-        if !self.debugger.is_open {
+        if !self.is_debugging() || self.is_looking_for_failure() {
             return false;
         }
         run::on_demand::call(|| {

@@ -11,7 +11,7 @@ use run::{Playback, Run, guarantees};
 use sim::lab::InvariantMode;
 use sim::{Lab, RunPosition, Span, Time};
 
-use crate::action::{self, Selection, SidePanelTab};
+use crate::action::{self, Answer, Selection, SidePanelTab};
 use crate::background::{self, FailureSearchStatus};
 use crate::command::Command as Key;
 use crate::state::State;
@@ -285,6 +285,17 @@ fn violation_headline(lab: &'static dyn Lab, violation: &FoundViolation) -> Stri
     guarantees::violation_headline(lab, violation.goal.guarantee_id(lab), &violation.sentence)
 }
 
+/// Returns `found` with the program that `open` runs, which the learner may have edited since the search.
+pub(crate) fn with_program_of(open: &Run, found: &Run) -> Run {
+    let mut run = found.clone();
+    if open.lab_id() == run.lab_id() && open.parameters.code() != run.parameters.code() {
+        run.parameters.set_code(open.parameters.code().cloned());
+        // The program determines which services exist.
+        run.commands.retain(|timed| found.lab().check(&timed.command, &run.parameters).is_ok());
+    }
+    run
+}
+
 impl State {
     pub(in crate::state) fn apply_search_action(&mut self, action: action::ViolationSearchAction) {
         match action {
@@ -461,9 +472,11 @@ impl State {
             && self.home.is_none()
             && layout.tab == SidePanelTab::ViolationSearch
             && self.is_inspector_shown();
-        let is_in_view = same_lab
-            && (watched || layout.sheet == SidePanelTab::ViolationSearch)
-            && !self.is_prediction_pending();
+        let is_open = match self.is_debugging() {
+            true => self.debugger.answer == Answer::Panel(SidePanelTab::ViolationSearch),
+            false => watched || layout.sheet == SidePanelTab::ViolationSearch,
+        };
+        let is_in_view = same_lab && is_open && !self.is_prediction_pending();
         match found {
             Some(_) if is_in_view && ended && !search.was_opened_early => self.open_found_run(false),
             Some(headline) if is_first && !is_in_view => {
@@ -531,7 +544,7 @@ impl State {
     fn open_found_run(&mut self, should_play: bool) {
         let Some(search) = &mut self.search.latest_search else { return };
         let Some((run, violation, _)) = search.shown_failure(self.playback.run()) else { return };
-        let (run, at) = (run.clone(), violation.at);
+        let (run, at) = (with_program_of(self.playback.run(), run), violation.at);
         let name = violation_headline(run.lab(), violation);
         search.was_opened_early |= search.is_running();
         let began = run.commands.first().map_or(Time::ZERO, |first| first.at.at);

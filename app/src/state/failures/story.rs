@@ -11,7 +11,7 @@ use crate::state::State;
 pub(super) const STORY_EVENTS_PER_FRAME: u64 = 4_000;
 
 /// Starts to investigate `harm`. Returns `None` while the web app is still downloading the lab's rule card.
-pub(super) fn start_story(run: &Run, harm: &Harm) -> Option<StoryBuilder> {
+pub(in crate::state) fn start_story(run: &Run, harm: &Harm) -> Option<StoryBuilder> {
     let card = match downloads::rule_card(run.lab()) {
         LoadState::Ready(card) => card.clone(),
         LoadState::Loading => return None,
@@ -62,7 +62,7 @@ impl State {
     /// Does one frame's work on the story that the verdict panel shows. Returns whether more work remains.
     pub(super) fn continue_story(&mut self) -> bool {
         let is_in_sheet = matches!(self.saved.layout.sheet, SidePanelTab::Verdict | SidePanelTab::Inspector);
-        if !self.is_inspector_shown() && !is_in_sheet {
+        if !self.is_inspector_shown() && !is_in_sheet && !self.is_debugging() {
             return false;
         }
         // The story is hidden during a prediction, and would be started again in every frame.
@@ -102,7 +102,8 @@ impl State {
     pub(crate) fn is_story_beside_picture(&self) -> bool {
         let has_verdict = self.is_inspector_shown() && self.saved.layout.tab == SidePanelTab::Verdict;
         let has_column = self.stage == crate::action::WindowLayoutMode::AllPanels && self.lesson.is_none();
-        has_column && (has_verdict || self.visible_summary().is_some()) && self.story().is_some()
+        let is_told = has_verdict || self.visible_summary().is_some();
+        has_column && is_told && !self.is_debugging() && self.story().is_some()
     }
 
     /// Opens the verdict, which tells the story, unless the side column is in use or the user has opened another panel.

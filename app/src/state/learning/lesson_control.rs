@@ -183,11 +183,9 @@ impl State {
         self.load_previous_step_program();
         self.save_solution_as_draft();
         let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_tab_to_show);
-        let title = self
-            .view_tab_ids()
-            .into_iter()
-            .find(|id| front.as_ref().is_some_and(|name| self.view_matches_name(id, name)));
-        title.iter().for_each(|title| self.show_view(title));
+        if let Some(id) = front.and_then(|name| self.find_view(&name)) {
+            self.show_view(id);
+        }
         let Some(active_lesson) = &self.lesson else { return };
         for panel in active_lesson.session().ui_elements_revealed_so_far() {
             self.saved.layout.reveal_panel(panel);
@@ -198,9 +196,12 @@ impl State {
     }
 
     /// Opens the fixed build if the step shows it, or the story once the learner has answered, and closes the fixed build in the next step.
+    /// The debugger opens and closes in the same way.
     fn show_story_or_fix_for_lesson_step(&mut self) {
         let Some(step) = self.lesson.as_ref().map(ActiveLesson::current_step) else { return };
-        let [shows_story, shows_fix] = ["story", "fix"].map(|part| step.show.iter().any(|it| it == part));
+        let [shows_story, shows_fix, shows_debugger] =
+            ["story", "fix", "debugger"].map(|part| step.show.iter().any(|it| it == part));
+        self.set_debugger_for_lesson_step(shows_debugger);
         let fix = ComparisonVariation::Setting(lessons::recordings::FIXED_BUILD.to_owned());
         let is_fix_shown = self.beside.as_ref().is_some_and(|it| *it.difference_from_original() == fix);
         if shows_fix && !is_fix_shown {

@@ -9,6 +9,7 @@
 //! | `why=…` | the number of the event whose causes are shown |
 //! | `pov=…` | the actor whose point of view is shown |
 //! | `panel=…` | the side panel: `verdict`, `commands` or `settings` |
+//! | `debug=…` | the debugger is open: `on`, at an event (`52`), or at a step of an event (`52.7`) |
 //! | `lanes=open` | the timeline's lanes are open |
 //! | `range=…` | their range, if the user has panned or zoomed: `1.2s-3s`; this opens them too |
 
@@ -122,6 +123,7 @@ impl State {
         }
         // Older versions stop reading at an option that they do not know, so the newest come last.
         add("picture", &self.chosen_picture().map(|index| (index + 1).to_string()).unwrap_or_default());
+        add("debug", &self.debug_link_value());
         params
     }
 
@@ -162,6 +164,7 @@ impl State {
             "select" => self.apply_action(UiAction::Select(parse_selection(text)?)),
             "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
             "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
+            "debug" => self.apply_debug_link_value(text)?,
             "explore" => (text == "on").then(|| self.start_exploring())?,
             "lanes" => self.are_lanes_open = (text == "open").then_some(true)?,
             "range" => {
@@ -182,7 +185,7 @@ impl State {
         let Some(name) = self.linkable_view_state.tab_name_to_open.take_if(|_| self.working.is_none()) else {
             return;
         };
-        match self.view_tab_ids().into_iter().find(|id| self.view_matches_name(id, &name)) {
+        match self.find_view(&name) {
             Some(id) => {
                 self.show_view(id);
                 self.saved.layout.sheet = SidePanelTab::LabSpecificViews;
@@ -250,6 +253,8 @@ mod tests {
             "&picture=0",
             "&lanes=wide",
             "&why=x",
+            "&debug=off",
+            "&debug=3.x",
         ] {
             let state = open(words);
             assert!(

@@ -8,7 +8,10 @@ use sim::names::{DisplayNames, NameKind};
 use sim::{ActorId, Lab, Parameters};
 
 use super::{SearchEntry, SearchEntryKind, lesson_topics};
-use crate::action::{AppPage, LessonAction, RunEdit, Selection, SidePanelTab, UiAction};
+use crate::action::{
+    AppPage, DEBUG_COMMANDS, DebugCommand, DebugCommandInfo, LessonAction, RunEdit, Selection, SidePanelTab,
+    UiAction,
+};
 use crate::command::Command as Key;
 use crate::downloads;
 use crate::state::State;
@@ -57,6 +60,17 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
                 .with_description(key.entry().tooltip),
         );
     }
+    let is_offered = |info: &&DebugCommandInfo| match info.command {
+        DebugCommand::Step(_) => state.is_debugging() && state.is_program_editable(),
+        _ => state.can_debug(),
+    };
+    entries.extend(DEBUG_COMMANDS.iter().filter(is_offered).map(|info| {
+        let run = UiAction::OpenText(info.address.to_owned());
+        let entry = SearchEntry::new(SearchEntryKind::AppCommand, info.label, vec![run]);
+        let also =
+            if info.command == DebugCommand::Toggle { "breakpoint, variables, print output" } else { "" };
+        SearchEntry { also, ..entry }.with_description(info.tooltip)
+    }));
     entries.extend(gallery::all_gallery_failures().map(|failure| {
         let entry = SearchEntry::new(
             SearchEntryKind::FailureGalleryEntry,

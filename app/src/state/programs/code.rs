@@ -14,6 +14,9 @@ use crate::state::workbench::playback_speed::PlaybackDirection;
 /// Loading a new program starts playback if the current simulated time is earlier than this. Otherwise playback is left as it is.
 const PROGRAM_LOAD_AUTOPLAY_CUTOFF: Time = Time::millis(1_000);
 
+/// How far beyond the previous program's failure a new program is replayed.
+const LOOK_AHEAD_AFTER_FAILURE: sim::Span = sim::Span::secs(2);
+
 /// The language of the program that `run` runs.
 fn language_of(run: &Run) -> Language {
     let text = run.parameters.code().map(ProgramSource::text).or(run.lab().code(&run.parameters));
@@ -112,6 +115,9 @@ impl State {
     /// Runs a new program on all nodes, and marks on the timeline where the run first diverges from the previous one.
     pub(in crate::state) fn run_program(&mut self, text: &str) {
         let before = self.playback.current_branch_index();
+        // The same faults may make the new program fail a little later.
+        let failing_until = self.story().map(|story| story.harm().at + LOOK_AHEAD_AFTER_FAILURE);
+        let searched_until = failing_until.max(self.searched_for_failure_until());
         let is_own = self.is_program_challenge() || self.built_in_program_source() != Some(text);
         let language = self.program_language();
         // Outside an exercise, each language has its own draft.
@@ -126,8 +132,10 @@ impl State {
         if !self.assignment.as_ref().is_some_and(|open| open.is_repair()) {
             self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));
         }
-        // There is nothing to see this early in the run, so start playing.
-        if self.playback.shown_moment().at < PROGRAM_LOAD_AUTOPLAY_CUTOFF {
+        if let Some(until) = searched_until.filter(|_| self.lesson.is_none()) {
+            self.look_for_failure(until);
+        } else if self.playback.shown_moment().at < PROGRAM_LOAD_AUTOPLAY_CUTOFF && !self.is_debugging() {
+            // There is nothing to see this early in the run, so start playing.
             self.pace.motion = PlaybackDirection::Forwards;
         }
     }

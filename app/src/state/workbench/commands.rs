@@ -93,6 +93,7 @@ impl State {
 
     pub(in crate::state) fn seek(&mut self, moment: RunPosition) {
         self.pause_playback();
+        self.stop_looking_for_failure();
         // At `RunPosition::START` no node has started yet, so no command would work there.
         let (first, last) = (RunPosition::end_of(Time::ZERO), RunPosition::end_of(self.playback.run().end));
         self.playback.seek(moment.max(first).min(last));

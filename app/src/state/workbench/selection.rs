@@ -15,8 +15,10 @@ impl State {
             _ => false,
         };
         let (has_editor, is_allowed) = (self.has_editor(), self.lesson_allows_ui_element("inspector"));
+        let is_debugging = self.is_debugging();
         let layout = &mut self.saved.layout;
         match selection {
+            _ if is_debugging => {}
             Selection::None if layout.tab != SidePanelTab::Inspector => {}
             Selection::None if has_editor => layout.tab = SidePanelTab::CodeEditor,
             Selection::None => layout.drawer = false,
@@ -30,6 +32,9 @@ impl State {
             self.why = None;
         }
         self.selection = selection;
+        if is_debugging {
+            self.show_selection_in_debugger();
+        }
     }
 
     /// Selects the node with this number. With `extend_selection`, toggles it in the current selection instead.
@@ -49,10 +54,16 @@ impl State {
         // The lanes highlight the event's causes.
         (self.saved.layout.time, self.are_lanes_open) = (true, true);
         self.saved.layout.show_tab(SidePanelTab::Inspector);
+        if self.is_debugging() {
+            self.show_tab_in_debugger(SidePanelTab::Inspector);
+        }
     }
 
     pub(in crate::state) fn show_tab(&mut self, tab: SidePanelTab) {
         self.saved.layout.show_tab(tab);
+        if self.is_debugging() {
+            self.show_tab_in_debugger(tab);
+        }
         match tab {
             SidePanelTab::Verdict => (self.selection, self.why) = (Selection::None, None),
             SidePanelTab::Timeline => self.are_lanes_open = true,

@@ -5,9 +5,14 @@ use run::plot::{self, Plot};
 use sim::names::{Name, NameKind};
 use sim::view::StatePanel;
 
-use crate::action::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, PictureId, RULES_TAB_ID, SidePanelTab};
+use crate::action::{
+    CHARTS_TAB_ID, OVERVIEW_TAB_ID, PictureId, RULES_TAB_ID, SidePanelTab, WindowLayoutMode,
+};
 use crate::state::State;
 use crate::state::storage::saved_state::MAX_CHARTS_SHOWN;
+
+/// The ID of the table of a program's state. The debugger has replaced it, but conditions read it, and links and lessons may name it.
+const STATE_TABLE_ID: &str = "What nodes remember";
 
 /// Converts a view's ID or title to the form used in links and lessons: `Open rows` becomes `open-rows`.
 pub(in crate::state) fn to_kebab_case(name: &str) -> String {
@@ -22,16 +27,28 @@ impl State {
     }
 
     fn view_ids(&self) -> impl Iterator<Item = &'static str> {
+        // An embedded or presented run has no debugger.
+        let has_state_table = self.stage != WindowLayoutMode::AllPanels;
         let strips = self.displayed_view().strips.iter().map(|strip| strip.title);
+        let strips = strips.filter(move |id| *id != STATE_TABLE_ID || has_state_table);
         let overview = self.lab().has_whiteboard().then_some(OVERVIEW_TAB_ID);
-        // The web app has not downloaded the card yet. While a prediction is open, the card would give the answer away.
-        let has_card = cfg!(target_arch = "wasm32") || !self.lab().card().is_empty();
-        let rules = (has_card && !self.is_prediction_pending()).then_some(RULES_TAB_ID);
+        let rules = self.has_rule_card().then_some(RULES_TAB_ID);
         overview
             .into_iter()
             .chain(strips)
             .chain(self.saved.layout.figures.then_some(CHARTS_TAB_ID))
             .chain(rules)
+    }
+
+    pub(crate) fn has_rule_card(&self) -> bool {
+        // The web app has not downloaded the card yet. While a prediction is open, the card would give the answer away.
+        (cfg!(target_arch = "wasm32") || !self.lab().card().is_empty()) && !self.is_prediction_pending()
+    }
+
+    /// The ID of the view that a link, a lesson or a command line names by its ID or title.
+    pub(crate) fn find_view(&self, name: &str) -> Option<&'static str> {
+        let strips = self.displayed_view().strips.iter().map(|strip| strip.title);
+        self.view_ids().chain(strips).find(|id| self.view_matches_name(id, name))
     }
 
     /// The ID of the tab that is shown, or an empty string if there are no tabs.
@@ -94,6 +111,9 @@ impl State {
         if self.lecture_view_id().is_some() {
             self.narration.lecture.iter_mut().for_each(|lecture| lecture.view_id = Some(view_id.to_owned()));
             return;
+        }
+        if view_id == STATE_TABLE_ID && self.stage == WindowLayoutMode::AllPanels {
+            return self.open_debugger();
         }
         // The picture is the default outside lessons. Remembering it would replace the strip that a lesson describes.
         let is_default = view_id == OVERVIEW_TAB_ID && self.lesson.is_none();

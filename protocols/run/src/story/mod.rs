@@ -46,6 +46,7 @@ pub use harm::{Harm, HarmKind};
 pub(crate) use investigation::counterfactual_causes;
 pub(crate) use reruns::{Meter, Task};
 
+use crate::debug::Position;
 use crate::run::Run;
 use serde::Serialize;
 use sim::chaos::ChaosLevel;
@@ -119,6 +120,16 @@ pub struct Step {
     /// The lines of a learner's program that made its changes, each with its number.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub code: Vec<(u32, String)>,
+    /// For a Python program, the line that the step is mainly about, as an index into its event's steps.
+    #[serde(skip)]
+    line_step: Option<u32>,
+}
+
+impl Step {
+    /// Where the debugger shows this step, in the run that the steps describe.
+    pub fn position(&self) -> Position {
+        Position { event: self.event, step: self.line_step }
+    }
 }
 
 /// A minimal set of faults, requests and settings that reproduces a failure.
@@ -280,6 +291,12 @@ impl StoryBuilder {
     /// Whether the story is complete.
     pub fn is_done(&self) -> bool {
         self.task.is_done()
+    }
+
+    /// The share of the reruns' budget that has been used, from 0 to 1. Most stories are complete before it runs out.
+    #[doc(hidden)]
+    pub fn share_done(&self) -> f32 {
+        self.task.share_used()
     }
 
     /// The story so far.

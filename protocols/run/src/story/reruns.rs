@@ -66,6 +66,10 @@ impl<T> Task<T> {
         Some(result)
     }
 
+    pub fn share_used(&self) -> f32 {
+        (self.events_used() as f32 / self.meter.budget.max(1) as f32).min(1.0)
+    }
+
     pub fn is_done(&self) -> bool {
         self.future.is_none()
     }

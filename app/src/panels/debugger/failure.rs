@@ -1,0 +1,50 @@
+//! The run's failure and its story, which stay the same wherever the playhead is.
+
+use eframe::egui::{ProgressBar, Ui};
+
+use crate::action::{DebugAction, DebugCommand, UiAction};
+use crate::panels::failures::verdict;
+use crate::state::State;
+use crate::theme::{self, Verdict, spacing};
+use crate::widgets::{self, Button};
+
+pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    let go_to_failure = || state.queued_actions.push(DebugAction::Run(DebugCommand::GoToFailure));
+    if state.is_looking_for_failure() {
+        ui.label(theme::muted_text(ui, "Replaying the run to find its failure…"));
+        ui.add(ProgressBar::new(state.working.unwrap_or_default()).desired_width(ui.available_width()));
+    } else if let Some(story) = state.story() {
+        let harm = story.harm();
+        ui.horizontal_wrapped(|ui| {
+            let verdict = if harm.is_failure() { Verdict::Violated } else { Verdict::NotGuaranteed };
+            widgets::verdict_heading(ui, verdict, &harm.name);
+        });
+        if widgets::text_link(ui, &format!("Go to the failure at {}", harm.at)).clicked() {
+            go_to_failure();
+        }
+        verdict::show_story_without_heading(ui, state, "", actions);
+    } else if let Some(until) = state.searched_for_failure_until().filter(|_| state.playback.harm().is_none())
+    {
+        widgets::verdict_heading(ui, Verdict::Holds, &format!("No failure in this run up to {until}"));
+        if state.is_program_editable() {
+            ui.label(theme::secondary_text(ui, "Press “Test” to try your program under other faults."));
+        }
+    } else {
+        verdict::show_verdict_summary(ui, state);
+        ui.add_space(spacing::STANDARD_GAP);
+        let can_look_ahead = state.lesson.is_none() && state.playback.harm().is_none();
+        if can_look_ahead && Button::secondary("Check the rest of the run").show(ui).clicked() {
+            go_to_failure();
+        }
+    }
+}
+
+/// Offers to open the debugger at the failure.
+pub(in crate::panels) fn show_debug_button(ui: &mut Ui, state: &State) {
+    if state.can_debug() && !state.is_debugging() {
+        if Button::secondary("Debug this failure").full_width().show(ui).clicked() {
+            state.queued_actions.push(DebugAction::Run(DebugCommand::GoToFailure));
+        }
+        ui.add_space(spacing::TIGHT_GAP);
+    }
+}

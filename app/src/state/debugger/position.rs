@@ -1,0 +1,151 @@
+//! The debugger's position. Its event follows the playhead and its actor follows the selection, so the panes always agree.
+
+use run::Playback;
+use run::debug::Position;
+use sim::view::ActorStatus;
+use sim::{ActorId, EventId, RunPosition};
+
+use crate::action::{Pane, Selection};
+use crate::state::State;
+
+/// How many events are searched for one that the focused actor handled.
+const MAX_EVENTS_SKIPPED: usize = 20_000;
+
+/// The position that the user last went to.
+#[derive(Clone, Copy)]
+pub(super) struct Target {
+    position: Position,
+    /// The playhead's position there. A command and the events that it triggers share one, so it does not identify the event.
+    moment: RunPosition,
+}
+
+fn is_handled_by(playback: &Playback, event: EventId, actor: ActorId) -> bool {
+    playback.trace().event(event).is_some_and(|record| record.actor == Some(actor))
+}
+
+/// The last event before `end` that `actor` handled.
+fn last_event_of(playback: &Playback, actor: ActorId, end: EventId) -> Option<EventId> {
+    let mut events = (0..end.0).rev().take(MAX_EVENTS_SKIPPED).map(EventId);
+    events.find(|event| is_handled_by(playback, *event, actor))
+}
+
+impl State {
+    /// The actor to which stepping is confined.
+    pub(crate) fn focused_actor(&self) -> Option<ActorId> {
+        match self.selection {
+            Selection::Actor(actor) => Some(actor),
+            _ => None,
+        }
+    }
+
+    /// The latest event at the playhead, or the focused actor's latest, with the step in it.
+    pub(crate) fn debug_position(&self) -> Option<Position> {
+        let (playback, actor) = (&self.playback, self.focused_actor());
+        let target = self.debugger.target.filter(|it| {
+            it.moment == playback.shown_moment()
+                && self.debugger.trace_version == playback.trace_version()
+                && actor.is_none_or(|actor| is_handled_by(playback, it.position.event, actor))
+        });
+        target.map(|it| it.position).or_else(|| {
+            let end = playback.shown_event_count();
+            let event = match actor {
+                Some(actor) => last_event_of(playback, actor, end)?,
+                None => EventId(end.0.checked_sub(1)?),
+            };
+            Some(Position { event, step: None })
+        })
+    }
+
+    /// Opens the debugger at `position`. The playhead arrives there in a later frame, unless it is in that event already.
+    pub(crate) fn debug_at(&mut self, position: Position) {
+        let Some(record) = self.playback.trace().event(position.event) else { return };
+        self.open_debugger();
+        if self.focused_actor().is_some() {
+            self.selection = record.actor.map_or(Selection::None, Selection::Actor);
+        }
+        let moment = self.playback.position_after_event(position.event);
+        if moment != Some(self.position_after_pending_seek()) {
+            self.seek_to_event(position.event);
+        }
+        if position.step.is_some() {
+            self.debugger.bring_to_front(Pane::Code);
+        }
+        self.set_debug_target(position);
+    }
+
+    /// Makes `position` the debugger's, for as long as the playhead stays where it is going now.
+    pub(super) fn set_debug_target(&mut self, position: Position) {
+        self.discard_stale_answers();
+        self.debugger.target = Some(Target { position, moment: self.position_after_pending_seek() });
+    }
+
+    /// The selected actor, if stepping by event skips the events of all others. Outside the debugger, that is so beside the editor.
+    pub(in crate::state) fn actor_to_step_through(&self) -> Option<ActorId> {
+        let is_editing = self.lesson.is_none() && self.is_program_editable() && self.is_inspector_shown();
+        let actor = self.focused_actor().filter(|it| self.is_debugging() || is_editing && it.is_node())?;
+        self.playback.view().actor(actor).filter(|it| it.status == ActorStatus::Up).map(|it| it.id)
+    }
+
+    /// Goes to `actor`'s previous event. Returns false if there is none.
+    pub(in crate::state) fn step_back_through(&mut self, actor: ActorId) -> bool {
+        let end = match self.debug_position() {
+            Some(position) if self.is_debugging() => position.event,
+            _ => EventId(self.playback.shown_event_count().0.saturating_sub(1)),
+        };
+        last_event_of(&self.playback, actor, end).inspect(|event| self.jump_to_event(*event)).is_some()
+    }
+
+    /// Goes to `actor`'s next event. Returns false, and stays in place, if there is none.
+    pub(in crate::state) fn step_forward_through(&mut self, actor: ActorId) -> bool {
+        let (origin, shown) = (self.playback.shown_moment(), self.playback.shown_event_count());
+        let first =
+            self.debug_position().filter(|_| self.is_debugging()).map_or(shown.0, |it| it.event.0 + 1);
+        for event in (first..).take(2 * MAX_EVENTS_SKIPPED).map(EventId) {
+            if self.playback.trace().event(event).is_none() {
+                self.playback.jump_to(self.playback.latest_simulated_moment());
+                if !self.playback.try_step_one_event() {
+                    break;
+                }
+            }
+            if is_handled_by(&self.playback, event, actor) {
+                self.jump_to_event(event);
+                return true;
+            }
+        }
+        self.playback.jump_to(origin);
+        false
+    }
+
+    fn jump_to_event(&mut self, event: EventId) {
+        self.seek_to_event(event);
+        self.playback.jump_to(self.position_after_pending_seek());
+        self.set_debug_target(Position { event, step: None });
+    }
+
+    /// The value of a link's `debug=` option: `on`, `EVENT` or `EVENT.STEP`. It is empty while the debugger is closed.
+    pub(in crate::state) fn debug_link_value(&self) -> String {
+        match self.debugger.target.map(|it| it.position).filter(|it| Some(*it) == self.debug_position()) {
+            _ if !self.is_debugging() => String::new(),
+            None => "on".to_owned(),
+            Some(Position { event, step: None }) => event.0.to_string(),
+            Some(Position { event, step: Some(step) }) => format!("{}.{step}", event.0),
+        }
+    }
+
+    /// Opens the debugger as a link's `debug=` option says. Returns `None` if `text` is not valid.
+    pub(in crate::state) fn apply_debug_link_value(&mut self, text: &str) -> Option<()> {
+        let (event, step) = match text.split_once('.') {
+            _ if text == "on" => (None, None),
+            Some((event, step)) => (Some(event.parse::<u32>().ok()?), Some(step.parse().ok()?)),
+            None => (Some(text.parse().ok()?), None),
+        };
+        self.open_debugger();
+        if let Some(event) = event {
+            self.set_debug_target(Position { event: EventId(event.into()), step });
+        }
+        if step.is_some() {
+            self.debugger.answer = crate::action::Answer::Stack;
+        }
+        Some(())
+    }
+}
