@@ -30,6 +30,10 @@ pub enum Subject {
     },
 }
 
+/// Names the operation that completed at this time, in nanoseconds. A monitor uses it if no value identifies that operation.
+#[derive(serde::Serialize)]
+pub struct CompletedAt(pub u64);
+
 /// The contents of a message.
 #[derive(Clone, Debug)]
 pub struct MessageContents {

@@ -163,7 +163,7 @@ impl KafkaLogChecker {
             ("commit_offsets", _) => self.record_commit(response),
             ("assign", _) => {
                 violations.extend(self.check_committed_offsets(response));
-                violations.extend(self.find_lost_commit(response, must_be_visible));
+                violations.extend(self.find_lost_commit(response, must_be_visible).map(|(_, it)| it));
             }
             _ => {}
         }
@@ -187,13 +187,23 @@ impl KafkaLogChecker {
         }
     }
 
+    /// When the commit that `listing` leaves out was acknowledged, if [`LogAnomaly::LostCommit`] applies to it.
+    #[doc(hidden)]
+    pub fn time_of_lost_commit(
+        &self,
+        listing: &SuccessfulResponse<'_>,
+        must_be_visible: &dyn Fn(u64) -> bool,
+    ) -> Option<u64> {
+        self.find_lost_commit(listing, must_be_visible).map(|(acknowledged_at, _)| acknowledged_at)
+    }
+
     /// Checks that a listing includes the client's own commits. Other clients' commits need not be listed, because Maelstrom lets
     /// each node keep its own, but one of them may have replaced this client's with a lower offset.
     fn find_lost_commit(
         &self,
         &SuccessfulResponse { client, node, request, body, .. }: &SuccessfulResponse<'_>,
         must_be_visible: &dyn Fn(u64) -> bool,
-    ) -> Option<Violation> {
+    ) -> Option<(u64, Violation)> {
         request.input.first()?.as_array()?.iter().filter_map(Value::as_str).find_map(|log| {
             let commits = self.commits_by_client_and_log.get(&(client.into(), log.into()))?;
             let own = commits[..commits.partition_point(|commit| must_be_visible(commit.acknowledged_at))].last()?;
@@ -209,7 +219,7 @@ impl KafkaLogChecker {
                     own.offset,
                     truncate_for_quote(log)
                 );
-                (LogAnomaly::LostCommit, sentence)
+                (own.acknowledged_at, (LogAnomaly::LostCommit, sentence))
             })
         })
     }

@@ -767,6 +767,10 @@ impl Monitor {
                 InconsistentOffset | DuplicateMessage | FabricatedMessage | AbortedRead => {
                     self.acknowledged_sends.name_unexpected(rule, response, report);
                 }
+                LostCommit => {
+                    let at = self.log_checker.time_of_lost_commit(response, &is_due);
+                    report.concerns(&at.map(sim::subject::CompletedAt));
+                }
                 _ => {}
             }
         }

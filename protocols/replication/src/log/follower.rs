@@ -1,7 +1,7 @@
 //! The follower's side of a broker. It fetches the leader's records and truncates any that diverge (KRP 3.2).
 
 use super::message::{DivergingEpoch, FetchResponse};
-use super::monitor::RecordPosition;
+use super::monitor::{RecordEpoch, RecordPosition};
 use super::{Broker, Context, DiskRecord, Fact, Message, PartitionRole, Timer, narrate};
 
 impl Broker {
@@ -88,7 +88,7 @@ impl Broker {
             let log = self.partition_log(partition);
             for (offset, record) in (start..).zip(log.range(start, log.end_offset())) {
                 context.rule("produce", narrate::confirms_unsynced(self, partition, offset, record));
-                context.concerns(&RecordPosition { partition, offset });
+                context.concerns(&(RecordPosition { partition, offset }, RecordEpoch(record.epoch)));
             }
         }
     }

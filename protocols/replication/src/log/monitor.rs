@@ -25,6 +25,10 @@ pub(super) struct RecordPosition {
     pub offset: u64,
 }
 
+/// The epoch in which a record was appended, as a subject. It tells apart two records that have had the same position.
+#[derive(Serialize)]
+pub(super) struct RecordEpoch(pub u64);
+
 /// A leader epoch as a violation's subject.
 #[derive(Serialize)]
 struct LeaderEpoch {
@@ -378,7 +382,8 @@ impl PartitionHistory {
                     );
                     report.violation(Invariant::CommittedLogsAgree, sentence);
                     let both = [record, known].map(|it| (it.display_text(), LeaderEpoch { epoch: it.epoch }));
-                    report.concerns(&(broker, both, RecordPosition { partition, offset }));
+                    let displaced = RecordEpoch(known.epoch);
+                    report.concerns(&(broker, both, RecordPosition { partition, offset }, displaced));
                 }
                 Some(_) => {}
                 None => self.on_record_committed(partition, offset, record, transactions, report),

@@ -17,7 +17,7 @@ use sim::kit::capitalized;
 use sim::lab::Lab;
 use sim::names::{Name, NameKind};
 use sim::ordered::SortedSet;
-use sim::subject::Subject;
+use sim::subject::{CompletedAt, Subject, subjects_of};
 use sim::time::{Span, Time};
 use sim::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState, Value};
 use sim::trace::Trace;
@@ -358,7 +358,8 @@ fn operations_concerned(
     let find = |mut subjects: Vec<Subject>| {
         let mut found = Vec::new();
         for operation in recent() {
-            let own = subjects_of_operation(operation);
+            let mut own = subjects_of_operation(operation);
+            own.extend(subjects_of(&operation.completed.map(|at| CompletedAt(at.0))));
             if Some(operation.id) != revealing && own.iter().any(|it| subjects.contains(it)) {
                 subjects.retain(|it| !own.contains(it));
                 found.insert(0, operation.id);

@@ -203,6 +203,10 @@ fn agreement(Narrator { failure, topic, .. }: &Narrator<'_>, firing: &RuleFiring
 
 /// Drops the strikes on another write, order or slot than the violation's. Fixing one may avoid the harm too, but only by shifting the timing.
 fn keep_own_strikes(narrator: &Narrator<'_>, strikes: &mut Vec<Strike>) {
+    let is_own = |it: &Strike| narrator.topic.has_all_named_ids(&it.firing.subjects) == Some(true);
+    if narrator.failure.is_busy() && strikes.iter().any(is_own) {
+        strikes.retain(|it| narrator.topic.has_all_named_ids(&it.firing.subjects) != Some(false));
+    }
     let visible = strikes.iter().filter(|it| !it.is_hidden);
     let best = visible.map(|it| agreement(narrator, &it.firing)).max().unwrap_or(0);
     // In a quiet run, the reruns are a better guide than the facts that happen to be reported with a rule.

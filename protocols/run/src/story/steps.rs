@@ -57,6 +57,7 @@ pub(super) struct Beat {
     /// The messages that it mentions, other than the one that its event delivers.
     pub messages: Vec<MessageId>,
     pub code: Vec<(u32, String)>,
+    pub line_step: Option<u32>,
 }
 
 impl Beat {
@@ -69,6 +70,7 @@ impl Beat {
             faults: Vec::new(),
             messages: Vec::new(),
             code: Vec::new(),
+            line_step: None,
         }
     }
 
@@ -389,6 +391,7 @@ impl<'a> Narrator<'a> {
                 values,
                 faults: beat.faults.clone(),
                 code: beat.code.clone(),
+                line_step: beat.line_step,
             }
         };
         beats.iter().map(step).collect()

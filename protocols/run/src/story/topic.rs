@@ -215,6 +215,16 @@ impl Topic {
         subjects.first().map_or(0, vote) + SortedSet::from_iter(subjects).into_iter().map(vote).sum::<i32>()
     }
 
+    /// Whether the IDs among `subjects` match the violation's in every kind that both have. It is `None` if they share no kind.
+    pub fn has_all_named_ids(&self, subjects: &[Subject]) -> Option<bool> {
+        let kind = |it: &Subject| if let Subject::Id { kind, .. } = it { Some(*kind) } else { None };
+        let named = || self.weights.iter().filter(|(_, weight)| **weight == CENTRAL).map(|(it, _)| it);
+        let shared = SortedSet::from_iter(named().filter_map(kind));
+        let mut ids = subjects.iter().filter_map(kind).filter(|it| shared.contains(it)).peekable();
+        ids.peek()?;
+        Some(ids.all(|it| named().any(|own| kind(own) == Some(it) && subjects.contains(own))))
+    }
+
     /// The subjects of the violation or its proof that are among `subjects`, and that pick out one thing among many.
     pub fn central_among<'s>(&self, subjects: &'s [Subject]) -> impl Iterator<Item = &'s Subject> {
         subjects.iter().filter(|it| self.weights.get(*it) == Some(&CENTRAL) && self.is_distinctive(it))
