@@ -11,6 +11,8 @@ pub mod adapt;
 pub mod class;
 #[doc(hidden)]
 pub mod hint;
+#[doc(hidden)]
+pub mod inspect;
 mod node;
 mod version;
 
@@ -186,7 +188,11 @@ pub enum CliCommand {
     #[command(after_help = FAULT_COMMANDS_HELP)]
     Break(ViolationSearchArgs),
     /// Replay a run from a file or link and report which guarantees hold.
+    ///
+    /// With --watch or --state-at, it prints the nodes' values instead of the report, or adds them to the JSON report.
     #[command(
+        args = inspect::InspectOptions::arguments(),
+        group = inspect::InspectOptions::group(),
         after_help = "To replay one node of your own program under a debugger, use `potholes debug --exec`."
     )]
     Replay {

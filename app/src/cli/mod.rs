@@ -61,6 +61,7 @@ use clap::{CommandFactory, FromArgMatches};
 
 use args::adapt::AdaptArgs;
 use args::class::{ClassOptions, assignments_folder};
+use args::inspect::InspectOptions;
 use args::{Cli, CliCommand};
 use console::{CliError, Console};
 
@@ -160,7 +161,7 @@ pub fn run_with_environment(
                 &mut out,
             ),
         },
-        Some(order) => dispatch_command(order, &class, &mut out),
+        Some(order) => dispatch_command(order, &class, InspectOptions::read(&matches), &mut out),
     };
     done.unwrap_or_else(|error| {
         out.print_error(&format!("potholes: {error}"));
@@ -171,6 +172,7 @@ pub fn run_with_environment(
 fn dispatch_command(
     command: CliCommand,
     class: &ClassOptions,
+    inspect: Option<InspectOptions>,
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     overwrite::ensure_inputs_not_overwritten(&command)?;
@@ -181,7 +183,7 @@ fn dispatch_command(
         CliCommand::Run { what, to } => run::run_simulation_command(&what, &to, out),
         CliCommand::Sweep(args) => sweep::run_sweep_command(&args, out),
         CliCommand::Break(args) => violation_search::run_violation_search(&args, out),
-        CliCommand::Replay { from, to } => run::run_replay_command(&from, &to, out),
+        CliCommand::Replay { from, to } => run::run_replay_command(&from, &to, inspect.as_ref(), out),
         CliCommand::Debug(args) => debug::run_debug_command(&args, out),
         CliCommand::Figure(args) => figure::run_figure_command(&args, out),
         CliCommand::Check(args) => check::run_check_command(&args, out),

@@ -1,6 +1,7 @@
 //! `potholes run` and `potholes replay`.
 
 pub(super) mod course_faults;
+mod inspect;
 mod output;
 pub(super) mod progress;
 mod text;
@@ -17,7 +18,9 @@ use sim::RunPosition;
 
 use super::{external, history, run_spec, story};
 use crate::files::export;
+use args::inspect::InspectOptions;
 use args::{RunOutputOptions, RunSelectionArgs};
+use inspect::Inspection;
 
 /// The number of simulated events, or checker steps, between updates of the progress display.
 const STEPS_PER_PROGRESS_UPDATE: u64 = 200_000;
@@ -38,6 +41,7 @@ pub(crate) fn run_simulation_command(
 pub(crate) fn run_replay_command(
     file_or_link: &str,
     output_options: &RunOutputOptions,
+    questions: Option<&InspectOptions>,
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let opened = run_spec::load_run(file_or_link)?;
@@ -46,6 +50,7 @@ pub(crate) fn run_replay_command(
     }
     validate_output_options(output_options)?;
     let run = opened.run;
+    let inspection = questions.map(|questions| Inspection::of(&run, questions, out)).transpose()?;
     let execution = simulate_with_guarantee_checks(&run, out);
     let digest = || match opened.shown == RunPosition::end_of(run.end) {
         true => execution.trace_digest(),
@@ -59,7 +64,12 @@ pub(crate) fn run_replay_command(
              saved, or it was saved by another version of Potholes",
         );
     }
-    write_outputs_and_report(&run, &execution, page_url_of_link(file_or_link), output_options, out)
+    match inspection {
+        Some(inspection) => write_outputs_and_inspection(&run, &execution, &inspection, output_options, out),
+        None => {
+            write_outputs_and_report(&run, &execution, page_url_of_link(file_or_link), output_options, out)
+        }
+    }
 }
 
 /// Returns the part of `link` before the `#`, which is the web app's URL. Returns `None` if there is no `#` or the link is not an
@@ -202,6 +212,28 @@ struct DocumentWithStory<'a> {
     document: &'a JsonReportDocument,
     #[serde(skip_serializing_if = "Option::is_none")]
     story: Option<&'a Story>,
+    #[serde(flatten)]
+    inspection: Option<&'a Inspection>,
+}
+
+/// Like [`write_outputs_and_report`], but the text has only the answers, and so does not wait for the story.
+fn write_outputs_and_inspection(
+    run: &Run,
+    execution: &RunExecution,
+    inspection: &Inspection,
+    output_options: &RunOutputOptions,
+    out: &mut Console<'_>,
+) -> Result<u8, CliError> {
+    let story = output_options.json.then(|| story::investigate(run, execution, out)).flatten();
+    write_output_files(run, execution, story.as_ref(), output_options, out)?;
+    let document = execution.report_document();
+    if output_options.json {
+        let inspection = Some(inspection);
+        out.print_json(&DocumentWithStory { document: &document, story: story.as_ref(), inspection })?;
+    } else {
+        out.print_line(&inspection.format())?;
+    }
+    Ok(external::downgrade_success_if_nondeterministic(run, document.report.exit_code(), out))
 }
 
 /// Writes the requested files, prints the report and returns the exit code.
@@ -216,7 +248,7 @@ pub(super) fn write_outputs_and_report(
     write_output_files(run, execution, story.as_ref(), output_options, out)?;
     let document = execution.report_document();
     if output_options.json {
-        out.print_json(&DocumentWithStory { document: &document, story: story.as_ref() })?;
+        out.print_json(&DocumentWithStory { document: &document, story: story.as_ref(), inspection: None })?;
     } else {
         let coverage = output_options.coverage;
         out.print_line(&text::format_report(

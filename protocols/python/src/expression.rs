@@ -30,6 +30,7 @@ pub struct Expression {
     /// Every variable that it mentions.
     variables: BTreeSet<String>,
     linked: Option<Linked>,
+    steps: u64,
 }
 
 /// An expression's code as a part of one program.
@@ -73,7 +74,7 @@ impl Expression {
         tree.body = vec![(Stmt::Assign(vec![target], value), at)];
         // Some mistakes, such as `await` outside a function, are only found by the compiler.
         compile(&tree, true, &mut Interner::new(), &mut Vec::new()).map_err(|error| *error)?;
-        Ok(Self { tree, variables, linked: None })
+        Ok(Self { tree, variables, linked: None, steps: 0 })
     }
 
     /// Evaluates the expression on a copy of `machine`, and returns the copy and the value in it. A name is looked up in
@@ -115,11 +116,17 @@ impl Expression {
             }
             vm.run_expression(linked.code, scope)
         });
+        self.steps = copy.usage().steps;
         let roots = variables.iter().map(|(_, value)| *value).chain([globals]);
         if has_changed(&machine.heap, &copy.heap, roots) {
             return Err(EvaluationError::Mutates);
         }
         outcome.map(|value| (copy, value)).map_err(EvaluationError::Failed)
+    }
+
+    /// The steps that the latest evaluation took.
+    pub fn steps(&self) -> u64 {
+        self.steps
     }
 
     /// Makes the expression yield its truth value.
