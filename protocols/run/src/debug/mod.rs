@@ -6,6 +6,7 @@
 mod history;
 mod line_runs;
 mod origin;
+mod probing;
 mod query;
 mod replay;
 mod scan;
@@ -23,4 +24,4 @@ pub use stepping::{Position, Stepper};
 pub use values::{
     ActorValues, Location, MessageValue, message, messages_of, output_of, value_after, values_after,
 };
-pub use watch::{NodeValue, WatchError, Watched, evaluate, watch};
+pub use watch::{NodeValue, WatchError, Watched, describe_event, evaluate, watch};

@@ -1,21 +1,24 @@
 //! The questions that the debugger asks a node that runs a Python program.
 
 use super::{
-    Condition, EvaluationError, Execution, Frame, Key, LineValue, Path, SkipReason, SourceLine, Tree,
-    Watchpoint,
+    Condition, EvaluationError, Execution, Frame, Key, LineValue, Path, SendCall, SkipReason, SourceLine,
+    Tree, Watchpoint,
 };
+use std::any::Any;
+use std::fmt::Debug;
 use std::sync::Arc;
 
 /// A copy of a node, together with the event that it is about to handle, if any. Each question runs that event again.
-pub trait Debuggee: Send {
+pub trait Debuggee: Any + Send {
     fn execution(&self) -> Execution;
     /// The call stack just before `step` runs, outermost first.
     fn frames(&self, step: u32) -> Vec<Frame>;
     /// Returns `None` if the line did run.
     fn why_skipped(&self, line: SourceLine) -> Option<SkipReason>;
 
-    /// A watchpoint that is hit by each event in which the `async` handler of `step` runs, on any later or earlier `await`.
-    fn watch_task(&self, step: u32) -> Option<Box<dyn Watchpoint>>;
+    /// A watchpoint that is hit by the other events in which the `async` handler of `step` may run. It is `None` if the handler
+    /// ends in this event, or when looking backwards, if it begins here.
+    fn watch_task(&self, step: u32, forwards: bool) -> Option<Box<dyn Watchpoint>>;
     /// The first and the last step of the handler that a result of [`Self::watch_task`] watches.
     fn steps_of_task(&self, task: &dyn Watchpoint) -> Option<(u32, u32)>;
 
@@ -55,16 +58,27 @@ pub enum Anchor {
     State,
     /// The disk at the end of the event.
     Disk,
-    /// The message that the event received, as it arrived.
-    Message,
+    /// What a crash would be certain to leave of the disk.
+    Durable,
     /// A local variable just before a step. `frame` counts from the outermost call.
     Local { step: u32, frame: u32, name: Arc<str> },
-    /// What a line read. The number is meaningful only to the event's [`Debuggee`].
-    Read(u32),
-    /// The body that a call sent; see [`super::SendCall::effect`].
+    /// What a line read.
+    Read(Arc<dyn ReadId>),
+    /// The body that a call sent; see [`SendCall::number`].
     Sent(u32),
     /// No value, but the step itself.
     Step(u32),
+}
+
+/// Identifies a value that was read. Only the [`Debuggee`] of its event can interpret it.
+pub trait ReadId: Any + Debug + Send + Sync {
+    fn equals(&self, other: &dyn Any) -> bool;
+}
+
+impl PartialEq for dyn ReadId {
+    fn eq(&self, other: &Self) -> bool {
+        self.equals(other)
+    }
 }
 
 /// A value that a line read.
@@ -86,8 +100,8 @@ pub enum Provenance {
         /// The tests without which the line would not have run, innermost first.
         conditions: Vec<(Condition, Vec<Operand>)>,
     },
-    /// It is this part of the message that the event received.
-    Received(Path),
+    /// It is this part of the message that the event received, which a program sent with this call.
+    Received(Path, Option<SendCall>),
     /// The node read it from its disk as it started. The last earlier event that hits the watchpoint wrote it there.
     Recovered(Box<dyn Watchpoint>),
     /// It is older than the event. The last earlier event that hits the watchpoint produced it.

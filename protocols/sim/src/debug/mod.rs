@@ -10,7 +10,7 @@ mod tree;
 mod values;
 mod writer;
 
-pub use debuggee::{Anchor, Debuggee, LineVisit, Operand, Provenance};
+pub use debuggee::{Anchor, Debuggee, LineVisit, Operand, Provenance, ReadId};
 pub use diff::changed_paths;
 pub use execution::{Condition, Execution, Frame, LineStep, LineValue, SkipReason, SourceLine};
 pub use expression::{CompiledExpression, EvaluationError, Expression};

@@ -3,14 +3,15 @@
 use super::Debuggee;
 use crate::ids::{ActorId, EventId};
 use std::any::Any;
+use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 
 /// What the debugger wants from a replay. A lab finds it with [`Context::take_probe`](crate::Context::take_probe).
 pub enum Probe {
     /// Asks for a copy of the node that handles `event`. It stays `None` if the event runs no Python.
     Capture { event: EventId, debuggee: Option<Box<dyn Debuggee>> },
-    /// Asks that the watchpoint be shown each handler of `node`, or of all nodes.
-    Watch { node: Option<ActorId>, watchpoint: Box<dyn Watchpoint> },
+    /// Asks that the watchpoint be shown each handler that runs in `events` on `node`, or on any node.
+    Watch { node: Option<ActorId>, events: Range<EventId>, watchpoint: Box<dyn Watchpoint> },
 }
 
 /// A cheap test that a lab applies to each handler. Only the lab that made it knows its type.
@@ -24,8 +25,8 @@ pub trait Watchpoint: Any + Send {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SendCall {
     pub event: EventId,
-    /// The number of effects that the node had requested before this one since it started.
-    pub effect: u32,
+    /// The number of messages that the node had sent since it started.
+    pub number: u32,
 }
 
 /// The kernel's place for a probe. A clone is empty. The mutex is never locked: it only keeps the kernel `Sync`.
