@@ -4,12 +4,14 @@
 //! any size. Icons are decorative: the surrounding control carries the accessible name.
 
 mod pen;
+mod stepping;
 mod symbols;
 
 use eframe::egui::{Color32, Painter, Pos2, Rect, Response, Sense, Ui, Vec2};
 use sim::roster::ActorIcon;
 
 use pen::IconPen;
+pub(crate) use stepping::StepIcon;
 
 macro_rules! icons {
     ($($(#[$doc:meta])* $name:ident,)*) => {

@@ -1,16 +1,17 @@
 //! The program panel: the editor, its buttons and its status line, for labs whose nodes run the learner's program.
 
 pub(super) mod coverage;
+mod line_map;
 mod lines;
-pub(crate) mod log;
 pub(crate) mod reference;
+mod stepping;
 mod typeahead;
 
 use eframe::egui::text_edit::TextEditState;
 use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
 use sim::code::{Language, ProgramError};
 
-use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
+use crate::action::{DebugAction, DebugCommand, RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::command::Command;
 use crate::icons::Icon;
 use crate::state::State;
@@ -19,15 +20,16 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, CodeEditor};
 use coverage::UntestedLines;
+use line_map::LineMap;
 use lines::ExecutedLineHighlights;
-use log::LogPane;
+use stepping::StepMarks;
 use typeahead::DeferredKeyBuffer;
 
 /// The minimum height of the program panel, in points, at which it has a title row. In a shorter panel, the row's controls move
 /// into the program menu.
 const MIN_HEIGHT_FOR_TITLE: f32 = 260.0;
-/// The fraction of this panel's height that the log takes when it is open inside the panel.
-const LOG_HEIGHT_FRACTION: f32 = 0.4;
+/// The width that the program's buttons need beside the step buttons, in points. With less, some move into the program menu.
+const MIN_WIDTH_FOR_ALL_BUTTONS: f32 = 330.0;
 
 /// The program text that is being edited, with its syntax error and what it was loaded for.
 struct EditorBuffer {
@@ -57,10 +59,8 @@ pub struct ProgramPanel {
     /// The editor's text, if it was edited in this frame.
     text_edited_this_frame: Option<String>,
     executed_lines: ExecutedLineHighlights,
+    step_marks: StepMarks,
     untested_lines: UntestedLines,
-    log_pane: LogPane,
-    /// Whether the log is open inside this panel.
-    is_log_open: bool,
     /// The line to scroll to in the next frame.
     line_to_scroll_to: Option<u32>,
     /// The source line of the program error that has stopped a node, if any. The editor scrolls to the line only when this value
@@ -99,27 +99,12 @@ impl ProgramPanel {
         self.deferred_keys.delay_keys_typed_after_click(context);
     }
 
-    /// Shows the program panel in the phone layout: the editor and, if the user has opened it, the log below.
+    /// Shows the program panel in the phone layout.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let share = if self.is_log_open { 1.0 - LOG_HEIGHT_FRACTION } else { 1.0 };
-        let (editor, log) = ui.available_rect_before_wrap().split_top_bottom_at_fraction(share);
-        let mut child = ui.new_child(UiBuilder::new().id_salt("editor").max_rect(editor));
-        self.show_editor(&mut child, state, true, actions);
-        if self.is_log_open {
-            ui.painter().hline(log.x_range(), log.top(), theme::divider_stroke(ui));
-            self.show_log(&mut ui.new_child(UiBuilder::new().id_salt("log").max_rect(log)), state, actions);
-        }
+        self.show_editor(ui, state, true, actions);
     }
 
-    /// Shows the output of `log()`. Clicking an entry also scrolls the editor to its line.
-    pub(crate) fn show_log(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        if let Some(line) = self.log_pane.show(ui, state, actions) {
-            self.line_to_scroll_to = Some(line);
-            self.executed_lines.skip_next_auto_scroll();
-        }
-    }
-
-    /// Shows the program editor and its buttons. If `is_phone_layout` is true, there is a button that toggles the log, and the
+    /// Shows the program editor and its buttons. If `is_phone_layout` is true, there is a button that opens the debugger, and the
     /// button that hides the whole panel is left out.
     pub(crate) fn show_editor(
         &mut self,
@@ -137,19 +122,21 @@ impl ProgramPanel {
         };
         if let Some(description) = running.strip_prefix(sim::code::EXTERNAL_PROGRAM_HEADER) {
             widgets::heading(ui, 3, theme::heading_text("Your program"));
-            ui.label("The nodes run an external program. The log shows its standard error.");
+            ui.label("The nodes run an external program. The debugger shows its standard error.");
             ui.label(theme::muted_text(ui, description.replace("// ", "").trim()));
             if let Some(reason) = state.playback.stop_reason() {
                 ui.label(sim::kit::capitalized(reason));
             }
-            if is_phone_layout && Button::secondary("Log").selected(self.is_log_open).show(ui).clicked() {
-                self.is_log_open = !self.is_log_open;
+            if is_phone_layout {
+                show_debug_button(ui, state);
             }
             return;
         }
         let mut buffer = self.take_current_editor_buffer(ui.ctx(), state, running);
         let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
-        let has_title = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
+        let is_tall = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
+        let has_title = is_tall && !state.is_debugging();
+        let can_step = state.is_debugging() && state.can_trace_lines();
         if has_title {
             // A puzzle and the steps around an exercise run the lab's program, whatever the learner wrote.
             let is_puzzle = state.assignment.as_ref().is_some_and(|it| it.scheme.practice.par.is_some());
@@ -157,20 +144,36 @@ impl ProgramPanel {
                 (state.lesson.is_some() || is_puzzle) && state.playback.run().parameters.code().is_none();
             let title =
                 if is_built_in && !buffer.is_modified() { "Built-in program" } else { "Your program" };
-            self.show_title_row(ui, title, language, is_phone_layout, actions);
+            show_title_row(ui, state, title, language, is_phone_layout, actions);
         }
         let mut request = None;
         ui.horizontal(|ui| {
-            request = show_program_run_buttons(ui, &buffer);
+            if can_step {
+                stepping::show_buttons(ui, state);
+            }
+            let is_narrow = can_step && ui.available_width() < MIN_WIDTH_FOR_ALL_BUTTONS;
+            request = show_program_run_buttons(ui, &buffer, is_narrow);
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 let more = widgets::icon_button(ui, Icon::More, "More program actions", "");
                 Popup::menu(&more).show(|ui| {
+                    if can_step {
+                        stepping::show_menu_entries(ui, state);
+                    }
+                    if is_narrow && buffer.is_modified() {
+                        request = ui.button("Test").clicked().then_some(EditorButtonAction::TestProgram);
+                        if ui.button("Discard my changes").clicked() {
+                            request = Some(EditorButtonAction::DiscardChanges);
+                        }
+                    }
                     request = show_program_menu(ui, state, &buffer, actions).or(request);
                     if !has_title {
-                        self.show_header_links(ui, language, is_phone_layout, actions);
+                        show_header_links(ui, state, language, is_phone_layout, actions);
                     }
                 });
-                if buffer.is_modified() && widgets::text_link(ui, "Discard my changes").clicked() {
+                if !is_narrow
+                    && buffer.is_modified()
+                    && widgets::text_link(ui, "Discard my changes").clicked()
+                {
                     request = Some(EditorButtonAction::DiscardChanges);
                 }
             });
@@ -181,7 +184,7 @@ impl ProgramPanel {
         {
             request = Some(EditorButtonAction::RunProgram);
         }
-        self.show_editor_and_status_line(ui, state, &mut buffer, has_title);
+        self.show_editor_and_status_line(ui, state, &mut buffer, is_tall, actions);
         match request {
             Some(EditorButtonAction::RunProgram) if buffer.can_run() => {
                 actions.push(UiAction::Edit(RunEdit::Code(buffer.text.clone())))
@@ -248,44 +251,6 @@ impl ProgramPanel {
         }
     }
 
-    fn show_title_row(
-        &mut self,
-        ui: &mut Ui,
-        title: &str,
-        language: Language,
-        is_phone_layout: bool,
-        actions: &mut Vec<UiAction>,
-    ) {
-        ui.horizontal(|ui| {
-            widgets::heading(ui, 3, theme::heading_text(title));
-            ui.label(theme::secondary_text(ui, format!("in {}", language.name())));
-            ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-                if !is_phone_layout
-                    && widgets::icon_button(ui, Icon::ChevronRight, "Hide the program", "").clicked()
-                {
-                    actions.push(UiAction::Window(Command::ToggleInspector));
-                }
-                self.show_header_links(ui, language, is_phone_layout, actions);
-            });
-        });
-    }
-
-    fn show_header_links(
-        &mut self,
-        ui: &mut Ui,
-        language: Language,
-        is_phone_layout: bool,
-        actions: &mut Vec<UiAction>,
-    ) {
-        if is_phone_layout && Button::secondary("Log").selected(self.is_log_open).show(ui).clicked() {
-            self.is_log_open = !self.is_log_open;
-        }
-        let reference = widgets::text_link(ui, &format!("{} reference", language.name()));
-        if reference.on_hover_text(Command::ShowRhaiReference.entry().label).clicked() {
-            actions.push(UiAction::Window(Command::ShowRhaiReference));
-        }
-    }
-
     /// Shows the program editor with a status line below it. The status line shows the current error, or else where and when the
     /// highlighted lines ran, or else a usage hint if `show_hint` is set.
     fn show_editor_and_status_line(
@@ -294,7 +259,11 @@ impl ProgramPanel {
         state: &State,
         buffer: &mut EditorBuffer,
         show_hint: bool,
+        actions: &mut Vec<UiAction>,
     ) {
+        let can_step = state.is_debugging() && state.can_trace_lines();
+        let line_map = LineMap::new(&buffer.running_program_at_load, &buffer.text);
+        let new_step = self.step_marks.update(state, line_map);
         let is_running = !buffer.is_modified();
         let stopped = state.program_error().filter(|_| is_running);
         let first_line = self.executed_lines.highlight_lines_of_selected_event(state, is_running);
@@ -308,6 +277,7 @@ impl ProgramPanel {
         let reveal = self
             .line_to_scroll_to
             .take()
+            .or(new_step)
             .or(first_untested)
             .or(stopped_at.filter(|_| has_stopped))
             .or(new_suspect)
@@ -315,9 +285,10 @@ impl ProgramPanel {
         let error = buffer.syntax_error.clone().or(stopped);
         let traceback = state.program_traceback().filter(|_| is_running && buffer.syntax_error.is_none());
         let callers = traceback.map_or(&[][..], |traceback| &traceback.callers);
-        let has_untested = error.is_none() && !self.untested_lines.line_numbers().is_empty();
+        let has_untested = error.is_none() && !can_step && !self.untested_lines.line_numbers().is_empty();
         let status = match (&error, self.executed_lines.caption()) {
             (Some(error), _) => traceback.map_or(&error.text, |traceback| &traceback.message).clone(),
+            (None, _) if can_step => stepping::status_text(state, is_running),
             (None, _) if !suspects.is_empty() => {
                 format!("Suspect lines: {}", sim::kit::join_as_prose_list(&suspects))
             }
@@ -334,7 +305,8 @@ impl ProgramPanel {
         let status =
             ui.painter().layout(status, theme::text_font(size, FontWeight::Regular), colour, whole.width());
         // Room for two lines keeps the editor's height steady while the learner steps through events.
-        let lines = status.size().y.max(if show_hint { 32.0 } else { 0.0 });
+        let text_height = if can_step && error.is_none() { 16.0 } else { status.size().y };
+        let lines = text_height.max(if show_hint { 32.0 } else { 0.0 });
         let heading = if error.is_some() || has_untested {
             theme::control_height(ui) + spacing::TIGHT_GAP
         } else {
@@ -351,9 +323,14 @@ impl ProgramPanel {
             .highlighted_lines(self.executed_lines.line_numbers())
             .suspect_lines(&suspects)
             .untested_lines(self.untested_lines.line_numbers())
+            .can_list_runs(state.can_trace_lines())
+            .annotations(can_step.then_some(&self.step_marks.annotations), self.step_marks.current_line)
             .scroll_to_line(reveal);
-        let response =
-            editor.show(&mut ui.new_child(UiBuilder::new().id_salt("text").max_rect(text)), &mut buffer.text);
+        let mut text_ui = ui.new_child(UiBuilder::new().id_salt("text").max_rect(text));
+        let (response, request) = editor.show_with_requests(&mut text_ui, &mut buffer.text);
+        if let Some(request) = request {
+            stepping::ask(state, request, line_map, actions);
+        }
         self.deferred_keys.set_editor_rect(response.rect);
         if response.changed() {
             buffer.syntax_error = state.lab().read_code(&buffer.text).err();
@@ -402,10 +379,62 @@ impl EditorBuffer {
     }
 }
 
-fn show_program_run_buttons(ui: &mut Ui, buffer: &EditorBuffer) -> Option<EditorButtonAction> {
+fn show_title_row(
+    ui: &mut Ui,
+    state: &State,
+    title: &str,
+    language: Language,
+    is_phone_layout: bool,
+    actions: &mut Vec<UiAction>,
+) {
+    ui.horizontal(|ui| {
+        widgets::heading(ui, 3, theme::heading_text(title));
+        ui.label(theme::secondary_text(ui, format!("in {}", language.name())));
+        ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+            if !is_phone_layout
+                && widgets::icon_button(ui, Icon::ChevronRight, "Hide the program", "").clicked()
+            {
+                actions.push(UiAction::Window(Command::ToggleInspector));
+            }
+            show_header_links(ui, state, language, is_phone_layout, actions);
+        });
+    });
+}
+
+fn show_header_links(
+    ui: &mut Ui,
+    state: &State,
+    language: Language,
+    is_phone_layout: bool,
+    actions: &mut Vec<UiAction>,
+) {
+    if is_phone_layout {
+        show_debug_button(ui, state);
+    }
+    let reference = widgets::text_link(ui, &format!("{} reference", language.name()));
+    if reference.on_hover_text(Command::ShowRhaiReference.entry().label).clicked() {
+        actions.push(UiAction::Window(Command::ShowRhaiReference));
+    }
+}
+
+fn show_debug_button(ui: &mut Ui, state: &State) {
+    if state.can_debug() && Button::secondary("Debug").show(ui).clicked() {
+        state.queued_actions.push(DebugAction::Run(DebugCommand::Toggle));
+    }
+}
+
+/// Shows “Test” and “Run it”. If `is_narrow`, it shows only “Run it” while there are changes, and otherwise only “Test”.
+fn show_program_run_buttons(
+    ui: &mut Ui,
+    buffer: &EditorBuffer,
+    is_narrow: bool,
+) -> Option<EditorButtonAction> {
     let test = Button::primary("Test").tooltip("Search for a run in which this program fails.");
     // If it were disabled, a click right after the keystroke that ends a syntax error could be lost.
-    let tests = test.show(ui).clicked();
+    let tests = !(is_narrow && buffer.is_modified()) && test.show(ui).clicked();
+    if is_narrow && !buffer.is_modified() {
+        return tests.then_some(EditorButtonAction::TestProgram);
+    }
     let tip =
         "Replay the same run with this program (Ctrl+Enter). The first difference is marked on the timeline.";
     let run = Button::secondary("Run it").tooltip(tip);

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use eframe::egui::{
-    Align2, Color32, CornerRadius, CursorIcon, Galley, Response, Role, Sense, Stroke, Ui, Vec2, vec2,
+    Align2, Color32, CornerRadius, CursorIcon, Galley, Pos2, Response, Role, Sense, Stroke, Ui, Vec2, vec2,
 };
 
 use super::{
     hover_or_press_fill, label_font, layout_single_line, paint_focus_ring, paint_text_left_aligned,
     paint_text_right_aligned, set_accessible_name, set_accessible_selection, shortcut_font, with_tooltip,
 };
-use crate::icons::{self, Icon};
+use crate::icons::{self, Icon, StepIcon};
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -209,6 +209,23 @@ fn show_laid_out_link(ui: &mut Ui, label: &str, galley: Arc<Galley>) -> Response
 
 /// Shows an icon button. `name` is its tooltip and its label for screen readers.
 pub fn icon_button(ui: &mut Ui, icon: Icon, name: &str, shortcut: &str) -> Response {
+    square_button(ui, name, shortcut, &|ui, centre, size, ink| {
+        icons::paint_icon_on_background(ui.painter(), icon, centre, size, ink, ui.visuals().panel_fill);
+    })
+}
+
+/// Shows one of the debugger's step buttons.
+pub(crate) fn step_button(ui: &mut Ui, icon: StepIcon, name: &str, shortcut: &str) -> Response {
+    square_button(ui, name, shortcut, &|ui, centre, size, ink| icon.paint(ui.painter(), centre, size, ink))
+}
+
+/// Shows a button whose icon `paint` draws, given its centre, size and colour.
+fn square_button(
+    ui: &mut Ui,
+    name: &str,
+    shortcut: &str,
+    paint: &dyn Fn(&Ui, Pos2, f32, Color32),
+) -> Response {
     let palette = theme::palette(ui);
     let (rect, response) = ui.allocate_exact_size(theme::square_control_size(ui), Sense::click());
     set_accessible_name(ui, &response, Role::Button, name);
@@ -220,7 +237,7 @@ pub fn icon_button(ui: &mut Ui, icon: Icon, name: &str, shortcut: &str) -> Respo
         paint_focus_ring(ui, &response, rect, spacing::CONTROL_CORNER_RADIUS);
         let ink = if busy { palette.text } else { palette.soft };
         let size = if theme::is_touch_mode(ui) { spacing::LARGE_ICON_SIZE } else { spacing::ICON_SIZE };
-        icons::paint_icon_on_background(ui.painter(), icon, rect.center(), size, ink, ground);
+        paint(ui, rect.center(), size, ink);
     }
     with_tooltip(response, name, shortcut).on_hover_cursor(CursorIcon::PointingHand)
 }

@@ -1,5 +1,6 @@
 //! The code editor widget: syntax colours, line numbers, marked lines, indentation, completion and search. Long lines scroll sideways.
 
+mod annotations;
 mod commands;
 mod completion;
 mod cursor;
@@ -18,6 +19,7 @@ use eframe::egui::{
 use sim::code::{Language, TokenKind};
 
 use crate::theme::{self, Palette, TextSize, spacing};
+pub(crate) use annotations::{Annotation, LineRequest};
 use commands::EditCommand;
 use completion::CompletionList;
 use indent::AutoIndentBuffer;
@@ -36,6 +38,11 @@ pub struct CodeEditor<'a> {
     untested_lines: &'a [u32],
     scroll_to_line: Option<u32>,
     default_language: Language,
+    /// Whether the user can ask when a line ran.
+    can_list_runs: bool,
+    /// The lines that have run, in order, while the debugger is open.
+    annotations: Option<&'a [Annotation]>,
+    current_line: Option<u32>,
 }
 
 /// Shows a code editor that is twelve lines high. `error_line` is the line that has an error, counting from 1.
@@ -63,6 +70,9 @@ impl<'a> CodeEditor<'a> {
             untested_lines: &[],
             scroll_to_line: None,
             default_language: Language::Rhai,
+            can_list_runs: false,
+            annotations: None,
+            current_line: None,
         }
     }
 
@@ -91,13 +101,36 @@ impl<'a> CodeEditor<'a> {
         Self { untested_lines, ..self }
     }
 
+    /// Lets the user ask when a line ran, by clicking its number.
+    pub(crate) fn can_list_runs(self, can_list_runs: bool) -> Self {
+        Self { can_list_runs, ..self }
+    }
+
+    /// Marks the lines that have run and the line that is about to, for the debugger.
+    pub(crate) fn annotations(
+        self,
+        annotations: Option<&'a [Annotation]>,
+        current_line: Option<u32>,
+    ) -> Self {
+        Self { annotations, current_line, ..self }
+    }
+
     /// Scrolls the given line into view, if there is one. Lines count from 1.
     pub fn scroll_to_line(self, scroll_to_line: Option<u32>) -> Self {
         Self { scroll_to_line, ..self }
     }
 
     /// Shows the editor and applies this frame's input to `text`. The response's rectangle is the visible part of the text.
-    pub fn show(mut self, ui: &mut Ui, text: &mut String) -> Response {
+    pub fn show(self, ui: &mut Ui, text: &mut String) -> Response {
+        self.show_with_requests(ui, text).0
+    }
+
+    /// Like [`Self::show`], and also returns what the user has asked about a line.
+    pub(crate) fn show_with_requests(
+        mut self,
+        ui: &mut Ui,
+        text: &mut String,
+    ) -> (Response, Option<LineRequest>) {
         let palette = theme::palette(ui);
         let found = find::show(ui, self.id, text);
         self.scroll_to_line = found.current_line.filter(|_| found.has_moved).or(self.scroll_to_line);
@@ -116,7 +149,13 @@ impl<'a> CodeEditor<'a> {
         let mut inner = ui.new_child(UiBuilder::new().id_salt(self.id).max_rect(viewport));
         inner.set_clip_rect(viewport.intersect(ui.clip_rect()));
         let area = ScrollArea::both().auto_shrink(false).animated(false).min_scrolled_height(0.0);
-        let output = area.show(&mut inner, |ui| self.show_text_edit(ui, text, viewport, char_width)).inner;
+        let (output, mut request) = area
+            .show(&mut inner, |ui| {
+                let output = self.show_text_edit(ui, text, viewport, char_width);
+                let request = self.show_annotations(ui, &output, viewport);
+                (output, request)
+            })
+            .inner;
 
         let mut shapes = Vec::new();
         for (row, line) in output.galley.rows.iter().zip(1..) {
@@ -130,7 +169,18 @@ impl<'a> CodeEditor<'a> {
                 shapes.push(Shape::rect_filled(band, 0, ground));
                 shapes.push(Shape::rect_filled(band.with_max_x(band.left() + 4.0), 0, ink));
             }
-            let ink = mark.map_or(palette.faint, |(ink, _)| ink);
+            let has_run = self.annotation_of(line).is_some();
+            let margin = Rect::from_x_y_ranges(outer.left()..=viewport.left(), rows);
+            if has_run && mark.is_none() {
+                shapes.push(Shape::rect_filled(margin, 0, palette.act.gamma_multiply(0.1)));
+            }
+            let mut ink = mark.map_or(if has_run { palette.text } else { palette.faint }, |(ink, _)| ink);
+            if self.can_list_runs {
+                let is_named = self.annotations.is_some();
+                let number = annotations::line_number(ui, self.id, margin.intersect(outer), line, is_named);
+                ink = if number.hovered() { palette.act } else { ink };
+                request = number.clicked().then_some(LineRequest::Runs(line)).or(request);
+            }
             let number =
                 painter.layout_job(LayoutJob::single_section(line.to_string(), monospace_format(ink)));
             painter.galley(
@@ -166,7 +216,11 @@ impl<'a> CodeEditor<'a> {
         }
         let shortcut = response.has_focus().then(|| EditCommand::take_shortcut(ui)).flatten();
         let language = Language::detect(text).unwrap_or(self.default_language);
-        let command = EditCommand::pick_from_menu(&response).or(shortcut);
+        let command = EditCommand::pick_from_menu(&response, self.can_list_runs).or(shortcut);
+        if command == Some(EditCommand::ListRuns) && self.can_list_runs {
+            let above = text.get(..current.start).unwrap_or_default().matches('\n').count();
+            request = Some(LineRequest::Runs(above as u32 + 1));
+        }
         if command.is_some_and(|command| command.apply(ui.ctx(), self.id, text, language))
             || found.has_changed_text
         {
@@ -192,13 +246,16 @@ impl<'a> CodeEditor<'a> {
         let [x0, y0, x1, y1] =
             [viewport.left(), viewport.top(), viewport.right(), viewport.bottom()].map(f64::from);
         ui.ctx().accesskit_node_builder(self.id, |node| node.set_bounds(accesskit::Rect { x0, y0, x1, y1 }));
-        response
+        (response, request)
     }
 
     /// Returns the foreground and background colours for `line` if it is marked in any way.
     fn error_or_highlight_colours(&self, line: u32, palette: &Palette) -> Option<(Color32, Color32)> {
         if self.error_line == Some(line) {
             return Some((palette.broken, palette.broken_ground));
+        }
+        if self.current_line == Some(line) {
+            return Some((palette.act, palette.act.gamma_multiply(0.16)));
         }
         if self.suspect_lines.contains(&line) {
             return Some((palette.text, palette.leader.gamma_multiply(0.2)));
@@ -224,7 +281,8 @@ impl<'a> CodeEditor<'a> {
             })
         };
         let columns = text.lines().map(|line| line.chars().count() + 3 * line.matches('\t').count()).max();
-        let width = columns.unwrap_or(0) as f32 * char_width + TEXT_MARGIN.sum().x;
+        let extra_columns = self.annotations.map_or(0, |_| annotations::EXTRA_COLUMNS);
+        let width = (columns.unwrap_or(0) + extra_columns) as f32 * char_width + TEXT_MARGIN.sum().x;
         let is_preedit = |event: &Event| matches!(event, Event::Ime(ImeEvent::Preedit { .. }));
         let completions = CompletionList::begin(ui, self.id);
         let is_composing = ui.input(|input| input.events.iter().any(is_preedit));

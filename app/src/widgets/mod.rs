@@ -8,6 +8,7 @@ mod button;
 mod chip;
 mod choice;
 pub(crate) mod code;
+mod code_row;
 mod field;
 mod menu;
 pub mod qr;
@@ -16,11 +17,11 @@ mod search_result;
 pub(crate) mod tree;
 pub(crate) mod view_tabs;
 
-pub(crate) use button::link_width;
 pub use button::{
     Button, dropdown_button, dropdown_width, icon_button, primary_button, round_button, search_button,
     secondary_button, shortcut_button, text_link, wrapped_link,
 };
+pub(crate) use button::{link_width, step_button};
 pub(crate) use chip::fault_chip_width;
 pub(crate) use chip::status_badge;
 pub use chip::{
@@ -32,9 +33,10 @@ pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots,
 pub(crate) use choice::{progress_dots_with_skips, responsive_option_picker};
 pub use code::{CodeEditor, fixed_height_code_editor};
 pub(crate) use code::{highlight, token_format};
+pub(crate) use code_row::{code_row, code_row_height};
 pub use field::{slider, text_field};
 pub(crate) use menu::{MENU_MARGIN, max_menu_height, show_scrollable_menu};
-pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label};
+pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label, plain_key_value_row};
 pub use row::{
     full_width_separator, guarantee_status_row, heading_with_note, key_value_row, lesson_waiting_hint_row,
     numbered_step_row, shortcut_keycap, timed_event_row, verdict_heading,

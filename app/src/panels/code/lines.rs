@@ -14,7 +14,6 @@ pub(super) struct ExecutedLineHighlights {
     highlighted_event_cache_key: Option<(EventId, u64)>,
     line_numbers: Vec<u32>,
     caption: Option<String>,
-    skips_next_auto_scroll: bool,
 }
 
 impl ExecutedLineHighlights {
@@ -30,10 +29,14 @@ impl ExecutedLineHighlights {
         if state.working.is_some() && shows_running_program {
             return None;
         }
-        let event = selected_event(state).or_else(|| event_at_paused_playhead(state));
+        let event = match state.is_debugging() {
+            // The debugger marks a Python program's lines step by step.
+            true if state.can_trace_lines() || state.pace.is_playing() => None,
+            true => state.debug_position().map(|position| position.event),
+            false => selected_event(state).or_else(|| event_at_paused_playhead(state)),
+        };
         let event = event.filter(|_| shows_running_program && !state.is_prediction_pending());
         let key = event.map(|event| (event, playback.trace_version()));
-        let reveals = !std::mem::take(&mut self.skips_next_auto_scroll);
         if std::mem::replace(&mut self.highlighted_event_cache_key, key) == key {
             return None;
         }
@@ -46,13 +49,7 @@ impl ExecutedLineHighlights {
         let story = state.story().map(|it| it.story()).filter(|it| it.smaller_run.is_none());
         let step = story.and_then(|story| story.steps.iter().find(|it| Some(it.event) == event));
         let quoted = step.and_then(|it| it.code.first()).map(|(line, _)| line);
-        quoted.or(self.line_numbers.first()).copied().filter(|_| reveals)
-    }
-
-    /// Prevents the editor from scrolling to the highlighted lines on their next update, so that it can show another line
-    /// instead.
-    pub fn skip_next_auto_scroll(&mut self) {
-        self.skips_next_auto_scroll = true;
+        quoted.or(self.line_numbers.first()).copied()
     }
 
     pub fn line_numbers(&self) -> &[u32] {

@@ -1,13 +1,67 @@
 //! The call stack and the local variables.
 
-use eframe::egui::Ui;
+use eframe::egui::{ScrollArea, Ui};
+use run::debug::Subject;
 
-use crate::action::UiAction;
+use super::origin::name_of_part;
+use super::wording::describe_event;
+use crate::action::{CodeAction, DebugAction, LineMotion, UiAction};
 use crate::state::State;
+use crate::state::debugger::stepping::Handler;
+use crate::theme::{self, spacing};
+use crate::widgets;
 
 #[derive(Default)]
 pub(crate) struct StackPane {}
 
 impl StackPane {
-    pub fn show(&mut self, _ui: &mut Ui, _state: &State, _actions: &mut Vec<UiAction>) {}
+    pub fn show(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<UiAction>) {
+        let Some(handler) = state.stepped_handler() else {
+            if !state.can_trace_lines() {
+                ui.label(theme::muted_text(ui, "Only a Python program has local variables to show."));
+            } else if widgets::wrapped_link(ui, "Go to the next line that runs").clicked() {
+                state.queued_actions.push(CodeAction::Step(LineMotion::Into));
+            }
+            return;
+        };
+        ScrollArea::vertical().id_salt("stack").auto_shrink(false).min_scrolled_height(0.0).show(ui, |ui| {
+            ui.spacing_mut().item_spacing.y = 0.0;
+            show_calls(ui, state, handler);
+            ui.add_space(spacing::STANDARD_GAP);
+            show_locals(ui, state, handler);
+        });
+    }
+}
+
+fn show_calls(ui: &mut Ui, state: &State, handler: &Handler) {
+    ui.horizontal(|ui| {
+        ui.label(theme::secondary_text(ui, format!("Calls on {}", describe_event(state, handler.event))));
+        if handler.has_finished && widgets::text_link(ui, "Step through this event").clicked() {
+            state.queued_actions.push(DebugAction::GoTo(handler.position_of(0)));
+        }
+    });
+    for (index, frame) in handler.frames.iter().enumerate().rev() {
+        let place = format!("Line {}", frame.at.line);
+        if widgets::code_row(ui, &place, &frame.function, index == handler.selected_frame).clicked() {
+            state.queued_actions.push(CodeAction::SelectFrame(index));
+        }
+    }
+}
+
+fn show_locals(ui: &mut Ui, state: &State, handler: &Handler) {
+    let Some(frame) = handler.frames.get(handler.selected_frame) else { return };
+    let moment = if handler.selected_frame + 1 == handler.frames.len() { "before" } else { "during" };
+    let caption = match frame.locals.is_empty() {
+        true => format!("There are no local variables {moment} line {}.", frame.at.line),
+        false => format!("Variables {moment} line {}. Click one to see where it came from.", frame.at.line),
+    };
+    ui.label(theme::secondary_text(ui, caption));
+    ui.add_space(spacing::TIGHT_GAP);
+    if let Some((index, path)) = widgets::tree::value_tree(ui, "locals", &frame.locals) {
+        let variable = &frame.locals[index].0;
+        let name = name_of_part(variable, &path);
+        let subject =
+            Subject::local(handler.position_of(handler.step), handler.selected_frame, variable, path);
+        state.queued_actions.push(CodeAction::AskOrigin { name, subject });
+    }
 }

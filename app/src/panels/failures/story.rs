@@ -2,13 +2,16 @@
 
 use eframe::egui::{Label, Ui};
 use run::Playback;
-use run::story::StoryBuilder;
+use run::story::{Step, StoryBuilder};
 use sim::{RunPosition, Span};
 
 use crate::action::{CodeAction, ComparisonAction, InternalAction, UiAction};
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
+
+/// Aligns a link with the text of a numbered step.
+const STEP_TEXT_INDENT: f32 = 30.0;
 
 /// The window has no style for inline code.
 pub(in crate::panels) fn plain(text: &str) -> String {
@@ -26,7 +29,8 @@ pub(super) fn current_step(playback: &Playback, moments: impl Iterator<Item = Ru
     (shown.at < playback.run().end || shown.at < moment.at + Span::secs(1)).then_some(index)
 }
 
-/// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step opens the debugger there.
+/// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step goes there, in the debugger if
+/// the nodes run a program.
 pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
     let (story, playback) = (builder.story(), &state.playback);
     if !builder.is_done() {
@@ -41,6 +45,14 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     }
     let current = current_step(playback, story.steps.iter().map(|it| it.moment))
         .filter(|_| story.smaller_run.is_none());
+    // A lesson or a comparison keeps its own layout, and the story of a built-in lab refers to that lab's picture.
+    let can_open = state.can_debug() && state.lesson.is_none() && state.beside.is_none();
+    let opens_debugger = state.is_debugging() || can_open && state.program_text().is_some();
+    let debug = |step: &Step| {
+        state
+            .queued_actions
+            .push(CodeAction::OpenStoryStep { moment: step.moment, position: step.position() })
+    };
     for (index, step) in story.steps.iter().enumerate() {
         let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
         let names = playback.lab().names();
@@ -50,17 +62,19 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
             .map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
         if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked()
         {
-            // A lesson or a comparison keeps its own layout.
-            let opens_debugger =
-                state.is_debugging() || state.can_debug() && state.lesson.is_none() && state.beside.is_none();
             match story.smaller_run {
-                _ if opens_debugger => {
-                    let (moment, position) = (step.moment, step.position());
-                    state.queued_actions.push(CodeAction::OpenStoryStep { moment, position });
-                }
+                _ if opens_debugger => debug(step),
                 Some(_) => state.queued_actions.push(InternalAction::OpenRerun(step.moment)),
                 None => actions.push(UiAction::Seek(step.moment)),
             }
+        }
+        if can_open && !opens_debugger && current == Some(index) {
+            ui.horizontal(|ui| {
+                ui.add_space(STEP_TEXT_INDENT);
+                if widgets::text_link(ui, "Debug this step").clicked() {
+                    debug(step);
+                }
+            });
         }
         for (line, text) in step.code.iter().filter(|_| current == Some(index)) {
             ui.horizontal_top(|ui| {

@@ -9,6 +9,8 @@ use super::cursor::{select, selection};
 
 const TOGGLE_COMMENT: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::Slash);
 const FIND: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::F);
+/// Browsers use most of the other function keys.
+const LIST_RUNS: KeyboardShortcut = KeyboardShortcut::new(Modifiers::NONE, Key::F8);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum EditCommand {
@@ -17,19 +19,22 @@ pub(super) enum EditCommand {
     SelectAll,
     ToggleComment,
     Find,
+    /// Asks when the cursor's line ran.
+    ListRuns,
 }
 
 impl EditCommand {
     /// Consumes a shortcut that egui's text field does not handle itself.
     pub fn take_shortcut(ui: &Ui) -> Option<Self> {
-        let shortcuts = [(TOGGLE_COMMENT, Self::ToggleComment), (FIND, Self::Find)];
+        let shortcuts =
+            [(TOGGLE_COMMENT, Self::ToggleComment), (FIND, Self::Find), (LIST_RUNS, Self::ListRuns)];
         let pressed =
             shortcuts.into_iter().find(|(keys, _)| ui.input_mut(|input| input.consume_shortcut(keys)));
         pressed.map(|(_, command)| command)
     }
 
     /// Attaches the context menu to the editor. It has no Paste, because a web page may not read the clipboard.
-    pub fn pick_from_menu(editor: &Response) -> Option<Self> {
+    pub fn pick_from_menu(editor: &Response, can_list_runs: bool) -> Option<Self> {
         let command = |key| KeyboardShortcut::new(Modifiers::COMMAND, key);
         let mut picked = None;
         editor.context_menu(|ui| {
@@ -39,7 +44,11 @@ impl EditCommand {
                 (Self::SelectAll, "Select all", command(Key::A)),
                 (Self::ToggleComment, "Toggle comment", TOGGLE_COMMENT),
                 (Self::Find, "Find and replace", FIND),
+                (Self::ListRuns, "When did this line run?", LIST_RUNS),
             ] {
+                if entry == Self::ListRuns && !can_list_runs {
+                    continue;
+                }
                 if ui.add(Button::new(label).shortcut_text(ui.ctx().format_shortcut(&keys))).clicked() {
                     picked = Some(entry);
                 }
@@ -56,6 +65,7 @@ impl EditCommand {
                 super::find::open(context, id, text[selected].lines().next());
                 return false;
             }
+            Self::ListRuns => return false,
             Self::Copy | Self::Cut if selected.is_empty() => selected.clone(),
             Self::Copy => {
                 context.copy_text(text[selected.clone()].to_owned());

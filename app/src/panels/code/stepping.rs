@@ -1,0 +1,116 @@
+//! The program panel's part in the debugger: the step buttons, and the marks and values on the lines that ran.
+
+use eframe::egui::{Button, Ui};
+use run::debug::{Position, SourceLine};
+
+use super::line_map::LineMap;
+use crate::action::{Answer, CodeAction, DebugAction, LineMotion, UiAction};
+use crate::icons::StepIcon;
+use crate::panels::debugger::wording::{describe_stop, format_values};
+use crate::state::State;
+use crate::widgets;
+use crate::widgets::code::{Annotation, LineRequest};
+
+pub(super) fn show_buttons(ui: &mut Ui, state: &State) {
+    ui.scope(|ui| {
+        ui.spacing_mut().item_spacing.x = 0.0;
+        for (motion, icon, name, shortcut) in [
+            (LineMotion::Back, StepIcon::Back, "Step back a line", "Up"),
+            (LineMotion::Over, StepIcon::Over, "Step over", "Down"),
+            (LineMotion::Into, StepIcon::Into, "Step into", "Shift+Down"),
+            (LineMotion::Out, StepIcon::Out, "Step out", "Shift+Up"),
+        ] {
+            if widgets::step_button(ui, icon, name, shortcut).clicked() {
+                state.queued_actions.push(CodeAction::Step(motion));
+            }
+        }
+    });
+}
+
+/// Shows the motions that have no button.
+pub(super) fn show_menu_entries(ui: &mut Ui, state: &State) {
+    let handler = state.stepped_handler();
+    if ui.add_enabled(handler.is_some(), Button::new("Go to the event's first line")).clicked()
+        && let Some(handler) = handler
+    {
+        state.queued_actions.push(DebugAction::GoTo(handler.position_of(0)));
+    }
+    for (motion, name) in [(LineMotion::BackInto, "Step back into"), (LineMotion::BackOut, "Step back out")] {
+        if ui.button(name).clicked() {
+            state.queued_actions.push(CodeAction::Step(motion));
+        }
+    }
+    ui.separator();
+}
+
+/// The debugger's marks, on the lines of the editor's text.
+#[derive(Default)]
+pub(super) struct StepMarks {
+    pub annotations: Vec<Annotation>,
+    pub current_line: Option<u32>,
+    /// The step and the frame to which the editor has scrolled.
+    revealed: Option<(Position, usize)>,
+}
+
+impl StepMarks {
+    /// Returns the current line if the debugger has moved, so that the editor can scroll to it.
+    pub fn update(&mut self, state: &State, lines: LineMap) -> Option<u32> {
+        let Some(handler) = state.stepped_handler() else {
+            *self = Self::default();
+            return None;
+        };
+        let in_draft = |at: SourceLine| lines.to_draft(at.line).filter(|_| at.file == 0);
+        self.annotations = handler
+            .latest_runs()
+            .filter_map(|(_, step)| {
+                Some(Annotation { line: in_draft(step.at)?, values: format_values(&step.values) })
+            })
+            .collect();
+        let line = handler.current_line().and_then(in_draft);
+        self.current_line = line.filter(|_| !handler.has_finished);
+        let stop = (handler.position_of(handler.step), handler.selected_frame);
+        line.filter(|_| self.revealed.replace(stop) != Some(stop))
+    }
+}
+
+/// Says where the debugger is, and gives the current line's values, for which the line itself may have no room.
+pub(super) fn status_text(state: &State, shows_running_program: bool) -> String {
+    if state.debugger.stepping.is_searching() {
+        return "Looking for the next line that ran …".to_owned();
+    }
+    let Some(handler) = state.stepped_handler() else {
+        return match state.pace.is_playing() {
+            true => "Pause the run to step through its lines.".to_owned(),
+            false => "No line ran in this event. Step to reach the nearest one that did.".to_owned(),
+        };
+    };
+    let stop = describe_stop(state, handler);
+    if !shows_running_program {
+        return format!("{stop} of the version that is running. “Run it” applies your changes.");
+    }
+    let step = handler.frames.get(handler.selected_frame).map_or(handler.step, |frame| frame.step);
+    let step =
+        handler.step_at(step).filter(|it| Some(it.at) == handler.current_line() && !handler.has_finished);
+    match step.map(|it| format_values(&it.values)).filter(|values| !values.is_empty()) {
+        Some(values) => format!("{stop}: {}", values.join(", ")),
+        None => format!("{stop}."),
+    }
+}
+
+/// Passes a question about a line of the editor's text to the debugger.
+pub(super) fn ask(state: &State, request: LineRequest, lines: LineMap, actions: &mut Vec<UiAction>) {
+    let (LineRequest::Runs(line) | LineRequest::Values(line)) = request;
+    let Some(line) = lines.to_program(line).map(SourceLine::in_main_file) else {
+        return actions.push(UiAction::Say("Your changes have not run yet. Press “Run it” first".to_owned()));
+    };
+    match request {
+        LineRequest::Runs(_) => state.queued_actions.push(CodeAction::AskLineRuns(line)),
+        LineRequest::Values(_) => {
+            let Some(handler) = state.stepped_handler() else { return };
+            if let Some((step, _)) = handler.latest_runs().find(|(_, step)| step.at == line) {
+                state.queued_actions.push(DebugAction::GoTo(handler.position_of(step)));
+                state.queued_actions.push(DebugAction::Show(Answer::Stack));
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! What the debugger adds to the code editor: values beside lines, and line numbers that can be clicked.
+
+use eframe::egui::text_edit::TextEditOutput;
+use eframe::egui::{CursorIcon, Id, Label, Rect, Response, Role, Sense, Ui, WidgetInfo, pos2};
+
+use super::CodeEditor;
+use crate::theme::{self, TextSize, spacing};
+use crate::widgets::{layout_single_line, with_tooltip};
+
+/// The room that an editor with annotations has to the right of its longest line, in characters.
+pub(super) const EXTRA_COLUMNS: usize = 40;
+/// An annotation with less room than this, in points, is left out until the editor is scrolled sideways.
+const MIN_WIDTH: f32 = 16.0;
+const MAX_TOOLTIP_WIDTH: f32 = 480.0;
+
+/// A line that has run, and the values that are shown beside it.
+pub(crate) struct Annotation {
+    pub line: u32,
+    /// Each is like `index = 3`.
+    pub values: Vec<String>,
+}
+
+/// A question about a line of the editor's text.
+#[derive(Clone, Copy)]
+pub(crate) enum LineRequest {
+    /// When did it run?
+    Runs(u32),
+    /// What were its values?
+    Values(u32),
+}
+
+impl CodeEditor<'_> {
+    pub(super) fn annotation_of(&self, line: u32) -> Option<&Annotation> {
+        let all = self.annotations?;
+        all.get(all.binary_search_by_key(&line, |it| it.line).ok()?)
+    }
+
+    /// Shows the values after the end of each visible line.
+    pub(super) fn show_annotations(
+        &self,
+        ui: &Ui,
+        output: &TextEditOutput,
+        viewport: Rect,
+    ) -> Option<LineRequest> {
+        let mut request = None;
+        for annotation in self.annotations? {
+            let row = annotation.line.checked_sub(1).and_then(|index| output.galley.rows.get(index as usize));
+            let Some(text) = row.map(|row| row.rect().translate(output.galley_pos.to_vec2())) else {
+                continue;
+            };
+            let left = (text.right() + spacing::STANDARD_GAP).max(viewport.left());
+            let room = Rect::from_x_y_ranges(left..=viewport.right() - spacing::STANDARD_GAP, text.y_range());
+            let is_current = self.current_line == Some(annotation.line);
+            if viewport.y_range().intersects(text.y_range()) && annotation.show(ui, self.id, room, is_current)
+            {
+                request = Some(LineRequest::Values(annotation.line));
+            }
+        }
+        request
+    }
+}
+
+impl Annotation {
+    /// Shows the values in `room`, the visible space after the line's text. Returns whether they were clicked.
+    fn show(&self, ui: &Ui, editor: Id, room: Rect, is_current: bool) -> bool {
+        if self.values.is_empty() || room.width() < MIN_WIDTH {
+            return false;
+        }
+        let palette = theme::palette(ui);
+        let colour = if is_current { palette.act } else { palette.soft };
+        let text = self.values.join(", ");
+        let width = room.width() - 2.0 * spacing::TIGHT_GAP;
+        let galley = layout_single_line(ui, &text, theme::mono_font(TextSize::Small), colour, width);
+        let rect = room.with_max_x(room.left() + galley.size().x + 2.0 * spacing::TIGHT_GAP);
+        // Sensing drags too keeps the text field beneath from taking the focus.
+        let response = ui.interact(rect, editor.with(("values", self.line)), Sense::CLICK | Sense::DRAG);
+        let name = format!("Values of line {}: {text}", self.line);
+        response.widget_info(|| WidgetInfo::labeled(Role::Button, true, &name));
+        if !is_current {
+            ui.painter().rect_filled(rect.shrink(spacing::HAIRLINE_WIDTH), 3, palette.raised);
+        }
+        let top = rect.center().y - galley.size().y / 2.0;
+        ui.painter().galley(pos2(rect.left() + spacing::TIGHT_GAP, top), galley, colour);
+        let response = response.on_hover_cursor(CursorIcon::PointingHand).on_hover_ui(|ui| {
+            ui.set_max_width(MAX_TOOLTIP_WIDTH);
+            ui.add(Label::new(theme::mono_text(self.values.join("\n"))).wrap());
+            ui.label(theme::secondary_text(ui, "Click to go to this step and see its variables in full."));
+        });
+        response.clicked()
+    }
+}
+
+/// Makes the number of `line` in `rect` a button.
+///
+/// It is no tab stop, because the keyboard has a shortcut for the cursor's line. Screen readers list it only if `is_named`.
+pub(super) fn line_number(ui: &Ui, editor: Id, rect: Rect, line: u32, is_named: bool) -> Response {
+    let response = ui.interact(rect, editor.with(("number", line)), Sense::CLICK);
+    if is_named {
+        response.widget_info(|| WidgetInfo::labeled(Role::Button, true, format!("Runs of line {line}")));
+    }
+    with_tooltip(response, "When did this line run?", "F8").on_hover_cursor(CursorIcon::PointingHand)
+}

@@ -1,0 +1,145 @@
+//! The debugger's view of a Python program: stepping, values beside lines, the runs of a line, and the trail of a value.
+
+use eframe::egui::accesskit::Role;
+use eframe::egui::{Event, Key, Modifiers, Vec2, vec2};
+use egui_kittest::Harness;
+use egui_kittest::kittest::Queryable;
+use potholes::App;
+use potholes::state::State;
+use potholes::state::saved_state::SavedState;
+use run::Playback;
+use sim::{RunPosition, Time};
+
+use super::{PHONE, harness};
+
+type Window = Harness<'static, App>;
+
+const LAPTOP: Vec2 = vec2(1366.0, 768.0);
+
+/// The debugger at the failure of “Raft: replicas that disagree”, whose bug is on line 250.
+fn at_failure(size: Vec2) -> Window {
+    let text = include_str!("../../../lessons/practice/bug-raft-read.md");
+    let mut run = lessons::Assignment::parse("problem.md", text).unwrap().given.unwrap().run;
+    run.end = Time::millis(1_100);
+    let mut saved = SavedState::default();
+    saved.layout.reveal_all_panels();
+    let mut state = State::new(Playback::new(run), saved);
+    state.playback.jump_to(RunPosition::end_of(Time::millis(1_100)));
+    state.run_frames_until_idle();
+    let mut window = harness(size, state);
+    settle(&mut window);
+    press(&mut window, Modifiers::SHIFT, Key::F);
+    window
+}
+
+/// The debugger on the line at which n1 acknowledges the write that is then lost.
+fn at_reply(size: Vec2) -> Window {
+    let mut window = at_failure(size);
+    click(&mut window, "Trace the response to c1");
+    window
+}
+
+fn settle(window: &mut Window) {
+    window.run_steps(2);
+    window.state_mut().state_mut().run_frames_until_idle();
+    window.run_steps(3);
+}
+
+fn press(window: &mut Window, modifiers: Modifiers, key: Key) {
+    window.key_press_modifiers(modifiers, key);
+    settle(window);
+}
+
+/// Clicks the first control whose name starts with `label`, even if it is scrolled out of view.
+#[track_caller]
+fn click(window: &mut Window, label: &str) {
+    let is_match = |name: String| name.starts_with(label);
+    window.get_all_by(|node| node.label().is_some_and(is_match)).next().unwrap().click_accesskit();
+    settle(window);
+}
+
+fn has(window: &Window, text: &str) -> bool {
+    window.query_all_by_label_contains(text).next().is_some()
+}
+
+#[test]
+fn a_lost_write_is_followed_to_the_bug_by_clicks_alone() {
+    let mut window = at_reply(LAPTOP);
+    for input in ["self.commit_index = ", "committed = "] {
+        click(&mut window, input);
+    }
+    assert!(has(&window, "Line 250, on n1 at 0.5") && has(&window, "Runs of line 250"));
+    assert!(has(&window, "s, line 250: committed = "), "the debugger has moved there");
+    click(&mut window, "m[\"leader_commit\"] = ");
+    assert!(has(&window, "Sent from n2 to n1 in AppendEntries"));
+    click(&mut window, "Back to line 250 on n1");
+    assert!(has(&window, "s, line 250: ") && !has(&window, "Sent from n2"));
+}
+
+#[test]
+fn buttons_and_keys_step_and_a_local_starts_a_trail() {
+    for size in [LAPTOP, PHONE] {
+        let mut window = at_reply(size);
+        click(&mut window, "Locals");
+        click(&mut window, "Expand command");
+        assert!(has(&window, "Line 252: on_append_entries"));
+        press(&mut window, Modifiers::SHIFT, Key::ArrowUp);
+        assert!(has(&window, "s, line 253"));
+        click(&mut window, "Step back a line");
+        press(&mut window, Modifiers::NONE, Key::ArrowUp);
+        assert!(has(&window, "s, line 251") && !has(&window, "Values of line 252"));
+        click(&mut window, "committed = ");
+        assert!(has(&window, "Line 250, on n1"));
+    }
+}
+
+#[test]
+fn a_line_number_says_why_the_line_was_skipped_and_lists_its_runs() {
+    let mut window = at_reply(LAPTOP);
+    press(&mut window, Modifiers::SHIFT, Key::ArrowUp);
+    window.get_by_label("Runs of line 248").click();
+    settle(&mut window);
+    assert!(has(&window, "because this condition was false"));
+    click(&mut window, "Line 247: if index <= last_new_index:");
+    assert!(has(&window, "s, line 247: "));
+
+    assert!(has(&window, " s, n3: "));
+    click(&mut window, "All nodes");
+    click(&mut window, "Only n1");
+    assert!(has(&window, " s, n1: ") && !has(&window, " s, n3: "));
+    window.get_by_label("Condition for the runs").focus();
+    settle(&mut window);
+    window.get_by_label("Condition for the runs").type_text("index > 99");
+    press(&mut window, Modifiers::NONE, Key::Enter);
+    assert!(has(&window, "0 matching runs"));
+}
+
+#[test]
+fn values_move_with_their_lines_when_the_draft_is_edited() {
+    let mut window = at_reply(LAPTOP);
+    press(&mut window, Modifiers::SHIFT, Key::ArrowUp);
+    assert!(has(&window, "Values of line 250: committed = "));
+    window.get_by_role(Role::MultilineTextInput).focus();
+    settle(&mut window);
+    press(&mut window, Modifiers::COMMAND, Key::Home);
+    window.event(Event::Paste("# A new line\n".to_owned()));
+    press(&mut window, Modifiers::NONE, Key::ArrowDown);
+    assert!(has(&window, "s, line 253 of the version that is running"), "an arrow key only moves the cursor");
+    press(&mut window, Modifiers::NONE, Key::F8);
+    window.get_by_role_and_label(Role::Heading, "Line 2");
+    click(&mut window, "Step back a line");
+    assert!(has(&window, "Values of line 251: committed = ") && !has(&window, "Values of line 250"));
+}
+
+#[test]
+fn a_step_of_the_story_opens_the_debugger_there() {
+    let mut window = at_failure(LAPTOP);
+    press(&mut window, Modifiers::SHIFT, Key::D);
+    let verdict = potholes::action::UiAction::ShowTab(potholes::action::SidePanelTab::Verdict);
+    window.state_mut().state_mut().apply_action(verdict);
+    settle(&mut window);
+    assert!(!has(&window, "Step over"));
+    click(&mut window, "2. ");
+    assert!(has(&window, "Step over") && has(&window, "Go to the failure"));
+    assert!(window.state().state().playback.shown_moment().at < Time::millis(900));
+}
