@@ -53,6 +53,15 @@ pub fn heading_with_note(ui: &mut Ui, text: &str, note: &str) -> Response {
 
 /// Shows a clickable key-value pair: `committed   3`.
 pub fn key_value_row(ui: &mut Ui, key: &str, value: &str) -> Response {
+    show_key_and_value(ui, key, value, true)
+}
+
+/// Like [`key_value_row`], for a value that leads nowhere. It does not look like a link.
+pub(crate) fn plain_key_value_row(ui: &mut Ui, key: &str, value: &str) {
+    show_key_and_value(ui, key, value, false);
+}
+
+fn show_key_and_value(ui: &mut Ui, key: &str, value: &str, is_link: bool) -> Response {
     let palette = theme::palette(ui);
     let width = ui.available_width();
     let value_font = theme::text_font(TextSize::Secondary, FontWeight::Medium);
@@ -73,7 +82,7 @@ pub fn key_value_row(ui: &mut Ui, key: &str, value: &str) -> Response {
     let cut_short = key_galley.elided || value_galley.elided;
     if ui.is_rect_visible(rect) {
         paint_focus_ring(ui, &response, rect.shrink(1.0), 4);
-        if response.hovered() {
+        if is_link && response.hovered() {
             let left = rect.right() - value_galley.size().x;
             let below = rect.center().y + value_galley.size().y / 2.0;
             ui.painter().hline(
@@ -85,7 +94,7 @@ pub fn key_value_row(ui: &mut Ui, key: &str, value: &str) -> Response {
         paint_text_left_aligned(ui, rect, rect.left(), key_galley);
         paint_text_right_aligned(ui, rect, rect.right(), value_galley);
     }
-    let response = response.on_hover_cursor(CursorIcon::PointingHand);
+    let response = if is_link { response.on_hover_cursor(CursorIcon::PointingHand) } else { response };
     if cut_short { response.on_hover_text(format!("{key}: {value}")) } else { response }
 }
 

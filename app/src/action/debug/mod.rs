@@ -8,7 +8,7 @@ use run::debug::Position;
 
 pub(crate) use code::{CodeAction, LineMotion};
 pub(crate) use command::{DEBUG_COMMANDS, DebugCommand, DebugCommandInfo};
-pub(crate) use values::ValuesAction;
+pub(crate) use values::{ValuesAction, ValuesTab};
 
 pub(crate) enum DebugAction {
     Run(DebugCommand),

@@ -2,6 +2,7 @@
 
 use eframe::egui::{Align, Label, Layout, Popup, Rect, Response, Sense, Stroke, Ui, UiBuilder, vec2};
 use run::Playback;
+use run::debug::{self, Location, Root};
 use sim::kit::capitalized;
 use sim::names::NameKind;
 use sim::rules::RuleFiring;
@@ -11,10 +12,11 @@ use sim::{ActorId, Command, EventId, MessageId, RunPosition, TimelineData};
 
 use super::client::ClientRequestForm;
 use super::rules;
-use crate::action::{DebugAction, DebugCommand, Selection, UiAction};
+use crate::action::{DebugAction, DebugCommand, Selection, UiAction, ValuesAction};
 use crate::canvas::nodes::role_with_article;
 use crate::command::Command as Key;
 use crate::number_format::format_grouped_digits;
+use crate::panels::debugger::values::messages::MessageFields;
 use crate::panels::failures::{guarantees, verdict};
 use crate::state::State;
 use crate::state::workbench::faults::toggle_fault_command;
@@ -31,6 +33,7 @@ pub struct Inspector {
     fired_rules: rules::RuleFiringsCache,
     request_form: ClientRequestForm,
     previous_selection: Selection,
+    message_fields: MessageFields,
 }
 
 /// The cache key for the explanation of an event: `(event, run position)`.
@@ -56,7 +59,12 @@ impl Inspector {
             },
             Selection::Actors(selected_actors) => show_multi_selection(ui, state, selected_actors, actions),
             Selection::Link(from, to) => show_link_details(ui, state, *from, *to, actions),
-            Selection::Message(id) => show_message_details(ui, state, *id, actions),
+            Selection::Message(id) => {
+                show_message_details(ui, state, *id, actions);
+                if state.can_debug() {
+                    run::on_demand::call(|| self.message_fields.show(ui, state, *id));
+                }
+            }
             Selection::Event(event) => show_event_details(ui, state, *event),
             Selection::Operation(id) => verdict::show_operation_details(ui, state, *id, actions),
             Selection::Violation(at) => show_violation_details(ui, state, *at, actions),
@@ -330,7 +338,7 @@ fn show_actor_details(
     {
         state.queued_actions.push(DebugAction::Run(DebugCommand::Toggle));
     }
-    show_actor_fields(ui, &state.playback, actor, actions);
+    show_actor_fields(ui, state, actor, actions);
 }
 
 /// Whether `actor`'s state is a program's, which only the debugger can show whole.
@@ -519,13 +527,22 @@ fn show_fault_preview(ui: &mut Ui, state: &State) {
     ui.label(theme::secondary_text(ui, if told.is_empty() { " " } else { told }));
 }
 
-fn show_actor_fields(ui: &mut Ui, playback: &Playback, actor: &ActorView, actions: &mut Vec<UiAction>) {
+fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<UiAction>) {
+    let playback = &state.playback;
+    let ask_history =
+        |root, path| state.queued_actions.push(ValuesAction::AskHistory(Location { root, path }));
     // The "leads" field is shown in the chain of causes instead.
     for field in actor.fields.iter().filter(|field| field.id != "leads") {
         let id = playback.lab().names().alias_or_id(NameKind::Field, field.id);
         let row = widgets::key_value_row(ui, field.name, &field.value).on_hover_ui(|ui| {
             ui.label(theme::mono_text(format!("field({}, {id})", actor.id)));
         });
+        if state.can_debug() {
+            if row.on_hover_text("Click to list its changes").clicked() {
+                ask_history(Root::Inspector(actor.id), vec![debug::Key::Field(field.id.into())]);
+            }
+            continue;
+        }
         if field.since.is_empty() {
             continue;
         }
@@ -539,27 +556,30 @@ fn show_actor_fields(ui: &mut Ui, playback: &Playback, actor: &ActorView, action
         }
     }
     if let Some((what, beside)) = &actor.waiting {
-        widgets::key_value_row(ui, what, beside);
+        widgets::plain_key_value_row(ui, what, beside);
     }
     let told_by_the_lab = actor.fields.iter().any(|field| field.id == "durable");
     if actor.id.is_node() && !told_by_the_lab {
         let durable = actor.written.saturating_sub(u64::from(actor.unsynced));
-        widgets::key_value_row(ui, "disk writes", &format!("{} ({durable} synced)", actor.written));
+        let row = widgets::key_value_row(ui, "disk writes", &format!("{} ({durable} synced)", actor.written));
+        if row.clicked() && state.can_debug() {
+            ask_history(Root::Disk(actor.id), Vec::new());
+        }
     }
     if let Some(told) = clock_error_text(actor) {
-        widgets::key_value_row(ui, "clock", &told);
+        widgets::plain_key_value_row(ui, "clock", &told);
     }
     if !actor.disk.is_empty() {
-        widgets::key_value_row(ui, "disk", &actor.disk);
+        widgets::plain_key_value_row(ui, "disk", &actor.disk);
     }
     if actor.slow > 1 {
-        widgets::key_value_row(ui, "slowdown", &format!("{}×", actor.slow));
+        widgets::plain_key_value_row(ui, "slowdown", &format!("{}×", actor.slow));
     }
     if actor.queue > 0 {
-        widgets::key_value_row(ui, "queued events", &actor.queue.to_string());
+        widgets::plain_key_value_row(ui, "queued events", &actor.queue.to_string());
     }
     if !actor.lies.is_empty() {
-        widgets::key_value_row(
+        widgets::plain_key_value_row(
             ui,
             "Byzantine behaviour",
             &playback.lab().names().title(NameKind::ByzantineBehaviour, &actor.lies),
@@ -713,8 +733,8 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
 /// Shows two rows for the message type `kind`: its display name, and the name to type for it in commands.
 fn show_message_type(ui: &mut Ui, playback: &Playback, kind: &str) {
     let names = playback.lab().names();
-    widgets::key_value_row(ui, "message type", &names.title(NameKind::Message, kind));
-    widgets::key_value_row(ui, "name in commands", names.alias_or_id(NameKind::Message, kind));
+    widgets::plain_key_value_row(ui, "message type", &names.title(NameKind::Message, kind));
+    widgets::plain_key_value_row(ui, "name in commands", names.alias_or_id(NameKind::Message, kind));
 }
 
 fn show_message_timing(ui: &mut Ui, playback: &Playback, arrow: &MessageArrow, actions: &mut Vec<UiAction>) {

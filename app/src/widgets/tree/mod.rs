@@ -180,7 +180,7 @@ impl Table<'_> {
         let (event, name_width, column_width) = output.inner;
         let titles = header.with_min_x(header.left() + name_width);
         for (index, column) in self.columns.iter().enumerate().filter(|_| self.has_titles()) {
-            let left = titles.left() + index as f32 * column_width - output.state.offset().x;
+            let left = titles.left() + index as f32 * column_width - output.state.clamped_offset().x;
             let rect = Rect::from_x_y_ranges(left + PADDING..=left + column_width, header.y_range());
             if rect.intersects(titles) {
                 let mut child = ui.new_child(UiBuilder::new().id_salt(index).max_rect(rect));

@@ -67,7 +67,8 @@ pub(super) fn marks_at(table: &Table<'_>, path: &[Key]) -> Vec<Marks> {
         .map(|column| {
             let parent = column.value.as_ref()?.get(parent)?;
             let value = parent.get(std::slice::from_ref(key));
-            (value.is_some() || !matches!(key, Key::Field(_))).then_some(value)
+            let is_field = matches!(key, Key::Field(_)) || matches!(parent, Tree::Record { .. });
+            (value.is_some() || !is_field).then_some(value)
         })
         .collect();
     let (mut candidate, mut lead) = (None, 0);

@@ -1,1 +1,147 @@
+use eframe::egui::{self, Event, OutputCommand};
+use egui_kittest::Harness;
+use egui_kittest::kittest::{NodeT, Queryable};
+
 use super::*;
+
+fn record(fields: &[(&str, Tree)]) -> Tree {
+    let fields = fields.iter().map(|(name, value)| (Key::Field((*name).into()), value.clone()));
+    Tree::Record { name: "".into(), fields: fields.collect() }
+}
+
+fn entry(term: i64, value: i64) -> Tree {
+    let command =
+        record(&[("key", Tree::Int(7)), ("type", Tree::Text("write".into())), ("value", Tree::Int(value))]);
+    record(&[("command", command), ("term", Tree::Int(term))])
+}
+
+fn node(title: &str, fields: &[(&str, Tree)]) -> Column {
+    Column { title: title.to_owned(), value: Some(record(fields)), ..Column::default() }
+}
+
+/// The columns, and what the user has done.
+type Window = Harness<'static, (Vec<Column>, Vec<TableEvent>)>;
+
+fn window(columns: Vec<Column>) -> Window {
+    let mut has_theme = false;
+    let show = move |ui: &mut Ui, (columns, events): &mut (Vec<Column>, Vec<TableEvent>)| {
+        if std::mem::replace(&mut has_theme, true) {
+            events.extend(Table { columns, ..Table::default() }.show(ui, "table"));
+        } else {
+            theme::install_theme(ui.ctx());
+        }
+    };
+    let mut window =
+        Harness::builder().with_size(vec2(680.0, 330.0)).build_ui_state(show, (columns, Vec::new()));
+    window.run_steps(3);
+    window
+}
+
+fn click(window: &mut Window, label: &str) {
+    window.get_by_label_contains(label).click();
+    window.run_steps(3);
+}
+
+/// Presses the keys, and returns the name of what has the focus.
+fn press(window: &mut Window, keys: &[egui::Key]) -> String {
+    for key in keys {
+        window.key_press(*key);
+        window.run_steps(3);
+    }
+    window.get_by(|node| node.is_focused()).accesskit_node().label().unwrap()
+}
+
+#[test]
+fn the_odd_value_and_what_changed_are_marked() {
+    let with = |title, term, vote| node(title, &[("term", Tree::Int(term)), ("vote", Tree::Int(vote))]);
+    let changed = Column { before: with("", 1, 1).value, durable: with("", 2, 0).value, ..with("n1", 2, 1) };
+    let down = Column { title: "n4".to_owned(), note: "down", ..Column::default() };
+    let other_kind = node("n5", &[("keys", Tree::Int(0))]);
+    let window = window(vec![changed, with("n2", 2, 2), with("n3", 1, 3), down, other_kind]);
+    for label in [
+        "n1: term = 2, changed",
+        "n2: term = 2",
+        "n3: term = 1, differs",
+        "n1: vote = 1, differs, unsynced",
+        "n2: vote = 2, differs",
+        "n4 (down)",
+        "n5: keys = 0",
+    ] {
+        window.get_by_label(label);
+    }
+}
+
+#[test]
+fn long_logs_open_at_their_first_difference_and_a_click_shows_the_entry() {
+    let log = |title, from: i64| {
+        let entries = (0..500).map(|index| entry(if index < from { 1 } else { 2 }, index));
+        node(title, &[("commit", Tree::Int(0)), ("log", Tree::List(entries.collect()))])
+    };
+    let mut window = window(vec![log("n1", 300), log("n2", 500)]);
+    let label =
+        |window: &Window, start| window.get_by_label_contains(start).accesskit_node().label().unwrap();
+    assert!(!label(&window, "Entry n1: log[299]").ends_with("differs"));
+    assert!(label(&window, "Entry n1: log[300]").ends_with("differs"));
+    click(&mut window, "Entry n2: log[300]");
+    window.get_by_label("n1: log[300].term = 2, differs");
+    window.get_by_label("n2: log[300].command.value = 300");
+    assert_eq!(window.state().1, [TableEvent::Ask(1, vec![Key::Field("log".into()), Key::Index(300)])]);
+    click(&mut window, "Earlier entries of log");
+    assert!(window.query_by_label_contains("Entry n1: log[300]").is_none());
+    window.get_by_label_contains("Entry n1: log[295]");
+}
+
+#[test]
+fn a_cell_leads_with_its_term_and_with_what_sets_it_apart() {
+    assert_eq!(cells::summarize(&entry(3, 8), &[]), ("3 write 7 8".to_owned(), 3));
+    assert_eq!(cells::summarize(&entry(3, 8), &[&entry(3, 9)]).0, "3 8 write 7");
+}
+
+#[test]
+fn only_visible_rows_are_drawn_and_they_are_listed_once() {
+    let mut window = window(vec![node("n1", &[("ids", Tree::List((0..20_000).map(Tree::Int).collect()))])]);
+    click(&mut window, "Expand ids");
+    assert!((10..20).contains(&window.query_all_by_label_contains("n1: ids[").count()));
+
+    let (table, mut view) = (Table { columns: &window.state().0, ..Table::default() }, View::default());
+    view.update_rows(&table, 600.0, 7.0);
+    let rows = view.rows.clone();
+    view.update_rows(&table, 600.0, 7.0);
+    assert!(Arc::ptr_eq(&rows, &view.rows));
+}
+
+#[test]
+fn a_long_text_expands_to_all_of_it() {
+    let text = format!("{}the end", "word ".repeat(60));
+    let mut window = window(vec![node("n1", &[("note", Tree::Text(text.as_str().into()))])]);
+    assert!(window.query_by_label_contains("end").is_none());
+    click(&mut window, "Expand note");
+    window.get_by_label_contains("end");
+    assert_eq!(wrap(&text, 7).concat(), text);
+    assert_eq!(wrap("日本語\nab", 1), ["日", "本", "語", "a", "b"]);
+    assert_eq!([0, 3, 5].map(|chars| preview(&Tree::Int(12_345), chars)), ["…", "12…", "12345"]);
+}
+
+#[test]
+fn arrows_move_and_expand_and_enter_asks() {
+    use egui::Key::{ArrowDown, ArrowLeft, ArrowRight, Enter, Tab};
+    let with =
+        |title| node(title, &[("last", entry(1, 2)), ("log", Tree::List([entry(1, 2), entry(2, 3)].into()))]);
+    let mut window = window(vec![with("n1"), with("n2")]);
+    assert_eq!(press(&mut window, &[Tab]), "Expand log");
+    assert!(press(&mut window, &[ArrowDown]).starts_with("Entry n1: log[1]"));
+    assert!(press(&mut window, &[ArrowLeft, ArrowDown]).starts_with("Entry n2: log[0]"));
+    assert_eq!(press(&mut window, &[ArrowDown, ArrowRight]), "Collapse last");
+    assert_eq!(
+        press(&mut window, &[ArrowDown, ArrowDown, ArrowRight, ArrowRight, Enter]),
+        "n2: last.term = 1"
+    );
+    assert_eq!(
+        window.state().1,
+        [TableEvent::Ask(1, ["last", "term"].map(|it| Key::Field(it.into())).into())]
+    );
+    window.input_mut().events.push(Event::Copy);
+    window.step();
+    assert_eq!(window.output().platform_output.commands, [OutputCommand::CopyText("1".to_owned())]);
+    assert_eq!(press(&mut window, &[ArrowLeft; 4]), "Expand last");
+}
