@@ -1,11 +1,15 @@
 //! `potholes hint`: helps a learner to find the faulty line of their program.
 
+use std::path::Path;
+
 use ::run::Run;
 use ::run::failure_search::{FailureSearch, SearchBudget, SearchGoal};
 use ::run::story::Harm;
 use ::run::story::hints::{HintBuilder, HintStage, Hints};
 use args::hint::HintArgs;
 use console::{CliError, Console};
+use lessons::assignment::practice::Practice;
+use lessons::{Assignment, assignment};
 use serde_json::json;
 use sim::RunPosition;
 
@@ -33,22 +37,69 @@ pub(super) fn run_hint_command(args: &HintArgs, out: &mut Console<'_>) -> Result
         }
         return Ok(EXIT_OK);
     };
-    let mut builder = HintBuilder::new(&run, &harm);
-    while !builder.advance(EVENTS_PER_PROGRESS_UPDATE) {
+    let all_clues = clues_of_problem(&args.what.lab);
+    let clues = clues_up_to(&all_clues, stage);
+    let hints = match clues.first() {
+        Some(first) => Hints { question: first.clone(), ..Hints::default() },
+        None => compute_hints(&run, &harm, stage, out),
+    };
+    if args.json {
+        let link = run.to_link(RunPosition::end_of(harm.at), None);
+        let mut document = json!({ "schema": 1, "headline": harm.sentence, "stage": stage.id(), "hints": hints, "link": link });
+        if !clues.is_empty() {
+            document["clues"] = json!(clues);
+        }
+        out.print_json(&document)?;
+        return Ok(EXIT_VIOLATION);
+    }
+    let mut lines = [wrap("", &harm.sentence), vec![String::new()]].concat();
+    let next = if clues.is_empty() {
+        lines.extend(format_hints(&hints, stage));
+        stage.next().filter(|_| stage == HintStage::Question || hints.function.is_some())
+    } else {
+        lines.extend((1..).zip(clues).flat_map(|(number, clue)| wrap_prose(&format!("{number}. "), clue)));
+        HintStage::ALL.into_iter().find(|next| clues_up_to(&all_clues, *next).len() > clues.len())
+    };
+    lines.extend(next.map(|next| format!("\nFor the next hint, add --stage {}.", next.id())));
+    out.print_line(&lines.join("\n"))?;
+    Ok(EXIT_VIOLATION)
+}
+
+/// The author's hints, if the argument is a practice problem's file or link.
+fn clues_of_problem(file_or_link: &str) -> Vec<String> {
+    let path = Path::new(file_or_link);
+    let problem = match path.is_file() && catalog::lab(file_or_link).is_none() {
+        true => run_spec::read_text_file(path).ok().and_then(|text| {
+            Assignment::parse(file_or_link, &text)
+                .ok()
+                .or_else(|| assignment::link::read(text.trim()).ok()?)
+        }),
+        false => assignment::link::read(file_or_link).ok().flatten(),
+    };
+    let practice = problem.map(|problem| problem.scheme().practice).filter(Practice::has_own_hints);
+    practice.map(|practice| practice.clues).unwrap_or_default()
+}
+
+/// The first stage reveals the first clue, and only the last stage reveals the last.
+fn clues_up_to(clues: &[String], stage: HintStage) -> &[String] {
+    let count = match stage {
+        HintStage::Question => 1,
+        HintStage::Function => clues.len().saturating_sub(1).max(1),
+        HintStage::Lines => clues.len(),
+    };
+    &clues[..count.min(clues.len())]
+}
+
+fn compute_hints(run: &Run, harm: &Harm, stage: HintStage, out: &mut Console<'_>) -> Hints {
+    let mut builder = HintBuilder::new(run, harm);
+    while !builder.advance_to(stage, EVENTS_PER_PROGRESS_UPDATE) {
         out.show_progress(&format!(
             "{}. Looking for the cause: {:.0} %",
             harm.name,
             100.0 * builder.share_done()
         ));
     }
-    let hints = builder.hints().cloned().unwrap_or_default().up_to(stage);
-    if args.json {
-        let link = run.to_link(RunPosition::end_of(harm.at), None);
-        out.print_json(&json!({ "schema": 1, "headline": harm.sentence, "stage": stage.id(), "hints": hints, "link": link }))?;
-    } else {
-        out.print_line(&format_hints(&harm, &hints, stage).join("\n"))?;
-    }
-    Ok(EXIT_VIOLATION)
+    builder.hints_up_to(stage).cloned().unwrap_or_default().up_to(stage)
 }
 
 fn harm_in(run: Run, out: &mut Console<'_>) -> Option<(Run, Harm)> {
@@ -73,17 +124,20 @@ fn search(args: &HintArgs, base: &Run, out: &mut Console<'_>) -> Option<Run> {
     }
 }
 
-fn format_hints(harm: &Harm, hints: &Hints, stage: HintStage) -> Vec<String> {
-    let mut lines = [wrap("", &harm.sentence), vec![String::new()], wrap("1. ", &hints.question)].concat();
+fn format_hints(hints: &Hints, stage: HintStage) -> Vec<String> {
+    let mut lines = wrap_prose("1. ", &hints.question);
     if stage >= HintStage::Function {
-        lines.extend(wrap("2. ", &hints.describe_function()));
+        lines.extend(wrap_prose("2. ", &hints.describe_function()));
     }
     lines.extend(hints.lines.first().map(|_| "3. These lines stand out, most suspect first:".to_owned()));
     for suspect in &hints.lines {
         lines.extend(wrap(&format!("{:>7} | ", suspect.line), &suspect.text));
-        lines.extend(wrap("          ", &suspect.evidence));
+        lines.extend(wrap_prose("          ", &suspect.evidence));
     }
-    let next = stage.next().filter(|_| stage == HintStage::Question || hints.function.is_some());
-    lines.extend(next.map(|next| format!("\nFor the next hint, add --stage {}.", next.id())));
     lines
+}
+
+/// Like [`wrap`], without the backticks that mark code.
+fn wrap_prose(prefix: &str, text: &str) -> Vec<String> {
+    wrap(prefix, &text.replace('`', ""))
 }

@@ -112,6 +112,12 @@ impl Practice {
         !self.debrief.is_empty()
     }
 
+    /// Whether the author's clues take the place of the hints that are computed for any other program.
+    #[doc(hidden)]
+    pub fn has_own_hints(&self) -> bool {
+        self.is_problem() && !self.clues.is_empty()
+    }
+
     /// Reads one header line, and ignores it unless it is about practice.
     pub(super) fn read(&mut self, key: &str, value: &str) -> Result<(), String> {
         let not_a_number = |what| format!("“{key}: {value}” must be a number of {what}, as in “{key}: 5”");

@@ -11,11 +11,18 @@ use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
 pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    if let Some(open) = state.problem_with_own_hints() {
+        crate::panels::problems::practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+        return ui.add_space(spacing::STANDARD_GAP);
+    }
     if let Some(given) = state.hints() {
         ui.label(theme::heading_text("Hints"));
-        match given.builder.hints() {
+        match given.ready() {
             Some(hints) => show_stages(ui, hints, given.stage, actions),
             None => {
+                if let Some(hints) = given.builder.hints_up_to(HintStage::Question) {
+                    show_stages(ui, hints, HintStage::Question, actions);
+                }
                 ui.label(theme::muted_text(ui, "Rerunning your program to find where it first goes wrong…"));
                 ui.add(ProgressBar::new(given.builder.share_done()).desired_width(ui.available_width()));
             }
@@ -36,14 +43,14 @@ pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
 fn show_stages(ui: &mut Ui, hints: &Hints, stage: HintStage, actions: &mut Vec<UiAction>) {
     announce(ui, plain(&hints.question));
     if stage >= HintStage::Function {
-        announce(ui, hints.describe_function());
+        announce(ui, plain(&hints.describe_function()));
     }
     if stage < HintStage::Lines {
         return;
     }
     for suspect in &hints.lines {
         ui.add(Label::new(theme::mono_text(format!("{}  {}", suspect.line, suspect.text))).wrap());
-        ui.label(theme::secondary_text(ui, &suspect.evidence));
+        ui.label(theme::secondary_text(ui, plain(&suspect.evidence)));
         ui.add_space(spacing::TIGHT_GAP);
     }
     if widgets::text_link(ui, "Show these lines in the editor").clicked() {

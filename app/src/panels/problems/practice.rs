@@ -4,6 +4,7 @@ use eframe::egui::{Id, Ui, accesskit};
 use sim::kit::pluralize;
 
 use crate::action::{ActionQueue, InternalAction, LessonAction, UiAction, WorkAction};
+use crate::panels::failures::story::plain;
 use crate::state::State;
 use crate::state::pages::practice::PracticeSection;
 use crate::state::pages::routes::{self, Route, Stop};
@@ -113,7 +114,12 @@ pub(super) fn show_feedback(ui: &mut Ui, heading_level: usize, text: &str) {
 }
 
 /// Shows the clues that the learner has asked for, and a link to the next one.
-pub(super) fn show_clues(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignment, queue: &ActionQueue) {
+pub(in crate::panels) fn show_clues(
+    ui: &mut Ui,
+    saved: &SavedState,
+    open: &ActiveAssignment,
+    queue: &ActionQueue,
+) {
     /// Marks that a clue has just been asked for, and should be scrolled into view.
     #[derive(Clone, Default)]
     struct NewClue;
@@ -122,7 +128,7 @@ pub(super) fn show_clues(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignmen
     let shown = saved.fact_count(&open.work_name(), Fact::Clue);
     for clue in practice.clues.iter().take(shown) {
         ui.add_space(spacing::STANDARD_GAP);
-        let label = ui.label(theme::body_text(format!("Clue: {clue}")));
+        let label = ui.label(theme::body_text(format!("Clue: {}", plain(clue))));
         ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(accesskit::Live::Polite));
     }
     if ui.data_mut(|data| data.remove_temp::<NewClue>(id)).is_some() {

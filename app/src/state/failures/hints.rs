@@ -4,6 +4,7 @@ use run::story::hints::{HintBuilder, HintStage, Hints};
 use run::{Run, story::StoryBuilder};
 
 use crate::state::State;
+use crate::state::problems::assignment::ActiveAssignment;
 use crate::state::problems::record::Fact;
 
 /// The number of events that the hints' reruns simulate per frame.
@@ -17,6 +18,13 @@ pub(crate) struct GivenHints {
     pub stage: HintStage,
 }
 
+impl GivenHints {
+    /// The hints, once the stage that was asked for is ready.
+    pub fn ready(&self) -> Option<&Hints> {
+        self.builder.hints_up_to(self.stage)
+    }
+}
+
 /// The subject of the [`Fact::Hint`] for `stage`.
 fn hint_subject(run: &Run, stage: HintStage) -> String {
     run.to_text(None, None) + stage.id()
@@ -28,12 +36,20 @@ impl State {
         self.narration.hints.as_ref().filter(|given| given.run == *self.playback.run())
     }
 
+    /// The open problem, if its author's clues are the only hints for its program.
+    pub(crate) fn problem_with_own_hints(&self) -> Option<&ActiveAssignment> {
+        self.assignment.as_ref().filter(|open| open.is_repair() && open.scheme.practice.has_own_hints())
+    }
+
     /// The stage that the learner can ask for now, if any.
     pub(crate) fn next_hint_stage(&self) -> Option<HintStage> {
+        if self.problem_with_own_hints().is_some() {
+            return None;
+        }
         let next = match self.hints() {
             None => Some(HintStage::Question),
             Some(given) => {
-                let hints = given.builder.hints()?;
+                let hints = given.ready()?;
                 given.stage.next().filter(|_| given.stage == HintStage::Question || hints.function.is_some())
             }
         };
@@ -61,12 +77,7 @@ impl State {
         let given = self.narration.hints.as_ref().filter(|given| given.stage == HintStage::Lines);
         let given =
             given.filter(|given| given.run.parameters.code() == self.playback.run().parameters.code());
-        given
-            .and_then(|given| given.builder.hints())
-            .iter()
-            .flat_map(|hints| &hints.lines)
-            .map(|it| it.line)
-            .collect()
+        given.and_then(GivenHints::ready).iter().flat_map(|hints| &hints.lines).map(|it| it.line).collect()
     }
 
     /// Does one frame's work on the hints. Returns whether more work remains.
@@ -78,13 +89,10 @@ impl State {
             self.give_next_hint();
             return true;
         }
-        let given = self
-            .narration
-            .hints
-            .as_mut()
-            .filter(|it| it.builder.hints().is_none() && it.run == *self.playback.run());
+        let given =
+            self.narration.hints.as_mut().filter(|it| it.ready().is_none() && it.run == *self.playback.run());
         // One more frame is needed to draw the finished hints.
-        given.map(|given| given.builder.advance(HINT_EVENTS_PER_FRAME)).is_some()
+        given.map(|given| given.builder.advance_to(given.stage, HINT_EVENTS_PER_FRAME)).is_some()
     }
 }
 
@@ -92,7 +100,6 @@ impl State {
 mod tests {
     use super::*;
     use crate::action::{SidePanelTab, UiAction};
-    use crate::state::problems::assignment::ActiveAssignment;
     use crate::state::storage::saved_state::SavedState;
 
     const REPEATS_IDS: &str = "class Node:\n    count = 0\n    def request(self, r):\n        self.count += 0\n        \
@@ -126,6 +133,21 @@ mod tests {
             ask(&mut state);
         }
         assert_eq!((state.next_hint_stage(), state.suspect_lines().first()), (None, Some(&4)));
+    }
+
+    #[test]
+    fn a_problem_with_clues_starts_no_reruns_for_hints() {
+        let problem = |clue: &str| {
+            let header = format!("title: IDs\nlab: yours workload=unique-ids\nsurvives: 2\n{clue}debrief: D");
+            let text = format!("---\n{header}\n---\n```program\n{REPEATS_IDS}```\nFix it.\n");
+            let mut state = failing_program();
+            state.assignment =
+                Some(ActiveAssignment::new(lessons::Assignment::parse("p.md", &text).unwrap()));
+            state.give_next_hint();
+            (state.problem_with_own_hints().is_some(), state.hints().is_some())
+        };
+        assert_eq!(problem("clue: Follow self.count.\n"), (true, false));
+        assert_eq!(problem(""), (false, true));
     }
 
     #[test]

@@ -243,6 +243,23 @@ mod tests {
     }
 
     #[test]
+    fn the_clues_of_a_bug_lead_from_the_debugger_to_a_line_at_the_repair() {
+        for Problem { id, assignment, practice, .. } in
+            problems().iter().filter(|problem| problem.kind == ProblemKind::FindTheBug)
+        {
+            let [first, .., last] = &practice.clues[..] else { panic!("{id} needs graded clues") };
+            assert!(first.starts_with("In the debugger"), "{id}");
+            let number = last.split_once("line ").and_then(|(_, rest)| rest.split_once(',')?.0.parse().ok());
+            let line: usize = number.unwrap_or_else(|| panic!("the last clue of {id} names no line"));
+            let [given, repaired] = [&assignment.given, &assignment.solution]
+                .map(|it| it.as_ref().unwrap().run.parameters.code().unwrap().text());
+            // A repair either changes the line, or adds one next to it.
+            let around = Vec::from_iter(given.lines().skip(line - 2).take(3)).join("\n");
+            assert!(!repaired.contains(&around), "the repair of {id} is not at line {line}");
+        }
+    }
+
+    #[test]
     fn no_puzzle_is_won_by_waiting() {
         every_nth_unless_deep(puzzles(), 4).for_each(|problem| {
             assert_eq!(check_solvable(&problem.assignment), Ok(()), "{}", problem.assignment.title)
