@@ -189,6 +189,26 @@ pub enum MatchStep {
     Field,
 }
 
+impl Op {
+    /// The first instruction of the sequence that this one stands for, and the length of that sequence.
+    pub fn unfused(self) -> (Self, usize) {
+        match self {
+            Self::LoadLocalAttribute(slot, _)
+            | Self::LoadLocalMethod(slot, _)
+            | Self::LoadLocals(slot, _) => (Self::LoadLocal(slot), 2),
+            Self::LoadLocalItem(slot, _) => (Self::LoadLocal(slot), 3),
+            Self::CompareAndJumpIf(relation, ..) => (Self::Compare(relation), 2),
+            Self::BinaryWith(_, right) => (Self::Constant(Value::Int(right)), 2),
+            Self::CompareWithAndJumpIf(.., right) | Self::IsAndJumpIf(.., right) => {
+                (Self::Constant(right), 3)
+            }
+            Self::Reverse(count) => (OtherOp::Build(Collection::Tuple, count).into(), 2),
+            Self::InConstants(count, first) => (Self::Constant(first), count as usize + 2),
+            _ => (self, 1),
+        }
+    }
+}
+
 impl From<OtherOp> for Op {
     fn from(op: OtherOp) -> Self {
         Self::Other(op)
@@ -232,12 +252,38 @@ pub struct Code {
     pub host_call: Option<HostCall>,
     /// The source line of each instruction.
     pub lines: Vec<u32>,
+    pub steps: StepTable,
     pub literals: Vec<Literal>,
     /// The first list is empty.
     pub keyword_lists: Vec<Vec<Name>>,
     /// The variables that inner functions capture.
     pub cells: Vec<Slot>,
     pub captures: Vec<Capture>,
+}
+
+/// Tells a debugger where the steps of the learner's code begin. Its lines are CPython's, which differ from [`Code::lines`] inside a
+/// statement that spans several.
+#[derive(Clone, Debug, Default)]
+pub struct StepTable {
+    /// The line of each instruction, or 0 if it belongs to whichever line ran before it.
+    pub lines: Vec<u32>,
+    /// The lines that have no instruction, such as `pass`, each with the index of the next instruction.
+    pub marks: Vec<(usize, u32)>,
+    /// For each label, the number of marks before it.
+    pub marks_before: Vec<usize>,
+    /// The indices of the jumps that test the operand of a `not`, in order.
+    pub negated: Vec<usize>,
+}
+
+impl StepTable {
+    /// The lines without instructions that control passes on its way to the instruction at `index`, through `label` if it jumps.
+    pub fn marks_on_way_to(&self, index: usize, label: Option<Label>) -> impl Iterator<Item = u32> {
+        let first = match label {
+            Some(label) => self.marks_before[label.0 as usize],
+            None => self.marks.partition_point(|mark| mark.0 < index),
+        };
+        self.marks[first..].iter().take_while(move |mark| mark.0 == index).map(|mark| mark.1)
+    }
 }
 
 /// A cell that a function takes from the frame that defines it.

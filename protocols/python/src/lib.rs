@@ -20,6 +20,8 @@ mod packet;
 mod parcel;
 mod program;
 mod syntax;
+#[doc(hidden)]
+pub mod trace;
 mod types;
 mod view;
 mod vm;

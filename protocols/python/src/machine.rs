@@ -8,6 +8,7 @@ use crate::heap::{Dict, Handle, Heap, Object, Value};
 use crate::limits::{DEFAULT_RECURSION_LIMIT, Limits, MAX_INT_DIGITS, Meter, Usage, format_bytes};
 use crate::names::{Key, name};
 use crate::program::Program;
+use crate::trace::Attached;
 use crate::types;
 use crate::vm::{Scratch, Vm};
 
@@ -85,6 +86,7 @@ pub struct Machine {
     pub(crate) modules: Value,
     pub(crate) recursion_limit: usize,
     pub(crate) coverage: Option<Box<Coverage>>,
+    pub(crate) probe: Attached,
     /// See [`Machine::swap_reached`].
     pub(crate) reached: Vec<bool>,
     live_bytes: u64,
@@ -109,6 +111,7 @@ impl Machine {
             modules,
             recursion_limit: DEFAULT_RECURSION_LIMIT,
             coverage: None,
+            probe: Attached::default(),
             reached: Vec::new(),
             live_bytes: 0,
             uncollected_bytes: 0,
@@ -117,7 +120,11 @@ impl Machine {
         }
     }
 
-    pub(crate) fn run(&mut self, host: &mut dyn Host, task: &dyn Fn(&mut Vm) -> Outcome) -> Result<Value, Error> {
+    pub(crate) fn run(
+        &mut self,
+        host: &mut dyn Host,
+        task: &dyn Fn(&mut Vm) -> Outcome,
+    ) -> Result<Value, Error> {
         let Spare(spare) = std::mem::take(&mut self.spare);
         let (program, scratch) = spare.unwrap_or_else(|| (self.program.clone(), Scratch::default()));
         let mut vm = Vm::new(&program.0, self, host, scratch);
@@ -225,6 +232,9 @@ impl Machine {
     }
 
     pub fn call(&mut self, host: &mut dyn Host, callable: Value, args: &[Value]) -> Result<Value, Error> {
+        if self.probe.0.is_some() {
+            self.probe_call(args);
+        }
         self.run(host, &|vm| vm.call(callable, args))
     }
 

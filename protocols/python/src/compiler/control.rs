@@ -1,11 +1,12 @@
 //! Compiles branches, loops, `try` and `with`, and the jumps that leave them.
 
 use super::scopes::ScopeKind;
+use super::stepping::NO_LINE;
 use super::{Compiler, Emitted};
 use crate::bytecode::{Access, Label, Op, OtherOp, Slot};
 use crate::heap::Value;
 use crate::syntax::Parsed;
-use crate::syntax::ast::{Block, Collection, Expr, ExprId, ForHeader, Try};
+use crate::syntax::ast::{Block, Branch, Collection, Expr, ExprId, ForHeader, Try};
 
 /// A construct that needs cleaning up when control leaves it.
 #[derive(Clone, Copy)]
@@ -22,13 +23,15 @@ pub enum Enclosure<'a> {
     With {
         exit: Slot,
         is_async: bool,
+        line: u32,
     },
 }
 
 impl<'a> Compiler<'a> {
-    pub(super) fn if_statement(&mut self, branches: &'a [(ExprId, Block)], otherwise: &'a Block) -> Emitted {
+    pub(super) fn if_statement(&mut self, branches: &'a [Branch], otherwise: &'a Block) -> Emitted {
         let end = self.label();
-        for (test, body) in branches {
+        for Branch { line, test, body } in branches {
+            self.step_line = *line;
             let next = self.label();
             self.jump_if(*test, false, next)?;
             let imports = self.imports.len();
@@ -129,10 +132,12 @@ impl<'a> Compiler<'a> {
                 self.variable(Access::Delete, name);
             }
             Enclosure::Finally(body) => self.block(body)?,
-            Enclosure::With { exit, is_async } => {
+            Enclosure::With { exit, is_async, line } => {
+                self.step_line = line;
                 self.emit(Op::Constant(Value::None));
                 self.call_exit(exit, is_async)?;
                 self.emit(Op::Pop);
+                self.step_line = NO_LINE;
             }
             _ => {}
         }
@@ -208,6 +213,7 @@ impl<'a> Compiler<'a> {
         self.place(handler);
         for handler in &statement.handlers {
             let next = self.label();
+            self.step_line = handler.line;
             if let Some(class) = handler.class {
                 self.operation(&[class], OtherOp::MatchException)?;
                 self.emit(Op::JumpIf(false, next));
@@ -235,6 +241,7 @@ impl<'a> Compiler<'a> {
     ) -> Emitted {
         let Some((&(manager, target), inner)) = items.split_first() else { return self.block(body) };
         let (handler, suppressed, end) = (self.label(), self.label(), self.label());
+        let line = self.step_line;
         self.expression(manager)?;
         self.apply_builtin(if is_async { "_enter_async" } else { "_enter" });
         self.emit(OtherOp::Unpack { count: 2, star: None });
@@ -243,7 +250,7 @@ impl<'a> Compiler<'a> {
             self.await_top()?;
         }
         self.emit(OtherOp::Try { handler, consumed: 1 });
-        self.scope().enclosures.push(Enclosure::With { exit, is_async });
+        self.scope().enclosures.push(Enclosure::With { exit, is_async, line });
         match target {
             Some(target) => self.assign(target)?,
             None => self.emit(Op::Pop),
@@ -252,6 +259,7 @@ impl<'a> Compiler<'a> {
         self.close_innermost()?;
         self.emit(Op::Jump(end));
         self.place(handler);
+        self.step_line = line;
         self.call_exit(exit, is_async)?;
         self.emit(Op::JumpIf(true, suppressed));
         self.emit(OtherOp::Reraise);

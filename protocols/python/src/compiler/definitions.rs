@@ -1,6 +1,7 @@
 //! Compiles the constructs that have a scope of their own: functions, classes and comprehensions.
 
 use super::scopes::{Scope, ScopeKind};
+use super::stepping::NO_LINE;
 use super::{Compiler, Emitted};
 use crate::bytecode::{ANNOTATOR_NAME, Access, Code, CodeId, Op, OtherOp, Signature};
 use crate::heap::Value;
@@ -62,6 +63,7 @@ impl<'a> Compiler<'a> {
             return self.at.error(&format!("a function has at most {MAX_PARAMETERS} parameters"));
         }
         self.expressions(&function.decorators)?;
+        self.step_line = function.line;
         let optional = &named[named.iter().take_while(|(_, default)| default.is_none()).count()..];
         optional.iter().try_for_each(|(_, default)| self.expression_or(*default, Value::Unset))?;
         self.enter_scope(ScopeKind::Function, &function.name);
@@ -84,11 +86,16 @@ impl<'a> Compiler<'a> {
         self.code().doc = self.docstring(&function.body);
         self.block(&function.body)?;
         self.return_none();
+        self.step_line = function.line;
         self.leave_scope(optional.len());
         if self.code().is_user && !annotations.is_empty() {
             self.lazy_annotations(annotations)?;
         }
-        function.decorators.iter().for_each(|_| self.call(1));
+        for &decorator in function.decorators.iter().rev() {
+            self.step_line = self.line_of(decorator);
+            self.call(1);
+        }
+        self.step_line = function.line;
         Ok(())
     }
 
@@ -108,6 +115,7 @@ impl<'a> Compiler<'a> {
 
     /// Leaves the decorated class on the stack.
     pub(super) fn class(&mut self, class: &'a Class) -> Emitted {
+        let line = self.step_line;
         self.expressions(&class.decorators)?;
         self.load_builtin("_build_class");
         self.enter_scope(ScopeKind::Class, &class.name);
@@ -122,6 +130,7 @@ impl<'a> Compiler<'a> {
         self.emit(Op::LoadLocal(cell));
         self.variable(Access::Store, "__classcell__");
         self.return_none();
+        self.step_line = line;
         self.leave_scope(0);
         self.string(&class.name);
         self.collection(Collection::Tuple, &class.bases.positional)?;
@@ -138,6 +147,7 @@ impl<'a> Compiler<'a> {
             Element::Dict(..) => ("<dictcomp>", OtherOp::BuildDict(0).into()),
             Element::Generator(_) => ("<genexpr>", Op::Constant(Value::None)),
         };
+        let line = self.step_line;
         self.enter_scope(ScopeKind::Comprehension, name);
         self.emit(result);
         self.emit(Op::LoadLocal(0));
@@ -167,8 +177,12 @@ impl<'a> Compiler<'a> {
             self.emit(Op::Jump(start));
             self.place(end);
         }
+        if self.code().is_generator {
+            self.step_line = NO_LINE;
+        }
         self.emit(Op::Return);
         let is_coroutine = self.code().is_async && !self.code().is_generator;
+        self.step_line = line;
         self.leave_scope(0);
         self.iterator(clauses[0].header)?;
         self.call(1);

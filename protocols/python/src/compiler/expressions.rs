@@ -3,6 +3,7 @@
 use num_traits::ToPrimitive;
 
 use super::scopes::ScopeKind;
+use super::stepping::NO_LINE;
 use super::{Compiler, Emitted};
 use crate::bytecode::{Access, Label, Op, OtherOp};
 use crate::heap::Value;
@@ -14,7 +15,7 @@ use crate::syntax::ast::*;
 impl<'a> Compiler<'a> {
     pub(super) fn expression(&mut self, id: ExprId) -> Emitted {
         let (expr, at) = &self.tree.expressions[id.0];
-        self.nested(*at, |compiler| compiler.expression_here(expr))
+        self.nested(*at, |compiler| compiler.on_line_of(id, |compiler| compiler.expression_here(expr)))
     }
 
     pub(super) fn expressions(&mut self, ids: &[ExprId]) -> Emitted {
@@ -81,7 +82,9 @@ impl<'a> Compiler<'a> {
             &Expr::Conditional { test, then, otherwise } => {
                 let (alternative, end) = (self.label(), self.label());
                 self.jump_if(test, false, alternative)?;
-                self.operation(&[then], Op::Jump(end))?;
+                self.expression(then)?;
+                self.step_line = NO_LINE;
+                self.emit(Op::Jump(end));
                 self.place(alternative);
                 self.expression(otherwise)?;
                 self.place(end);
@@ -119,17 +122,31 @@ impl<'a> Compiler<'a> {
 
     /// Jumps if a condition has the given truth value, testing each operand of `and`, `or` and `not` only once.
     pub(super) fn jump_if(&mut self, test: ExprId, truth: bool, target: Label) -> Emitted {
+        self.branch(test, truth, target, false)
+    }
+
+    fn branch(&mut self, test: ExprId, truth: bool, target: Label, is_negated: bool) -> Emitted {
         let (expr, at) = &self.tree.expressions[test.0];
         self.nested(*at, |compiler| match *expr {
-            Expr::Not(operand) => compiler.jump_if(operand, !truth, target),
+            Expr::Not(operand) => compiler.branch(operand, !truth, target, !is_negated),
             Expr::And(left, right) | Expr::Or(left, right) => {
                 let (decisive, end) = (matches!(expr, Expr::Or(..)), compiler.label());
-                compiler.jump_if(left, decisive, if decisive == truth { target } else { end })?;
-                compiler.jump_if(right, truth, target)?;
+                compiler.branch(left, decisive, if decisive == truth { target } else { end }, is_negated)?;
+                compiler.branch(right, truth, target, is_negated)?;
                 compiler.place(end);
                 Ok(())
             }
-            _ => compiler.operation(&[test], Op::JumpIf(truth, target)),
+            _ => {
+                // CPython stays on the line of a comparison for the rest of the condition.
+                if matches!(expr, Expr::Compare(..)) {
+                    compiler.step_line = at.line;
+                }
+                compiler.operation(&[test], Op::JumpIf(truth, target))?;
+                if is_negated {
+                    compiler.negate_last_test();
+                }
+                Ok(())
+            }
         })
     }
 
@@ -200,7 +217,7 @@ impl<'a> Compiler<'a> {
         Ok(is_constant)
     }
 
-    fn is_constant(&self, id: ExprId) -> bool {
+    pub(super) fn is_constant(&self, id: ExprId) -> bool {
         match self.node(id) {
             Expr::Literal(_) => true,
             Expr::Unary(_, operand) => self.is_constant(*operand),
@@ -229,7 +246,17 @@ impl<'a> Compiler<'a> {
 
     fn dict(&mut self, entries: &[(Option<ExprId>, ExprId)]) -> Emitted {
         let plain: Vec<_> = entries.iter().map_while(|&(key, value)| Some([key?, value])).collect();
-        self.operation(plain.as_flattened(), OtherOp::BuildDict(plain.len() as u32))?;
+        // CPython loads constant keys together, after the values.
+        let has_constant_keys = plain.len() > 1 && plain.iter().all(|&[key, _]| self.is_constant(key));
+        for &[key, value] in &plain {
+            let first = self.code().ops.len();
+            self.expression(key)?;
+            if has_constant_keys {
+                self.move_to_line(first, NO_LINE);
+            }
+            self.expression(value)?;
+        }
+        self.emit(OtherOp::BuildDict(plain.len() as u32));
         entries[plain.len()..].iter().try_for_each(|&(key, value)| match key {
             Some(key) => self.operation(&[key, value], OtherOp::Insert(0)),
             None => self.operation(&[value], OtherOp::Merge { in_call: false }),

@@ -7,6 +7,7 @@ mod fusion;
 mod patterns;
 mod scopes;
 mod statements;
+mod stepping;
 
 use crate::bytecode::{Access, Code, CodeId, Label, Op, OtherOp, Slot};
 use crate::error::Error;
@@ -16,6 +17,7 @@ use crate::names::{Interner, Name, name};
 use crate::syntax::ast::{Expr, ExprId, Tree};
 use crate::syntax::{Parsed, Position};
 use scopes::{Scope, ScopeKind};
+use stepping::NO_LINE;
 
 type Emitted = Parsed<()>;
 
@@ -35,6 +37,8 @@ struct Compiler<'a> {
     first_id: usize,
     imports: Vec<Import>,
     at: Position,
+    /// The line that the next instruction gets in the step table.
+    step_line: u32,
     depth: u32,
     /// The number of nodes visited and instructions emitted.
     work: usize,
@@ -61,6 +65,7 @@ pub fn compile(
         first_id,
         imports: Vec::new(),
         at: Position { line: 1, column: 1 },
+        step_line: 1,
         depth: 0,
         work: 0,
         generated_bytes: 0,
@@ -92,20 +97,29 @@ impl<'a> Compiler<'a> {
 
     #[inline(never)]
     fn emit(&mut self, op: impl Into<Op>) {
-        let line = self.at.line;
+        let (line, step_line) = (self.at.line, self.step_line);
         self.work += 1;
         self.code().ops.push(op.into());
         self.code().lines.push(line);
+        if let Some(table) = self.step_table() {
+            table.lines.push(step_line);
+        }
     }
 
     fn label(&mut self) -> Label {
         self.code().labels.push(0);
+        if let Some(table) = self.step_table() {
+            table.marks_before.push(0);
+        }
         Label(self.code().labels.len() as u32 - 1)
     }
 
     fn place(&mut self, label: Label) {
         let code = self.code();
         code.labels[label.0 as usize] = code.ops.len();
+        if let Some(table) = self.step_table() {
+            table.marks_before[label.0 as usize] = table.marks.len();
+        }
     }
 
     fn check_size(&self) -> Emitted {
@@ -174,6 +188,7 @@ impl<'a> Compiler<'a> {
     }
 
     fn return_none(&mut self) {
+        self.step_line = NO_LINE;
         self.emit(Op::Constant(Value::None));
         self.emit(Op::Return);
     }

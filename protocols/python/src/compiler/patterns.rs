@@ -15,7 +15,8 @@ impl<'a> Compiler<'a> {
         self.expression(subject)?;
         let (subject, end) = (self.save(), self.label());
         for (index, case) in cases.iter().enumerate() {
-            self.at = case.at;
+            (self.at, self.step_line) = (case.at, case.at.line);
+            self.mark_line();
             if case.guard.is_none() && index + 1 < cases.len() {
                 self.check_refutable(&case.pattern)?;
             }

@@ -1,24 +1,38 @@
 //! Compiles statements, except for the control flow in [`super::control`].
 
 use super::scopes::{Binding, ScopeKind};
+use super::stepping::NO_LINE;
 use super::{Compiler, Emitted, Import};
 use crate::bytecode::{Access, Op, OtherOp};
 use crate::syntax::ast::*;
 
 impl<'a> Compiler<'a> {
     pub(super) fn block(&mut self, block: &'a Block) -> Emitted {
-        block
-            .iter()
-            .try_for_each(|(statement, at)| self.nested(*at, |compiler| compiler.statement(statement)))
+        for (statement, at) in block {
+            self.step_line = at.line;
+            self.nested(*at, |compiler| compiler.statement(statement))?;
+        }
+        self.step_line = NO_LINE;
+        Ok(())
     }
 
     fn statement(&mut self, statement: &'a Stmt) -> Emitted {
         match statement {
-            Stmt::Pass => {}
+            Stmt::Pass => self.mark_line(),
             Stmt::Break => self.leave_iteration(true)?,
             Stmt::Continue => self.leave_iteration(false)?,
-            &Stmt::Expr(value) if matches!(self.node(value), Expr::Literal(_)) => {}
-            &Stmt::Expr(value) => self.operation(&[value], Op::Pop)?,
+            &Stmt::Expr(value) if matches!(self.node(value), Expr::Literal(_)) => {
+                let is_docstring =
+                    matches!(self.node(value), Expr::Literal(Literal::Str(_))) && self.code().ops.is_empty();
+                if !is_docstring {
+                    self.mark_line();
+                }
+            }
+            &Stmt::Expr(value) => {
+                self.expression(value)?;
+                self.step_line = NO_LINE;
+                self.emit(Op::Pop);
+            }
             Stmt::Assign(targets, value) => {
                 self.expression(*value)?;
                 (1..targets.len()).for_each(|_| self.emit(Op::Copy(0)));
@@ -74,6 +88,10 @@ impl<'a> Compiler<'a> {
 
     /// Pops the top of the stack into `target`.
     pub(super) fn assign(&mut self, target: ExprId) -> Emitted {
+        self.on_line_of(target, |compiler| compiler.assign_here(target))
+    }
+
+    fn assign_here(&mut self, target: ExprId) -> Emitted {
         match self.node(target) {
             Expr::Name(name) => self.variable(Access::Store, name),
             Expr::Attribute(object, name) => {

@@ -47,6 +47,11 @@ impl Arena {
         &self.chunks[handle.index() / CHUNK_OBJECTS][handle.index() % CHUNK_OBJECTS]
     }
 
+    /// Whether there is an object at an address, which may come from another time in the life of the heap.
+    pub fn contains(&self, handle: Handle) -> bool {
+        handle.index() / CHUNK_OBJECTS < self.chunks.len() && !matches!(self.get(handle), Object::Vacant(_))
+    }
+
     #[inline]
     pub fn get_mut(&mut self, handle: Handle) -> &mut Object {
         self.is_dirty = self.is_dirty || !self.young.iter().rev().any(|&young| young == handle);

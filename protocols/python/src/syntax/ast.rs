@@ -7,6 +7,8 @@ use super::Position;
 pub struct Tree {
     pub body: Block,
     pub expressions: Vec<(Expr, Position)>,
+    /// The line of the opening parenthesis of each tuple and generator expression whose position is after it, in order.
+    pub parentheses: Vec<(ExprId, u32)>,
 }
 
 pub type Block = Vec<(Stmt, Position)>;
@@ -179,6 +181,8 @@ pub struct Annotation {
 }
 
 pub struct Function {
+    /// The line of `def` or `lambda`, which comes after any decorators.
+    pub line: u32,
     pub name: String,
     pub parameters: Parameters,
     pub body: Block,
@@ -200,7 +204,14 @@ pub struct Try {
     pub finally: Block,
 }
 
+pub struct Branch {
+    pub line: u32,
+    pub test: ExprId,
+    pub body: Block,
+}
+
 pub struct Handler {
+    pub line: u32,
     pub class: Option<ExprId>,
     pub name: Option<String>,
     pub body: Block,
@@ -235,7 +246,7 @@ pub enum Stmt {
     Import(Vec<Alias>),
     /// An empty list is `import *`.
     ImportFrom(String, Vec<Alias>),
-    If(Vec<(ExprId, Block)>, Block),
+    If(Vec<Branch>, Block),
     While(ExprId, Block, Block),
     For(ForHeader, Block, Block),
     Try(Box<Try>),

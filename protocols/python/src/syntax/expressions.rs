@@ -109,6 +109,7 @@ impl Parser<'_> {
         let body = vec![(Stmt::Return(Some(self.expression()?)), at)];
         let name = "<lambda>".to_owned();
         Ok(Expr::Lambda(Box::new(Function {
+            line: at.line,
             name,
             parameters,
             body,
@@ -215,7 +216,7 @@ impl Parser<'_> {
 
     /// The arguments after an opening parenthesis.
     pub fn arguments(&mut self) -> Parsed<Arguments> {
-        let mut arguments = Arguments::default();
+        let (mut arguments, opening_line) = (Arguments::default(), self.tokens[self.next - 1].at.line);
         self.each_until(")", &mut |parser| {
             let at = parser.at();
             let name = parser.name_before("=");
@@ -231,6 +232,7 @@ impl Parser<'_> {
             if generator.is_some() && (!arguments.positional.is_empty() || parser.sees(",")) {
                 return at.error("Generator expression must be parenthesized");
             }
+            parser.parentheses.extend(generator.map(|generator| (generator, opening_line)));
             arguments.positional.push(generator.unwrap_or(value));
             Ok(())
         })?;
@@ -253,6 +255,11 @@ impl Parser<'_> {
             (_, "{") if self.sees("}") || self.sees("**") => Expr::Dict(self.list_until("}", Self::entry)?),
             (_, "(") => {
                 let inner = self.expressions()?;
+                if matches!(self.expressions[inner.0].0, Expr::Collection(Collection::Tuple, _))
+                    && self.parentheses.last().is_none_or(|(last, _)| last.0 != inner.0)
+                {
+                    self.parentheses.push((inner, token.at.line));
+                }
                 let generator = self.comprehension(token.at, Element::Generator(inner))?;
                 self.expect(")")?;
                 return Ok(generator.unwrap_or(inner));

@@ -10,18 +10,24 @@ pub struct Parser<'a> {
     pub next: usize,
     pub depth: u32,
     pub expressions: &'a mut Vec<(Expr, Position)>,
+    /// See [`Tree::parentheses`].
+    pub parentheses: Vec<(ExprId, u32)>,
 }
 
 pub fn parse(source: &str) -> Parsed<Tree> {
     let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
     let tokens = tokenize(&source, Position { line: 1, column: 1 })?;
     let mut expressions = Vec::new();
-    let body =
-        Parser { tokens, next: 0, depth: 0, expressions: &mut expressions }.statements_until(Kind::End)?;
-    Ok(Tree { body, expressions })
+    let mut parser = Parser::new(tokens, 0, &mut expressions);
+    let (body, parentheses) = (parser.statements_until(Kind::End)?, parser.parentheses);
+    Ok(Tree { body, expressions, parentheses })
 }
 
 impl<'a> Parser<'a> {
+    pub fn new(tokens: Vec<Token<'a>>, depth: u32, expressions: &'a mut Vec<(Expr, Position)>) -> Self {
+        Self { tokens, next: 0, depth, expressions, parentheses: Vec::new() }
+    }
+
     pub fn look_ahead(&self, distance: usize) -> Token<'a> {
         self.tokens[(self.next + distance).min(self.tokens.len() - 1)]
     }

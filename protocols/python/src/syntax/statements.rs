@@ -67,8 +67,9 @@ impl Parser<'_> {
         Ok(Some(match self.look_ahead(usize::from(self.sees("async"))).text {
             "if" => {
                 self.expect("if")?;
-                let branches =
-                    self.separated("elif", |parser| Ok((parser.expression()?, parser.block()?)))?;
+                let branches = self.separated("elif", |parser| {
+                    Ok(Branch { line: parser.at().line, test: parser.expression()?, body: parser.block()? })
+                })?;
                 Stmt::If(branches, self.clause("else")?)
             }
             "while" => {
@@ -100,8 +101,8 @@ impl Parser<'_> {
             if handlers.last().is_some_and(|handler| handler.class.is_none()) {
                 return self.at().error("default 'except:' must be last");
             }
-            let class = self.optional(Self::expression)?;
-            handlers.push(Handler { class, name: self.after("as", Self::name)?, body: self.block()? });
+            let (line, class) = (self.at().line, self.optional(Self::expression)?);
+            handlers.push(Handler { line, class, name: self.after("as", Self::name)?, body: self.block()? });
         }
         if handlers.is_empty() && !self.sees("finally") {
             return self.at().error("expected 'except' or 'finally' block");
@@ -147,7 +148,7 @@ impl Parser<'_> {
             let bases = self.after("(", Self::arguments)?.unwrap_or_default();
             return Ok(Stmt::Class(Box::new(Class { name, bases, body: self.block()?, decorators })));
         }
-        let is_async = self.eat("async");
+        let (line, is_async) = (self.at().line, self.eat("async"));
         self.expect("def")?;
         let name = self.name()?;
         self.expect("(")?;
@@ -155,7 +156,8 @@ impl Parser<'_> {
         parameters
             .annotations
             .extend(self.after("->", Self::annotation)?.map(|result| ("return".to_owned(), result)));
-        Ok(Stmt::Function(Box::new(Function { name, parameters, body: self.block()?, is_async, decorators })))
+        let body = self.block()?;
+        Ok(Stmt::Function(Box::new(Function { line, name, parameters, body, is_async, decorators })))
     }
 
     /// The parameters of a function (up to `)`) or of a lambda (up to `:`).

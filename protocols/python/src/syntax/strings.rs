@@ -155,7 +155,7 @@ impl Parser<'_> {
         }
         let enclosed = format!("({source})");
         let tokens = tokenize(&enclosed, at)?;
-        let value = Parser { tokens, next: 0, depth: self.depth, expressions: self.expressions }.atom()?;
+        let value = Parser::new(tokens, self.depth, self.expressions).atom()?;
         let (mut conversion, mut spec) = (None, None);
         if body.eat('=') {
             parts.text.extend([source, "=", body.take(body.rest.len() - body.rest.trim_start().len())]);

@@ -67,6 +67,9 @@ impl Vm<'_> {
     }
 
     fn suspend(&mut self, generator: Value, saved_values: usize) {
+        if self.is_probed() {
+            self.probe_suspension();
+        }
         let saved = self.heap.generator_mut(generator);
         (saved.state, saved.next_op) = (GeneratorState::Suspended, self.frame.next_op);
         saved.stack.extend_from_slice(&self.stack[self.frame.base..]);
@@ -96,6 +99,7 @@ impl Vm<'_> {
 
     #[cold]
     fn throw_into_frame(&mut self, exception: Value) -> Outcome<Exit> {
+        self.probe_throw();
         let mut thrown = Err(Box::new(Fault::Raised(exception)));
         if let Op::Delegate = self.frame.code.ops[self.frame.next_op] {
             match self.nested(|vm| vm.delegate(vm.peek(0), Resumption::Throw(exception))) {

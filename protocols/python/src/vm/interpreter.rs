@@ -22,7 +22,9 @@ impl Vm<'_> {
         let entry = self.callers.len();
         loop {
             if let Err(fault) = thrown {
-                self.unwind(*fault, entry)?;
+                let caught = self.unwind(*fault, entry);
+                self.probe_exception(caught.is_ok());
+                caught?;
             }
             match self.nested(|vm| vm.interpret(entry)) {
                 Ok(exit) => return Ok(exit),
@@ -64,17 +66,18 @@ impl Vm<'_> {
 
     /// An arm's value is pushed. An arm that has nothing to push ends with `continue`.
     fn interpret(&mut self, entry: usize) -> Outcome<Exit> {
-        let (is_recording, mut test) = (self.machine.coverage.is_some(), None);
+        let (is_recording, mut test) = (self.machine.coverage.is_some() || self.is_probed(), None);
         loop {
             let mut max_steps = self.heap.meter.steps_left();
             if is_recording {
                 test = self.record_step(test);
-                max_steps = max_steps.min(1);
+                max_steps = max_steps.min(self.probe_instruction());
             }
             let steps = self.run_simple(entry, max_steps);
             self.heap.meter.record_steps(steps);
             if is_recording && steps > 0 {
                 test.iter_mut().for_each(|it| it.was_fused = true);
+                self.probe_inner_loop();
             }
             if self.stack.reserve(STACK_ROOM) || is_recording && steps > 0 {
                 continue;

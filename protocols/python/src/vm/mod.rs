@@ -17,7 +17,8 @@ mod iteration;
 mod modules;
 pub mod numbers;
 mod operators;
-mod quick;
+pub mod probing;
+pub mod quick;
 mod recording;
 pub mod repr;
 mod sets;
@@ -128,6 +129,9 @@ impl<'a> Vm<'a> {
         self.swap_heap();
         let result = self.host.call(self.machine, name, args, at);
         self.swap_heap();
+        if self.is_probed() && result.is_ok() {
+            self.probe_host_call(name, args);
+        }
         Ok(result?)
     }
 
