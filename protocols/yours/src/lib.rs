@@ -270,6 +270,14 @@ impl Protocol for UserProgramProtocol {
         python_node::PythonWatch::compile(source, settings)
     }
 
+    fn debuggee(
+        settings: &Settings,
+        actor: Option<&Actor>,
+        durable: &Storage,
+    ) -> Option<Box<dyn sim::debug::Debuggee>> {
+        Some(Box::new(python_node::debugging::PythonDebuggee::between_events(settings, actor, durable)?))
+    }
+
     fn program_state(actor: &Actor) -> Option<String> {
         let node = actor.node()?;
         let state = node.python().map_or_else(|| node.fields(), |python| python.data());

@@ -10,6 +10,7 @@ use super::value_conversion::summarize_json_for_display;
 use packed::Packed;
 use serde::ser::SerializeStruct;
 use serde_json::{Map, Value as Json};
+use sim::debug::SendCall;
 use sim::prelude::*;
 use sizes::Sizes;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -56,6 +57,8 @@ pub struct Message {
     is_external: bool,
     /// The message's place in its connection, with `transport=tcp`.
     pub(crate) sequence: Option<Sequence>,
+    /// The event and the number of its [`SendCall`], packed because every message has them.
+    send_call: Option<(u32, u32)>,
 }
 
 impl Serialize for Message {
@@ -87,7 +90,12 @@ impl Message {
             forwarded_from: None,
             is_external: false,
             sequence: None,
+            send_call: None,
         }
+    }
+
+    pub(crate) fn set_send_call(&mut self, event: sim::EventId, number: u32) {
+        self.send_call = u32::try_from(event.0).ok().map(|event| (event, number));
     }
 
     pub(crate) fn mark_sent_by_external_program(self, forwarded_from: Option<sim::ActorId>) -> Self {
@@ -180,6 +188,10 @@ impl sim::Message for Message {
 
     fn write_body(&self, writer: &mut sim::debug::TreeWriter<'_>) {
         writer.serialize(self.fields());
+    }
+
+    fn send_call(&self) -> Option<SendCall> {
+        self.send_call.map(|(event, number)| SendCall { event: sim::EventId(event.into()), number })
     }
 
     fn trace_digest(&self, mut seed: u64) -> u64 {

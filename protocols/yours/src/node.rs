@@ -10,6 +10,7 @@ use super::lang::{LineRecorder, Map, PerEventLimits, Value, format_bytes};
 use super::limits::OVERHEAD_INTERPRETER_STEPS_PER_EVENT;
 use super::message::Message;
 use super::program::Program;
+use super::python_node::debugging::Arguments;
 use super::python_node::{ALARM_TIMER, Environment, MIN_RPC_ID, PythonNode};
 use super::settings::WorkloadKind;
 use super::storage::{Storage, WriteRecord};
@@ -44,6 +45,9 @@ pub struct Node {
     /// The messages that the latest handler sent after it last logged a line.
     #[serde(skip)]
     pub(crate) interruptible_sends: u32,
+    /// The number of messages that the program has sent since the node started.
+    #[serde(skip)]
+    send_count: u32,
     /// The adapter for the external program that this node runs, if any. It handles every event in place of an interpreter.
     #[serde(skip)]
     external: Option<Box<ExternalNode>>,
@@ -52,6 +56,7 @@ pub struct Node {
 }
 
 /// What a node's program is called with.
+#[derive(Clone)]
 pub(crate) enum Input {
     Start {
         disk: Value,
@@ -148,6 +153,7 @@ impl Node {
             role: fact::DEFAULT_NODE_ROLE,
             unsynced_writes: UnsyncedWrites::default(),
             interruptible_sends: 0,
+            send_count: 0,
             external: None,
             python: context.settings().program.python().map(|program| Box::new(PythonNode::new(program))),
         };
@@ -279,7 +285,8 @@ impl Node {
         }
         let (handled, input_steps) = match self.python.as_mut().zip(program.python()) {
             Some((node, python)) => {
-                let algorithm = context.event_settings().algorithm();
+                let (event, settings) = (context.current_event(), context.event_settings());
+                let (algorithm, probe) = (settings.algorithm(), context.take_probe());
                 let environment = Environment {
                     context: &mut turn,
                     clocks,
@@ -288,16 +295,17 @@ impl Node {
                     program,
                     disk: context.disk_contents(),
                 };
-                (
-                    node.handle(
-                        python,
-                        &input,
-                        environment,
-                        &mut reached,
-                        lines.as_mut().zip(Some(&mut tests)),
-                    ),
-                    0,
-                )
+                if let Some(mut probe) = probe {
+                    let (input, send_count) = (&input, self.send_count);
+                    let arguments =
+                        Arguments { event, settings, program: python, input, environment, send_count };
+                    let handled = node.handle_probed(&mut probe, arguments);
+                    context.restore_probe(probe);
+                    (handled, 0)
+                } else {
+                    let coverage = lines.as_mut().zip(Some(&mut tests));
+                    (node.handle(python, &input, environment, &mut reached, coverage), 0)
+                }
             }
             None => {
                 let (argument, host) =
@@ -341,12 +349,16 @@ impl Node {
     ) -> Result<(), String> {
         match effect {
             // No client is waiting for the response to `topology`.
-            HostEffect::Send { body, .. } if env.program.expects_topology && is_topology_response(&body) => {}
+            HostEffect::Send { body, .. } if env.program.expects_topology && is_topology_response(&body) => {
+                self.send_count = self.send_count.wrapping_add(1);
+            }
             HostEffect::Send { to, body, size_bytes, cached_body_value: cached_value } => {
                 let message = Message::from_body(body, env.program).with_cached_body_value(cached_value);
                 self.apply_effect(HostEffect::SendMessage { to, message, size_bytes }, line, env, context)?;
             }
-            HostEffect::SendMessage { to, message, size_bytes } => {
+            HostEffect::SendMessage { to, mut message, size_bytes } => {
+                message.set_send_call(context.current_event(), self.send_count);
+                self.send_count = self.send_count.wrapping_add(1);
                 env.run_budgets.charge_message(size_bytes, context)?;
                 if context.settings().is_workload_client(to) {
                     env.run_budgets.charge_reply(message.heap_bytes().into(), context)?;

@@ -11,6 +11,8 @@ pub struct Storage {
     entries: SortedMap<Arc<str>, SerializableValue>,
     #[serde(skip)]
     used_bytes: u64,
+    #[serde(skip)]
+    write_count: u64,
 }
 
 /// One write to a node's disk. The learner's program creates it by calling `write`, `disk_append` or `disk_truncate`.
@@ -53,6 +55,7 @@ const ENTRY_OVERHEAD_BYTES: u64 = 64;
 
 impl Storage {
     pub(crate) fn apply(&mut self, record: &WriteRecord) {
+        self.write_count += 1;
         if !self.contains(&record.key) {
             let empty = Value::from(Vec::new());
             self.used_bytes += ENTRY_OVERHEAD_BYTES + record.key.len() as u64 + empty.size().bytes;
@@ -105,6 +108,11 @@ impl Storage {
 
     pub(crate) fn key_count(&self) -> usize {
         self.entries.len()
+    }
+
+    /// The number of writes that have made these contents.
+    pub(crate) fn write_count(&self) -> u64 {
+        self.write_count
     }
 
     pub(crate) fn used_bytes(&self) -> u64 {

@@ -4,6 +4,7 @@
 //! that the learner calls and the scheduler for `async` handlers, and CPython runs that same code.
 
 mod data;
+pub(crate) mod debugging;
 mod host;
 mod invariants;
 mod key_lists;
@@ -103,10 +104,7 @@ impl PythonNode {
         reached: &mut Vec<bool>,
         coverage: Option<(&mut SortedSet<u32>, &mut Vec<ProgramTest>)>,
     ) -> HandlerResult {
-        let method = match input {
-            Input::Message { .. } | Input::Timer(_) => self.plain_method(program, input.handler()),
-            _ => None,
-        };
+        let method = self.method_for(program, input);
         let machine = &mut self.machine;
         machine.begin_event(python_limits(environment.limits));
         if coverage.is_some() {
@@ -147,8 +145,10 @@ impl PythonNode {
         }
     }
 
-    /// The handler with this name, unless the program has wrapped or replaced it.
-    fn plain_method(&mut self, program: &PythonProgram, name: &'static str) -> Option<Value> {
+    /// The handler for a message or a timer, unless the program has wrapped or replaced it.
+    #[inline]
+    fn method_for(&mut self, program: &PythonProgram, input: &Input) -> Option<Value> {
+        let name = matches!(input, Input::Message { .. } | Input::Timer(_)).then(|| input.handler())?;
         self.last_handler.take_if(|(last, _)| !std::ptr::eq(*last, name));
         let find =
             || (name, self.machine.attribute(self.instance, name).filter(|it| program.methods.contains(it)));

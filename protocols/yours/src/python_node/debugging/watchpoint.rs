@@ -1,0 +1,82 @@
+//! Tests each handler of a replay, without tracing it, to find the few events that are worth tracing.
+
+use super::Arguments;
+use super::disk_search::DiskSearch;
+use crate::node::Input;
+use crate::program::HandlerResult;
+use crate::python_node::PythonNode;
+use crate::python_node::watch::PythonWatch;
+use python::Value;
+use python::trace::Place;
+use sim::EventId;
+use sim::debug::{SourceLine, Watchpoint};
+use std::any::Any;
+
+pub(super) struct NodeWatchpoint {
+    pub target: Target,
+    hits: Vec<EventId>,
+}
+
+pub(super) enum Target {
+    /// It is hit when the place changes, and by each start, because an address means nothing in another incarnation.
+    Place(Place),
+    /// An `async` handler. It is hit when one of `places` changes, which are the coroutines that may run on its behalf.
+    Task {
+        coroutine: Value,
+        places: Vec<Place>,
+    },
+    /// It is hit when the line runs, whether or not the condition holds.
+    Line {
+        line: SourceLine,
+        condition: Option<Box<PythonWatch>>,
+    },
+    Disk(DiskSearch),
+}
+
+impl NodeWatchpoint {
+    pub fn boxed(target: Target) -> Box<dyn Watchpoint> {
+        Box::new(Self { target, hits: Vec::new() })
+    }
+
+    pub fn target_of(watchpoint: &dyn Watchpoint) -> Option<&Target> {
+        (watchpoint as &dyn Any).downcast_ref::<Self>().map(|it| &it.target)
+    }
+
+    /// Runs the handler, and records whether it is a hit.
+    pub fn observe(&mut self, node: &mut PythonNode, arguments: Arguments<'_>) -> HandlerResult {
+        let Arguments { event, program, input, environment, .. } = arguments;
+        let disk = environment.disk;
+        let places = match &self.target {
+            Target::Place(place) => std::slice::from_ref(place),
+            Target::Task { places, .. } => places,
+            Target::Line { .. } | Target::Disk(_) => &[],
+        };
+        let before = Vec::from_iter(places.iter().map(|place| node.machine.read(place)));
+        let has_changed = |node: &PythonNode| !places.iter().map(|place| node.machine.read(place)).eq(before);
+        let is_line = matches!(self.target, Target::Line { .. });
+        let mut reached = vec![false; if is_line { program.compiled.instruction_count() } else { 0 }];
+        let result = node.handle(program, input, environment, &mut reached, None);
+        let is_start = matches!(input, Input::Start { .. });
+        let is_hit = match &self.target {
+            Target::Place(_) | Target::Task { .. } => is_start || has_changed(node),
+            Target::Line { line, .. } => line.file == 0 && program.compiled.may_have_run(line.line, &reached),
+            Target::Disk(_) => false,
+        };
+        if let Target::Disk(search) = &mut self.target {
+            search.observe(event, disk, &result.effects);
+        }
+        if is_hit && self.hits.last() != Some(&event) {
+            self.hits.push(event);
+        }
+        result
+    }
+}
+
+impl Watchpoint for NodeWatchpoint {
+    fn take_hits(&mut self) -> Vec<EventId> {
+        match &mut self.target {
+            Target::Disk(search) => Vec::from_iter(search.end_stretch()),
+            _ => std::mem::take(&mut self.hits),
+        }
+    }
+}
