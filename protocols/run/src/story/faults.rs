@@ -155,8 +155,8 @@ pub(super) async fn add_faults(
     for fault in &faults {
         let mut beat = fault.beat(&reruns, narrator, faults.len()).await;
         let request = |beat: &Beat| beat.messages.iter().find_map(|id| narrator.news_in(*id));
-        let news = request(&beat).filter(|it| beats.iter().all(|other| request(other) != Some(it)));
-        beat.clause.extend(news.map(|it| format!("; that message carries “{it}”")));
+        let news = request(&beat).filter(|it| beats.iter().all(|other| request(other).as_ref() != Some(it)));
+        beat.clause.extend(news.map(|it| format!("; that message contains the value `{it}`")));
         beat.faults.retain(|it| minimal.run.commands.contains(it) && !minimal.untested.contains(it));
         beats.push(beat);
         let mut without = run.clone();

@@ -1,7 +1,7 @@
 //! The small edits of a program that are tried. They follow the usual templates of automated program repair (Liu and others, "TBar",
 //! 2019), with a few more for disks, timeouts and `await`.
 
-use super::super::program::syntax::{Match, Statement, Token};
+use super::syntax::{Match, Statement, Token};
 use crate::sorting::SharedSort;
 use sim::code::{Language, ProgramSource, TokenKind};
 use sim::ordered::SortedSet;
@@ -498,7 +498,7 @@ impl<'a> Site<'a> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::program::syntax::statements;
+    use super::super::syntax::statements;
     use super::*;
 
     const PROGRAM: &str = "class Node:

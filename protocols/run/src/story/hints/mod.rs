@@ -9,9 +9,10 @@ mod edits;
 mod question;
 mod repairs;
 mod suite;
+mod syntax;
 
 use super::harm::Harm;
-use super::program::syntax::{Statement, statements};
+use syntax::{Statement, statements};
 use super::reruns::{Meter, Task};
 use crate::failure_search::expand_random_faults_to_commands;
 use crate::on_demand::complete;

@@ -1,6 +1,6 @@
 //! Looks for edits that repair a program: they fix every failing run, break no passing one, and survive a new search.
 
-use super::super::program::syntax::Statement;
+use super::syntax::Statement;
 use super::super::reruns::Meter;
 use super::edits::{Edit, Editor};
 use super::suite::{Case, Suite};

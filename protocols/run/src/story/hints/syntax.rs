@@ -10,7 +10,7 @@ const CHANGING_METHODS: &str = ". push|pop|append|appendleft|insert|remove|trunc
 const MAX_TOKENS: usize = 120;
 
 #[derive(Clone, Copy)]
-pub(in crate::story) struct Token<'a> {
+pub(super) struct Token<'a> {
     pub text: &'a str,
     pub kind: TokenKind,
     pub line: u32,
@@ -21,19 +21,19 @@ pub(in crate::story) struct Token<'a> {
 }
 
 /// A simple statement or the header of a block, which may continue over several lines.
-pub(in crate::story) struct Statement<'a> {
+pub(super) struct Statement<'a> {
     program: &'a str,
     pub indent: &'a str,
     pub tokens: Vec<Token<'a>>,
 }
 
 /// Where a pattern occurs, as ranges of tokens.
-pub(in crate::story) struct Match {
+pub(super) struct Match {
     pub whole: Range<usize>,
     pub holes: Vec<Range<usize>>,
 }
 
-pub(in crate::story) fn statements(program: &str, language: Language) -> Vec<Statement<'_>> {
+pub(super) fn statements(program: &str, language: Language) -> Vec<Statement<'_>> {
     let (mut all, mut start, mut line) = (Vec::<Statement<'_>>::new(), 0, 1);
     for (range, kind) in language.tokenize(program) {
         while start < range.end {

@@ -1,0 +1,214 @@
+//! Words a call of a handler as a step, and picks the lines that the step quotes.
+
+use super::super::arrivals::Oddity;
+use super::super::failure::Failure;
+use super::super::steps::{Beat, Purpose};
+use super::calls::{Call, Input, LOG_FACT, Message};
+use super::changes::{Change, contains, field};
+use super::inquiry::{Inquiry, Note};
+use super::printer::{MAX_PARTS, Printer};
+use crate::debug::Tree;
+use crate::sorting::SharedSort;
+use sim::kit::join_as_prose_list;
+use sim::ordered::SortedSet;
+use sim::rules::RuleFiring;
+use sim::timeline_data::OperationRecord;
+
+const MAX_CHANGES_PER_CALL: usize = 3;
+const MAX_LINES_PER_CALL: usize = 5;
+const MAX_LOG_CHARS: usize = 72;
+/// How Python, Java, Go and Rust begin to report an exception.
+const EXCEPTION_MARKERS: [&str; 4] =
+    ["Traceback (most recent", "Exception in thread", "panic: ", " panicked at "];
+
+impl<'a> Inquiry<'a> {
+    pub(super) fn printer(&self) -> Printer<'_> {
+        Printer { language: self.source.language, max_parts: MAX_PARTS, wanted: &self.values }
+    }
+
+    fn show(&self, message: &Message) -> String {
+        if message.body == Tree::Null {
+            "a long message".to_owned()
+        } else {
+            self.printer().show(&message.body)
+        }
+    }
+
+    /// The changes that bear on the failure. If none is known to, these are the call's first changes, or what a restart takes away.
+    pub(super) fn changes_to_tell(&self, note: &Note) -> Vec<&'a Change> {
+        let call = self.call(note.call);
+        let rank = |change: &Change| note.paths.iter().position(|it| *it == change.path);
+        let mut changes =
+            Vec::from_iter(call.changes.iter().filter(|it| note.paths.is_empty() || rank(it).is_some()));
+        let has_value = |change: &Change| self.values.iter().any(|it| change.holds(it, false) != [false; 2]);
+        changes.order_by(|it| {
+            (rank(it), !has_value(it), matches!(call.input, Input::Restart) && !it.is_regression())
+        });
+        changes.truncate(MAX_CHANGES_PER_CALL - usize::from(call.log.is_some()));
+        changes
+    }
+
+    /// The numbered lines that the step of `note` quotes, and the index of the nearest in its event. Each has a comment, or an empty one.
+    pub(super) fn lines_to_quote(&self, note: &Note) -> (Vec<(u32, String)>, Option<u32>) {
+        let (call, mut quotes) = (self.call(note.call), Vec::from_iter(&note.quotes));
+        quotes.order_by(|it| it.distance);
+        let mut lines = Vec::<(u32, String)>::new();
+        for quote in &quotes {
+            lines.extend(
+                lines.iter().all(|it| it.0 != quote.line).then(|| (quote.line, quote.comment.clone())),
+            );
+        }
+        if !self.source.has_dataflow() {
+            // Without dataflow, the lines that say most about a call are those that the fewest other calls run.
+            lines.extend(call.lines.iter().map(|line| (*line, String::new())));
+            lines.retain(|(line, _)| self.source.line(*line).contains(char::is_alphabetic));
+            let count =
+                |line: &u32| self.calls.all.iter().filter(|it| it.lines.binary_search(line).is_ok()).count();
+            let mut counted = Vec::from_iter(lines.drain(..).map(|it| (count(&it.0), it)));
+            counted.order_by(|(count, _)| *count);
+            lines.extend(counted.into_iter().map(|(_, it)| it));
+        }
+        lines.truncate(MAX_LINES_PER_CALL);
+        (lines, quotes.first().map(|it| it.step))
+    }
+
+    /// Says what `call` is given.
+    fn opening(&self, call: &Call) -> String {
+        let node = call.node;
+        match &call.input {
+            Input::Start => format!("{node} starts"),
+            Input::Restart => format!("{node} restarts"),
+            Input::Message(message @ Message { arrow, .. }) => {
+                let from = if arrow.from == node { "itself".to_owned() } else { arrow.from.to_string() };
+                let verb = match (arrow.asks && !call.lines.is_empty(), arrow.from.is_client()) {
+                    (true, true) => "'s request() handles",
+                    (true, false) => "'s message() handles",
+                    (false, _) => " receives",
+                };
+                let oddity = match self.narrator.failure.oddity_of(call.event) {
+                    Some(Oddity::Duplicate) => format!(" a second time (sent at {})", arrow.sent),
+                    Some(Oddity::Late) => format!(" only now (sent at {})", arrow.sent),
+                    Some(Oddity::LateAndOvertaken) => format!(" out of order (sent at {})", arrow.sent),
+                    Some(Oddity::Byzantine) | None => String::new(),
+                };
+                let article = if node.is_client() { "the service " } else { "" };
+                format!("{article}{node}{verb} {} from {from}{oddity}", self.show(message))
+            }
+            Input::Synced => format!("{node} resumes after flush()"),
+            Input::Timer => {
+                let rule = self.narrator.evidence.rules_in(call.event).first();
+                format!("{node} {}", rule.map_or("wakes up", |it| &it.explanation))
+            }
+        }
+    }
+
+    /// Says how the call at `index` responds to `request`. `is_known` says whether the step has already named that request.
+    pub(super) fn describe_response(
+        &self,
+        index: usize,
+        request: &OperationRecord,
+        is_known: bool,
+    ) -> Option<String> {
+        let mut responses = self.call(index).sends.iter().filter(|it| it.arrow.to == request.client);
+        let response = responses.clone().find(|it| Some(it.arrow.end_event) == request.completed_by)?;
+        let rival = responses.find(|it| {
+            field(&it.body, "in_reply_to") == field(&response.body, "in_reply_to") && it.body != response.body
+        });
+        // A transaction's response repeats its request, and any part of a witness's may be the one that is wrong.
+        let name = if request.function == "txn" {
+            "transaction".to_owned()
+        } else {
+            format!("“{}”", request.label)
+        };
+        let whose = format!("{}'s {name}", request.client);
+        let is_witness = self.narrator.witnesses.iter().any(|it| it.id == request.id);
+        let max_parts = if is_witness { 4 * MAX_PARTS } else { MAX_PARTS };
+        let body = Printer { max_parts, ..self.printer() }.show(&response.body);
+        Some(match (response.is_plain_ack(), is_known) {
+            _ if let Some(rival) = rival => {
+                format!("responds twice to {whose}, and {body} arrives before {}", self.show(rival))
+            }
+            (true, true) => "acknowledges the request".to_owned(),
+            (true, false) => format!("acknowledges {whose}"),
+            (false, true) => format!("responds with {body}"),
+            (false, false) => format!("responds to {whose} with {body}"),
+        })
+    }
+
+    /// Says what the call at `index` sends. Apart from a response to a client, that is told only if the call changes nothing.
+    fn describe_sends(&self, index: usize, is_idle: bool) -> Vec<String> {
+        let call = self.call(index);
+        let mut requests = self.requests.iter().copied().chain(&self.narrator.failure.trace.story.operations);
+        let answered = requests.find(|it| self.responder(it) == Some(index));
+        let response =
+            answered.and_then(|it| self.describe_response(index, it, call.sender() == Some(it.client)));
+        let has_value = |message: &Message| self.values.iter().any(|it| contains(&message.body, it, false));
+        let others =
+            call.sends.iter().filter(|it| is_idle && answered.is_none_or(|own| own.client != it.arrow.to));
+        let best = others.clone().rev().max_by_key(|it| (has_value(it), it.arrow.asks));
+        let other = best.filter(|it| response.is_none() || has_value(it)).map(|best| {
+            let receivers = others.filter(|it| self.show(it) == self.show(best)).map(|it| it.arrow.to);
+            format!("sends {} to {}", self.show(best), join_as_prose_list(SortedSet::from_iter(receivers)))
+        });
+        other.into_iter().chain(response).map(|it| format!("it {it}")).collect()
+    }
+
+    /// Words the call of `note` as a clause. `strike` is what a pothole makes it do.
+    pub(super) fn describe(&self, note: &Note, strike: Option<&RuleFiring>) -> String {
+        let (call, failure) = (self.call(note.call), self.narrator.failure);
+        let mut results =
+            Vec::from_iter(self.changes_to_tell(note).into_iter().map(|it| self.printer().describe(it)));
+        results
+            .extend(call.log.iter().map(|line| format!("it logs “{}”", shorten::after(line, MAX_LOG_CHARS))));
+        if self.fails(call) {
+            let error = failure.trace.facts.iter_for_event(call.event).rfind(|it| it.matters);
+            results.extend(error.map(|fact| fact.sentence.to_string()));
+        }
+        results.extend(self.describe_sends(note.call, results.is_empty()));
+        let timeout = note.timeouts.first().and_then(|id| Some((*id, failure.trace.story.arrow(*id)?)));
+        let mut clause = match timeout.map(|it| Message::new(self.narrator, it)) {
+            Some(request) => {
+                format!(
+                    "{} times out waiting for {} to answer {}",
+                    call.node,
+                    request.arrow.to,
+                    self.show(&request)
+                )
+            }
+            None => self.opening(call),
+        };
+        // An event's first rule only names the handler.
+        let handler = self.narrator.evidence.rules_in(call.event).first().map(|it| it.source_location);
+        let strike_rule = strike.filter(|it| Some(it.source_location) != handler);
+        clause.extend(strike_rule.map(|it| format!(", and {}", it.explanation)));
+        if !results.is_empty() {
+            clause += &format!(": {}", join_as_prose_list(results));
+        } else if strike.is_none() && call.message().is_some() && self.calls.states.contains_key(&call.node) {
+            clause += ", and its state does not change";
+        }
+        clause.extend(note.remark.iter().map(|it| format!("; {it}")));
+        clause
+    }
+
+    /// Tells the first uncaught exception in the program's own log. A thread can die of one while the process carries on.
+    pub(super) fn logged_exception(&self) -> Option<Beat> {
+        let Failure { trace, harm, .. } = self.narrator.failure;
+        let lines = trace.facts.range(..trace.facts.first_fact_index_from_event(harm.event));
+        let mut lines = lines
+            .filter(|it| it.name == LOG_FACT)
+            .filter_map(|it| Some((it.event, it.actor, it.values.first()?.to_string())));
+        let is_opening = |line: &str| EXCEPTION_MARKERS.iter().any(|marker| line.contains(marker));
+        let (event, node, opening) = lines.find(|(.., line)| is_opening(line))?;
+        // Python names the exception after the stack, whose lines are indented.
+        let mut rest = lines.clone().take_while(|(other, ..)| *other == event).map(|(.., line)| line);
+        let name = rest.find(|line| line.contains("Error") && !line.starts_with(' ')).unwrap_or(opening);
+        let times = 1 + lines.filter(|(.., line)| is_opening(line)).count();
+        let again = if times > 1 { format!(", the first of {times}") } else { String::new() };
+        let input = self.calls.at(event).map(|it| self.opening(self.call(it)) + ", and ").unwrap_or_default();
+        let clause = format!(
+            "{input}{node} logs an uncaught exception{again}: “{}”",
+            shorten::after(&name, MAX_LOG_CHARS)
+        );
+        Some(Beat::new(event, Purpose::Link, clause))
+    }
+}

@@ -1,0 +1,146 @@
+//! Shows a program's values briefly. What is left out depends on the number of parts, and never on their names.
+
+use super::changes::{Change, contains, contents, field, is_scalar, items, name_of};
+use crate::debug::{Key, Tree};
+use crate::sorting::SharedSort;
+use sim::code::Language;
+
+/// A text that is longer than this is cut short, with an ellipsis.
+const MAX_TEXT_CHARS: usize = 60;
+/// The number of single values that are usually shown of one value.
+pub(super) const MAX_PARTS: usize = 6;
+
+/// Formats a program's values without quotation marks or message IDs.
+#[derive(Clone, Copy)]
+pub(super) struct Printer<'a> {
+    pub language: Language,
+    /// How many single values may be shown of one value.
+    pub max_parts: usize,
+    /// The values that should survive an abbreviation.
+    pub wanted: &'a [Tree],
+}
+
+impl Printer<'_> {
+    /// The value in backticks.
+    pub fn show(&self, tree: &Tree) -> String {
+        quoted(&self.plain(tree))
+    }
+
+    pub fn plain(&self, tree: &Tree) -> String {
+        self.write(tree, &mut { self.max_parts })
+    }
+
+    /// Words a change as a clause, such as “`counts[n1]` goes from `5` to `3`”.
+    pub fn describe(&self, Change { path, was, now, index }: &Change) -> String {
+        let list = |tree: &Tree| self.show(if let [item] = items(tree) { item } else { tree });
+        let how = match (was, now, index) {
+            (Some(was), Some(now), Some(index)) => {
+                let is_log =
+                    items(was).iter().chain(items(now)).all(|it| !is_scalar(it) && items(it).is_empty());
+                let place = if is_log { format!(" at index {index}") } else { String::new() };
+                match (items(was), items(now)) {
+                    ([], _) => format!("gains {}{place}", list(now)),
+                    (_, []) => format!("loses {}{place}", list(was)),
+                    _ => format!("has {} instead of {}{place}", list(now), list(was)),
+                }
+            }
+            (None | Some(Tree::Null), Some(now), _) => format!("becomes {}", self.show(now)),
+            (Some(was), Some(now), _) => format!("goes from {} to {}", self.show(was), self.show(now)),
+            (Some(was), None, _) => format!("({}) is gone", self.show(was)),
+            (None, None, _) => "is gone".to_owned(),
+        };
+        format!("{} {how}", show_path(path))
+    }
+
+    fn write(&self, tree: &Tree, room: &mut usize) -> String {
+        let is_python = self.language == Language::Python;
+        *room = room.saturating_sub(usize::from(tree.parts().next().is_none()));
+        match (tree, field(tree, "type"), field(tree, "bytes").and(field(tree, "label"))) {
+            (Tree::Null, ..) if !is_python => "()".to_owned(),
+            (Tree::Bool(flag), ..) if !is_python => flag.to_string(),
+            (Tree::Text(text), ..) if !text.is_empty() => shorten::after(text, MAX_TEXT_CHARS),
+            (Tree::List(_) | Tree::Set(_), ..) => format!("[{}]", self.join(tree, room)),
+            // A library's own encoding means nothing to a reader.
+            (_, _, Some(label)) => self.write(label, room),
+            (_, Some(Tree::Text(kind)), _) => {
+                let (kind, fields) = (shorten::after(kind, MAX_TEXT_CHARS), self.join(tree, room));
+                if fields.is_empty() { kind } else { format!("{kind}{{{fields}}}") }
+            }
+            (Tree::Map(_) | Tree::Record { .. }, ..) => format!("{{{}}}", self.join(tree, room)),
+            _ => shorten::after(&tree.to_string(), MAX_TEXT_CHARS),
+        }
+    }
+
+    /// Lists as many parts as there is room for: first the wanted ones, and then single values.
+    fn join(&self, tree: &Tree, room: &mut usize) -> String {
+        let mut parts = Vec::from_iter(contents(tree).enumerate().map(|(at, (key, part))| {
+            let is_wanted = self.wanted.iter().any(|value| contains(part, value, false));
+            ((!is_wanted, !matches!(key, Key::Index(_)) && !is_scalar(part), at), key, part)
+        }));
+        parts.order_by(|(rank, ..)| *rank);
+        let mut shown = Vec::new();
+        for ((.., at), key, part) in &parts {
+            if *room == 0 {
+                break;
+            }
+            let text = self.write(part, room);
+            shown.push(match key {
+                Key::Index(_) => (*at, text),
+                _ => (*at, format!("{}: {text}", shorten::after(&name_of(key), MAX_TEXT_CHARS))),
+            });
+        }
+        shown.order_by(|(at, _)| *at);
+        let gap = (shown.len() < parts.len()).then(|| "…".to_owned());
+        Vec::from_iter(shown.into_iter().map(|(_, text)| text).chain(gap)).join(", ")
+    }
+}
+
+fn quoted(text: &str) -> String {
+    format!("`{}`", text.replace('`', "'"))
+}
+
+/// An entry of a state in backticks, such as `peers[n1].version`.
+pub(super) fn show_path(path: &[Key]) -> String {
+    let part = |(depth, key): (usize, &Key)| {
+        let name = shorten::after(&name_of(key), MAX_TEXT_CHARS);
+        match key {
+            _ if depth == 0 => name,
+            Key::Field(_) => format!(".{name}"),
+            _ => format!("[{name}]"),
+        }
+    };
+    quoted(&if path.is_empty() { "state".to_owned() } else { path.iter().enumerate().map(part).collect() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::changes::{compare, parse_json};
+    use super::*;
+
+    const PRINTER: Printer<'_> =
+        Printer { language: Language::Python, max_parts: MAX_PARTS, wanted: &[Tree::Int(77)] };
+
+    #[test]
+    fn only_the_entries_that_change_are_told() {
+        let before =
+            r#"{"counts": {"n1": 5, "n2": 1}, "gone": 1, "seen": [1, 2, 4], "tag": [1, "n2"], "vote": "n1"}"#;
+        let after = r#"{"counts": {"n1": 3, "n2": 1}, "seen": [1, 2, 3, 4], "tag": [2, "n1"], "vote": null}"#;
+        let mut all = Vec::new();
+        compare(&mut Vec::new(), parse_json(before).as_ref(), parse_json(after).as_ref(), &mut all);
+        let expected = [
+            "`counts[n1]` goes from `5` to `3`",
+            "`seen` gains `3`",
+            "`tag` goes from `[1, n2]` to `[2, n1]`",
+            "`vote` goes from `n1` to `None`",
+            "`gone` (`1`) is gone",
+        ];
+        assert_eq!(Vec::from_iter(all.iter().map(|it| PRINTER.describe(it))), expected);
+        assert_eq!(Vec::from_iter(all.iter().map(Change::is_regression)), [true, false, false, true, true]);
+    }
+
+    #[test]
+    fn a_long_value_keeps_what_is_wanted_and_marks_the_gap() {
+        assert!(PRINTER.show(&Tree::Text("x".repeat(200).into())).ends_with("…`"));
+        assert_eq!(PRINTER.show(&Tree::List((0..100).map(Tree::Int).collect())), "`[0, 1, 2, 3, 4, 77, …]`");
+    }
+}
