@@ -82,7 +82,8 @@ mod tests {
         let is_programming = |lesson: &&Lesson| {
             has_editions(&lesson.id) || ["write it yourself", "build raft"].contains(&lesson.path.as_str())
         };
-        for lesson in crate::all().iter().filter(is_programming) {
+        // The debugger follows values and steps through lines only in Python.
+        for lesson in crate::all().iter().filter(is_programming).filter(|it| it.id != "follow-the-value") {
             let [python, rhai] = [Language::Python, Language::Rhai].map(|language| {
                 let edition = find(&lesson.id, language).unwrap();
                 assert_eq!(language_of(edition), language, "{}", lesson.id);

@@ -201,6 +201,7 @@ const BUILT_IN_LESSON_TEXTS: &[(&str, &str)] = &[
     lesson!("review-real-bugs"),
     lesson!("first-program"),
     lesson!("no-id-twice"),
+    lesson!("follow-the-value"),
     lesson!("tell-everybody"),
     lesson!("efficient-broadcast"),
     lesson!("count-once"),

@@ -51,4 +51,13 @@ pub(super) const TERMS: &[Term] = &[
     define_term("fault injection", "",
         "Causing faults on purpose, to test how a system copes with them.")
         .with_lesson("first-program"),
+    define_term("time-travel debugger", "yours",
+        "A debugger that replays a recorded run, so that it can step backwards and show any value at any earlier moment.")
+        .with_synonyms("reverse debugging").with_lesson("follow-the-value"),
+    define_term("data dependency", "yours",
+        "An earlier value from which a value was computed. Following wrong values through their dependencies leads to a bug.")
+        .with_lesson("follow-the-value"),
+    define_term("call stack", "yours",
+        "The function calls that are in progress at one moment, each with its own local variables.")
+        .with_lesson("follow-the-value"),
 ];
