@@ -7,6 +7,7 @@ mod check;
 mod faults;
 mod general;
 mod images;
+mod inspect;
 mod lab;
 mod runs;
 mod search;

@@ -126,7 +126,7 @@ fn follow(name: &str, folder: &Folder, exit_codes: &[i32]) {
 fn for_learners() {
     follow("index", &Folder::new(), &[FAILS]);
     follow("workbench", &Folder::new(), &[WINDOW; 3]);
-    follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK]);
+    follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK, OK, OK, OK]);
     follow("practice", &Folder::new(), &[FAILS, FAILS, WINDOW]);
     for name in ["drawing", "limits"] {
         follow(name, &Folder::new(), &[]);

@@ -251,8 +251,8 @@ mod tests {
             assert!(first.starts_with("In the debugger"), "{id}");
             let number = last.split_once("line ").and_then(|(_, rest)| rest.split_once(',')?.0.parse().ok());
             let line: usize = number.unwrap_or_else(|| panic!("the last clue of {id} names no line"));
-            let [given, repaired] = [&assignment.given, &assignment.solution]
-                .map(|it| it.as_ref().unwrap().run.parameters.code().unwrap().text());
+            let runs = [&assignment.given.as_ref().unwrap().run, &assignment.solution.as_ref().unwrap().run];
+            let [given, repaired] = runs.map(|run| run.parameters.code().unwrap().text());
             // A repair either changes the line, or adds one next to it.
             let around = Vec::from_iter(given.lines().skip(line - 2).take(3)).join("\n");
             assert!(!repaired.contains(&around), "the repair of {id} is not at line {line}");
