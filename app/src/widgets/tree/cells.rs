@@ -3,74 +3,108 @@
 use std::ops::Range;
 
 use eframe::egui::{Color32, Rect, Role, Sense, Stroke, StrokeKind, vec2};
-use sim::debug::{Key, Tree};
+use run::sorting::SharedSort;
+use sim::debug::{Key, Path, Tree};
 
 use super::paint::{Painting, Target};
 use super::rows::{self, Row};
-use super::{INDENT, PADDING, text};
+use super::{INDENT, PADDING, compare, text};
 use crate::icons::{self, Icon};
 use crate::theme::{self, spacing};
 use crate::widgets::set_accessible_name;
+use crate::within::Within;
 
-/// The number of characters in a cell.
-const CELL_CHARS: usize = 12;
+/// The number of characters in a cell when the entries do not all fit, and when there is space to spare.
+const MIN_CELL_CHARS: usize = 12;
+const MAX_CELL_CHARS: usize = 22;
 /// The number of an entry's scalars that are considered for its label.
 const MAX_SCALARS: usize = 24;
+/// The number of a list's newest entries from which its labels are chosen.
+const SAMPLED_ENTRIES: usize = 32;
 /// The width of the node's name before a row of cells, in points.
 const GUTTER: f32 = 52.0;
 
-fn collect_scalars<'a>(tree: &'a Tree, depth: usize, found: &mut Vec<(usize, &'a Tree)>) {
+/// How the entries of one list are labelled on all nodes.
+pub(super) struct Labels {
+    /// The numeric field that changes least often, which in most logs is a term or a ballot.
+    leading: Option<Key>,
+    /// Whether the entries are of several types, such as the variants of an enum.
+    shows_type: bool,
+}
+
+fn type_name(tree: &Tree) -> Option<&str> {
     match tree {
-        Tree::List(_) | Tree::Set(_) | Tree::Map(_) | Tree::Record { .. }
-            if tree.parts().next().is_some() =>
-        {
-            for (_, part) in tree.parts().take(MAX_SCALARS) {
-                if found.len() < MAX_SCALARS {
-                    collect_scalars(part, depth + 1, found);
-                }
-            }
-        }
-        _ => found.push((depth, tree)),
-    }
-}
-
-fn scalars(entry: &Tree) -> Vec<(usize, &Tree)> {
-    let mut found = Vec::new();
-    collect_scalars(entry, 0, &mut found);
-    found
-}
-
-/// The label of the cell for `entry`, and the number that selects its colour. `rivals` are the entries at the same index.
-///
-/// The label starts with the entry's first number, which in most logs is a term or a ballot. Next comes whatever tells it from its
-/// rivals, and then words before numbers.
-pub(super) fn summarize(entry: &Tree, rivals: &[&Tree]) -> (String, u64) {
-    let own = scalars(entry);
-    let rivals: Vec<_> = rivals.iter().map(|rival| scalars(rival)).collect();
-    let number = own.iter().enumerate().find_map(|(at, scalar)| match scalar {
-        (1, Tree::Int(number)) => Some((at, number.unsigned_abs())),
+        Tree::Record { name, .. } if !name.is_empty() => Some(name),
         _ => None,
-    });
-    let lead = |scalars: &[(usize, &Tree)]| Some(scalars.get(number?.0)?.1.clone());
-    let rank = |at: usize| {
-        let is_telling = rivals.iter().any(|rival| lead(rival) == lead(&own) && rival.get(at) != own.get(at));
-        match own[at].1 {
-            _ if number.is_some_and(|(first, _)| first == at) => 0,
-            _ if is_telling => 1,
-            Tree::Text(word) | Tree::Symbol(word) if !word.ends_with(|it: char| it.is_ascii_digit()) => 2,
-            _ => 3,
+    }
+}
+
+impl Labels {
+    pub fn of(lists: &[Option<Tree>]) -> Self {
+        let samples =
+            lists.iter().map(rows::entries).map(|it| &it[it.len().saturating_sub(SAMPLED_ENTRIES)..]);
+        let sample = samples.clone().max_by_key(|sample| sample.len()).unwrap_or_default();
+        let fields = sample.last().into_iter().flat_map(Tree::parts).take(MAX_SCALARS);
+        let leading =
+            fields.filter(|(_, part)| matches!(part, Tree::Int(_))).map(|(key, _)| key).min_by_key(|key| {
+                let path = std::slice::from_ref(key);
+                sample.windows(2).filter(|pair| pair[0].get(path) != pair[1].get(path)).count()
+            });
+        let newest_type = sample.last().and_then(type_name);
+        Self { leading, shows_type: samples.flatten().any(|entry| type_name(entry) != newest_type) }
+    }
+
+    /// The label of the cell for `entry`, and the number that selects its colour. `rivals` are the entries at the same index.
+    ///
+    /// The label starts with the leading field. Next comes whatever else tells the entry from its rivals, and words come before
+    /// numbers.
+    pub fn summarize(&self, entry: &Tree, rivals: &[&Tree]) -> (String, u64) {
+        let leading = self.leading.as_ref().map(std::slice::from_ref);
+        let number_in = |entry: &Tree| match entry.get(leading?) {
+            Some(Tree::Int(number)) => Some(*number),
+            _ => None,
+        };
+        let number = number_in(entry);
+        let mut terms =
+            Vec::from_iter((self.shows_type && type_name(entry).is_some()).then(|| (Vec::new(), entry)));
+        collect_terms(entry, Vec::new(), &mut terms);
+        terms.retain(|(path, _)| number.is_none() || Some(path.as_slice()) != leading);
+        let word = |term: &Tree| {
+            type_name(term)
+                .map_or_else(|| text::preview(term, MAX_CELL_CHARS).replace('"', ""), str::to_owned)
+        };
+        terms.order_by(|(path, term)| {
+            let own = word(term);
+            let is_shared = |rival: &&Tree| {
+                number_in(rival) != number || rival.get(path).is_some_and(|it| word(it) == own)
+            };
+            2 * u8::from(rivals.iter().all(is_shared)) + u8::from(!own.ends_with(char::is_alphabetic))
+        });
+        let words = terms.iter().map(|(_, term)| word(term));
+        let label = number.map(|it| it.to_string()).into_iter().chain(words).collect::<Vec<_>>().join(" ");
+        let colour = number.map_or_else(|| label.bytes().map(u64::from).sum(), i64::unsigned_abs);
+        (label, colour)
+    }
+}
+
+/// Adds the first scalars in `tree` to `found`, and its innermost records, whose types name operations such as `Put`. A
+/// dictionary's parts are in the order of their keys, so that equal entries look alike.
+fn collect_terms<'a>(tree: &'a Tree, path: Path, found: &mut Vec<(Path, &'a Tree)>) {
+    let parts: Vec<_> = match tree {
+        Tree::Map(parts) if parts.len() <= MAX_SCALARS => {
+            compare::by_key(parts).into_iter().map(|(key, part)| (key.clone(), part)).collect()
         }
+        _ => tree.parts().take(MAX_SCALARS).collect(),
     };
-    let ranks: Vec<u8> = (0..own.len()).map(rank).collect();
-    let mut words = Vec::new();
-    for wanted in 0..4 {
-        for ((_, scalar), _) in own.iter().zip(&ranks).filter(|(_, rank)| **rank == wanted) {
-            words.push(text::preview(scalar, CELL_CHARS + 2).replace('"', ""));
+    let is_innermost = type_name(tree).is_some() && parts.iter().all(|(_, part)| type_name(part).is_none());
+    if parts.is_empty() || is_innermost && !path.is_empty() {
+        found.push((path.clone(), tree));
+    }
+    for (key, part) in parts {
+        if found.len() < MAX_SCALARS {
+            collect_terms(part, [path.as_slice(), &[key]].concat(), found);
         }
     }
-    let label = words.join(" ");
-    let colour = number.map_or_else(|| label.bytes().map(u64::from).sum(), |(_, number)| number);
-    (shorten::to_fit(&label, CELL_CHARS), colour)
 }
 
 impl Painting<'_> {
@@ -84,8 +118,10 @@ impl Painting<'_> {
     ) -> (Range<usize>, Rect) {
         let left = rect.left() + (row.path.len() - 1) as f32 * INDENT + GUTTER;
         let available = rect.right() - left - self.row_height;
-        let count = ((available / (CELL_CHARS as f32 * self.char_width + 2.0 * PADDING)) as usize).max(1);
+        let fitting =
+            |chars: usize| ((available / (chars as f32 * self.char_width + 2.0 * PADDING)) as usize).max(1);
         let length = rows::longest(&row.values);
+        let count = length.within(fitting(MAX_CELL_CHARS), fitting(MIN_CELL_CHARS));
         let last_start = length.saturating_sub(count);
         let fold = self.view.folds.entry(row.path.clone()).or_default();
         let anchor = fold.picked.or(first_difference);
@@ -121,7 +157,7 @@ impl Painting<'_> {
             }
         }
         for index in window {
-            let (label, colour) = match rows::conflict_at(&row.values, index) {
+            let (label, colour) = match compare::conflict_at(&row.values, index) {
                 true if first_difference == Some(index) => (format!("[{index}] first ≠"), palette.text),
                 true => (format!("[{index}] ≠"), palette.text),
                 false => (format!("[{index}]"), palette.faint),
@@ -146,16 +182,19 @@ impl Painting<'_> {
         if owner.value.is_none() {
             return self.paint_text(first_cell, owner.note, palette.faint);
         }
+        let labels = Labels::of(&row.values);
         for index in window.clone() {
             let Some(entry) = rows::entries(&row.values[column]).get(index) else { break };
             let cell = first_cell.translate(vec2((index - window.start) as f32 * first_cell.width(), 0.0));
             let path = [row.path.as_slice(), &[Key::Index(index as u64)]].concat();
             let rivals: Vec<_> =
                 row.values.iter().filter_map(|list| rows::entries(list).get(index)).collect();
-            let (label, colour) = summarize(entry, &rivals);
-            let mut marks = rows::marks_at(self.table, &path)[column];
-            marks.differs = rows::conflict_at(&row.values, index);
-            let face = cell.shrink2(vec2(1.5, 1.0));
+            let (label, colour) = labels.summarize(entry, &rivals);
+            let mut marks = compare::marks_at(self.table, &path)[column];
+            marks.differs = compare::conflict_at(&row.values, index);
+            let was_selected = self.is_selected(column, &path);
+            // A gap sets the outline of the selection off from the fill.
+            let face = if was_selected { cell.shrink(3.0) } else { cell.shrink2(vec2(1.5, 1.0)) };
             let painter = self.ui.painter();
             let ink = if marks.is_unsynced { palette.text } else { palette.term_ink };
             let fill =
@@ -170,11 +209,11 @@ impl Painting<'_> {
                 );
             }
             self.paint_marks(face, marks, ink);
-            self.paint_text(cell.with_max_x(cell.right() + PADDING), &label, ink);
+            self.paint_text(cell, &label, ink);
             let name = self.value_name(column, &path, &text::preview(entry, 200), marks);
             let response = self.interact(cell, Target::Entry(index), &format!("Entry {name}"));
             if self.offer_value(&response, column, &path, entry) {
-                let was_selected = self.is_selected(column, &path);
+                self.view.to_reveal = Some(path);
                 let fold = self.view.fold(&row.path);
                 fold.picked = Some(index).filter(|_| fold.picked != Some(index) || !was_selected);
                 fold.first_cell = Some(window.start);

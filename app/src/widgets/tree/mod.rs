@@ -3,6 +3,7 @@
 //! The rows are listed again only when a tree is replaced or a row is expanded, and only the visible ones are painted.
 
 mod cells;
+mod compare;
 mod keyboard;
 mod paint;
 mod rows;
@@ -66,6 +67,8 @@ pub(crate) enum TableEvent {
 struct View {
     folds: Folds,
     cursor: Cursor,
+    /// The entry that has just been picked, which is yet to be scrolled into view.
+    to_reveal: Option<Path>,
     rows: Arc<[Row]>,
     /// The columns that `rows` was made from, and the table's width. It is `None` if the rows are out of date.
     source: Option<(Vec<Column>, f32)>,
@@ -133,7 +136,7 @@ fn is_clone(a: &Tree, b: &Tree, levels: usize) -> bool {
                 |(a, b): (&(Key, Tree), &(Key, Tree))| a.0 == b.0 && is_clone(&a.1, &b.1, levels - 1);
             Arc::ptr_eq(a, b) || levels > 0 && a.len() == b.len() && a.iter().zip(b.iter()).all(is_same)
         }
-        _ => a == b,
+        _ => a.is_same_as(b),
     }
 }
 

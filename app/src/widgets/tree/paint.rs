@@ -5,7 +5,8 @@ use eframe::egui::{
 };
 use sim::debug::{Key, Tree};
 
-use super::rows::{self, Kind, Marks, Row};
+use super::compare::Marks;
+use super::rows::{self, Kind, Row};
 use super::{INDENT, PADDING, Table, TableEvent, View, font, text};
 use crate::icons::{self, Icon};
 use crate::number_format::format_grouped_digits;
@@ -44,6 +45,9 @@ pub(super) struct Painting<'a> {
 
 impl Painting<'_> {
     pub fn show_rows(&mut self) {
+        if let Some(path) = self.view.to_reveal.take() {
+            self.reveal_entry(&path);
+        }
         let index_at = |y: f32| ((y - self.content.top()) / self.row_height).max(0.0) as usize;
         let (first, last) = (index_at(self.visible.top()), index_at(self.visible.bottom()));
         for (index, row) in self.rows.iter().enumerate().take(last.saturating_add(1)).skip(first) {
@@ -51,7 +55,7 @@ impl Painting<'_> {
             let rect = self.row_rect(index);
             match &row.kind {
                 Kind::Value { is_open, has_cells } => {
-                    self.show_values(row, rect, *has_cells);
+                    self.show_values(row, rect, *is_open, *has_cells);
                     self.show_name(row, rect, *is_open);
                 }
                 Kind::Text(lines) => self.show_lines(rect, lines),
@@ -73,6 +77,18 @@ impl Painting<'_> {
                 rect = cell.with_min_x(cell.left() - self.name_width);
             }
             self.ui.scroll_to_rect(rect, None);
+        }
+    }
+
+    /// Scrolls to as much of the entry at `path` as fits below its list's cells.
+    fn reveal_entry(&self, path: &[Key]) {
+        let is_header =
+            |row: &Row| matches!(row.kind, Kind::Indices { .. }) && row.path == path[..path.len() - 1];
+        let last = self.rows.iter().rposition(|row| row.path.starts_with(path));
+        if let (Some(first), Some(last)) = (self.rows.iter().position(is_header), last) {
+            let rect = self.row_rect(first).union(self.row_rect(last));
+            let bottom = rect.bottom().min(rect.top() + self.visible.height() - self.row_height / 2.0);
+            self.ui.scroll_to_rect(rect.with_max_y(bottom), None);
         }
     }
 
@@ -139,12 +155,18 @@ impl Painting<'_> {
         }
     }
 
-    fn show_values(&mut self, row: &Row, rect: Rect, has_cells: bool) {
+    fn show_values(&mut self, row: &Row, rect: Rect, is_open: Option<bool>, has_cells: bool) {
         let palette = theme::palette(self.ui);
         let width = super::chars_in(self.column_width, self.char_width);
         if row.path.len() == 1 && self.table.has_titles() {
             self.ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(self.ui));
         }
+        let mut names = row.values.iter().flatten().map(|value| match value {
+            Tree::Record { name, .. } => Some(name),
+            _ => None,
+        });
+        let first_name = names.next().flatten();
+        let is_name_shared = is_open == Some(false) && names.all(|name| name == first_name);
         self.for_each_column(rect, &mut |this, column, cell| {
             let marks = row.marks(this.table)[column];
             let face = cell.shrink(1.0);
@@ -159,6 +181,14 @@ impl Painting<'_> {
                 _ => text::preview(value, max_chars),
             };
             let mut shown = summary(width);
+            // A long type name would hide the fields.
+            if let Tree::Record { fields, .. } = value
+                && is_name_shared
+                && !fields.is_empty()
+                && shown.ends_with('…')
+            {
+                shown = text::preview(&Tree::Record { name: "".into(), fields: fields.clone() }, width);
+            }
             let before =
                 this.table.columns[column].before.as_ref().filter(|_| marks.is_changed && !has_cells);
             if let Some(before) = before.and_then(|before| before.get(&row.path)) {

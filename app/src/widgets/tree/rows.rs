@@ -5,7 +5,11 @@ use std::sync::{Arc, OnceLock};
 
 use sim::debug::{Key, Path, Tree};
 
+use super::compare::{Marks, conflict_at, marks_at};
 use super::{Table, text};
+
+/// The length of the longest path at which the main log is looked for.
+const MAX_LOG_DEPTH: usize = 3;
 
 /// The values at one path, one for each column.
 pub(super) type Values = Arc<[Option<Tree>]>;
@@ -15,8 +19,8 @@ pub(super) type Values = Arc<[Option<Tree>]>;
 pub(super) struct Fold {
     /// Whether the row is expanded, if the user has chosen.
     pub is_open: Option<bool>,
-    /// Whether the row has been drawn as cells. It then stays so while its lists are empty, so that the table does not jump.
-    has_cells: bool,
+    /// The most records that one of the row's lists has had.
+    max_entries: usize,
     /// The index of the leftmost cell, if the user has scrolled.
     pub first_cell: Option<usize>,
     /// The entry that is shown whole below the cells.
@@ -45,59 +49,9 @@ pub(super) struct Row {
     marks: OnceLock<Vec<Marks>>,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Marks {
-    /// The value differs from the one that most columns have, or there is no such value.
-    pub differs: bool,
-    pub is_changed: bool,
-    pub is_unsynced: bool,
-}
-
 impl Row {
     pub fn marks(&self, table: &Table<'_>) -> &[Marks] {
         self.marks.get_or_init(|| marks_at(table, &self.path))
-    }
-}
-
-/// Compares the values at `path` with each other, with their earlier values and with their durable ones.
-pub(super) fn marks_at(table: &Table<'_>, path: &[Key]) -> Vec<Marks> {
-    let Some((key, parent)) = path.split_last() else { return Vec::new() };
-    // A node that is down, or whose kind has no such field, takes no part in the comparison.
-    let values: Vec<Option<Option<&Tree>>> = (table.columns.iter())
-        .map(|column| {
-            let parent = column.value.as_ref()?.get(parent)?;
-            let value = parent.get(std::slice::from_ref(key));
-            let is_field = matches!(key, Key::Field(_)) || matches!(parent, Tree::Record { .. });
-            (value.is_some() || !is_field).then_some(value)
-        })
-        .collect();
-    let (mut candidate, mut lead) = (None, 0);
-    for value in values.iter().flatten() {
-        if lead == 0 {
-            candidate = *value;
-        }
-        lead += if is_equal(candidate, *value) { 1 } else { -1 };
-    }
-    let agrees: Vec<_> = values.iter().map(|value| value.map(|value| is_equal(candidate, value))).collect();
-    let count = |wanted| agrees.iter().filter(|it| **it == Some(wanted)).count();
-    let has_majority = count(true) > count(false);
-    let marks = table.columns.iter().zip(&values).zip(&agrees).map(|((column, value), agrees)| {
-        let is_unlike = |other: &Option<Tree>| {
-            other.as_ref().is_some_and(|other| !is_equal(other.get(path), value.flatten()))
-        };
-        Marks {
-            differs: agrees.is_some_and(|agrees| !agrees || !has_majority),
-            is_changed: column.value.is_some() && is_unlike(&column.before),
-            is_unsynced: is_unlike(&column.durable),
-        }
-    });
-    marks.collect()
-}
-
-fn is_equal(a: Option<&Tree>, b: Option<&Tree>) -> bool {
-    match (a, b) {
-        (Some(Tree::Float(a)), Some(Tree::Float(b))) if a.is_nan() => b.is_nan(),
-        _ => a == b,
     }
 }
 
@@ -110,12 +64,6 @@ pub(super) fn entries(list: &Option<Tree>) -> &[Tree] {
 
 pub(super) fn longest(lists: &[Option<Tree>]) -> usize {
     lists.iter().map(|list| entries(list).len()).max().unwrap_or(0)
-}
-
-/// Whether two lists have different entries at `index`. A list that is merely shorter does not count.
-pub(super) fn conflict_at(lists: &[Option<Tree>], index: usize) -> bool {
-    let mut present = lists.iter().filter_map(|list| entries(list).get(index));
-    present.next().is_some_and(|first| present.any(|other| other != first))
 }
 
 fn has_parts(tree: &Tree) -> bool {
@@ -146,50 +94,81 @@ fn aligned_parts(values: &[Option<Tree>]) -> Vec<(Key, Values)> {
 /// Lists the rows of `table`, whose columns have space for `width` characters each.
 pub(super) fn flatten(table: &Table<'_>, folds: &mut Folds, width: usize) -> Vec<Row> {
     let roots: Vec<_> = table.columns.iter().map(|column| column.value.clone()).collect();
-    let mut builder = Builder { table, folds, width, rows: Vec::new() };
-    let fields = aligned_parts(&roots);
-    // Logs come before the other fields, so that they can be compared without scrolling.
-    let ranks: Vec<u8> = (fields.iter())
-        .map(|(key, values)| match table.removable.contains(key) {
-            true => 0,
-            false => 2 - u8::from(builder.has_cells(std::slice::from_ref(key), values)),
-        })
-        .collect();
-    for rank in 0..3 {
-        for ((key, values), _) in fields.iter().zip(&ranks).filter(|(_, other)| **other == rank) {
-            builder.add(vec![key.clone()], values, table.open_levels);
-        }
-    }
+    let main_log = table.has_titles().then(|| find_main_log(folds, &[], &roots)).flatten().map(|it| it.1);
+    let mut builder =
+        Builder { table, folds, width, main_log: main_log.unwrap_or_default(), rows: Vec::new() };
+    builder.add_parts(&[], &roots, None, table.open_levels);
     builder.rows
+}
+
+fn are_lists(values: &[Option<Tree>]) -> bool {
+    values.iter().flatten().all(|value| matches!(value, Tree::List(_) | Tree::Null))
+}
+
+fn are_lists_of_records(values: &[Option<Tree>]) -> bool {
+    are_lists(values) && values.iter().any(|list| entries(list).last().is_some_and(has_parts))
+}
+
+/// Finds the list of records among the fields of `values` that has been the longest so far, with that length.
+fn find_main_log(folds: &mut Folds, path: &[Key], values: &[Option<Tree>]) -> Option<(usize, Path)> {
+    let mut best: Option<(usize, Path)> = None;
+    for (key, part) in aligned_parts(values) {
+        let path = [path, &[key]].concat();
+        if are_lists_of_records(&part) {
+            let fold = folds.entry(path.clone()).or_default();
+            fold.max_entries = fold.max_entries.max(longest(&part));
+        }
+        let found = if are_lists(&part) {
+            folds.get(&path).map(|fold| (fold.max_entries, path))
+        } else if path.len() < MAX_LOG_DEPTH && part.iter().any(|it| matches!(it, Some(Tree::Record { .. })))
+        {
+            find_main_log(folds, &path, &part)
+        } else {
+            None
+        };
+        let to_beat = best.as_ref().map_or(0, |(length, _)| *length);
+        best = found.filter(|(length, _)| *length > to_beat).or(best);
+    }
+    best
 }
 
 struct Builder<'a> {
     table: &'a Table<'a>,
-    folds: &'a mut Folds,
+    folds: &'a Folds,
     width: usize,
+    /// The path of the list that is shown first and without being asked for, or an empty path.
+    main_log: Path,
     rows: Vec<Row>,
 }
 
 impl Builder<'_> {
-    fn has_cells(&mut self, path: &[Key], values: &[Option<Tree>]) -> bool {
-        let are_lists = values.iter().flatten().all(|value| matches!(value, Tree::List(_) | Tree::Null));
-        if !self.table.has_titles() || !are_lists {
-            return false;
+    /// Adds the parts of `values`, apart from `skipped`. Removable rows come first, and then the way to the main log.
+    fn add_parts(&mut self, path: &[Key], values: &[Option<Tree>], skipped: Option<Key>, open_levels: usize) {
+        let towards_log = self.main_log.strip_prefix(path).and_then(<[Key]>::first).cloned();
+        let removable = if path.is_empty() { self.table.removable } else { &[] };
+        let rank = |key: &Key| {
+            if removable.contains(key) { 0 } else { 2 - u8::from(Some(key) == towards_log.as_ref()) }
+        };
+        let parts = aligned_parts(values);
+        for wanted in 0..3 {
+            for (key, part) in
+                parts.iter().filter(|(key, _)| rank(key) == wanted && Some(key) != skipped.as_ref())
+            {
+                self.add([path, std::slice::from_ref(key)].concat(), part, open_levels);
+            }
         }
-        if values.iter().any(|list| entries(list).last().is_some_and(has_parts)) {
-            self.folds.entry(path.to_vec()).or_default().has_cells = true;
-        }
-        self.folds.get(path).is_some_and(|fold| fold.has_cells)
     }
 
     /// Adds the rows of one value, with `open_levels` levels expanded by default.
     fn add(&mut self, path: Path, values: &Values, open_levels: usize) {
-        let has_cells = self.has_cells(&path, values);
+        // The main log keeps its rows while it is empty, so that the table does not jump.
+        let has_cells = self.table.has_titles() && (path == self.main_log || are_lists_of_records(values));
+        let is_open_at_first = open_levels > 0 || !has_cells && self.main_log.starts_with(&path);
         let fold = self.folds.get(&path).copied().unwrap_or_default();
         let is_long = |value: &Tree| !has_parts(value) && !text::fits(value, self.width);
         let is_nested = values.iter().flatten().any(has_parts);
         let has_long_text = values.iter().flatten().any(is_long);
-        let is_open = (is_nested || has_long_text).then(|| fold.is_open.unwrap_or(open_levels > 0));
+        let is_open = (is_nested || has_long_text).then(|| fold.is_open.unwrap_or(is_open_at_first));
         let row = |kind| Row { path: path.clone(), kind, values: values.clone(), marks: OnceLock::new() };
         self.rows.push(row(Kind::Value { is_open, has_cells }));
         if has_long_text && is_open == Some(true) {
@@ -214,19 +193,14 @@ impl Builder<'_> {
                 }
             }
         }
-        let below = |key| [path.as_slice(), &[key]].concat();
         let picked = fold.picked.filter(|index| has_cells && *index < longest(values));
         let picked_key = picked.map(|index| Key::Index(index as u64));
         if let (Some(index), Some(key)) = (picked, &picked_key) {
             let entry = values.iter().map(|list| entries(list).get(index).cloned()).collect();
-            self.add(below(key.clone()), &entry, usize::MAX);
+            self.add([path.as_slice(), std::slice::from_ref(key)].concat(), &entry, usize::MAX);
         }
         if is_open == Some(true) {
-            for (key, part) in aligned_parts(values) {
-                if Some(&key) != picked_key.as_ref() {
-                    self.add(below(key), &part, open_levels.saturating_sub(1));
-                }
-            }
+            self.add_parts(&path, values, picked_key, open_levels.saturating_sub(1));
         }
     }
 }

@@ -93,8 +93,28 @@ fn long_logs_open_at_their_first_difference_and_a_click_shows_the_entry() {
 
 #[test]
 fn a_cell_leads_with_its_term_and_with_what_sets_it_apart() {
-    assert_eq!(cells::summarize(&entry(3, 8), &[]), ("3 write 7 8".to_owned(), 3));
-    assert_eq!(cells::summarize(&entry(3, 8), &[&entry(3, 9)]).0, "3 8 write 7");
+    let numbered = |index| record(&[("index", Tree::Int(index)), ("term", Tree::Int(1))]);
+    let labels = cells::Labels::of(&[Some(Tree::List((0..3).map(numbered).collect()))]);
+    assert_eq!(labels.summarize(&entry(3, 8), &[]), ("3 write 7 8".to_owned(), 3));
+    assert_eq!(labels.summarize(&entry(3, 8), &[&entry(3, 9)]).0, "3 8 write 7");
+
+    let variants = ["Prepare", "Commit"].map(|name| Tree::Record {
+        name: name.into(),
+        fields: [(Key::Field("id".into()), Tree::Int(4))].into(),
+    });
+    let labels = cells::Labels::of(&[Some(Tree::List(variants.clone().into()))]);
+    assert_eq!(variants.map(|it| labels.summarize(&it, &[]).0), ["4 Prepare", "4 Commit"]);
+}
+
+#[test]
+fn a_nested_log_is_shown_at_once_and_the_order_of_keys_is_no_difference() {
+    let with = |title, keys: [&str; 2]| {
+        let entry = Tree::Map(keys.map(|key| (Key::text(key), Tree::Text(key.into()))).into());
+        node(title, &[("id", Tree::Int(1)), ("raft", record(&[("log", Tree::List([entry].into()))]))])
+    };
+    let window = window(vec![with("n1", ["a", "b"]), with("n2", ["b", "a"])]);
+    window.get_by_label_contains("Entry n2: raft.log[0]");
+    assert!(window.query_all_by_label_contains("differs").next().is_none());
 }
 
 #[test]

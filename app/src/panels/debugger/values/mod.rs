@@ -6,6 +6,7 @@ pub(crate) mod messages;
 mod output;
 
 use eframe::egui::{Align, Key, Label, Layout, Ui};
+use run::debug::WatchError;
 
 use crate::action::{UiAction, ValuesAction, ValuesTab};
 use crate::icons::Icon;
@@ -20,7 +21,7 @@ const TABS: [(ValuesTab, &str); 5] = [
     (ValuesTab::Messages, "Messages"),
     (ValuesTab::Output, "Output"),
 ];
-/// The width from which the field for watches is beside the tabs instead of below them, in points.
+/// The width from which the field for watches is always shown, beside the tabs, in points.
 const MIN_WIDTH_FOR_ONE_ROW: f32 = 540.0;
 const MAX_WATCH_FIELD_WIDTH: f32 = 360.0;
 
@@ -28,6 +29,8 @@ const MAX_WATCH_FIELD_WIDTH: f32 = 360.0;
 pub(crate) struct ValuesPane {
     /// The expression that the user is typing.
     watch_draft: String,
+    /// Whether the field for a watch is in use. A narrow pane has no space for it otherwise.
+    is_typing: bool,
     output: output::OutputList,
     history: history::HistoryList,
 }
@@ -38,14 +41,20 @@ impl ValuesPane {
         let is_wide = ui.available_width() >= MIN_WIDTH_FOR_ONE_ROW;
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
         ui.horizontal(|ui| {
-            show_tabs(ui, state);
             if is_wide {
+                show_tabs(ui, state);
                 ui.add_space(spacing::WIDE_GAP.max(ui.available_width() - MAX_WATCH_FIELD_WIDTH));
-                self.show_watch_field(ui, state);
+                return self.show_watch_field(ui, state);
             }
+            ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                if widgets::icon_button(ui, Icon::Plus, "Add a watch", "").clicked() {
+                    state.queued_actions.push(ValuesAction::NewWatch);
+                }
+                ui.with_layout(Layout::left_to_right(Align::Center), |ui| show_tabs(ui, state));
+            });
         });
         if tab == ValuesTab::State {
-            if !is_wide {
+            if !is_wide && (self.is_typing || state.debugger.values.is_watch_field_wanted.get()) {
                 self.show_watch_field(ui, state);
             }
             self.show_watch_errors(ui, state);
@@ -69,10 +78,10 @@ impl ValuesPane {
             widgets::text_field(ui, &mut self.watch_draft, "Watch an expression", "Watch an expression");
         if field.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter)) {
             state.queued_actions.push(ValuesAction::AddWatch(std::mem::take(&mut self.watch_draft)));
-            field.request_focus();
         } else if state.debugger.values.is_watch_field_wanted.take() {
             field.request_focus();
         }
+        self.is_typing = field.has_focus() || !self.watch_draft.is_empty();
     }
 
     fn show_watch_errors(&mut self, ui: &mut Ui, state: &State) {
@@ -85,14 +94,24 @@ impl ValuesPane {
                     let is_edited = widgets::text_link(ui, "Edit").clicked();
                     if is_edited {
                         self.watch_draft = watch.expression.to_string();
+                        state.queued_actions.push(ValuesAction::NewWatch);
                     }
                     if is_removed || is_edited {
                         state.queued_actions.push(ValuesAction::RemoveWatch(watch.expression.clone()));
                     }
                     ui.with_layout(Layout::top_down(Align::Min), |ui| {
                         ui.spacing_mut().item_spacing.y = 0.0;
-                        ui.add(Label::new(theme::mono_text(&*watch.expression)).truncate());
-                        show_notice(ui, &error.to_string());
+                        // It may have a value at other moments.
+                        if let WatchError::AlwaysFails(exception) = error {
+                            if widgets::text_link(ui, &watch.expression).clicked() {
+                                let action = ValuesAction::AskWatchHistory(watch.expression.clone(), None);
+                                state.queued_actions.push(action);
+                            }
+                            show_notice(ui, exception);
+                        } else {
+                            ui.add(Label::new(theme::mono_text(&*watch.expression)).truncate());
+                            show_notice(ui, &error.to_string());
+                        }
                     });
                 });
             });
