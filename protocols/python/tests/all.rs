@@ -10,3 +10,4 @@ mod fuzz;
 mod runaway;
 mod shortcuts;
 mod support;
+mod tracing;

@@ -7,14 +7,14 @@ use crate::support::{AMPLE_LIMITS, assert_same_lines, programs, run, run_cpython
 
 const FOLDERS: [&str; 3] = ["tests/probes", "tests/language", "tests/corpus"];
 
-fn check_recording(path: &Path, current: &str) {
+pub fn check_recording(path: &Path, current: &str) {
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(path, current).unwrap();
     }
     assert_same_lines(current, &std::fs::read_to_string(path).unwrap(), &path.to_string_lossy());
 }
 
-fn assert_reference_version() {
+pub fn assert_reference_version() {
     assert_eq!(
         run_cpython("import sys; print(*sys.version_info[:2])"),
         "3 11\n",

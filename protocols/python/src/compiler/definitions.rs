@@ -85,6 +85,7 @@ impl<'a> Compiler<'a> {
         self.code().is_async = function.is_async;
         self.code().doc = self.docstring(&function.body);
         self.block(&function.body)?;
+        self.mark_if_empty();
         self.return_none();
         self.step_line = function.line;
         self.leave_scope(optional.len());

@@ -251,10 +251,11 @@ impl<'a> Compiler<'a> {
         for &[key, value] in &plain {
             let first = self.code().ops.len();
             self.expression(key)?;
-            if has_constant_keys {
-                self.move_to_line(first, NO_LINE);
-            }
+            let key = first..self.code().ops.len();
             self.expression(value)?;
+            if has_constant_keys {
+                self.join_next_line(key);
+            }
         }
         self.emit(OtherOp::BuildDict(plain.len() as u32));
         entries[plain.len()..].iter().try_for_each(|&(key, value)| match key {

@@ -3,6 +3,7 @@
 use super::{Compiler, Emitted};
 use crate::bytecode::StepTable;
 use crate::syntax::ast::{Collection, Expr, ExprId};
+use std::ops::Range;
 
 /// The line of an instruction that stands for nothing in the source, such as the jump at the end of a block.
 pub(super) const NO_LINE: u32 = 0;
@@ -19,6 +20,14 @@ impl Compiler<'_> {
         let line = self.step_line;
         if let Some(table) = self.step_table() {
             table.marks.push((table.lines.len(), line));
+        }
+    }
+
+    /// Gives a function that has only a docstring one step, on its first line.
+    pub(super) fn mark_if_empty(&mut self) {
+        let line = self.at.line;
+        if let Some(table) = self.step_table().filter(|it| it.lines.is_empty() && it.marks.is_empty()) {
+            table.marks.push((0, line));
         }
     }
 
@@ -59,14 +68,16 @@ impl Compiler<'_> {
             && (*kind == Collection::Tuple || items.len() > 2)
             && items.iter().all(|&item| self.is_constant(item))
         {
-            self.move_to_line(first, self.line_of(id));
+            let line = self.line_of(id);
+            self.code().steps.lines[first..].fill(line);
         }
     }
 
-    /// Puts the instructions from the index `first` onwards on another line.
-    pub(super) fn move_to_line(&mut self, first: usize, line: u32) {
+    /// Puts some instructions on the line of the one that follows them.
+    pub(super) fn join_next_line(&mut self, instructions: Range<usize>) {
         if let Some(table) = self.step_table() {
-            table.lines[first..].fill(line);
+            let line = table.lines[instructions.end];
+            table.lines[instructions].fill(line);
         }
     }
 

@@ -127,14 +127,23 @@ impl Trace {
         });
         let is_candidate =
             |id: &&RecordId| exists(&write.before.heap, self.get(**id).value) && !self.is_slice(**id);
-        let candidates = operands.iter().rev().filter(is_candidate);
-        candidates.enumerate().find_map(|(rank, &operand)| {
-            let Part::Index(index) = path[0] else { return self.follow(write, operand, path.clone()) };
-            let length = heap.length(heap.payload(if path.len() == 1 { container } else { root }))?;
-            let index =
-                self.source_index(write, operand, rank == 0, index as i64, length, path.len() == 1)?;
+        let mut candidates = operands.iter().rev().filter(is_candidate);
+        let Part::Index(index) = path[0] else {
+            return candidates.find_map(|&operand| self.follow(write, operand, path.clone()));
+        };
+        let length = heap.length(heap.payload(if path.len() == 1 { container } else { root }))?;
+        let by_position = |(rank, &operand)| {
+            let index = self.source_index(write, operand, rank == 0, index as i64, length)?;
             self.follow(write, operand, [&[Part::Index(index)], &path[1..]].concat())
-        })
+        };
+        // After sorting, say, only an item that is unique can be told from the others.
+        let by_value = |&operand: &RecordId| {
+            let mut items = parts(&write.before.heap, self.get(operand).value);
+            items.retain(|(_, item)| *item == write.value);
+            let [(part, _)] = &items[..] else { return None };
+            self.follow(write, operand, vec![part.clone()])
+        };
+        candidates.clone().enumerate().find_map(by_position).or_else(|| candidates.find_map(by_value))
     }
 
     /// The position in the sequence `operand` that corresponds to `index` in a result with `length` items.
@@ -145,12 +154,11 @@ impl Trace {
         is_last: bool,
         index: i64,
         length: i64,
-        is_item: bool,
     ) -> Option<usize> {
         let heap = &*write.before.heap;
         let source = heap.payload(self.get(operand).value);
         let source_length = heap.length(source)?;
-        let expected = match (self.op(write.writer)?, self.operands_of(write.writer)) {
+        let position = match (self.op(write.writer)?, self.operands_of(write.writer)) {
             (Op::LoadItem, &[_, slice]) if self.is_slice(slice) => {
                 let bound = |which: usize| match self.get(self.operands_of(slice)[which]).value {
                     Value::Int(bound) => Some(bound),
@@ -159,22 +167,14 @@ impl Trace {
                 let (step, last) = (bound(2).unwrap_or(1), source_length - 1);
                 let start =
                     bound(0).map(|start| if start < 0 { (start + source_length).max(0) } else { start });
-                index
-                    .checked_mul(step)?
-                    .checked_add(start.unwrap_or(if step < 0 { last } else { 0 }).min(last))?
+                let start = start.unwrap_or(if step < 0 { last } else { 0 }).min(last);
+                index.checked_mul(step)?.checked_add(start)?
             }
             // Appended items, and those that an insertion or a removal has moved, keep their distance from the end.
-            _ if is_last || source == write.place.holder => index + source_length - length,
+            _ if is_last || source == write.place.holder => (index - length).checked_add(source_length)?,
             _ => index,
         };
-        let expected = usize::try_from(expected).ok();
-        let is_match = |index: &usize| heap.item(source, *index) == Some(write.value);
-        if !is_item || expected.as_ref().is_some_and(is_match) || !exists_or_scalar(heap, write.value) {
-            return expected;
-        }
-        // After sorting, say, only an item that is unique can be told from the others.
-        let mut matches = (0..source_length as usize).filter(is_match);
-        matches.next().filter(|_| matches.next().is_none())
+        position.try_into().ok()
     }
 
     /// Follows a path from an operand, if it leads to the written value or to something of which that is a deep copy.

@@ -66,13 +66,13 @@ impl Trace {
                 Some(read) => {
                     let is_same =
                         |other: &Read| other.value == read.value && other.expression == read.expression;
+                    if read.part.is_none() && self.access(id).is_some() {
+                        self.add_selectors(id, &mut pending);
+                    }
                     if read.expression != "self"
                         && !reads.iter().any(|it| is_same(it) && it.part == read.part)
                     {
                         reads.push(read);
-                    }
-                    if self.access(id).is_some() {
-                        self.add_selectors(id, &mut pending);
                     }
                 }
                 None => self.sources_of(id).into_iter().rev().for_each(|source| pending.push_front(source)),

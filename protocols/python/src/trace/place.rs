@@ -46,6 +46,8 @@ pub(super) enum Slot {
     Saved(u32),
     /// The holder itself.
     Contents,
+    /// Another slot, whose reading ignores the items of its value.
+    Shallow(Box<Slot>),
 }
 
 /// What a place holds. If that is a container, the readings before and after a change of its items differ.
@@ -128,7 +130,16 @@ impl Place {
         Self { holder: object, slot: Slot::Contents }
     }
 
+    /// The same place, except that it changes only when its value is replaced.
+    pub fn shallow(self) -> Self {
+        Self { slot: Slot::Shallow(Box::new(self.slot)), ..self }
+    }
+
     pub(super) fn read(&self, heap: &Heap) -> Reading {
+        if let Slot::Shallow(slot) = &self.slot {
+            let whole = Self { holder: self.holder, slot: Slot::clone(slot) };
+            return Reading { contents_hash: 0, ..whole.read(heap) };
+        }
         if !exists(heap, self.holder) {
             return Reading { has_holder: false, value: Value::Unset, contents_hash: 0 };
         }

@@ -71,7 +71,8 @@ impl Vm<'_> {
             let mut max_steps = self.heap.meter.steps_left();
             if is_recording {
                 test = self.record_step(test);
-                max_steps = max_steps.min(self.probe_instruction());
+                self.probe_instruction();
+                max_steps = max_steps.min(1);
             }
             let steps = self.run_simple(entry, max_steps);
             self.heap.meter.record_steps(steps);

@@ -5,7 +5,7 @@
 
 use super::simple::STACK_ROOM;
 use super::{Frame, Vm};
-use crate::bytecode::{Code, CodeId, Op};
+use crate::bytecode::{Code, CodeId};
 use crate::heap::Value;
 use crate::machine::Machine;
 use crate::trace::Probe;
@@ -70,20 +70,15 @@ impl Vm<'_> {
         }
     }
 
-    /// Reports the next instruction. Returns the allowance of steps with which the inner loop runs it and nothing else.
+    /// Reports the instruction that is about to run.
     #[cold]
-    pub(super) fn probe_instruction(&mut self) -> u64 {
+    pub(super) fn probe_instruction(&mut self) {
         // Otherwise the main loop might grow the stack, and report the instruction again.
         self.stack.reserve(STACK_ROOM);
         self.tell_probe(&|probe, vm| match vm.frame.code.is_user {
             true => probe.before_instruction(vm, vm.view_of(&vm.frame, vm.callers.len())),
             false => probe.note_possible_write(),
         });
-        match self.frame.code.ops[self.frame.next_op] {
-            // The inner loop declines this sequence unless all of it is within the allowance. Coverage needs it to decline.
-            op @ Op::InConstants(..) if self.machine.coverage.is_none() => op.unfused().1 as u64,
-            _ => 1,
-        }
     }
 
     /// Reports that the inner loop has run the instruction, and with it the rest of a fused sequence.

@@ -1,0 +1,45 @@
+"""Prints the `line` events of `main()` in each of SOURCES, each with its depth, function, line and local variables."""
+
+import sys
+
+
+def show(value, depth):
+    if depth == 0:
+        return "?"
+    if value is None or isinstance(value, int):
+        return repr(value)
+    if isinstance(value, str):
+        return "'" + value.replace(" ", "_") + "'"
+    if isinstance(value, (list, tuple)):
+        return "[" + ",".join(show(item, depth - 1) for item in value) + "]"
+    if isinstance(value, dict):
+        return "{" + ",".join(f"{show(key, depth - 1)}:{show(item, depth - 1)}" for key, item in value.items()) + "}"
+    name = type(value).__name__
+    if name[0].isupper():
+        return name + "(" + ",".join(f"{key}:{show(item, depth - 1)}" for key, item in vars(value).items()) + ")"
+    return "?"
+
+
+def trace(frame, event, _):
+    if frame.f_code.co_filename != "node":
+        return None
+    if event == "line":
+        depth, outer = 0, frame
+        while outer := outer.f_back:
+            depth += outer.f_code.co_filename == "node"
+        variables = [f"{name}={show(value, 4)}" for name, value in sorted(frame.f_locals.items()) if name != ".0"]
+        print(depth, frame.f_code.co_name, frame.f_lineno, *variables)
+    return trace
+
+
+for source in SOURCES:
+    module = {"__name__": "node"}
+    exec(compile(source, "node", "exec"), module)
+    sys.settrace(trace)
+    try:
+        module["main"]()
+    except Exception:
+        pass
+    finally:
+        sys.settrace(None)
+    print("---")
