@@ -110,7 +110,8 @@ def block(depth, kind, in_loop, callees):
             lambda: ["for i, c in enumerate(xs[:2]):", *body(True)],
             lambda: [f"{count} = 0", f"while {count} < 2 and {condition(1)}:", f"    {count} += 1", *body(True), *maybe("else:")],
             lambda: [f"{count} = 0", "while True:", f"    {count} += 1", f"    if {count} > 2:", "        break", *body(True)],
-            lambda: ["try:", *body(), "except KeyError as error:", *body(), *maybe("except:"), *maybe("else:"), *maybe("finally:")],
+            lambda: ["try:", *body(), "except KeyError:", *body(), *maybe("except:"), *maybe("else:"), *maybe("finally:")],
+            lambda: ["try:", *body(), "except Exception as error:", "    c = len(error.args)"],
             lambda: ["try:", *body(), "finally:", *body()],
             lambda: [rng.choice(["with box:", "with box as alias, Box(a):"]), *body()],
             lambda: [f"match {number(1)}, d:", *["    " + line for line in [

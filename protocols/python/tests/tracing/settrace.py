@@ -1,5 +1,6 @@
 """Prints the `line` events of `main()` in each of SOURCES, each with its depth, function, line and local variables."""
 
+import dis
 import sys
 
 
@@ -20,10 +21,17 @@ def show(value, depth):
     return "?"
 
 
+def is_phantom(frame):
+    """When an exception leaves a `finally` block, CPython 3.11 reports the block's last line even if that line did not run."""
+    first, second = [dis.opname[opcode] for opcode in (frame.f_code.co_code + bytes(2))[frame.f_lasti :: 2][:2]]
+    is_pass = source.splitlines()[frame.f_lineno - 1].strip() == "pass"
+    return (first, second) == ("COPY", "POP_EXCEPT") or first == "RERAISE" and not is_pass
+
+
 def trace(frame, event, _):
     if frame.f_code.co_filename != "node":
         return None
-    if event == "line":
+    if event == "line" and not is_phantom(frame):
         depth, outer = 0, frame
         while outer := outer.f_back:
             depth += outer.f_code.co_filename == "node"
