@@ -26,5 +26,8 @@ mod released;
 mod siblings;
 mod stories;
 mod text_format;
+mod tracing;
+mod values;
 mod verdicts;
+mod watches;
 mod whole;

@@ -43,7 +43,7 @@ impl Captor {
 }
 
 /// The node that a [`Probe::Capture`] has copied.
-pub(super) fn captured(probe: Option<Box<Probe>>) -> Option<Box<dyn Debuggee>> {
+fn captured(probe: Option<Box<Probe>>) -> Option<Box<dyn Debuggee>> {
     match *probe? {
         Probe::Capture { debuggee, .. } => debuggee,
         Probe::Watch { .. } => None,

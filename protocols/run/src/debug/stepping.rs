@@ -1,11 +1,9 @@
 //! Steps through the lines that a Python program ran during one event.
 
-use super::probing::{Captor, Search, captured};
-use super::{
-    Anchor, Debuggee, Execution, Frame, Path, Probe, Query, Recording, Replay, Root, SkipReason, SourceLine,
-};
+use super::probing::{Captor, Search};
+use super::{Debuggee, Execution, Frame, Query, Recording, SkipReason, SourceLine};
 use sim::trace::EventKind;
-use sim::{ActorId, EventId, Running, TraceRecorder};
+use sim::{ActorId, EventId};
 use std::task::{Poll, ready};
 
 /// A point in a run.
@@ -117,22 +115,5 @@ impl Query for AcrossAwait {
 
     fn progress(&self) -> f32 {
         if self.search.is_some() { 0.0 } else { 1.0 }
-    }
-}
-
-/// Simulates the step that includes `event`. For each path within `root`, returns the event's last step that changed the value
-/// there, and its line.
-pub(super) fn locate_writes(
-    simulation: &mut dyn Running,
-    event: EventId,
-    root: Root,
-    paths: &[Path],
-) -> Vec<Option<(u32, SourceLine)>> {
-    simulation.replace_probe(Some(Box::new(Probe::Capture { event, debuggee: None })));
-    simulation.advance(Replay::END, 1, &mut TraceRecorder::discarding());
-    match (captured(simulation.replace_probe(None)), root) {
-        (Some(debuggee), Root::State(_)) => debuggee.last_changes(&Anchor::State, paths),
-        (Some(debuggee), Root::Disk(_)) => debuggee.last_changes(&Anchor::Disk, paths),
-        _ => vec![None; paths.len()],
     }
 }

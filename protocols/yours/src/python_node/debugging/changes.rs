@@ -33,7 +33,14 @@ fn changed_places(
         (None, []) if shared < path.len() => Vec::new(),
         (None, []) => changed_objects(before, after, new_links.last().map_or(new, |link| link.value)),
         (Some(removed), []) => Vec::from_iter(place(before, removed)),
-        (_, replaced) => replaced.iter().filter_map(|link| place(after, link)).collect(),
+        (_, replaced) => {
+            // A change to another part of an enclosing object does not count.
+            let is_enclosing = |index| shared + index + 1 < path.len();
+            let places = replaced.iter().enumerate().filter_map(|(index, link)| {
+                place(after, link).map(|place| if is_enclosing(index) { place.shallow() } else { place })
+            });
+            places.collect()
+        }
     }
 }
 

@@ -77,6 +77,18 @@ impl PythonDebuggee {
             ((index as usize) < traced.trace.steps.len()).then_some((traced, index))
         })
     }
+
+    fn evaluate(
+        &self,
+        condition: &mut PythonWatch,
+        traced: Traced<'_>,
+        pause: &Pause,
+    ) -> Result<bool, EvaluationError> {
+        self.evaluation_cost.update(|cost| cost + CONDITION_COST);
+        let locals = pause.frames.last().map_or(&[][..], |frame| &frame.locals);
+        let locals = Vec::from_iter(locals.iter().map(|local| (&*local.name, local.value)));
+        condition.holds(&pause.machine, traced.handler.node_id(), &locals)
+    }
 }
 
 impl Debuggee for PythonDebuggee {
@@ -181,20 +193,19 @@ impl Debuggee for PythonDebuggee {
             for runs in runs.chunks(PAUSES_PER_REPLAY) {
                 let mut pauses =
                     if condition.is_some() { traced.pauses(runs) } else { Vec::new() }.into_iter();
-                visits.extend(runs.iter().map(|&step| LineVisit {
-                    step: traced.first_step + step,
-                    values: line_values(&traced.trace.steps[step as usize]),
-                    meets_condition: condition.as_mut().zip(pauses.next()).map_or(
-                        Ok(true),
-                        |(condition, pause)| {
-                            self.evaluation_cost.update(|cost| cost + CONDITION_COST);
-                            let locals = pause.frames.last().map_or(&[][..], |frame| &frame.locals);
-                            let locals =
-                                Vec::from_iter(locals.iter().map(|local| (&*local.name, local.value)));
-                            condition.holds(&pause.machine, traced.handler.node_id(), &locals)
-                        },
-                    ),
-                }));
+                for &step in runs {
+                    let meets_condition = match condition.as_mut().zip(pauses.next()) {
+                        Some((condition, pause)) => self.evaluate(condition, traced, &pause),
+                        None => Ok(true),
+                    };
+                    // Each further evaluation of an endless condition would use up its whole limit.
+                    let is_fatal = !matches!(meets_condition, Ok(_) | Err(EvaluationError::Raised(_)));
+                    let values = line_values(&traced.trace.steps[step as usize]);
+                    visits.push(LineVisit { step: traced.first_step + step, values, meets_condition });
+                    if is_fatal {
+                        return visits;
+                    }
+                }
             }
         }
         visits
@@ -219,6 +230,7 @@ impl Debuggee for PythonDebuggee {
     fn provenance_at_hit(&self, watchpoint: &dyn Watchpoint) -> Provenance {
         let provenance = match NodeWatchpoint::target_of(watchpoint) {
             Some(Target::Place(place)) => self.of_changed_place(place),
+            Some(Target::Timer(name)) => self.of_timer(name),
             Some(Target::Disk(search)) => search.found().and_then(|write| self.of_stored(write)),
             _ => None,
         };

@@ -4,7 +4,7 @@ use super::PythonDebuggee;
 use super::disk_search::{DiskSearch, Write};
 use super::handler::Traced;
 use super::parts::{Link, follow, key_of};
-use super::watchpoint::{NodeWatchpoint, Target};
+use super::watchpoint::{NodeWatchpoint, Target, timer_set_by};
 use crate::node::Input;
 use crate::python_node::host::DetachedHost;
 use crate::python_node::program::MODULE_NAME;
@@ -123,6 +123,18 @@ impl PythonDebuggee {
         })
     }
 
+    /// The event's last call of `set_timer` with this name.
+    pub(super) fn of_timer(&self, name: &str) -> Option<Provenance> {
+        let last_call = |traced: Traced<'_>| {
+            let (_, effects) = traced.handler.run();
+            let names = effects.iter().filter_map(|(_, effect)| timer_set_by(effect));
+            let calls = traced.trace.host_calls.iter().filter(|call| call.name == "set_timer");
+            let (_, call) = names.zip(calls).filter(|(other, _)| *other == name).last()?;
+            self.convert(traced, traced.explain_step(call.step?))
+        };
+        self.traced().filter_map(last_call).last()
+    }
+
     fn is_start(&self) -> bool {
         self.handlers.first().is_some_and(|handler| matches!(handler.input, Input::Start { .. }))
     }
@@ -139,6 +151,9 @@ impl PythonDebuggee {
                     Input::Start { .. } if index == DATA_ARGUMENT => {
                         let search = DiskSearch::new(&path, traced.handler.disk.write_count());
                         Some(Provenance::Recovered(NodeWatchpoint::boxed(Target::Disk(search))))
+                    }
+                    Input::Timer(name) => {
+                        Some(Provenance::Earlier(NodeWatchpoint::boxed(Target::Timer(name.as_str()?.into()))))
                     }
                     _ => None,
                 }

@@ -2,15 +2,17 @@
 
 use super::Arguments;
 use super::disk_search::DiskSearch;
+use crate::host::HostEffect;
 use crate::node::Input;
 use crate::program::HandlerResult;
-use crate::python_node::PythonNode;
 use crate::python_node::watch::PythonWatch;
+use crate::python_node::{ALARM_TIMER, PythonNode};
 use python::Value;
 use python::trace::Place;
 use sim::EventId;
 use sim::debug::{SourceLine, Watchpoint};
 use std::any::Any;
+use std::sync::Arc;
 
 pub(super) struct NodeWatchpoint {
     pub target: Target,
@@ -30,6 +32,8 @@ pub(super) enum Target {
         line: SourceLine,
         condition: Option<Box<PythonWatch>>,
     },
+    /// It is hit when the program sets the timer with this name.
+    Timer(Arc<str>),
     Disk(DiskSearch),
 }
 
@@ -49,7 +53,7 @@ impl NodeWatchpoint {
         let places = match &self.target {
             Target::Place(place) => std::slice::from_ref(place),
             Target::Task { places, .. } => places,
-            Target::Line { .. } | Target::Disk(_) => &[],
+            Target::Line { .. } | Target::Timer(_) | Target::Disk(_) => &[],
         };
         let before = Vec::from_iter(places.iter().map(|place| node.machine.read(place)));
         let has_changed = |node: &PythonNode| !places.iter().map(|place| node.machine.read(place)).eq(before);
@@ -60,6 +64,9 @@ impl NodeWatchpoint {
         let is_hit = match &self.target {
             Target::Place(_) | Target::Task { .. } => is_start || has_changed(node),
             Target::Line { line, .. } => line.file == 0 && program.compiled.may_have_run(line.line, &reached),
+            Target::Timer(name) => {
+                result.effects.iter().any(|(_, effect)| timer_set_by(effect) == Some(name))
+            }
             Target::Disk(_) => false,
         };
         if let Target::Disk(search) = &mut self.target {
@@ -78,5 +85,13 @@ impl Watchpoint for NodeWatchpoint {
             Target::Disk(search) => Vec::from_iter(search.end_stretch()),
             _ => std::mem::take(&mut self.hits),
         }
+    }
+}
+
+/// The name of the program's own timer that an effect sets.
+pub(super) fn timer_set_by(effect: &HostEffect) -> Option<&str> {
+    match effect {
+        HostEffect::SetTimer { name, .. } if **name != *ALARM_TIMER => Some(name),
+        _ => None,
     }
 }

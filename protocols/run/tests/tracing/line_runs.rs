@@ -1,0 +1,63 @@
+use super::*;
+use run::debug::{LineRuns, WatchError, line_runs};
+
+const WRITES: [&str; 3] = ["10ms write c1 1 7", "100ms write c3 2 8", "200ms write c1 3 9"];
+
+fn runs(
+    playback: &Playback,
+    node: Option<ActorId>,
+    condition: Option<&str>,
+) -> Result<Vec<(u16, Time)>, WatchError> {
+    let LineRuns { runs, .. } = answer(playback, line_runs(line("store"), node, condition))?;
+    Ok(runs.iter().map(|run| (run.actor.number(), run.at)).collect())
+}
+
+#[test]
+fn runs_are_filtered_by_node_and_by_condition() {
+    let playback = play(&WRITES);
+    let all = [(1, 20), (3, 110), (1, 210)].map(|(node, millis)| (node, Time::millis(millis)));
+    assert_eq!(runs(&playback, None, None).unwrap(), all);
+    assert_eq!(runs(&playback, Some(N1), None).unwrap(), [all[0], all[2]]);
+    assert_eq!(runs(&playback, None, Some("value > 7")).unwrap(), all[1..]);
+    // The condition sees the state before the line, and is false where it raises an exception.
+    assert_eq!(runs(&playback, None, Some("self.store[1] == 7")).unwrap(), all[2..]);
+    assert_eq!(positions_of(&playback, "raise limit"), []);
+}
+
+#[test]
+fn a_bad_condition_is_an_error() {
+    let playback = play(&WRITES);
+    let error = |condition| runs(&playback, None, Some(condition)).unwrap_err();
+    assert!(matches!(error("value >"), WatchError::Syntax(_)));
+    assert!(matches!(error("valeu"), WatchError::AlwaysFails(_)));
+    assert_eq!(error("self.journal.append(1)"), WatchError::Mutates);
+    assert_eq!(error("all(True for _ in iter(int, 1))"), WatchError::Endless);
+}
+
+#[test]
+fn resuming_after_an_await_is_not_another_run() {
+    let playback = play(&["10ms cas c1 0 0 5"]);
+    assert_eq!(["call n2", "sleep"].map(|comment| positions_of(&playback, comment).len()), [1, 2]);
+}
+
+#[test]
+fn the_list_continues_as_the_run_grows() {
+    let mut playback = Playback::new(play(&WRITES).run().clone());
+    let mut query = line_runs(line("store"), None, None);
+    for (millis, count) in [(50, 1), (150, 2), (900, 3)] {
+        playback.jump_to(RunPosition::end_of(Time::millis(millis)));
+        assert_eq!(query.finish(&playback).as_ref().unwrap().runs.len(), count);
+    }
+}
+
+#[test]
+fn the_list_is_bounded() {
+    let program = "class Node:
+    def request(self, r):
+        for i in range(2100):
+            self.i = i
+";
+    let playback = play_program(program, &[], &WRITES[..1]);
+    let found = answer(&playback, line_runs(SourceLine::in_main_file(4), None, None)).unwrap();
+    assert_eq!((found.runs.len(), found.omitted), (2_000, 100));
+}
