@@ -262,10 +262,9 @@ impl Vm<'_> {
                 }
                 Op::InConstants(count, first) => {
                     let length = count as usize + 2;
-                    let Some([_, others @ .., _, Op::In { negated }]) = ops.get(next_op..next_op + length)
-                    else {
-                        break;
-                    };
+                    // `ops` may end early, and the main loop would allocate a tuple. Single-stepping must allocate nothing extra.
+                    let sequence = self.frame.code.ops.get(next_op..next_op + length);
+                    let Some([_, others @ .., _, Op::In { negated }]) = sequence else { break };
                     let item = top!(0);
                     let equals = |constant| compare(heap, &self.program.names, Relation::Eq, item, constant);
                     let found = others.iter().try_fold(or_stop!(equals(first)), |found, op| match *op {
