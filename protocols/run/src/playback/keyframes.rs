@@ -1,8 +1,8 @@
 //! Keyframes: periodic snapshots of a simulation, so that any moment is only a short replay away.
 //!
 //! The interval is the number of events that replay in about 4 ms. This crate has no clock, so the caller may supply
-//! that number. Large snapshots are spaced further apart. When the keyframes exceed their memory budget, every second
-//! one is dropped and the interval doubles.
+//! that number. Slow handlers count as several events, and large snapshots are spaced further apart. When the keyframes
+//! exceed their memory budget, every second one is dropped and the interval doubles.
 
 use sim::lab::Running;
 use sim::time::RunPosition;
@@ -33,6 +33,8 @@ pub(super) struct Keyframes {
     events_per_keyframe: u64,
     budget_bytes: u64,
     size_bytes: u64,
+    /// What the events since the last keyframe cost on top of their number.
+    extra_cost: u64,
 }
 
 impl Keyframes {
@@ -45,6 +47,7 @@ impl Keyframes {
             events_per_keyframe: EVENTS_PER_KEYFRAME,
             budget_bytes: DEFAULT_MEMORY_BUDGET_BYTES,
             size_bytes,
+            extra_cost: 0,
         }
     }
 
@@ -84,9 +87,14 @@ impl Keyframes {
     /// Returns how many more events may be simulated before the next keyframe is due, when `events` events have been simulated so
     /// far. The result is at least 1.
     pub fn events_until_next_keyframe(&self, events: u64) -> u64 {
-        let distance =
-            self.events_per_keyframe.max(self.last().size_bytes / SNAPSHOT_BYTES_COSTING_ONE_EVENT);
+        let interval = self.events_per_keyframe.saturating_sub(self.extra_cost);
+        let distance = interval.max(self.last().size_bytes / SNAPSHOT_BYTES_COSTING_ONE_EVENT);
         (self.last().event_count + distance).saturating_sub(events).max(1)
+    }
+
+    /// Counts the slow handlers of the latest advance of `simulation` towards the next keyframe.
+    pub fn count_extra_cost(&mut self, simulation: &dyn Running) {
+        self.extra_cost = self.extra_cost.saturating_add(simulation.extra_cost());
     }
 
     /// Saves a snapshot of `simulation`, which is at position `moment`, if enough events have passed since the last one (see
@@ -98,6 +106,7 @@ impl Keyframes {
         }
         let size_bytes = simulation.weight();
         self.size_bytes += size_bytes;
+        self.extra_cost = 0;
         self.frames.push(Keyframe {
             taken_at: Some(moment),
             event_count,

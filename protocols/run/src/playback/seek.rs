@@ -240,6 +240,7 @@ impl Playback {
     /// the simulation reached `to` or cannot continue.
     pub(super) fn simulate_event_batch(&mut self, to: RunPosition, events: u64) -> bool {
         let stop = self.latest_simulation.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
+        self.keyframes.count_extra_cost(self.latest_simulation.as_ref());
         let done = match stop {
             StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                 self.latest_simulated_moment = to;
