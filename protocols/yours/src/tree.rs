@@ -23,7 +23,7 @@ pub(crate) fn write_actor(actor: &Actor, writer: &mut TreeWriter<'_>) {
         Actor::Service(service) => {
             writer.open(Container::Map);
             for (key, value) in service.0.entries(usize::MAX) {
-                if writer.text_entry(key) {
+                if writer.entry(key) {
                     writer.serialize(value);
                 }
             }

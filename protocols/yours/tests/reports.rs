@@ -117,6 +117,22 @@ fn state_lines_are_patches_and_a_restart_forgets_them() {
 }
 
 #[test]
+fn the_debugger_shows_reported_state_its_history_and_whole_lines() {
+    use run::debug::{Key, Location, Root, history, output_of};
+    let long = "x".repeat(3_000);
+    let lines = [(1, 0, r#"state {"log": [1]}"#), (1, 100, r#"state {"log[1:]": [7]}"#), (1, 100, &long)];
+    let mut playback = run::Playback::new(scripted(&lines, &[]));
+    playback.advance_to(Time::millis(200));
+    let log = Location { root: Root::State(ActorId::node(1)), path: vec![Key::Field("log".into())] };
+    let changes = history(log).finish(&playback).changes.clone();
+    assert_eq!(
+        Vec::from_iter(changes.iter().flat_map(|it| &it.value).map(ToString::to_string)),
+        ["[1]", "[1, 7]"]
+    );
+    assert_eq!(output_of(&playback, changes[1].position.event)[0].text, long);
+}
+
+#[test]
 fn an_invalid_state_line_changes_nothing_and_the_inspector_says_why() {
     let many: serde_json::Map<String, Json> = (0..300).map(|key| (format!("k{key}"), json!(0))).collect();
     for (json, reason) in [

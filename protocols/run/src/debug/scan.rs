@@ -44,6 +44,8 @@ pub(super) struct Scan {
     next: EventId,
     recorded_events: EventId,
     history_parts: usize,
+    /// Whether to collect rules. Those of a program say only which handler ran.
+    has_rules: bool,
     has_stopped: bool,
 }
 
@@ -66,6 +68,7 @@ impl Scan {
             next: EventId(0),
             recorded_events: EventId(0),
             history_parts: 0,
+            has_rules: false,
             has_stopped: false,
         }
     }
@@ -113,7 +116,8 @@ impl Scan {
     }
 
     fn start(&mut self, recording: &dyn Recording, read: &mut Reader<'_>) -> Replay {
-        let replay = Replay::from_checkpoint(recording, EventId(0));
+        let (run, replay) = (recording.run(), Replay::from_checkpoint(recording, EventId(0)));
+        self.has_rules = run.lab().code(&run.parameters).is_none();
         for actor in recording.trace().story.lanes.iter().map(|lane| lane.actor) {
             if self.only_actor.map_or(actor.is_node(), |only| only == actor) {
                 let value = read(&*replay.simulation, actor, None).and_then(|reading| reading.value);
@@ -133,9 +137,7 @@ impl Scan {
     /// Simulates one step, and records what it changed. Returns the cost.
     fn step(&mut self, recording: &dyn Recording, replay: &mut Replay, read: &mut Reader<'_>) -> u64 {
         let (trace, first) = (recording.trace(), replay.simulation.events());
-        // A program's rules say only which handler ran.
-        let has_rules = self.history.omitted == 0 && !runs_program(recording);
-        let (rules, mut cost) = if has_rules {
+        let (rules, mut cost) = if self.has_rules && self.history.omitted == 0 {
             (replay.simulation.advance_collecting_rules(Replay::END, 1), EXPLAINED_EVENT_COST)
         } else {
             (Vec::new(), replay.step())
@@ -188,11 +190,6 @@ impl Scan {
             self.history.omitted += 1;
         }
     }
-}
-
-fn runs_program(recording: &dyn Recording) -> bool {
-    let run = recording.run();
-    run.parameters.code().is_some() || run.lab().code(&run.parameters).is_some()
 }
 
 /// The parts of a value to list as changed. There are none if the two versions are equal.

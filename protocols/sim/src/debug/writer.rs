@@ -175,7 +175,8 @@ impl<'a> TreeWriter<'a> {
 
     fn store(&mut self, key: Option<Key>, value: Option<Tree>) {
         let Some(parent) = self.open.get_mut(self.path.len()..).and_then(<[_]>::last_mut) else {
-            return self.result = value;
+            self.result = value;
+            return;
         };
         let index = parent.length.saturating_sub(1);
         parent.diverge(index, &mut self.parts);

@@ -3,6 +3,7 @@
 //! No Python code runs, so looking at a node never changes a run. The work is bounded, whatever cycles the node's objects form.
 
 use super::PythonNode;
+use super::tree::TASK_CLASSES;
 use crate::compare::{Shape, Shaped};
 use crate::lang::{self, Map};
 use crate::value_conversion::describe_value;
@@ -15,9 +16,6 @@ const MAX_STRING_CHARS: usize = 1_000;
 /// The number of values that are converted for a whole node. One attribute may use half of those that are left.
 const MAX_VALUES: usize = 100_000;
 const MAX_VALUES_OF_CONSTANT: usize = 4_000;
-
-/// The classes of `potholes.py` whose fields belong to the scheduler.
-const TASK_CLASSES: [&str; 3] = ["_Future", "_Task", "_Sync"];
 
 /// What stands for an object that is not data, such as a task or a function.
 #[derive(Clone, Copy)]

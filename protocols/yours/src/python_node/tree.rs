@@ -10,6 +10,8 @@ const CYCLE: &str = "<cycle>";
 /// The number of parts of a dictionary's key or a set's item that are read to name it or to sort it.
 const MAX_KEY_PARTS: u32 = 100;
 const MAX_KEY_DEPTH: usize = 8;
+/// The number of items and bytes of keys that one walk may copy. A writer limits only what is written to it.
+const MAX_COPIED: usize = 4_000_000;
 
 pub(crate) fn to_tree(machine: &Machine, value: Value) -> Tree {
     let mut writer = TreeWriter::new(&[], None);
@@ -18,12 +20,12 @@ pub(crate) fn to_tree(machine: &Machine, value: Value) -> Tree {
 }
 
 pub(crate) fn write(machine: &Machine, value: Value, writer: &mut TreeWriter<'_>) {
-    Walk { machine, ancestors: Vec::new(), key_parts_left: None }.write(value, writer);
+    Walk::new(machine).write(value, writer);
 }
 
 /// The key by which a dictionary's tree knows the entry for `key`.
 pub(crate) fn key_of(machine: &Machine, key: Value) -> Key {
-    Key::Entry(Walk { machine, ancestors: Vec::new(), key_parts_left: None }.describe_key(key).into())
+    Key::Entry(Walk::new(machine).describe_key(key).into())
 }
 
 /// The value whose tree is the part `key` of the tree of `value`.
@@ -34,9 +36,7 @@ pub(crate) fn part(machine: &Machine, value: Value, key: &Key) -> Option<Value> 
         (View::List(items) | View::Tuple(items), Key::Index(index)) => item(items, index),
         (View::Tuple(items), Key::Field(name)) => field(named_items(machine, value, items)?, name),
         (View::Deque(items), Key::Index(index)) => item(&items, index),
-        (View::Set(items), Key::Index(index)) => {
-            item(&Walk { machine, ancestors: Vec::new(), key_parts_left: None }.sorted(items), index)
-        }
+        (View::Set(items), Key::Index(index)) => item(&Walk::new(machine).sorted(items), index),
         (View::Dict(entries), Key::Entry(_)) => {
             Some(entries.iter().find(|it| key_of(machine, it.0) == *key)?.1)
         }
@@ -64,19 +64,28 @@ struct Walk<'a> {
     /// While a key is being described, how many more of its parts may be read. Keys have their own writers, whose limits would
     /// otherwise multiply.
     key_parts_left: Option<u32>,
+    copied: usize,
 }
 
-impl Walk<'_> {
+impl<'a> Walk<'a> {
+    fn new(machine: &'a Machine) -> Self {
+        Self { machine, ancestors: Vec::new(), key_parts_left: None, copied: 0 }
+    }
+
     fn write(&mut self, value: Value, writer: &mut TreeWriter<'_>) {
         match &mut self.key_parts_left {
             Some(left) if *left == 0 || self.ancestors.len() > MAX_KEY_DEPTH => return writer.symbol("…"),
-            Some(left) => *left -= 1,
+            Some(left) => {
+                *left -= 1;
+                self.copied += self.machine.as_exact_str(value).map_or(0, str::len);
+            }
             None => {}
         }
         match value {
             Value::Int(number) => writer.int(number),
             Value::None => writer.tree(&Tree::Null),
             Value::Bool(flag) => writer.tree(&Tree::Bool(flag)),
+            _ if self.copied > MAX_COPIED => writer.symbol("…"),
             _ if let Some(text) = self.machine.as_exact_str(value) => writer.text(text),
             _ if self.ancestors.contains(&value) => writer.symbol(CYCLE),
             _ => {
@@ -92,7 +101,15 @@ impl Walk<'_> {
         if let Some(entries) = machine.entries(value) {
             return self.write_entries(entries, writer);
         }
-        match machine.view(value) {
+        let view = machine.view(value);
+        self.copied += match &view {
+            View::Deque(items) | View::Set(items) => items.len(),
+            View::Instance { fields, .. } => fields.len(),
+            View::BigInt(digits) => digits.len(),
+            View::Bytes(bytes) => bytes.len(),
+            _ => 0,
+        };
+        match view {
             View::Int(number) => writer.int(number),
             View::Float(number) => writer.tree(&Tree::Float(number)),
             View::Str(text) => writer.text(text),
@@ -161,12 +178,14 @@ impl Walk<'_> {
         if let Value::Int(number) = key {
             return number.to_string();
         }
-        let (mut writer, is_outermost) = (TreeWriter::new(&[], None), self.key_parts_left.is_none());
-        if is_outermost {
-            Walk { machine: self.machine, ancestors: Vec::new(), key_parts_left: Some(MAX_KEY_PARTS) }
-                .write(key, &mut writer);
-        } else {
+        let mut writer = TreeWriter::new(&[], None);
+        if self.key_parts_left.is_some() {
             self.write(key, &mut writer);
+        } else {
+            let mut walk =
+                Self { key_parts_left: Some(MAX_KEY_PARTS), copied: self.copied, ..Self::new(self.machine) };
+            walk.write(key, &mut writer);
+            self.copied = walk.copied;
         }
         writer.finish().unwrap_or(Tree::Null).to_string()
     }
