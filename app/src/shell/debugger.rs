@@ -36,6 +36,8 @@ const RULES_SHARE: f32 = 0.3;
 const CLUSTER_SHARE: f32 = 0.44;
 /// The values' share of the height above the time bar.
 const VALUES_SHARE: f32 = 0.46;
+/// The answer's share of a phone's height.
+const ANSWER_SHARE: f32 = 0.44;
 const PANE_MARGIN: f32 = 12.0;
 
 /// The transient state of the debugger's panes.
@@ -95,7 +97,8 @@ impl Tab {
             Self::Pane(Pane::Code) => "Rules",
             Self::Pane(Pane::Values) => "Values",
             Self::Pane(Pane::Answer) => Self::Answer(state.debugger.answer).title(state),
-            Self::Answer(Answer::Failure) => "Failure",
+            Self::Answer(Answer::Failure) if failure::is_expected(state) => "Failure",
+            Self::Answer(Answer::Failure) => "Verdict",
             Self::Answer(Answer::Stack) => "Locals",
             Self::Answer(Answer::History) => "History",
             Self::Answer(Answer::Origin) => "Origin",
@@ -175,7 +178,7 @@ impl App {
         resize_handle_ui(ui, "Resize the values", lower.with_max_y(lower.top()), height, chosen);
     }
 
-    /// Shows two groups of tabs, so that the code stays in view beside the values or an answer.
+    /// Shows the answer beside one of the other panes. The values have the whole window until one of them is clicked.
     fn small_debugger_ui(&mut self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<UiAction>) -> f32 {
         let is_short = super::is_short_landscape(ui.available_size());
         if is_short {
@@ -188,13 +191,18 @@ impl App {
         }
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let whole = ui.max_rect();
-            let (first, second) = match is_short {
-                true => whole.split_left_right_at_x(whole.center().x.round()),
-                false => whole.split_top_bottom_at_y(whole.center().y.round()),
-            };
             let lesson = self.state.lesson.is_some().then_some(Pane::Lesson);
             let code = has_code(&self.state).then_some(Pane::Code);
-            let panes: Vec<Pane> = lesson.into_iter().chain(code).chain([Pane::Cluster]).collect();
+            let panes: Vec<Pane> =
+                lesson.into_iter().chain(code).chain([Pane::Values, Pane::Cluster]).collect();
+            let has_answer = !self.state.debugger.was_raised_last(Pane::Values);
+            let (first, second) = match is_short {
+                _ if !has_answer => (whole, Rect::NOTHING),
+                true => whole.split_left_right_at_x(whole.center().x.round()),
+                false => {
+                    whole.split_top_bottom_at_y((whole.bottom() - whole.height() * ANSWER_SHARE).round())
+                }
+            };
             let close = Rect::from_min_size(first.min, vec2(first.width(), tab_row_height(ui)));
             self.pane_group_ui(ui, first, &panes, actions);
             if is_phone || is_short {
@@ -205,7 +213,9 @@ impl App {
                     }
                 });
             }
-            self.pane_group_ui(ui, second, &[Pane::Values, Pane::Answer], actions);
+            if has_answer {
+                self.pane_group_ui(ui, second, &[Pane::Answer], actions);
+            }
         });
         if is_short { 0.0 } else { PHONE_BOTTOM_BAR_HEIGHT }
     }

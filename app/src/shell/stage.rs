@@ -55,8 +55,10 @@ impl App {
         }
         let is_cramped = stage.width() < MIN_WIDTH_FOR_TWO_PANES
             && self.needs_whole_cluster(stage.height(), self.state.are_lanes_shown());
-        let has_picture =
-            self.state.saved.layout.logs && !self.state.view_tab_ids().is_empty() && !is_cramped;
+        let has_picture = self.state.saved.layout.logs
+            && !self.state.view_tab_ids().is_empty()
+            && !is_cramped
+            && !self.is_picture_redundant();
         let needed = self.panel_states.lower_panes.overview_tab().needed_width;
         let split = |chosen: Option<f32>| match (split_stage(stage, needed), chosen) {
             ((_, pane), Some(width)) if pane.left() > stage.left() => stage.split_left_right_at_x(
@@ -114,6 +116,15 @@ impl App {
                 &mut self.panel_states.picture_width,
             );
         }
+    }
+
+    /// Whether the picture would only repeat the open lanes, as that of a program without `DRAW` does.
+    fn is_picture_redundant(&self) -> bool {
+        let state = &self.state;
+        state.are_lanes_shown()
+            && state.lesson.is_none()
+            && state.is_overview_shown()
+            && state.playback.overview_diagrams().is_some_and(crate::whiteboard::shows_only_time)
     }
 
     /// Whether the time bar has playback controls. A newcomer's lesson plays by itself.

@@ -21,7 +21,7 @@ impl State {
         self.apply_queued_actions();
         self.poll_deferred_action();
         self.continue_seeking();
-        if self.finish_looking_for_failure() {
+        if self.continue_looking_for_failure() {
             self.continue_seeking();
         }
         if self.working.is_none() && self.pace.is_playing() {

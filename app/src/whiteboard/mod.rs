@@ -75,6 +75,11 @@ pub(crate) struct Presentation {
     pub period: Option<(f64, f64)>,
 }
 
+/// Whether each of the whiteboard's panels has a time axis.
+pub(crate) fn shows_only_time(whiteboard: &sim::whiteboard::Whiteboard) -> bool {
+    whiteboard.panels.iter().all(|panel| selection::period_of(panel).is_some())
+}
+
 /// The Overview tab, which shows a lab's whiteboard (its panels of diagrams) and caches the layout between frames.
 #[derive(Default)]
 pub struct OverviewTab {

@@ -146,7 +146,8 @@ impl<'a> CodeEditor<'a> {
         // The marks go behind the text, but their positions are known only after layout.
         let painter = ui.painter_at(outer.shrink(spacing::HAIRLINE_WIDTH));
         let marks = painter.add(Shape::Noop);
-        let mut inner = ui.new_child(UiBuilder::new().id_salt(self.id).max_rect(viewport));
+        // The scroll position must survive a move to another layout.
+        let mut inner = ui.new_child(UiBuilder::new().scope_id(self.id.with("view")).max_rect(viewport));
         inner.set_clip_rect(viewport.intersect(ui.clip_rect()));
         let area = ScrollArea::both().auto_shrink(false).animated(false).min_scrolled_height(0.0);
         let (output, mut request) = area

@@ -10,6 +10,8 @@ use crate::command::format_shortcut;
 pub(crate) enum DebugCommand {
     Toggle,
     GoToFailure,
+    NewWatch,
+    ShowOutput,
     Step(LineMotion),
 }
 
@@ -29,7 +31,7 @@ const fn key(modifiers: Modifiers, key: Key) -> KeyboardShortcut {
 }
 
 /// A shortcut also matches with further modifiers, so those that have one come first.
-pub(crate) const DEBUG_COMMANDS: [DebugCommandInfo; 8] = [
+pub(crate) const DEBUG_COMMANDS: [DebugCommandInfo; 10] = [
     DebugCommandInfo {
         command: DebugCommand::Toggle,
         address: "#debugger/toggle",
@@ -43,6 +45,20 @@ pub(crate) const DEBUG_COMMANDS: [DebugCommandInfo; 8] = [
         label: "Debug the failure",
         tooltip: "Open the debugger at the moment of the failure",
         keys: &[key(Modifiers::SHIFT, Key::F)],
+    },
+    DebugCommandInfo {
+        command: DebugCommand::NewWatch,
+        address: "#debugger/watch",
+        label: "Watch an expression",
+        tooltip: "Show an expression's value on each node, and when it changed",
+        keys: &[key(Modifiers::SHIFT, Key::W)],
+    },
+    DebugCommandInfo {
+        command: DebugCommand::ShowOutput,
+        address: "#debugger/output",
+        label: "Printed output",
+        tooltip: "Show what the program has printed, and its errors",
+        keys: &[],
     },
     DebugCommandInfo {
         command: DebugCommand::Step(LineMotion::Into),

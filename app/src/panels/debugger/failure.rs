@@ -1,6 +1,6 @@
 //! The run's failure and its story, which stay the same wherever the playhead is.
 
-use eframe::egui::{ProgressBar, Ui};
+use eframe::egui::{Align, Layout, ProgressBar, Ui};
 
 use crate::action::{DebugAction, DebugCommand, UiAction};
 use crate::panels::failures::verdict;
@@ -15,13 +15,17 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         ui.add(ProgressBar::new(state.working.unwrap_or_default()).desired_width(ui.available_width()));
     } else if let Some(story) = state.story() {
         let harm = story.harm();
-        ui.horizontal_wrapped(|ui| {
-            let verdict = if harm.is_failure() { Verdict::Violated } else { Verdict::NotGuaranteed };
-            widgets::verdict_heading(ui, verdict, &harm.name);
+        let verdict = if harm.is_failure() { Verdict::Violated } else { Verdict::NotGuaranteed };
+        ui.horizontal(|ui| {
+            ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                if widgets::text_link(ui, &format!("Go to {}", harm.at)).clicked() {
+                    go_to_failure();
+                }
+                ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
+                    widgets::verdict_heading(ui, verdict, &harm.name);
+                });
+            });
         });
-        if widgets::text_link(ui, &format!("Go to the failure at {}", harm.at)).clicked() {
-            go_to_failure();
-        }
         verdict::show_story_without_heading(ui, state, "", actions);
     } else if let Some(until) = state.searched_for_failure_until().filter(|_| state.playback.harm().is_none())
     {
@@ -36,7 +40,17 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         if can_look_ahead && Button::secondary("Check the rest of the run").show(ui).clicked() {
             go_to_failure();
         }
+        ui.add_space(spacing::STANDARD_GAP);
+        ui.label(theme::muted_text(ui, "Click any value, and its changes are listed here."));
     }
+}
+
+/// Whether the run fails, or has been searched for a failure.
+pub(crate) fn is_expected(state: &State) -> bool {
+    state.is_looking_for_failure()
+        || state.searched_for_failure_until().is_some()
+        || state.story().is_some()
+        || state.playback.harm().is_some()
 }
 
 /// Offers to open the debugger at the failure.

@@ -45,7 +45,8 @@ pub fn show_status_chip_row(
             ui.with_layout(Layout::left_to_right(Align::Min), |ui| {
                 show_point_of_view_chip(ui, state, actions);
                 shown = show_chips_that_fit(ui, &faults, 0, !has_two_rows, actions);
-                if is_free_play(state) && ui.available_width() >= SEARCH_BUTTON_WIDTH {
+                if is_free_play(state) && !state.is_debugging() && ui.available_width() >= SEARCH_BUTTON_WIDTH
+                {
                     show_search_button(ui, actions);
                 }
             });

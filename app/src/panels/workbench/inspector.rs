@@ -531,8 +531,9 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
     let playback = &state.playback;
     let ask_history =
         |root, path| state.queued_actions.push(ValuesAction::AskHistory(Location { root, path }));
+    let fields = if has_values_in_debugger(state, actor.id) { &[][..] } else { &actor.fields };
     // The "leads" field is shown in the chain of causes instead.
-    for field in actor.fields.iter().filter(|field| field.id != "leads") {
+    for field in fields.iter().filter(|field| field.id != "leads") {
         let id = playback.lab().names().alias_or_id(NameKind::Field, field.id);
         let row = widgets::key_value_row(ui, field.name, &field.value).on_hover_ui(|ui| {
             ui.label(theme::mono_text(format!("field({}, {id})", actor.id)));

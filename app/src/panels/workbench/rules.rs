@@ -88,20 +88,22 @@ impl RulesTab {
             pictures_of: state.run_with_separate_pictures(),
             ..views::ViewTabs::new(state.lab().names(), tabs, RULES_TAB_ID)
         };
-        tabs.show(ui, head, "Select an event, or step through the run, to see which rule fires.", actions);
+        let legend = match state.is_debugging() {
+            true => "Step to see which rule fires.",
+            false => "Select an event, or step through the run, to see which rule fires.",
+        };
+        tabs.show(ui, head, legend, actions);
         let body = rect.with_min_y(head.bottom()).shrink2(vec2(spacing::STANDARD_GAP, spacing::TIGHT_GAP));
         if !body.is_positive() {
             return;
         }
         let ui = &mut ui.new_child(UiBuilder::new().max_rect(body).id_salt(state.lab().about().id));
         let Some(card) = load_rule_card_showing_status(ui, &state.playback) else { return };
-        let latest = state
-            .playback
-            .shown_event_count()
-            .0
-            .checked_sub(1)
-            .map(EventId)
-            .filter(|_| state.pace.motion == PlaybackDirection::Paused);
+        let latest = match state.is_debugging() {
+            true => state.debug_position().map(|position| position.event),
+            false => state.playback.shown_event_count().0.checked_sub(1).map(EventId),
+        };
+        let latest = latest.filter(|_| state.pace.motion == PlaybackDirection::Paused);
         let is_new =
             self.fired_rules.refresh_if_event_changed(&state.playback, selected_event(state).or(latest));
         let target = self.rule_id_to_scroll_to(ui, state, card, is_new);

@@ -6,25 +6,29 @@ use crate::action::{Answer, Selection};
 use crate::state::State;
 use crate::state::failures::story::start_story;
 
+/// The replay first stops to look at this time, and then each time that the run has become twice as long.
+const FIRST_STOP: Time = Time::millis(1_000);
+
 /// A replay that looks for a failure after the playhead, and then returns to it.
 #[derive(Clone, Copy)]
 pub(super) struct LookAhead {
     /// The [`run::Playback::trace_version`] of the run that is being replayed.
     trace_version: u64,
+    /// The time at which it gives up or, once it is over, the time that it reached.
     until: Time,
     /// Where the playhead was, or `None` once the replay is over.
     origin: Option<RunPosition>,
 }
 
 impl State {
-    /// Simulates the run until `until`, so that its failure has a story and questions cover all of that time.
+    /// Simulates the run until it fails, or until `until`, so that the failure has a story and questions cover it.
     pub(in crate::state) fn look_for_failure(&mut self, until: Time) {
         let (origin, until) = (self.position_after_pending_seek(), until.min(self.playback.run().end));
         // A lesson's goals would react to the moments that the replay passes.
         if self.lesson.is_some() {
             return;
         }
-        self.seek(RunPosition::end_of(until).max(origin));
+        self.seek(RunPosition::end_of(until.min(FIRST_STOP)).max(origin));
         let trace_version = self.playback.trace_version();
         self.debugger.look_ahead = Some(LookAhead { trace_version, until, origin: Some(origin) });
     }
@@ -44,8 +48,8 @@ impl State {
         done.filter(|it| it.trace_version == self.playback.trace_version()).map(|it| it.until)
     }
 
-    /// Returns to the playhead's position once the replay has arrived. Returns whether it did.
-    pub(in crate::state) fn finish_looking_for_failure(&mut self) -> bool {
+    /// Once the replay has arrived at a stop, seeks to the next, or back to the playhead. Returns whether it started a seek.
+    pub(in crate::state) fn continue_looking_for_failure(&mut self) -> bool {
         let Some(replay @ LookAhead { origin: Some(origin), .. }) = self.debugger.look_ahead else {
             return false;
         };
@@ -56,10 +60,17 @@ impl State {
         if self.working.is_some() || self.playback.seek_target().is_some() {
             return false;
         }
+        let reached = self.playback.shown_moment().at;
+        let has_failed = self.playback.harm().is_some_and(|harm| harm.is_failure());
+        if !has_failed && reached < replay.until && self.playback.stop_reason().is_none() {
+            let next = Time(reached.0.saturating_mul(2)).max(FIRST_STOP).min(replay.until);
+            self.playback.seek(RunPosition::end_of(next));
+            return true;
+        }
         if let Some(harm) = self.playback.harm().filter(|_| self.story().is_none()) {
             self.narration.story_of_open_run = start_story(self.playback.run(), harm);
         }
-        self.debugger.look_ahead = Some(LookAhead { origin: None, ..replay });
+        self.debugger.look_ahead = Some(LookAhead { origin: None, until: reached, ..replay });
         self.playback.seek(origin);
         true
     }

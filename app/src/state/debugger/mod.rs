@@ -9,7 +9,7 @@ pub(crate) mod values;
 use super::State;
 use crate::action::{
     Answer, CodeAction, ComparisonAction, DebugAction, DebugCommand, Pane, Selection, SidePanelTab,
-    WindowLayoutMode,
+    ValuesAction, ValuesTab, WindowLayoutMode,
 };
 
 #[derive(Default)]
@@ -33,6 +33,10 @@ impl Debugger {
     pub fn bring_to_front(&mut self, pane: Pane) {
         self.raised.retain(|other| *other != pane);
         self.raised.push(pane);
+    }
+
+    pub fn was_raised_last(&self, pane: Pane) -> bool {
+        self.raised.last() == Some(&pane)
     }
 
     /// The one of `panes` that is shown if they share an area.
@@ -124,8 +128,16 @@ impl State {
             DebugCommand::Toggle if self.is_debugging() => self.close_debugger(),
             DebugCommand::Toggle => self.open_debugger(),
             DebugCommand::GoToFailure => self.debug_failure(),
+            DebugCommand::NewWatch => self.show_values(ValuesAction::NewWatch),
+            DebugCommand::ShowOutput => self.show_values(ValuesAction::Show(ValuesTab::Output)),
             DebugCommand::Step(motion) => self.apply_code_action(CodeAction::Step(motion)),
         }
+    }
+
+    fn show_values(&mut self, action: ValuesAction) {
+        self.open_debugger();
+        self.debugger.bring_to_front(Pane::Values);
+        self.apply_values_action(action);
     }
 
     pub(super) fn apply_debug_action(&mut self, action: DebugAction) {

@@ -3,7 +3,7 @@
 use run::Run;
 use run::story::{Harm, Step, Story, StoryBuilder};
 
-use crate::action::{ComparisonVariation, Selection, SidePanelTab};
+use crate::action::{Answer, ComparisonVariation, Selection, SidePanelTab};
 use crate::downloads::{self, LoadState};
 use crate::state::State;
 
@@ -80,6 +80,10 @@ impl State {
         let has_moved = is_settled && told.zip(harm).is_some_and(|(told, harm)| told.event != harm.event);
         if has_new_proof || has_moved || self.story().is_none() {
             self.narration.story_of_open_run = harm.and_then(|harm| start_story(self.playback.run(), harm));
+        }
+        // Its reruns would slow down stepping and the debugger's other answers.
+        if self.is_debugging() && !matches!(self.debugger.answer, Answer::Failure | Answer::Panel(_)) {
+            return false;
         }
         let story = self.narration.story_of_open_run.as_mut().filter(|story| !story.is_done());
         // One more frame is needed to draw the finished story.

@@ -62,13 +62,13 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     }
     let is_offered = |info: &&DebugCommandInfo| match info.command {
         DebugCommand::Step(_) => state.is_debugging() && state.is_program_editable(),
+        DebugCommand::ShowOutput => state.can_debug() && state.program_text().is_some(),
         _ => state.can_debug(),
     };
     entries.extend(DEBUG_COMMANDS.iter().filter(is_offered).map(|info| {
         let run = UiAction::OpenText(info.address.to_owned());
         let entry = SearchEntry::new(SearchEntryKind::AppCommand, info.label, vec![run]);
-        let also =
-            if info.command == DebugCommand::Toggle { "breakpoint, variables, print output" } else { "" };
+        let also = if info.command == DebugCommand::Toggle { "breakpoint, variables" } else { "" };
         SearchEntry { also, ..entry }.with_description(info.tooltip)
     }));
     entries.extend(gallery::all_gallery_failures().map(|failure| {
