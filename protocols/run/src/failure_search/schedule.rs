@@ -1,7 +1,7 @@
 //! Divides a search's jobs into tests.
 //!
 //! The first test is the base run. Each later one has short runs (small cases and explorations), then drills, and finally one
-//! candidate.
+//! candidate. Drills are independent samples, while explorations build on each other, so a long search stops drilling.
 
 use super::{SearchBudget, scenario};
 use crate::run::Run;
@@ -14,6 +14,8 @@ const SHORT_RUNS_OF_LAB: u64 = 11;
 /// The same for an external program, each of whose events is a step of a real process.
 const SHORT_RUNS_OF_EXTERNAL_PROGRAM: u64 = 3;
 const DRILLS_OF_PROGRAM: u64 = 16;
+/// The number of tests after the first that have drills.
+const TESTS_WITH_DRILLS: u64 = 48;
 
 /// The strategy of a job, and the number that determines its random choices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,20 +46,29 @@ impl Schedule {
         Self { short_runs, drills, full_tests: tests.saturating_sub(1) }
     }
 
+    /// The number of jobs in the second test. No test has more.
     pub fn runs_per_test(self) -> u64 {
         self.short_runs + self.drills + 1
     }
 
+    /// The number of drills in the first `tests` tests.
+    fn drills_in(self, tests: u64) -> u64 {
+        tests.saturating_sub(1).min(self.full_tests).min(TESTS_WITH_DRILLS) * self.drills
+    }
+
     /// The number of jobs in the first `tests` tests.
     pub fn runs_in(self, tests: u64) -> u64 {
-        let full_tests = tests.saturating_sub(1).min(self.full_tests);
-        full_tests.saturating_mul(self.short_runs + self.drills).saturating_add(tests)
+        let short_runs = tests.saturating_sub(1).min(self.full_tests).saturating_mul(self.short_runs);
+        short_runs.saturating_add(self.drills_in(tests)).saturating_add(tests)
     }
 
     /// The number of tests that the first `runs` jobs complete.
     pub fn tests_in(self, runs: u64) -> u64 {
         let scripts = runs.saturating_sub(self.runs_in(self.full_tests.saturating_add(1)));
-        (runs - scripts).div_ceil(self.runs_per_test()) + scripts
+        let undrilled = (runs - scripts).saturating_sub(self.runs_in(TESTS_WITH_DRILLS + 1));
+        (runs - scripts - undrilled).div_ceil(self.runs_per_test())
+            + undrilled / (self.short_runs + 1)
+            + scripts
     }
 
     pub fn is_candidate(self, job: u64) -> bool {
@@ -65,11 +76,12 @@ impl Schedule {
     }
 
     pub fn slot(self, job: u64) -> Slot {
-        let (test, index) = (job / self.runs_per_test(), job % self.runs_per_test());
-        match index.checked_sub(self.short_runs + 1) {
-            _ if self.is_candidate(job) => Slot::Candidate(self.tests_in(job)),
-            Some(drill) => Slot::Drill(test * self.drills + drill),
-            None => Slot::ShortRun(job - test * self.drills),
+        let tests = self.tests_in(job);
+        let earlier_drills = self.drills_in(tests);
+        match (job - self.runs_in(tests)).checked_sub(self.short_runs) {
+            _ if self.is_candidate(job) => Slot::Candidate(tests),
+            Some(drill) => Slot::Drill(earlier_drills + drill),
+            None => Slot::ShortRun(job - earlier_drills),
         }
     }
 }
@@ -86,5 +98,16 @@ mod tests {
         assert_eq!(slots[..4], [Candidate(0), ShortRun(1), Drill(0), Candidate(1)]);
         assert_eq!(slots[4..], [ShortRun(3), Drill(1), Candidate(2), Candidate(3), Candidate(4)]);
         assert!((0..6).all(|tests| schedule.tests_in(schedule.runs_in(tests)) == tests));
+    }
+
+    #[test]
+    fn a_long_search_stops_drilling_and_skips_no_short_run() {
+        let schedule = Schedule { short_runs: 3, drills: 2, full_tests: 70 };
+        let slots = (0..schedule.runs_in(71)).map(|job| schedule.slot(job));
+        let (drills, others): (Vec<_>, Vec<_>) = slots.partition(|it| matches!(it, Drill(_)));
+        assert_eq!(drills, Vec::from_iter((0..2 * TESTS_WITH_DRILLS).map(Drill)));
+        let expected = (0..=280).map(|it| if it % 4 == 0 { Candidate(it / 4) } else { ShortRun(it) });
+        assert_eq!(others, Vec::from_iter(expected));
+        assert!((0..80).all(|tests| schedule.tests_in(schedule.runs_in(tests)) == tests));
     }
 }
