@@ -39,8 +39,13 @@ impl Trace {
         Some(Wanted { values, paths })
     }
 
-    pub(super) fn is_slice(&self, id: RecordId) -> bool {
+    fn is_slice(&self, id: RecordId) -> bool {
         matches!(self.op(id), Some(Op::Other(OtherOp::BuildSlice)))
+    }
+
+    /// Whether an instruction took a slice of a sequence.
+    pub(super) fn is_slicing(&self, id: RecordId) -> bool {
+        matches!((self.op(id), self.operands_of(id)), (Some(Op::LoadItem), &[_, key]) if self.is_slice(key))
     }
 
     pub(super) fn is_display(&self, id: RecordId) -> bool {

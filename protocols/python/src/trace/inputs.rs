@@ -133,7 +133,7 @@ impl Trace {
         }
         let part = match self.op(id)? {
             Op::LoadAttribute(name) => Part::Attribute(self.text(name).into()),
-            Op::LoadItem if self.is_slice(operands[1]) => return None,
+            Op::LoadItem if self.is_slicing(id) => return None,
             Op::LoadItem => Part::Key(value(operands[1])),
             Op::Other(OtherOp::Match(MatchStep::Key, _)) if value(id).is_set() => {
                 Part::Key(value(operands[1]))

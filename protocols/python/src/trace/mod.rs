@@ -11,6 +11,7 @@ mod copies;
 mod flow;
 mod inputs;
 mod items;
+mod line_filter;
 mod naming;
 mod origin;
 mod pause;
@@ -26,6 +27,7 @@ use crate::bytecode::CodeId;
 use crate::heap::Value;
 use crate::machine::Machine;
 use crate::program::Program;
+pub use line_filter::{Candidate, candidates_for_line};
 pub use place::{Part, Place, Reading};
 pub(crate) use probe::Attached;
 pub use probe::Probe;
@@ -47,6 +49,8 @@ pub struct Trace {
     /// Whether the event ran on after the recording reached its limit.
     pub is_truncated: bool,
     program: Program,
+    /// The only line whose steps have values, if the others have none.
+    shown_line: Option<u32>,
     records: Vec<Record>,
     /// The operands of all records.
     operands: Vec<RecordId>,

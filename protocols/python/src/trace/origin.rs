@@ -21,6 +21,11 @@ impl Trace {
         Some(trace)
     }
 
+    /// Like [`Trace::record`], but quicker. Only the steps on `line` have values, and the result is fit only for [`Trace::pauses`].
+    pub fn record_line(line: u32, replay: Replay) -> Option<Self> {
+        probe::record(Detail::WithValuesOnLine(line), &[], replay).map(|(trace, _)| trace)
+    }
+
     /// The step that last changed each place, and its line. This takes one replay, which is cheaper than [`Trace::record`].
     pub fn last_changes(places: &[Place], replay: Replay) -> Vec<Option<(u32, u32)>> {
         let Some((trace, changes)) = probe::record(Detail::WithoutValues, places, replay) else {
@@ -119,8 +124,8 @@ impl Trace {
             return Some(self.line(writer, Wanted::values(&operands), replay));
         }
         let Some(original) = self.original(&write) else { return Some(self.mutation(writer, replay)) };
-        // A display that is copied at once, as the body of an `rpc` is, explains its own parts.
-        if self.is_display(original.id) {
+        // A display or a slice that is copied at once, as the body of an `rpc` is, explains its own parts.
+        if self.is_display(original.id) || self.is_slicing(original.id) {
             return self.find_origin(&original.subject, replay);
         }
         Some(self.line_with(writer, vec![original], replay))
@@ -198,7 +203,14 @@ impl Trace {
             return Vec::from_iter(positional.get(slot - offset).copied().filter(|it| is_bound(it, slot)));
         }
         let same = Vec::from_iter(self.operands_of(creator).iter().copied().filter(|it| is_bound(it, slot)));
-        if same.is_empty() { arguments.to_vec() } else { same }
+        match same[..] {
+            // The receiver of a bound method is a part of the callable.
+            [] if slot == 0 && offset == Some(1) => {
+                self.operands_of(creator).iter().take(1).copied().collect()
+            }
+            [] => arguments.to_vec(),
+            _ => same,
+        }
     }
 
     /// Looks among the embedder's arguments for the holder of `place`, or else for `value` itself.

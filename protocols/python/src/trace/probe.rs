@@ -1,5 +1,6 @@
 //! The observer that is attached to a machine for one replay.
 
+use super::line_filter::LineFilter;
 use super::place::{Place, Reading};
 use super::record::Moment;
 use super::recorder::Recorder;
@@ -20,6 +21,7 @@ pub struct Probe {
     recorder: Option<Recorder>,
     wanted_detail: Option<Detail>,
     watches: Vec<Watch>,
+    filter: Option<LineFilter>,
     /// The moments at which to copy the machine, latest first.
     stops: Vec<Moment>,
     snapshots: Vec<Snapshot>,
@@ -34,6 +36,7 @@ pub struct Probe {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Detail {
     WithValues,
+    WithValuesOnLine(u32),
     WithoutValues,
 }
 
@@ -125,6 +128,14 @@ pub(super) fn machine_at(moment: Moment, replay: Replay) -> Option<Machine> {
 }
 
 impl Probe {
+    pub(super) fn filtering(filter: LineFilter) -> Self {
+        Self { filter: Some(filter), ..Self::default() }
+    }
+
+    pub(super) fn into_filter(self) -> Option<LineFilter> {
+        self.filter
+    }
+
     fn watching(places: &[Place], last_moment: Moment) -> Self {
         let watch = |place: &Place| Watch { place: place.clone(), reading: None, change: None };
         Self { last_moment, watches: places.iter().map(watch).collect(), ..Self::default() }
@@ -176,6 +187,9 @@ impl Probe {
     pub(crate) fn before_instruction(&mut self, vm: &Vm, frame: FrameView) {
         self.tick_in_frame(vm);
         self.is_in_user_code = true;
+        if let Some(filter) = &mut self.filter {
+            filter.before_instruction(vm, frame);
+        }
         self.is_quiet_if_simple =
             !matches!(frame.code.ops[frame.next_op], Op::StoreAttribute(_) | Op::StoreItem);
         if let Some(recorder) = &mut self.recorder {
@@ -191,6 +205,9 @@ impl Probe {
     }
 
     pub(crate) fn after_exception(&mut self, depth: usize, is_caught: bool) {
+        if let Some(filter) = &mut self.filter {
+            filter.previous = None;
+        }
         if let Some(recorder) = &mut self.recorder {
             recorder.unwind(depth, is_caught);
         }

@@ -84,6 +84,9 @@ impl Trace {
     }
 
     fn show(&mut self, heap: &Heap, step: u32, named: RecordId, value: Value, is_assigned: bool) {
+        if self.shown_line.is_some_and(|line| line != self.steps[step as usize].line) {
+            return;
+        }
         let values = &self.steps[step as usize].values;
         let assigned = values.iter().take_while(|shown| shown.is_assigned).count();
         if (if is_assigned { assigned } else { values.len() }) >= MAX_VALUES_PER_STEP

@@ -57,6 +57,7 @@ impl Recorder {
             host_calls: Vec::new(),
             is_truncated: false,
             program,
+            shown_line: if let Detail::WithValuesOnLine(line) = detail { Some(line) } else { None },
             records: Vec::new(),
             operands: Vec::new(),
             writers: Vec::new(),
@@ -177,13 +178,13 @@ impl Recorder {
             }
             Op::LoadCell(slot) => extra = Extra::Holder(view.locals[slot as usize]),
             Op::LoadGlobal(_) | Op::Other(OtherOp::Global(..)) => extra = Extra::Holder(view.globals),
-            Op::Next(_) if self.detail == Detail::WithValues => {
+            Op::Next(_) if self.detail != Detail::WithoutValues => {
                 extra = Extra::Items(next_items(heap, self.trace.get(operands[0]).value).into());
             }
             _ => {}
         }
         let id = self.add(&frame, at, &operands, extra, Value::Unset);
-        if self.detail == Detail::WithValues {
+        if self.detail != Detail::WithoutValues {
             self.trace.show_operands(heap, id);
         }
         if let Op::Return | Op::Yield = op {
@@ -248,7 +249,7 @@ impl Recorder {
             let step = self.trace.get(id).step;
             self.trace.steps[step as usize].outcome = Some(outcome);
         }
-        if self.detail == Detail::WithValues {
+        if self.detail != Detail::WithoutValues {
             self.trace.show_assignment(heap, id);
         }
         if let Op::Call { .. } | Op::CallUnpacked { .. } = op {
