@@ -8,7 +8,7 @@ use super::{EvaluationError, LineValue, LineVisit, Position, Query, Recording, S
 use sim::{ActorId, EventId, Time};
 use std::task::{Poll, ready};
 
-const MAX_RUNS: usize = 2_000;
+const MAX_RUNS: usize = 1_000;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct LineRun {

@@ -54,10 +54,39 @@ fn the_list_continues_as_the_run_grows() {
 fn the_list_is_bounded() {
     let program = "class Node:
     def request(self, r):
-        for i in range(2100):
+        for i in range(1100):
             self.i = i
 ";
     let playback = play_program(program, &[], &WRITES[..1]);
     let found = answer(&playback, line_runs(SourceLine::in_main_file(4), None, None)).unwrap();
-    assert_eq!((found.runs.len(), found.omitted), (2_000, 100));
+    assert_eq!((found.runs.len(), found.omitted), (1_000, 100));
+    let late = answer(&playback, line_runs(SourceLine::in_main_file(4), None, Some("i == 1050"))).unwrap();
+    assert_eq!(late.runs.len(), 1);
+}
+
+#[test]
+fn a_true_condition_keeps_every_run_of_every_line_with_the_values_of_its_step() {
+    let playback = play(&[WRITES[0], "20ms cas c1 0 0 5", "300ms read c1 4"]);
+    for line in (1..=RELAY.lines().count() as u32).map(SourceLine::in_main_file) {
+        let find = |condition| line_runs(line, Some(N1), condition).finish(&playback).clone().unwrap().runs;
+        let runs = find(None);
+        assert_eq!(runs, find(Some("self is not None")), "{line:?}");
+        for run in runs {
+            let stepper = run::debug::Stepper::new(&playback, run.position.event).unwrap();
+            let step = &stepper.execution().steps[run.position.step.unwrap() as usize];
+            assert_eq!((step.at, &step.values), (line, &run.values));
+        }
+    }
+}
+
+#[test]
+fn a_condition_is_tried_in_each_iteration_of_a_loop_on_one_line() {
+    let program = "class Node:
+    def request(self, r):
+        i = 0
+        while i < 3: i += 1
+";
+    let playback = play_program(program, &[], &WRITES[..1]);
+    let found = answer(&playback, line_runs(SourceLine::in_main_file(4), None, Some("i == 2"))).unwrap();
+    assert_eq!(found.runs.len(), 1);
 }

@@ -7,6 +7,7 @@ mod disk_search;
 mod handler;
 mod parts;
 mod provenance;
+mod visits;
 mod watchpoint;
 
 use super::watch::PythonWatch;
@@ -21,11 +22,6 @@ use sim::debug::*;
 use std::any::Any;
 use std::cell::Cell;
 use watchpoint::{NodeWatchpoint, Target};
-
-/// The number of copies of a machine that are made in one replay, to evaluate a condition on.
-const PAUSES_PER_REPLAY: usize = 100;
-/// Copying a machine and evaluating a condition on it take about as long as this many events.
-const CONDITION_COST: u64 = 5;
 
 /// A Python node between events, or the handlers that it runs in one event.
 pub(crate) struct PythonDebuggee {
@@ -76,18 +72,6 @@ impl PythonDebuggee {
             let index = step.checked_sub(traced.first_step)?;
             ((index as usize) < traced.trace.steps.len()).then_some((traced, index))
         })
-    }
-
-    fn evaluate(
-        &self,
-        condition: &mut PythonWatch,
-        traced: Traced<'_>,
-        pause: &Pause,
-    ) -> Result<bool, EvaluationError> {
-        self.evaluation_cost.update(|cost| cost + CONDITION_COST);
-        let locals = pause.frames.last().map_or(&[][..], |frame| &frame.locals);
-        let locals = Vec::from_iter(locals.iter().map(|local| (&*local.name, local.value)));
-        condition.holds(&pause.machine, traced.handler.node_id(), &locals)
     }
 }
 
@@ -185,30 +169,7 @@ impl Debuggee for PythonDebuggee {
         else {
             return Vec::new();
         };
-        let mut visits = Vec::new();
-        for traced in self.traced() {
-            let steps = (0..).zip(&traced.trace.steps);
-            let runs = steps.filter(|(_, step)| step.line == line.line && !step.is_resumption);
-            let runs: Vec<u32> = runs.map(|(index, _)| index).collect();
-            for runs in runs.chunks(PAUSES_PER_REPLAY) {
-                let mut pauses =
-                    if condition.is_some() { traced.pauses(runs) } else { Vec::new() }.into_iter();
-                for &step in runs {
-                    let meets_condition = match condition.as_mut().zip(pauses.next()) {
-                        Some((condition, pause)) => self.evaluate(condition, traced, &pause),
-                        None => Ok(true),
-                    };
-                    // Each further evaluation of an endless condition would use up its whole limit.
-                    let is_fatal = !matches!(meets_condition, Ok(_) | Err(EvaluationError::Raised(_)));
-                    let values = line_values(&traced.trace.steps[step as usize]);
-                    visits.push(LineVisit { step: traced.first_step + step, values, meets_condition });
-                    if is_fatal {
-                        return visits;
-                    }
-                }
-            }
-        }
-        visits
+        self.visits_of(line.line, condition.as_deref_mut())
     }
 
     fn provenance(&self, anchor: &Anchor, path: &[Key]) -> (Option<Tree>, Provenance) {
