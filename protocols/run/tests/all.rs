@@ -22,6 +22,7 @@ mod names;
 mod playback;
 mod program_bugs;
 mod program_shrinking;
+mod program_stories;
 mod released;
 mod siblings;
 mod stories;

@@ -71,7 +71,7 @@ fn hints_find_the_line_of_a_common_mistake() {
 fn a_story_follows_a_request_to_where_its_effect_is_undone() {
     let (run, harm) = failure(COUNTER);
     let story = Story::tell(&run, harm);
-    let loss = story.steps.iter().find(|step| step.text.contains("undoes “add 5”"));
+    let loss = story.steps.iter().find(|step| step.text.contains("goes from `5` to `0`"));
     assert!(loss.is_some_and(|step| step.code.iter().any(|(line, _)| *line == 19)), "{story:#?}");
 }
 

@@ -12,11 +12,11 @@ use testkit::every_nth_unless_deep;
 /// A step is one sentence. A story with more of them is a log, not an explanation.
 const MAX_STEPS: usize = 19;
 
-fn read(path: &str) -> String {
+pub(crate) fn read(path: &str) -> String {
     std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)).unwrap()
 }
 
-fn parse(text: &str) -> Run {
+pub(crate) fn parse(text: &str) -> Run {
     Run::parse(&text[text.find("potholes 1").unwrap()..], catalog::labs()).unwrap().run
 }
 
@@ -31,7 +31,7 @@ pub(crate) fn harm_of(run: &Run) -> Option<Harm> {
     execution.harm()
 }
 
-fn tell(run: &Run) -> Story {
+pub(crate) fn tell(run: &Run) -> Story {
     Story::tell(run, harm_of(run).expect("the run fails"))
 }
 
@@ -339,75 +339,6 @@ fn faults_that_could_not_be_narrowed_down_are_not_listed() {
 }
 
 #[test]
-fn a_program_is_explained_by_its_own_lines() {
-    let buggy = "if r.type == \"read\" { respond(r, this.execute(r)); } else { this.submit(r); }";
-    let source = read("protocols/yours/tests/bugs/raft.rhai").replace("this.submit(r);", buggy);
-    let line = source.lines().position(|line| line.contains(buggy)).unwrap() as u32 + 1;
-    let script = "at 10ms fire n1 own\nat 300ms cut n1 | n2 n3\nat 1.5s write c2 0 7\nat 2s read c1 0";
-    let mut run =
-        parse(&format!("potholes 1\nlab yours\nset workload=lin-kv\nset load=off\nfor 3s\n{script}\n"));
-    run.parameters.set_code(Some(ProgramSource::new(&source)));
-    let story = tell(&run);
-    assert_eq!((&story.anomaly[..], story.at > Time::millis(2_000)), ("Stale read", true));
-    let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
-    assert!(
-        answer.code.iter().any(|(number, text)| (*number, text.trim_start()) == (line, buggy))
-            && answer.text.contains("is now stored only on n2"),
-        "{answer:#?}"
-    );
-    assert!(story.steps.iter().any(|step| step.text.contains("carries “write 0 7”")), "{story:#?}");
-}
-
-/// The story of the run with which a find-the-bug problem opens.
-fn story_of_problem(id: &str) -> Story {
-    let file = read(&format!("lessons/practice/{id}.md"));
-    let values = |key| file.lines().filter_map(move |line| line.strip_prefix(key));
-    let script = String::from_iter(values("at: ").map(|command| format!("at {command}\n")));
-    let mut run =
-        parse(&format!("potholes 1\nlab yours 5\nfor {}\n{script}", values("for: ").next().unwrap()));
-    for (setting, value) in
-        values("lab: ").flat_map(|line| line.split(' ')).filter_map(|it| it.split_once('='))
-    {
-        match setting {
-            "seed" => run.seed = value.parse().unwrap(),
-            _ => run.parameters.set(setting, value).unwrap(),
-        }
-    }
-    let program = file.split("```").find_map(|block| block.strip_prefix("program\n")).unwrap();
-    run.parameters.set_code(Some(ProgramSource::new(program)));
-    tell(&run)
-}
-
-fn quotes(story: &Story, code: &str) -> bool {
-    story.steps.iter().flat_map(|step| &step.code).any(|(_, line)| line.contains(code))
-}
-
-#[test]
-fn a_response_is_told_before_the_crash_of_its_sender() {
-    let story = story_of_problem("bug-reused-offset");
-    let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
-    assert!(position("poll_ok") < position("crashes") && quotes(&story, "flush()"), "{story:#?}");
-}
-
-#[test]
-fn a_duplicate_is_told_with_the_check_that_it_passed() {
-    let story = story_of_problem("bug-two-holders");
-    assert!(quotes(&story, "== self.latest.get(client, -1)"), "{story:#?}");
-}
-
-#[test]
-fn a_timer_that_fires_early_is_named() {
-    let story = story_of_problem("bug-two-leaders");
-    assert!(
-        story
-            .steps
-            .iter()
-            .any(|step| step.text.contains("fires early") && step.text.contains("timer(“election”)")),
-        "{story:#?}"
-    );
-}
-
-#[test]
 fn markdown_has_only_the_messages_that_matter_and_a_run_that_replays() {
     let run = gallery("redis-sentinel");
     let story = tell(&run);
@@ -427,7 +358,7 @@ fn story_of(lab: &str, lines: &str) -> Story {
     tell(&parse(&format!("potholes 1\nlab {lab}\n{}\n", lines.replace("; ", "\n"))))
 }
 
-fn says(story: &Story, words: &str) -> bool {
+pub(crate) fn says(story: &Story, words: &str) -> bool {
     story.steps.iter().any(|step| step.text.contains(words))
 }
 
@@ -558,77 +489,12 @@ fn a_stale_read_is_told_with_the_write_that_it_missed() {
     assert!(story.headline.contains("peas") && story.steps.iter().any(|step| step.values == ["peas"]));
 }
 
-#[test]
-fn a_learners_bug_is_told_with_its_decisive_step() {
-    for (name, expected) in [
-        ("wrong-value-stored", r#"write("limit", self.next)"#),
-        ("race-across-await", "offset = len(entries)"),
-        ("race-across-await", "resumes after another handler has changed `logs`"),
-        ("retry-after-timeout", "times out waiting for lin-kv c4 to answer `cas"),
-        ("request-handled-twice", "a second time"),
-        ("version-reset", "self.version = 0"),
-        ("reordered-value-ignored", r#"if m["seq"] > self.highest[peer]"#),
-        ("reply-before-flush", "responds without waiting for flush()"),
-        ("write-instead-of-cas", r#""type": "write""#),
-        ("timeout-is-permanent", "except TimeoutError"),
-        ("first-ack-ends-retries", "del self.pending[value]"),
-        ("timer-not-set-again", "if not missing"),
-        ("tuple-comes-back-as-list", r#"= disk["state"]"#),
-        ("sets-compared-by-size", "self.summary():  # 1 != 1 → False"),
-        ("epoch-not-compared", "rec[1]:  # 1 > 1 → False"),
-        ("gap-acknowledged", r#""upto": m["first"] + len(m["items"])"#),
-        ("leader-not-cleared", "`role` goes from `leader` to `follower`"),
-        ("retry-after-timeout", "” that timed out"),
-        ("epoch-not-flushed", "no flush() follows"),
-        ("failed-cas-ignored", "await replace(cur, client, r)"),
-        ("wrong-parent", "in self.links"),
-        ("queue-never-drained", "if not self.busy:  # False"),
-        ("decrement-merged-away", "undoes “add -5”"),
-        ("flag-left-set", "except TimeoutError"),
-        ("timer-set-inside-loop", "skips the set_timer() in line 26"),
-        ("cursor-overshoots", "gains `13` and it acknowledges the request"),
-        ("cursor-overshoots", "`pull{start: 4}` from n3"),
-        ("error-without-return", "`cas_ok` arrives before `error"),
-        ("queue-cleared-after-await", "if not batch:  # the value is []"),
-    ] {
-        let story = story_of_learner_bug(name);
-        let mut texts =
-            story.steps.iter().flat_map(|step| step.code.iter().map(|(_, line)| line).chain([&step.text]));
-        assert!(texts.any(|text| text.contains(expected)), "{name}: {story:#?}");
-    }
-}
-
-#[test]
-fn a_listing_of_three_logs_is_not_taken_for_a_write() {
-    let story = story_of_learner_bug("poll-numbered-from-zero");
-    assert!(says(&story, "send 0 2") && !says(&story, "list_committed_offsets"), "{story:#?}");
-}
-
-#[test]
-fn the_faults_that_lose_one_value_are_not_told_with_another() {
-    let story = story_of_learner_bug("two-values-lost");
-    assert!(story.smaller_run.is_some() && !says(&story, "broadcast{message: 0}"), "{story:#?}");
-}
-
-#[test]
-fn a_service_changes_when_a_message_arrives_and_not_when_it_is_sent() {
-    let story = story_of_learner_bug("late-write-to-service");
-    let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
-    assert!(position("`set-n1` gains `10`") < position("`set-n1` loses `10`"), "{story:#?}");
-}
-
 #[testkit::needs(deep)]
 #[test]
 fn a_busy_run_is_not_replaced_by_another_busy_one() {
     let story = chaotic("log", 55966, "unclean_election=on");
     assert!(story.smaller_run.is_none() && says(&story, "flour2"), "{story:#?}");
     assert_eq!(check_blame(&story), Ok(()));
-}
-
-#[test]
-fn a_condition_that_is_still_waiting_has_no_outcome() {
-    let story = story_of_learner_bug("timeout-taken-for-success");
-    assert!(quotes(&story, "== hi:  # 4 == 4 → True") && !quotes(&story, "== hi:  # False"), "{story:#?}");
 }
 
 #[testkit::needs(deep)]
@@ -670,13 +536,6 @@ fn a_skipped_record_is_blamed_on_the_consumer_that_committed_it() {
     assert!(story.headline.starts_with("Offset 0") && strike.text.contains("at offset 0"), "{story:#?}");
 }
 
-#[test]
-fn a_request_that_is_applied_twice_is_not_said_to_be_undone() {
-    let story = story_of_learner_bug("log-replayed-over-snapshot");
-    let restart = story.steps.iter().find(|step| step.text.contains("from `5` to `10`")).unwrap();
-    assert!(!restart.text.contains("undoes"), "{restart:#?}");
-}
-
 #[testkit::needs(deep)]
 #[test]
 fn a_lost_write_is_blamed_on_a_strike_that_concerns_it() {
@@ -685,44 +544,6 @@ fn a_lost_write_is_blamed_on_a_strike_that_concerns_it() {
         let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
         assert!(strike.text.contains(subject), "{story:#?}");
     }
-}
-
-fn story_of_learner_bug(name: &str) -> Story {
-    tell(&parse(&read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))))
-}
-
-#[test]
-fn a_lost_message_is_not_said_to_carry_a_write_that_its_receiver_has() {
-    let story = story_of_learner_bug("read-from-own-state");
-    assert!(!says(&story, "carries") && quotes(&story, "self.kv.get("), "{story:#?}");
-}
-
-#[test]
-fn a_response_that_is_wrong_by_itself_is_quoted_with_its_computation() {
-    assert!(quotes(&story_of_learner_bug("write-buffer-ignored"), "self.snapshot.get(key)"));
-    assert!(quotes(&story_of_learner_bug("list-not-copied"), "results.append([f, k, items])"));
-}
-
-#[test]
-fn rival_leaders_are_told_with_their_votes() {
-    let story = story_of_learner_bug("vote-counted-twice");
-    assert!(says(&story, "[n2, n1, n1]") && says(&story, "[n3, n4, n4]"), "{story:#?}");
-}
-
-#[test]
-fn of_several_outboxes_the_one_for_the_reader_is_told() {
-    assert!(says(&story_of_learner_bug("outbox-cleared"), "`outbox[n3]` loses"));
-}
-
-#[test]
-fn identical_requests_are_only_counted() {
-    assert!(says(&story_of_learner_bug("id-without-separator"), "7 requests"));
-}
-
-#[test]
-fn a_restart_is_told_with_the_nodes_own_entry() {
-    let story = story_of_problem("bug-stock-count");
-    assert!(says(&story, "`versions[n3]` goes from `4` to `0`"), "{story:#?}");
 }
 
 #[test]
@@ -778,7 +599,9 @@ fn a_partition_is_told_with_its_loss_on_the_link_where_the_bug_strikes() {
 }
 
 #[test]
-fn a_sum_that_is_too_high_is_told_with_the_duplicate_that_was_added() {
-    let story = story_of_problem("bug-high-count");
-    assert!(says(&story, "`total` goes from `500` to `1000`"), "{story:#?}");
+fn of_two_records_at_one_offset_the_confirmation_of_the_lost_one_is_blamed() {
+    let story = story_of("log", "set no_flush=on; seed 61663; chaos high; for 15s");
+    let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
+    let crash = format!("{} crashes", strike.actors[0]);
+    assert!(story.steps.iter().any(|step| step.at > strike.at && step.text.contains(&crash)), "{story:#?}");
 }

@@ -29,19 +29,21 @@ pub(super) struct Message {
     pub arrow: MessageArrow,
     /// It is null if the message is too long.
     pub body: Tree,
-    /// For one of a call's `sends`, the line that sends it, if the source is known.
-    pub line: Option<u32>,
 }
 
 impl Message {
     pub fn new(narrator: &Narrator<'_>, (id, arrow): (MessageId, MessageArrow)) -> Self {
         let body = narrator.evidence.message(id).and_then(|it| parse_json(it.body.as_deref()?));
-        Self { id, arrow, body: body.unwrap_or(Tree::Null), line: None }
+        Self { id, arrow, body: body.unwrap_or(Tree::Null) }
     }
 
     /// Whether it is a successful response with no fields of its own.
     pub fn is_plain_ack(&self) -> bool {
         field(&self.body, "in_reply_to").is_some() && contents(&self.body).next().is_none()
+    }
+
+    pub fn expects_response(&self) -> bool {
+        self.arrow.asks && field(&self.body, "msg_id").is_some()
     }
 
     pub fn answers(&self, request: &Self) -> bool {
@@ -255,7 +257,7 @@ impl Calls {
             let (sender, line) =
                 previous.filter(is_copy).map(|it| it.1).or_else(|| held.pop_front()).unwrap_or((index, None));
             self.senders.insert(id, sender);
-            self.all[sender].sends.push(Message { line, ..sent });
+            self.all[sender].sends.push(sent);
             previous = Some((arrow, (sender, line)));
         }
     }

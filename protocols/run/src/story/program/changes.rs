@@ -29,6 +29,25 @@ impl Change {
         }
     }
 
+    pub fn gains(&self, value: &Tree, as_key: bool) -> bool {
+        self.holds(value, as_key) == [false, true]
+    }
+
+    /// Whether `value` is the changed entry, a part of it, or a container with the new items.
+    pub fn results_in(&self, value: &Tree) -> bool {
+        match &self.now {
+            Some(now) if self.index.is_some() && !is_scalar(value) && !items(value).is_empty() => {
+                !items(now).is_empty() && items(now).iter().all(|it| contains(value, it, false))
+                    || contains(now, value, false)
+            }
+            Some(now) => contains(now, value, false) || contains(value, now, false),
+            None => {
+                matches!(value, Tree::Map(_))
+                    && value.get(&self.path[self.path.len().saturating_sub(1)..]).is_none()
+            }
+        }
+    }
+
     /// Whether the entry holds `value` before the change and after it. If `as_key` is set, a dictionary's key counts too.
     pub fn holds(&self, value: &Tree, as_key: bool) -> [bool; 2] {
         let is_key = as_key && self.path.last().is_some_and(|key| is_key_for(key, value));

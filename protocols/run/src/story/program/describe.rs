@@ -7,15 +7,20 @@ use super::calls::{Call, Input, LOG_FACT, Message};
 use super::changes::{Change, contains, field};
 use super::inquiry::{Inquiry, Note};
 use super::printer::{MAX_PARTS, Printer};
-use crate::debug::Tree;
+use crate::debug::{self, Tree};
 use crate::sorting::SharedSort;
 use sim::kit::join_as_prose_list;
 use sim::ordered::SortedSet;
 use sim::rules::RuleFiring;
 use sim::timeline_data::OperationRecord;
 
-const MAX_CHANGES_PER_CALL: usize = 3;
+const MAX_CHANGES_PER_CALL: usize = 2;
 const MAX_LINES_PER_CALL: usize = 5;
+/// A condition that governs a quoted line is quoted only while its step has fewer lines than this.
+const MAX_LINES_WITH_CONDITIONS: usize = 3;
+/// A call at which the trail starts may have this many lines more.
+const EXTRA_LINES_AT_START: usize = 2;
+const MAX_VALUES_PER_LINE: usize = 3;
 const MAX_LOG_CHARS: usize = 72;
 /// How Python, Java, Go and Rust begin to report an exception.
 const EXCEPTION_MARKERS: [&str; 4] =
@@ -44,19 +49,26 @@ impl<'a> Inquiry<'a> {
         changes.order_by(|it| {
             (rank(it), !has_value(it), matches!(call.input, Input::Restart) && !it.is_regression())
         });
-        changes.truncate(MAX_CHANGES_PER_CALL - usize::from(call.log.is_some()));
+        // An external program has no lines to quote in place of a change.
+        changes.truncate(MAX_CHANGES_PER_CALL + usize::from(call.lines.is_empty()));
         changes
     }
 
     /// The numbered lines that the step of `note` quotes, and the index of the nearest in its event. Each has a comment, or an empty one.
     pub(super) fn lines_to_quote(&self, note: &Note) -> (Vec<(u32, String)>, Option<u32>) {
-        let (call, mut quotes) = (self.call(note.call), Vec::from_iter(&note.quotes));
-        quotes.order_by(|it| it.distance);
-        let mut lines = Vec::<(u32, String)>::new();
+        let (call, mut quotes) =
+            (self.call(note.call), Vec::from_iter(note.quotes.iter().filter(|it| !it.is_dull)));
+        let controls = quotes.iter().map(|it| it.distance.controls).min().unwrap_or(0);
+        quotes.order_by(|it| (it.distance.controls, it.distance.lines));
+        let is_start = self.source.has_dataflow() && note.leads.iter().any(|(_, is_followed)| *is_followed);
+        let (extra, mut lines) =
+            (if is_start { EXTRA_LINES_AT_START } else { 0 }, Vec::<(u32, String)>::new());
         for quote in &quotes {
-            lines.extend(
-                lines.iter().all(|it| it.0 != quote.line).then(|| (quote.line, quote.comment.clone())),
-            );
+            let has_room =
+                quote.distance.controls == controls || lines.len() < MAX_LINES_WITH_CONDITIONS + extra;
+            if has_room && lines.iter().all(|it| it.0 != quote.line) {
+                lines.push((quote.line, quote.comment.clone()));
+            }
         }
         if !self.source.has_dataflow() {
             // Without dataflow, the lines that say most about a call are those that the fewest other calls run.
@@ -68,8 +80,38 @@ impl<'a> Inquiry<'a> {
             counted.order_by(|(count, _)| *count);
             lines.extend(counted.into_iter().map(|(_, it)| it));
         }
-        lines.truncate(MAX_LINES_PER_CALL);
+        lines.truncate(MAX_LINES_PER_CALL + extra);
         (lines, quotes.first().map(|it| it.step))
+    }
+
+    /// A comment for `line`, with the values of its longest expressions, and its outcome if it is a condition.
+    pub(super) fn comment(&self, line: u32, inputs: &[debug::Input], outcome: Option<bool>) -> String {
+        let (code, printer) = (
+            self.source.line(line).replace('\'', "\""),
+            Printer { max_parts: MAX_VALUES_PER_LINE + 1, ..self.printer() },
+        );
+        // The step shows the message, and an object or a function would say nothing.
+        let is_shown = |it: &&debug::Input| {
+            code.contains(&*it.expression)
+                && !matches!(it.value, Tree::Record { .. })
+                && field(&it.value, "type").is_none()
+        };
+        let inputs = Vec::from_iter(inputs.iter().filter(is_shown));
+        let mut values = Vec::new();
+        for (at, input) in inputs.iter().enumerate() {
+            let is_part = inputs.iter().any(|it| {
+                it.expression.split_once(&*input.expression).is_some_and(|(before, after)| {
+                    before.ends_with(['[', '(', ' ']) && after.starts_with([']', ')', ','])
+                        || before.is_empty() && after.starts_with(['[', '.'])
+                })
+            });
+            if !is_part && inputs[..at].iter().all(|it| it.expression != input.expression) {
+                values.push(format!("{} = {}", input.expression, printer.plain(&input.value)));
+            }
+        }
+        values.truncate(MAX_VALUES_PER_LINE);
+        let parts = [values.join(", ")].into_iter().chain(outcome.map(|it| Tree::Bool(it).to_string()));
+        Vec::from_iter(parts.filter(|it| !it.is_empty())).join(" → ")
     }
 
     /// Says what `call` is given.
@@ -165,7 +207,7 @@ impl<'a> Inquiry<'a> {
             results.extend(error.map(|fact| fact.sentence.to_string()));
         }
         results.extend(self.describe_sends(note.call, results.is_empty()));
-        let timeout = note.timeouts.first().and_then(|id| Some((*id, failure.trace.story.arrow(*id)?)));
+        let timeout = note.timeout.and_then(|id| Some((id, failure.trace.story.arrow(id)?)));
         let mut clause = match timeout.map(|it| Message::new(self.narrator, it)) {
             Some(request) => {
                 format!(

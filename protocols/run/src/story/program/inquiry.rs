@@ -3,7 +3,9 @@
 use super::super::steps::Narrator;
 use super::super::topic::actor_of;
 use super::calls::{Call, Calls, Input};
+use super::changes::Change;
 use super::source::Source;
+use super::trail::Distance;
 use super::value::written_values;
 use crate::debug::{Path, Tree};
 use sim::ids::{ActorId, EventId, MessageId};
@@ -29,6 +31,8 @@ pub(super) enum Lead {
     LastConditions,
     /// The message that it received.
     Message,
+    /// Its request to this node, if that times out.
+    RequestTo(ActorId),
 }
 
 /// A line that a step may quote.
@@ -38,8 +42,16 @@ pub(super) struct Quote {
     pub step: u32,
     /// The values that it read, and its outcome if it is a condition.
     pub comment: String,
-    /// The length of the trail that leads to it.
-    pub distance: u32,
+    pub distance: Distance,
+    /// Whether it only passes a value from one line to another.
+    pub is_dull: bool,
+}
+
+impl Quote {
+    pub fn bare(line: u32, step: u32) -> Self {
+        let distance = Distance { lines: 1, ..Distance::default() };
+        Self { line, step, comment: String::new(), distance, is_dull: false }
+    }
 }
 
 /// What a step says about one call.
@@ -52,8 +64,8 @@ pub(super) struct Note {
     /// The entries whose changes bear on the failure.
     pub paths: Vec<Path>,
     pub quotes: Vec<Quote>,
-    /// The requests whose timeout resumes the call.
-    pub timeouts: Vec<MessageId>,
+    /// The request whose timeout resumes the call.
+    pub timeout: Option<MessageId>,
     /// Something else that the recorded calls show.
     pub remark: Option<String>,
 }
@@ -131,6 +143,11 @@ impl<'a> Inquiry<'a> {
         Some(first + self.calls.all[first..].iter().position(is_it)?)
     }
 
+    /// Whether `call` is a restart, or handles a message that is late or duplicated.
+    pub fn follows_fault(&self, call: &Call) -> bool {
+        matches!(call.input, Input::Restart) || self.narrator.failure.oddity_of(call.event).is_some()
+    }
+
     /// Whether an error in `call` stops its node.
     pub fn fails(&self, call: &Call) -> bool {
         self.narrator.evidence.rules_in(call.event).iter().any(|it| it.rule_id == "error")
@@ -147,12 +164,10 @@ impl<'a> Inquiry<'a> {
             _ => {}
         }
         let last = last.filter(|it| self.is_told(*it));
-        let mut has_result = false;
         for request in self.requests.clone().into_iter().rev() {
             match self.response(request) {
                 Some((index, id)) if request.is_ok() || last.is_none() => {
-                    has_result |= request.is_ok();
-                    self.follow(Some(index), Lead::Response(id));
+                    self.follow(Some(index), Lead::Response(id))
                 }
                 _ if !request.is_ok() && last.is_none() => self.follow_stall(request),
                 _ => {}
@@ -162,13 +177,34 @@ impl<'a> Inquiry<'a> {
             let stuck = failure.descendants_of_stuck_request().into_iter().filter_map(|it| self.calls.at(it));
             self.follow(stuck.max(), Lead::LastConditions);
         }
-        for node in failure.subjects_of_harm().filter_map(actor_of).filter(|it| it.is_node()) {
-            if !has_result
-                || last.is_some()
-                || failure.is_deadline() && self.requests.len() < 2 && !self.source.has_dataflow()
-            {
-                self.follow_named_node(node, last.map(|it| self.call(it)));
-            }
+        // A response has a trail of its own, unless it is an error and there is no source code to follow it through.
+        let is_revealing = |it: &&OperationRecord| {
+            it.completed_by == Some(failure.harm.event) && self.response(it).is_some()
+        };
+        let has_trail = self
+            .requests
+            .iter()
+            .copied()
+            .find(is_revealing)
+            .is_some_and(|it| it.is_ok() || self.source.has_dataflow());
+        for node in failure.subjects_of_harm().filter_map(actor_of).filter(|it| it.is_node() && !has_trail) {
+            self.follow_named_node(node, last.map(|it| self.call(it)));
+        }
+    }
+
+    /// Notes a restart that removes an entry which a told call creates again. No line removes that entry, so no trail leads there.
+    pub fn find_forgetful_restart(&mut self) {
+        let mut restarts = self.notes.iter().filter_map(|note| {
+            let own = self.call(note.call);
+            let is_shared = |lost: &Change| {
+                lost.now.is_none() && own.changes.iter().any(|it| it.was.is_none() && it.path == lost.path)
+            };
+            self.calls.last_before(note.call, &|it| {
+                it.node == own.node && matches!(it.input, Input::Restart) && it.changes.iter().any(is_shared)
+            })
+        });
+        if let Some(index) = restarts.next() {
+            self.note(index);
         }
     }
 
@@ -200,10 +236,21 @@ impl<'a> Inquiry<'a> {
             call.changes.iter().any(|own| changes.iter().any(|it| it.path.first() == own.path.first()))
         };
         let changed = last(&|it| !it.changes.is_empty() && !matches!(it.input, Input::Start));
-        let found = logged.or_else(|| last(&is_contested)).or(changed);
-        self.follow(found, Lead::Changes);
+        let stored = last(&|call| {
+            call.changes.iter().any(|it| self.values.iter().any(|value| it.gains(value, false)))
+        });
+        let found = logged.or_else(|| last(&is_contested));
+        self.follow(found.or(stored), Lead::Changes);
+        // A node that has not done what it should have is told by the last thing that it did.
+        let changed = changed.filter(|_| found.is_none());
+        let lead = if self.source.has_dataflow() && detection.is_none() {
+            Lead::LastConditions
+        } else {
+            Lead::Changes
+        };
+        self.follow(changed, lead);
         let failure = self.narrator.failure;
-        if let Some(index) = found.filter(|it| Some(*it) == changed && failure.is_deadline())
+        if let Some(index) = changed.filter(|_| detection.is_none())
             && failure.time_of(self.call(index).event) + LONG_TIME < failure.harm.at
         {
             self.note(index).remark = Some(format!("{node}'s state does not change again"));

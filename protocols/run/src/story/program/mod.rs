@@ -5,7 +5,7 @@
 //! | `calls`, `changes` | Record what each call of a handler received, changed and sent. |
 //! | `inquiry` | Find the calls in which the failure shows. |
 //! | `value` | Follow a value through states and messages, in any program. |
-//! | `trail` | Follow the debugger's dependencies backwards, in a Python program. |
+//! | `leads`, `trail` | Follow the debugger's dependencies backwards, in a Python program. |
 //! | `describe`, `printer`, `source` | Word the steps, and quote their lines. |
 //!
 //! The names that a program gives to its fields and functions are only ever output.
@@ -14,6 +14,7 @@ mod calls;
 mod changes;
 mod describe;
 mod inquiry;
+mod leads;
 mod printer;
 mod source;
 mod trail;
@@ -67,6 +68,7 @@ pub(super) async fn add_handlers(
     } else {
         inquiry.follow_values_back();
     }
+    inquiry.find_forgetful_restart();
     add_requests(&inquiry, beats);
     for note in &inquiry.notes {
         let call = inquiry.call(note.call);

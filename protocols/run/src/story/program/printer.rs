@@ -7,6 +7,8 @@ use sim::code::Language;
 
 /// A text that is longer than this is cut short, with an ellipsis.
 const MAX_TEXT_CHARS: usize = 60;
+/// A list of at most this many items, with a single value among them, is a tuple, which would mislead if it were shortened.
+const MAX_TUPLE_LENGTH: usize = 3;
 /// The number of single values that are usually shown of one value.
 pub(super) const MAX_PARTS: usize = 6;
 
@@ -78,20 +80,25 @@ impl Printer<'_> {
             ((!is_wanted, !matches!(key, Key::Index(_)) && !is_scalar(part), at), key, part)
         }));
         parts.order_by(|(rank, ..)| *rank);
-        let mut shown = Vec::new();
+        let (mut shown, is_list) = (Vec::new(), !items(tree).is_empty());
+        let is_tuple = is_list && parts.len() <= MAX_TUPLE_LENGTH && items(tree).iter().any(is_scalar);
         for ((.., at), key, part) in &parts {
-            if *room == 0 {
+            if *room == 0 && !is_tuple {
                 break;
             }
             let text = self.write(part, room);
-            shown.push(match key {
-                Key::Index(_) => (*at, text),
-                _ => (*at, format!("{}: {text}", shorten::after(&name_of(key), MAX_TEXT_CHARS))),
-            });
+            let name = shorten::after(&name_of(key), MAX_TEXT_CHARS);
+            shown.push((*at, if is_list { text } else { format!("{name}: {text}") }));
         }
         shown.order_by(|(at, _)| *at);
-        let gap = (shown.len() < parts.len()).then(|| "…".to_owned());
-        Vec::from_iter(shown.into_iter().map(|(_, text)| text).chain(gap)).join(", ")
+        let (mut texts, mut next) = (Vec::new(), 0);
+        for (at, text) in &shown {
+            texts.extend((is_list && *at > next).then_some("…"));
+            texts.push(text);
+            next = at + 1;
+        }
+        texts.extend((if is_list { next } else { shown.len() } < parts.len()).then_some("…"));
+        texts.join(", ")
     }
 }
 
@@ -141,6 +148,9 @@ mod tests {
     #[test]
     fn a_long_value_keeps_what_is_wanted_and_marks_the_gap() {
         assert!(PRINTER.show(&Tree::Text("x".repeat(200).into())).ends_with("…`"));
-        assert_eq!(PRINTER.show(&Tree::List((0..100).map(Tree::Int).collect())), "`[0, 1, 2, 3, 4, 77, …]`");
+        assert_eq!(
+            PRINTER.show(&Tree::List((0..100).map(Tree::Int).collect())),
+            "`[0, 1, 2, 3, 4, …, 77, …]`"
+        );
     }
 }

@@ -30,6 +30,20 @@ impl<'a> Source<'a> {
         self.lines.get((number as usize).wrapping_sub(1)).copied().unwrap_or_default()
     }
 
+    pub fn is_loop(&self, number: u32) -> bool {
+        self.line(number).trim_start().starts_with("for ")
+    }
+
+    /// Whether the line is a `for` loop, or has a comprehension.
+    pub fn has_loop(&self, number: u32) -> bool {
+        self.line(number).contains(" for ")
+    }
+
+    /// Whether the line begins a statement that chooses between blocks by a condition or an exception.
+    pub fn is_branch(&self, number: u32) -> bool {
+        ["if ", "elif ", "while ", "except"].iter().any(|it| self.line(number).trim_start().starts_with(it))
+    }
+
     /// Whether line `inner` is in the block that line `outer` opens.
     fn encloses(&self, outer: u32, inner: u32) -> bool {
         let indent = |number| self.line(number).find(|letter: char| !letter.is_whitespace());

@@ -5,12 +5,13 @@
 use super::super::anomaly::find_missed_operation;
 use super::super::topic::written_steps;
 use super::calls::{Call, Input, Message};
-use super::changes::{Change, contains, contents, is_scalar, items};
+use super::changes::{Change, contains, contents, field, is_scalar, items};
 use super::inquiry::{Inquiry, Lead, MAX_CALLS_TOLD};
 use super::printer::show_path;
 use crate::debug::{Key, Path, Tree};
 use crate::outage::is_read;
 use sim::ids::ActorId;
+use sim::ordered::SortedSet;
 use sim::timeline_data::{OperationRecord, Value};
 
 /// How many of a counter's additions are tested for being the one that a read has missed.
@@ -45,7 +46,7 @@ impl Write {
     }
 
     fn is_gained(&self, change: &Change) -> bool {
-        change.holds(&self.value, self.is_element) == [false, true]
+        change.gains(&self.value, self.is_element)
     }
 }
 
@@ -58,8 +59,10 @@ struct Fate<'a> {
     losses: Vec<(usize, &'a Change)>,
     /// The calls that received it and did nothing with it.
     refusals: Vec<usize>,
-    /// Whether a message to the reader contained it, or was too long to tell.
-    may_have_arrived: bool,
+    /// Whether a message to the reader contained it.
+    has_arrived: bool,
+    /// Whether a message to the reader was too long to tell, or may have had it in an encoded form.
+    is_uncertain: bool,
 }
 
 impl<'a> Inquiry<'a> {
@@ -80,13 +83,17 @@ impl<'a> Inquiry<'a> {
         };
         self.requests.splice(..0, self.requests.iter().all(|it| it.id != request.id).then_some(request));
         self.values.push(write.value.clone());
-        let is_gone = self.is_gone_from(self.call(answer).node, &fate);
-        // The trail of an acknowledgement, or of a collection that lacks the value, leads to the values that did arrive.
-        let is_aside = |lead: &Lead, call: usize| {
-            matches!(lead, Lead::Response(_)) && (call != answer || is_gone && request.function != "write")
-        };
-        for note in self.notes.iter_mut().filter(|_| matches!(request.function, "add" | "send")) {
-            note.leads.iter_mut().for_each(|(lead, is_followed)| *is_followed &= !is_aside(lead, note.call));
+        // The trail of an acknowledgement, or of a collection that lacks the value, leads only to the values that did arrive.
+        if matches!(request.function, "add" | "send") {
+            let is_gone = self.is_gone_from(self.call(answer).node, &fate);
+            let has_crashed =
+                fate.losses.iter().any(|(index, _)| matches!(self.call(*index).input, Input::Restart));
+            let acknowledgement = self.responder(request);
+            self.notes.retain(|it| Some(it.call) != acknowledgement || has_crashed || !is_gone);
+            for note in self.notes.iter_mut().filter(|it| it.call != answer || is_gone) {
+                let responses = note.leads.iter_mut().filter(|(lead, _)| matches!(lead, Lead::Response(_)));
+                responses.for_each(|(_, is_followed)| *is_followed = false);
+            }
         }
         self.tell_fate(&write, &fate, answer);
         Some(())
@@ -107,7 +114,8 @@ impl<'a> Inquiry<'a> {
         Some(Write { origin: stored.map_or(origin, |it| it.0), ..write })
     }
 
-    /// A wrong sum does not say which addition it lacks. This finds the largest one whose new total is lost or never reaches the reader.
+    /// A wrong sum does not say which addition it lacks. Of those whose new total is lost or never reaches the reader, this finds the one
+    /// that comes closest to the difference.
     fn find_lost_addition(
         &self,
         read: &OperationRecord,
@@ -116,8 +124,12 @@ impl<'a> Inquiry<'a> {
         let operations = self.narrator.failure.trace.story.operations.iter().rev();
         let is_earlier = |it: &&OperationRecord| it.is_ok() && it.completed_by < Some(read.invoked_by);
         let additions = operations.filter(|it| it.function == "add").filter(is_earlier);
+        let delta_of =
+            |it: &OperationRecord| if let [Value::Int(delta)] = it.input[..] { Some(delta) } else { None };
+        let [Value::Int(sum)] = read.output[..] else { return None };
+        let missing = additions.clone().filter_map(delta_of).map(i128::from).sum::<i128>() - i128::from(sum);
         let follow = |request: &'a OperationRecord| {
-            let [Value::Int(delta)] = request.input[..] else { return None };
+            let delta = delta_of(request).filter(|it| i128::from(it.signum()) == missing.signum())?;
             let (origin, change, total) = self.effects_of(request).find_map(|(index, change)| {
                 let Some(Tree::Int(now)) = change.now else { return None };
                 let was = if let Some(Tree::Int(was)) = change.was { was } else { 0 };
@@ -131,14 +143,13 @@ impl<'a> Inquiry<'a> {
             };
             let fate = self.fate_of(&write, answer);
             // A later addition at the same node replaces the total with one that includes it.
-            let is_current = fate.copies.iter().any(|it| it.0 == origin)
-                || fate.losses.iter().any(|it| it.1.is_regression() || delta < 0);
-            (is_current && self.is_gone_from(self.call(answer).node, &fate))
-                .then_some((delta.unsigned_abs(), (request, write, fate)))
+            let is_known =
+                fate.copies.iter().any(|it| it.0 == origin) || fate.losses.len() + fate.refusals.len() > 0;
+            (is_known && self.is_gone_from(self.call(answer).node, &fate))
+                .then_some((missing.abs_diff(delta.into()), (request, write, fate)))
         };
-        let is_sum = matches!(read.output[..], [Value::Int(_)]);
-        let found = additions.filter(|_| is_sum).take(MAX_ADDITIONS_FOLLOWED).filter_map(follow);
-        found.max_by_key(|(size, _)| *size).map(|(_, it)| it)
+        let found = additions.take(MAX_ADDITIONS_FOLLOWED).filter_map(follow);
+        found.min_by_key(|(error, _)| *error).map(|(_, it)| it)
     }
 
     fn is_gone_from(&self, node: ActorId, fate: &Fate<'_>) -> bool {
@@ -148,14 +159,22 @@ impl<'a> Inquiry<'a> {
     /// Follows `write` up to the call at `answer`, which responds to the read.
     fn fate_of(&self, write: &Write, answer: usize) -> Fate<'a> {
         let (mut fate, reader) = (Fate::default(), self.call(answer).node);
+        let text = write.value.to_string().replace('"', "");
+        // A field that had the same number before the write, such as a term, is something else.
+        let earlier = self.calls.all[..write.origin].iter().flat_map(|it| &it.changes);
+        let others = earlier.filter(|it| {
+            it.path.len() == 1 && it.now.as_ref() == Some(&write.value) && write.total.is_none()
+        });
+        let others = SortedSet::from_iter(others.map(|it| &it.path));
         for (index, call) in self.calls.all.iter().enumerate().take(answer + 1).skip(write.origin) {
             let is_received = call.message().is_some_and(|it| write.is_in(it));
-            let is_unknown = call.message().is_some_and(|it| it.body == Tree::Null);
-            fate.may_have_arrived |= call.node == reader && (is_received || is_unknown);
+            fate.has_arrived |= call.node == reader && is_received;
+            fate.is_uncertain |= call.node == reader
+                && call.message().is_some_and(|it| it.body == Tree::Null || may_encode(&it.body, &text));
             let is_holder = !self.is_gone_from(call.node, &fate);
             let is_addition =
                 write.total.is_some() && self.call(call.root).sender().is_some_and(ActorId::is_client);
-            for change in &call.changes {
+            for change in call.changes.iter().filter(|it| !others.contains(&&it.path)) {
                 let is_same_entry = |(other, copy): &(usize, &Change)| {
                     self.call(*other).node == call.node
                         && copy.path.iter().zip(&change.path).all(|(a, b)| a == b)
@@ -174,7 +193,8 @@ impl<'a> Inquiry<'a> {
                     fate.losses.extend((!is_addition).then_some((index, change)));
                 }
             }
-            let is_idle = call.changes.is_empty() && !call.sends.iter().any(|it| write.is_in(it));
+            let is_relay = call.sends.iter().any(|it| Some(it.arrow.to) != call.sender() && write.is_in(it));
+            let is_idle = call.changes.is_empty() && !is_relay;
             let is_new = !is_holder || call.node == reader && write.total.is_none() && !write.is_element;
             if is_received
                 && is_idle
@@ -198,44 +218,44 @@ impl<'a> Inquiry<'a> {
         note.leads.push((Lead::Changes, false));
         let value = self.printer().show(&write.value);
         let copy = fate.copies.iter().find(|(index, _)| self.call(*index).node == reader);
-        let has_arrived = fate.may_have_arrived || holder == reader;
+        let since = self.narrator.failure.time_of(self.call(write.origin).event);
+        let has_arrived = fate.has_arrived || holder == reader;
         self.note(answer).remark = match copy {
             Some((_, change)) => Some(format!("{value} is in its {}", show_path(&change.path))),
-            None => (!has_arrived).then(|| format!("no message that contains {value} has reached {reader}")),
+            None if has_arrived || fate.is_uncertain => None,
+            None => Some(format!("no message to {reader} since {since} has contained {value}")),
         };
-        // A removal matters most at the reader or a service, and next in an entry that is kept for the reader, such as an outbox.
-        let own_key = Key::text(&reader.to_string());
-        let loss = fate.losses.iter().filter(|it| it.0 != answer).max_by_key(|(index, change)| {
-            let node = self.call(*index).node;
-            (
-                node == reader || node.is_client(),
-                change.holds(&Tree::Text(reader.to_string().into()), true)[0]
-                    || change.path.contains(&own_key),
-            )
-        });
-        // A node that has received the value no longer needs it to be sent, so that removal is no loss.
+        // A removal matters at the reader or a service. Elsewhere it does if the value never arrives, unless it is for another node.
         let calls = &self.calls.all;
-        let is_reader_or_service =
-            |index: usize| calls[index].node == reader || calls[index].node.is_client();
-        let loss = loss.filter(|it| !has_arrived || is_reader_or_service(it.0) || fate.refusals.is_empty());
+        let is_for = |change: &Change, node: ActorId| {
+            change.path.contains(&Key::text(&node.to_string()))
+                || change.holds(&Tree::Text(node.to_string().into()), true)[0]
+        };
+        let is_decisive = |(index, change): &&(usize, &Change)| {
+            calls[*index].node == reader
+                || calls[*index].node.is_client()
+                || !has_arrived && is_for(change, reader)
+        };
+        let is_unaddressed = |(index, change): &&(usize, &Change)| {
+            !has_arrived
+                && !self.calls.states.keys().any(|it| *it != calls[*index].node && is_for(change, *it))
+        };
+        let losses = fate.losses.iter().filter(|it| it.0 != answer);
+        let loss = losses.clone().rfind(is_decisive).or_else(|| losses.clone().rfind(is_unaddressed));
         let is_unheeded = |it: &usize| {
-            self.call(*it).node == reader || !has_arrived && self.is_gone_from(self.call(*it).node, fate)
+            calls[*it].node == reader || !has_arrived && self.is_gone_from(calls[*it].node, fate)
         };
         let refusal =
-            fate.refusals.iter().copied().filter(is_unheeded).min_by_key(|it| self.call(*it).node != reader);
+            fate.refusals.iter().copied().filter(is_unheeded).min_by_key(|it| calls[*it].node != reader);
         if let Some(&(index, change)) = loss {
             self.note(index).paths.push(change.path.clone());
             self.follow(
                 Some(index),
-                if self.call(index).node.is_client() { Lead::Message } else { Lead::Changes },
+                if calls[index].node.is_client() { Lead::Message } else { Lead::Changes },
             );
         }
-        if let Some(index) = refusal {
-            self.follow(Some(index), Lead::LastConditions);
-        }
-        let is_explained = refusal.is_some()
-            || loss.is_some_and(|(index, it)| is_reader_or_service(*index) || it.path.contains(&own_key));
-        if !has_arrived && !is_explained {
+        self.follow(refusal, Lead::LastConditions);
+        if !has_arrived && refusal.is_none() && loss.is_none() {
             self.tell_silence(write, holder, answer);
         }
     }
@@ -248,20 +268,20 @@ impl<'a> Inquiry<'a> {
             |from, to| last(&|it| it.node == to && it.sender() == Some(from)).filter(|it| *it > write.origin);
         let (asked, heard) = (contact(reader, holder), contact(holder, reader));
         let timer = last(&|it| it.node == holder && matches!(it.input, Input::Timer));
-        let request = last(&|it| it.node == reader && it.sends.iter().any(|it| it.arrow.to == holder));
-        if self.source.has_dataflow() {
-            let effect = |index: usize| {
-                if self.call(index).changes.is_empty() { Lead::LastConditions } else { Lead::Changes }
-            };
-            let leads = [(asked, asked.map(effect)), (request.filter(|_| asked.is_none()), None)];
-            for (index, lead) in leads {
-                self.follow(index, lead.unwrap_or(Lead::LastConditions));
-            }
-            let is_pull = asked
-                .is_some_and(|it| !self.call(self.call(it).root).sender().is_some_and(ActorId::is_client));
-            self.follow(timer.filter(|it| !is_pull || self.call(*it).sends.is_empty()), Lead::LastConditions);
-        } else {
+        let request =
+            last(&|it| it.node == reader && it.sends.iter().any(|it| it.arrow.to == holder && it.arrow.asks));
+        let is_silent = timer.is_none_or(|it| it < write.origin);
+        if !self.source.has_dataflow() {
             [asked, heard].into_iter().flatten().for_each(|index| _ = self.note(index));
+        } else if let Some(index) = asked.filter(|it| self.call(*it).changes.is_empty()) {
+            self.follow(Some(index), Lead::LastConditions);
+        } else {
+            let is_open =
+                |it: &usize| *it < write.origin && self.call(*it).sends.iter().any(Message::expects_response);
+            let request = request.filter(is_open);
+            self.follow(asked.filter(|_| !is_silent), Lead::Changes);
+            self.follow(request, Lead::RequestTo(holder));
+            self.follow(timer.filter(|_| is_silent || request.is_none()), Lead::LastConditions);
         }
         if let Some(index) = timer.filter(|it| *it < write.origin && self.is_told(*it)) {
             self.note(index).remark = Some(format!("none of {holder}'s timers fires again"));
@@ -297,14 +317,30 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// The last change, up to the call at `end`, by which that call's node gains `value` or, if it is a list, its last item.
+    /// The last change, up to the call at `end`, by which that call's node gains `value` and keeps it. A list stands for its last item.
     fn last_gain(&self, value: &Tree, end: usize) -> Option<(usize, &'a Change)> {
         let value = items(value).last().unwrap_or(value);
         let is_common = is_scalar(value) && !matches!(value, Tree::Int(_) | Tree::Text(_));
         let calls = self.calls.all[..=end].iter().enumerate().rev();
         let mut own = calls.filter(|(_, it)| it.node == self.call(end).node && !is_common);
+        // A number deep inside an entry is more likely to be something else, such as a term.
+        let is_new = |it: &&Change| {
+            it.gains(value, false)
+                && (!matches!(value, Tree::Int(_))
+                    || it.now.iter().any(|now| now == value || items(now).contains(value)))
+        };
+        let mut overwritten = SortedSet::new();
         own.find_map(|(index, call)| {
-            Some((index, call.changes.iter().find(|it| it.holds(value, false) == [false, true])?))
+            let found = call.changes.iter().filter(|it| !overwritten.contains(&&it.path)).find(is_new);
+            overwritten.extend(call.changes.iter().filter(|it| it.index.is_none()).map(|it| &it.path));
+            Some((index, found?))
         })
     }
+}
+
+/// Whether `tree` has a library's own encoding, or a string with `text` inside it.
+fn may_encode(tree: &Tree, text: &str) -> bool {
+    matches!(tree, Tree::Text(own) if own.contains(text) && own.parse::<ActorId>().is_err())
+        || ["bytes", "gob"].iter().any(|name| field(tree, name).is_some())
+        || contents(tree).any(|(_, part)| may_encode(part, text))
 }

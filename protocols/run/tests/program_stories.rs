@@ -1,0 +1,235 @@
+//! Checks that the story of a program tells the decisive events and lines, and only what the run shows.
+
+use crate::stories::{parse, read, says, tell};
+use run::debug::{SourceLine, Stepper};
+use run::story::Story;
+use sim::{ProgramSource, Time};
+
+/// Each run in `learner_bugs`, the lines of which its story must quote one, and a fact that it must state. These are the faulty lines
+/// or, if the bug is an omission, the lines beside the gap. There are none if the story does not reach the faulty line.
+const LEARNER_BUGS: [(&str, &[u32], &str); 38] = [
+    ("cursor-overshoots", &[25], "`pull{start: 4}` from n3"),
+    ("decrement-merged-away", &[18], "`N[n2]` goes from `-5` to `0`"),
+    ("epoch-not-compared", &[83], "rec[1] = 1 → False"),
+    ("epoch-not-flushed", &[17], ""),
+    ("error-without-return", &[32], "`cas_ok` arrives before `error"),
+    ("failed-cas-ignored", &[41], ""),
+    ("first-ack-ends-retries", &[36], ""),
+    ("flag-left-set", &[31], ""),
+    ("gap-acknowledged", &[40], ""),
+    ("id-without-separator", &[13], "7 requests"),
+    ("late-write-to-service", &[38], "`set-n1` loses `10`"),
+    ("leader-not-cleared", &[41, 42, 43], "`term` goes from `1` to `2`"),
+    ("list-not-copied", &[17], ""),
+    ("log-replayed-over-snapshot", &[24], "n1 restarts: `total` goes from `5` to `10`"),
+    ("outbox-cleared", &[24], "`outbox[n3]` loses"),
+    ("poll-numbered-from-zero", &[20], "send 0 2"),
+    ("queue-cleared-after-await", &[22], ""),
+    ("queue-never-drained", &[25], "if not self.busy:  # self.busy = True → False"),
+    ("race-across-await", &[23], ""),
+    ("read-from-own-state", &[31], ""),
+    ("reordered-value-ignored", &[34], ""),
+    ("reply-before-flush", &[13, 14], "n1 restarts: `elements` loses `7`"),
+    ("request-handled-twice", &[], "a second time"),
+    ("retry-after-timeout", &[34], "times out waiting for lin-kv c4 to answer `cas"),
+    ("second-ack-raises", &[38], "`pending[1]` ("),
+    ("sets-compared-by-size", &[22], "self.summary() = 1 → False"),
+    ("timeout-is-permanent", &[18], "n5 times out waiting for n4"),
+    ("timeout-taken-for-success", &[35], "`next` becomes `4`"),
+    ("timer-not-set-again", &[34], "none of n3's timers fires again"),
+    ("timer-set-inside-loop", &[24, 26], ""),
+    ("tuple-comes-back-as-list", &[10], ""),
+    ("two-values-lost", &[33], "`broadcast{message: 1}`"),
+    ("version-reset", &[7], ""),
+    ("vote-counted-twice", &[], "self.supporters = [n3, n4, n4]"),
+    ("write-buffer-ignored", &[7], ""),
+    ("write-instead-of-cas", &[23], "`lock[holder]` goes from `c1` to `c3`"),
+    ("wrong-parent", &[6], ""),
+    ("wrong-value-stored", &[14], ""),
+];
+
+fn learner_bug(name: &str) -> String {
+    read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))
+}
+
+/// The sentences and the quoted lines of a story's steps.
+fn text_of(story: &Story) -> String {
+    let lines =
+        story.steps.iter().flat_map(|step| [&step.text].into_iter().chain(step.code.iter().map(|it| &it.1)));
+    Vec::from_iter(lines.cloned()).join("\n")
+}
+
+#[test]
+fn a_learners_bug_is_told_briefly_with_its_faulty_line_and_its_decisive_event() {
+    let mut wrong = Vec::new();
+    for (name, lines, fact) in testkit::every_nth_unless_deep(LEARNER_BUGS, 4) {
+        let story = tell(&parse(&learner_bug(name)));
+        let mut quoted = story.steps.iter().flat_map(|step| &step.code);
+        let is_quoted = lines.is_empty() || quoted.any(|(line, _)| lines.contains(line));
+        let text = text_of(&story);
+        wrong.extend(
+            (!is_quoted || !text.contains(fact) || story.steps.len() > 12)
+                .then(|| format!("{name}:\n{text}")),
+        );
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+#[test]
+fn renaming_a_programs_fields_changes_only_those_names_in_its_story() {
+    let original = learner_bug("leader-not-cleared");
+    // The new names sort differently, and have other lengths.
+    let names = [
+        ("term", "epoch"),
+        ("role", "a_standing"),
+        ("voted", "zz"),
+        ("votes", "backers"),
+        ("leader", "x_chief"),
+    ];
+    let renamed = names.iter().fold(original.clone(), |text, (old, new)| {
+        text.replace(&format!("self.{old}"), &format!("self.{new}"))
+    });
+    let [original, renamed] = [original, renamed].map(|text| text_of(&tell(&parse(&text))));
+    assert!(renamed.contains("`epoch` goes from `1` to `2`"), "{renamed}");
+    assert_eq!(names.iter().fold(renamed, |text, (old, new)| text.replace(new, old)), original);
+}
+
+#[test]
+fn a_step_has_the_position_of_a_line_that_it_quotes() {
+    let run = parse(&learner_bug("wrong-value-stored"));
+    let (story, mut playback) = (tell(&run), run::Playback::new(run.clone()));
+    playback.advance_to(run.end);
+    let quoting = Vec::from_iter(story.steps.iter().filter(|step| !step.code.is_empty()));
+    assert!(story.smaller_run.is_none() && quoting.len() >= 3, "{story:#?}");
+    for step in quoting {
+        let stepper = Stepper::new(&playback, step.position().event).unwrap();
+        let at = stepper.execution().steps[step.position().step.unwrap() as usize].at;
+        assert!(step.code.iter().any(|(line, _)| SourceLine::in_main_file(*line) == at), "{step:#?}");
+    }
+}
+
+/// A log whose listing of committed offsets stops after the first key.
+const SHORT_LISTING: &str = r#"class Node:
+    def start(self, disk):
+        self.logs = {}
+        self.marks = {}
+
+    def request(self, r):
+        if r["type"] == "send":
+            entries = self.logs.setdefault(r["key"], [])
+            entries.append([len(entries), r["msg"]])
+            reply(r, {"offset": len(entries) - 1})
+        elif r["type"] == "poll":
+            reply(r, {"msgs": {k: self.logs.get(k, [])[first:] for k, first in r["offsets"].items()}})
+        elif r["type"] == "commit_offsets":
+            for k, offset in r["offsets"].items():
+                self.marks[k] = max(offset, self.marks.get(k, 0))
+            reply(r)
+        else:
+            reply(r, {"offsets": {k: self.marks[k] for k in r["keys"][:1] if k in self.marks}})
+"#;
+
+#[test]
+fn a_story_shows_the_very_commit_that_its_headline_names() {
+    let mut run = parse("potholes 1\nlab yours\nset workload=kafka\nset nodes=1\nfor 6s\n");
+    run.parameters.set_code(Some(ProgramSource::new(SHORT_LISTING)));
+    let story = tell(&run);
+    assert!(story.headline.starts_with("Client c3's commit of offset 2 in log 1"), "{story:#?}");
+    assert!(says(&story, "1: 2}}` from client c3"), "{story:#?}");
+}
+
+#[test]
+fn a_lost_message_is_not_said_to_bring_a_value_that_its_receiver_has() {
+    let story = tell(&parse(&learner_bug("read-from-own-state")));
+    assert!(!says(&story, "contains the value") && says(&story, "`0` is in its `log`"), "{story:#?}");
+}
+
+#[test]
+fn the_faults_that_lose_one_value_are_not_told_with_another() {
+    let story = tell(&parse(&learner_bug("two-values-lost")));
+    assert!(story.smaller_run.is_some() && !says(&story, "broadcast{message: 0}"), "{story:#?}");
+}
+
+/// The story of the run with which a find-the-bug problem opens.
+fn story_of_problem(id: &str) -> Story {
+    let file = read(&format!("lessons/practice/{id}.md"));
+    let values = |key| file.lines().filter_map(move |line| line.strip_prefix(key));
+    let script = String::from_iter(values("at: ").map(|command| format!("at {command}\n")));
+    let mut run =
+        parse(&format!("potholes 1\nlab yours 5\nfor {}\n{script}", values("for: ").next().unwrap()));
+    for (setting, value) in
+        values("lab: ").flat_map(|line| line.split(' ')).filter_map(|it| it.split_once('='))
+    {
+        match setting {
+            "seed" => run.seed = value.parse().unwrap(),
+            _ => run.parameters.set(setting, value).unwrap(),
+        }
+    }
+    let program = file.split("```").find_map(|block| block.strip_prefix("program\n")).unwrap();
+    run.parameters.set_code(Some(ProgramSource::new(program)));
+    tell(&run)
+}
+
+fn quotes(story: &Story, code: &str) -> bool {
+    story.steps.iter().flat_map(|step| &step.code).any(|(_, line)| line.contains(code))
+}
+
+#[test]
+fn a_program_is_explained_by_its_own_lines() {
+    let buggy = "if r.type == \"read\" { respond(r, this.execute(r)); } else { this.submit(r); }";
+    let source = read("protocols/yours/tests/bugs/raft.rhai").replace("this.submit(r);", buggy);
+    let line = source.lines().position(|line| line.contains(buggy)).unwrap() as u32 + 1;
+    let script = "at 10ms fire n1 own\nat 300ms cut n1 | n2 n3\nat 1.5s write c2 0 7\nat 2s read c1 0";
+    let mut run =
+        parse(&format!("potholes 1\nlab yours\nset workload=lin-kv\nset load=off\nfor 3s\n{script}\n"));
+    run.parameters.set_code(Some(ProgramSource::new(&source)));
+    let story = tell(&run);
+    assert_eq!((&story.anomaly[..], story.at > Time::millis(2_000)), ("Stale read", true));
+    let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
+    assert!(
+        answer.code.iter().any(|(number, text)| (*number, text.trim_start()) == (line, buggy))
+            && answer.text.contains("no message to n1"),
+        "{answer:#?}"
+    );
+    assert!(story.steps.iter().any(|step| step.text.contains("contains the value `7`")), "{story:#?}");
+}
+
+#[test]
+fn a_response_is_told_before_the_crash_of_its_sender() {
+    let story = story_of_problem("bug-reused-offset");
+    let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
+    assert!(position("poll_ok") < position("crashes") && quotes(&story, "flush()"), "{story:#?}");
+}
+
+#[test]
+fn a_duplicate_is_told_with_the_check_that_it_passed() {
+    let story = story_of_problem("bug-two-holders");
+    assert!(quotes(&story, "== self.latest.get(client, -1)"), "{story:#?}");
+}
+
+#[test]
+fn a_timer_that_fires_early_is_named() {
+    let story = story_of_problem("bug-two-leaders");
+    assert!(
+        story
+            .steps
+            .iter()
+            .any(|step| step.text.contains("fires early") && step.text.contains("timer(“election”)")),
+        "{story:#?}"
+    );
+}
+
+#[test]
+fn a_restart_is_told_with_the_line_that_resets_a_version() {
+    let story = story_of_problem("bug-stock-count");
+    assert!(
+        says(&story, "n3 restarts") && quotes(&story, "self.versions: dict[str, int] = {node: 0"),
+        "{story:#?}"
+    );
+}
+
+#[test]
+fn a_sum_that_is_too_high_is_told_with_the_duplicate_that_was_added() {
+    let story = story_of_problem("bug-high-count");
+    assert!(says(&story, "`total` goes from `500` to `1000`"), "{story:#?}");
+}
