@@ -188,12 +188,11 @@ pub enum CliCommand {
     #[command(after_help = FAULT_COMMANDS_HELP)]
     Break(ViolationSearchArgs),
     /// Replay a run from a file or link and report which guarantees hold.
-    ///
-    /// With --watch or --state-at, it prints the nodes' values instead of the report, or adds them to the JSON report.
     #[command(
         args = inspect::InspectOptions::arguments(),
         group = inspect::InspectOptions::group(),
-        after_help = "To replay one node of your own program under a debugger, use `potholes debug --exec`."
+        after_help = "With --watch or --state-at, the values take the place of the text report, or are added to the JSON report.\n\
+                      To replay one node of your own program under a debugger, use `potholes debug --exec`."
     )]
     Replay {
         /// The saved run or link to replay. If you pass a lesson or an assignment, its starting scenario is replayed.

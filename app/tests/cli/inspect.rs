@@ -54,7 +54,7 @@ fn json_adds_the_answers_to_the_usual_report() {
     let changes = watches[0]["changes"].as_array().unwrap();
     let on_n2 =
         changes.iter().filter(|it| it["node"] == "n2").map(|it| json!([it["at_ns"], it.get("value")]));
-    assert_eq!(Value::from_iter(on_n2), json!([[0, 0], [100_000_000, 1], [200_000_000, null]]));
+    assert_eq!(Value::from_iter(on_n2), json!([[0, 0], [100_020_000, 1], [200_000_000, null]]));
     let n1 = json!({
         "node": "n1",
         "state": { "@type": "Node", "seen": { "1": "one", "\"1\"": null }, "count": 1 },

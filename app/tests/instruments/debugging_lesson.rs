@@ -43,7 +43,7 @@ fn the_controls_that_the_lesson_names_lead_from_the_wrong_value_to_the_bug() {
     follow_step(&mut window, &[r#"n1: counts["n2"] = 5"#, "n1: 5, line 33"]);
     follow_step(&mut window, &["Where did this come from?", r#"m["count"] = 5"#]);
     let back = "Step back a line";
-    for label in ["Line 27, on n2", back, back, back, "Step into"] {
+    for label in ["From line 27, on n2", back, back, back, "Step into"] {
         click(&mut window, label);
     }
     assert!(window.query_all_by_label_contains("line 12").next().is_some());

@@ -245,6 +245,23 @@ fn a_miss_opens_as_a_run_and_the_design_survives_a_reload() {
 }
 
 #[test]
+fn the_failure_of_a_bug_problem_offers_only_its_authors_clues() {
+    let text = built_in_text("bug-duplicate-id").unwrap().replace("self.limit on n1", "`self.limit` on n1");
+    let mut state = opened(&text);
+    state.apply_action(potholes::action::UiAction::Open(None));
+    let mut window = harness(DESK, state);
+    window.run_steps(2);
+    window.get_by_label("Debug").click();
+    window.run_steps(2);
+    window.state_mut().state_mut().run_frames_until_idle();
+    window.run_steps(3);
+    assert!(window.query_by_label("Help me find my bug").is_none());
+    press(&mut window, Role::Link, "Show a clue");
+    window.get_by_label_contains("and self.limit on n1");
+    window.get_by_role_and_label(Role::Link, "Show another clue");
+}
+
+#[test]
 fn a_reloaded_puzzle_keeps_its_clue_and_offers_another_tabs_copy() {
     let [mut state, other] = ["partition n3", "crash n1"].map(|command| {
         let mut state = opened(built_in_text("two-bullies").unwrap());

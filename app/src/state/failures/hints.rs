@@ -102,8 +102,8 @@ mod tests {
     use crate::action::{SidePanelTab, UiAction};
     use crate::state::storage::saved_state::SavedState;
 
-    const REPEATS_IDS: &str = "class Node:\n    count = 0\n    def request(self, r):\n        self.count += 0\n        \
-                               reply(r, {'id': f'{me()}-{r[\"src\"]}-{self.count}'})\n";
+    const REPEATS_IDS: &str = "class Node:\n    def request(self, r):\n        number = r['msg_id'] * 0\n        \
+                               reply(r, {'id': f'{r[\"src\"]}-{number}'})\n";
 
     fn failing_program() -> State {
         let mut run = Run::new(catalog::lab("yours").unwrap());
@@ -132,7 +132,7 @@ mod tests {
             assert_eq!((state.next_hint_stage(), state.suspect_lines()), (Some(stage), Vec::new()));
             ask(&mut state);
         }
-        assert_eq!((state.next_hint_stage(), state.suspect_lines().first()), (None, Some(&4)));
+        assert_eq!((state.next_hint_stage(), state.suspect_lines().first()), (None, Some(&3)));
     }
 
     #[test]
@@ -146,7 +146,7 @@ mod tests {
             state.give_next_hint();
             (state.problem_with_own_hints().is_some(), state.hints().is_some())
         };
-        assert_eq!(problem("clue: Follow self.count.\n"), (true, false));
+        assert_eq!(problem("clue: Follow the number.\n"), (true, false));
         assert_eq!(problem(""), (false, true));
     }
 
