@@ -14,6 +14,8 @@ pub(super) struct ExecutedLineHighlights {
     highlighted_event_cache_key: Option<(EventId, u64)>,
     line_numbers: Vec<u32>,
     caption: Option<String>,
+    /// Whether the debugger was open in the last frame. The editor stays where the debugger left it.
+    was_debugging: bool,
 }
 
 impl ExecutedLineHighlights {
@@ -29,6 +31,8 @@ impl ExecutedLineHighlights {
         if state.working.is_some() && shows_running_program {
             return None;
         }
+        let has_left_debugger =
+            std::mem::replace(&mut self.was_debugging, state.is_debugging()) && !state.is_debugging();
         let event = match state.is_debugging() {
             // The debugger marks a Python program's lines step by step.
             true if state.can_trace_lines() || state.pace.is_playing() => None,
@@ -49,7 +53,7 @@ impl ExecutedLineHighlights {
         let story = state.story().map(|it| it.story()).filter(|it| it.smaller_run.is_none());
         let step = story.and_then(|story| story.steps.iter().find(|it| Some(it.event) == event));
         let quoted = step.and_then(|it| it.code.first()).map(|(line, _)| line);
-        quoted.or(self.line_numbers.first()).copied()
+        quoted.or(self.line_numbers.first()).copied().filter(|_| !has_left_debugger)
     }
 
     pub fn line_numbers(&self) -> &[u32] {

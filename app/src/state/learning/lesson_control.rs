@@ -122,6 +122,7 @@ impl State {
     /// far.
     pub(super) fn switch_to_resumed_lesson(&mut self, active_lesson: ActiveLesson, playback: run::Playback) {
         self.playback = playback;
+        self.debugger = Default::default();
         self.narration.summary_of_linked_run = None;
         self.pace.motion = if active_lesson.phase() == lessons::StepPhase::AutoPlaying {
             PlaybackDirection::Forwards

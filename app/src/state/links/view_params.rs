@@ -107,6 +107,7 @@ impl State {
         add("why", &self.why.map(|event| event.0.to_string()).unwrap_or_default());
         if let Some((name, _)) =
             LINKABLE_PANELS_BY_NAME.iter().find(|(_, tab)| *tab == layout.tab && self.is_inspector_shown())
+            && !self.is_debugging()
         {
             add("panel", name);
         }
