@@ -4,6 +4,8 @@
 mod budgets;
 #[path = "window/cards.rs"]
 mod cards;
+#[path = "window/debugger.rs"]
+mod debugger;
 #[path = "window/instruments.rs"]
 mod instruments;
 #[path = "window/labels.rs"]

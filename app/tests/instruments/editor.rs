@@ -1,4 +1,4 @@
-//! The program editor: typing, its place in the window, the log pane, the reference and the lines that ran.
+//! The program editor: typing, its place in the window, its printed output, the reference and the lines that ran.
 
 use super::{DESK, PHONE, harness, lab};
 use eframe::egui::accesskit::Role;
@@ -64,6 +64,15 @@ fn apply(window: &mut Window, action: UiAction) {
 fn click(window: &mut Window, label: &str) {
     window.get_by_label(label).click();
     window.run_steps(3);
+}
+
+fn show_output(window: &mut Window) {
+    click(window, "Debug");
+    if let Some(tab) = window.query_by_role_and_label(Role::Tab, "Values") {
+        tab.click();
+        window.run_steps(3);
+    }
+    click(window, "Output");
 }
 
 fn editor(window: &Window) -> Rect {
@@ -236,16 +245,19 @@ fn dragging_the_edge_resizes_the_editor_and_cuts_no_link() {
         assert_eq!(window.state().state().playback.run().commands.len(), commands);
     }
     let mut window = challenge(DESK);
-    let (height, commands) = (editor(&window).height(), window.state().state().playback.run().commands.len());
+    let commands = window.state().state().playback.run().commands.len();
     let edge = window.get_by_label("Resize the editor").rect().center().x;
     drag(&mut window, pos2(edge - 12.0, 210.0), vec2(-150.0, 0.0));
     assert!(
         window.state().state().playback.run().commands.len() > commands,
         "on the canvas, this drag cuts a link"
     );
+    let mut window = challenge(vec2(900.0, 700.0));
+    click(&mut window, "Lesson");
+    let height = editor(&window).height();
     let divider = window.get_by_label("Resize the pane below the editor").rect().center();
-    drag(&mut window, divider, vec2(0.0, -100.0));
-    assert!((height - editor(&window).height() - 100.0).abs() < 2.0);
+    drag(&mut window, divider, vec2(0.0, -50.0));
+    assert!((height - editor(&window).height() - 50.0).abs() < 2.0);
 }
 
 #[test]
@@ -268,8 +280,9 @@ fn a_panel_below_the_cluster_expands_until_it_is_closed() {
 fn a_phone_gives_the_editor_the_whole_screen_and_has_the_log() {
     let mut window = running(PHONE, TICKS, 250);
     assert!(editor(&window).height() > 450.0, "{}", editor(&window));
-    click(&mut window, "Log");
+    show_output(&mut window);
     window.get_by_label_contains("n1: tick 2 (line 9)");
+    click(&mut window, "Close the debugger");
     click(&mut window, "Cluster");
     assert!(window.query_by_role(Role::MultilineTextInput).is_none());
     click(&mut window, "Program");
@@ -280,19 +293,20 @@ fn a_phone_gives_the_editor_the_whole_screen_and_has_the_log() {
 fn the_log_follows_playback_and_a_click_seeks() {
     let rows = |window: &Window| window.query_all_by_label_contains("(line 9)").count();
     let mut window = running(DESK, TICKS, 50);
-    click(&mut window, "Log");
-    window.get_by_label_contains("Call log(value)");
+    show_output(&mut window);
+    assert_eq!(rows(&window), 0);
     apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(3_050))));
     window.get_by_label_contains("n1: tick 30 (");
     let few = rows(&window);
     apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(300_050))));
     assert!(window.get_by_label_contains("n1: tick 2999 (").rect().bottom() <= DESK.y + 1.0);
-    assert!(rows(&window) <= few + 1 && few < 12, "only the visible rows are laid out");
+    assert!(rows(&window) <= few + 1 && few < 16, "only the visible rows are laid out");
 
     apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(2_050))));
     let entry = window.get_by_label_contains("n1: tick 18 (");
     let (label, place) = (entry.accesskit_node().label().unwrap(), entry.rect());
     click(&mut window, &label);
+    window.run_steps(2);
     let shown = window.state().state().playback.shown_moment().at;
     assert_eq!(label, format!("{shown}, n1: tick 18 (line 9)"));
     assert_eq!(window.get_by_label(&label).rect(), place, "the list does not move under the pointer");
@@ -303,7 +317,7 @@ fn the_log_follows_playback_and_a_click_seeks() {
 fn the_log_shows_the_error_that_stopped_a_node() {
     let mut window = running(DESK, &TICKS.replace("this.ticks += 1", "nothing()"), 150);
     window.get_by_label("Line 8");
-    click(&mut window, "Log");
+    show_output(&mut window);
     window.get_by_label_contains("(line 8)");
 }
 

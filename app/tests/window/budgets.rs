@@ -208,6 +208,36 @@ fn every_problem_keeps_to_the_budgets() {
     check_scenes(problem_scenes());
 }
 
+#[test]
+fn the_debugger_shows_the_cluster_thirty_lines_and_the_values_together() {
+    let mut wrong = Vec::new();
+    for (name, state) in [("a program", debugger::problem("bug-raft-read")), ("a lab", lab())] {
+        let mut audit = Audit { window: harness(vec2(1366.0, 768.0), state), wrong: Vec::new() };
+        audit
+            .window
+            .state_mut()
+            .state_mut()
+            .apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(520))));
+        audit.press(Role::Button, "Debug");
+        pass(&mut audit.window, 4);
+        let (cluster, axis, editor) =
+            (audit.rect("Cluster"), audit.rect("Timeline, current time"), audit.editor());
+        let [answer, values] = [if editor.is_some() { "Failure" } else { "Verdict" }, "State"]
+            .map(|tab| audit.window.get_by_role_and_label(Role::Tab, tab).rect());
+        audit.check(cluster.size().min_elem() >= 320.0, format!("the cluster is {cluster}"));
+        audit.check(editor.is_none_or(|it| it.height() >= 30.0 * 18.0), format!("the editor is {editor:?}"));
+        audit.check(editor.is_some() == (name == "a program"), "the wrong code is shown".to_owned());
+        audit.check(answer.left() > cluster.right(), format!("the answer is at {answer}"));
+        let has_room = values.top() >= cluster.bottom() && axis.top() - values.top() >= 280.0;
+        audit.check(has_room, format!("the values are at {values}"));
+        audit.check_labels("on a laptop", Rect::EVERYTHING);
+        // A long value is shortened until it is expanded.
+        audit.wrong.retain(|what| !what.ends_with("is shortened"));
+        wrong.extend(audit.wrong.iter().map(|what| format!("{name}: {what}")));
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
 fn check_scenes(scenes: Vec<(String, State)>) {
     let mut wrong = Vec::new();
     for (name, state) in scenes {

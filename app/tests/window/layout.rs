@@ -127,11 +127,11 @@ fn the_editor_keeps_its_height_beside_the_result_of_a_test() {
     state.apply_action(UiAction::OpenLab("yours"));
     let mut window = harness(DESK, state);
     pass(&mut window, 2);
-    let tabs = window.get_by_role_and_label(Role::Tab, "Log").rect();
+    let editor = window.get_by_role(Role::MultilineTextInput).rect();
     for result in [SidePanelTab::ViolationSearch, SidePanelTab::Verdict] {
         window.state_mut().state_mut().apply_action(UiAction::ShowTab(result));
         pass(&mut window, 2);
-        assert_eq!(window.get_by_role_and_label(Role::Tab, "Log").rect(), tabs);
+        assert_eq!(window.get_by_role(Role::MultilineTextInput).rect(), editor);
         window.get_by_label("Close").click();
         pass(&mut window, 2);
         window.get_by_label_contains("View: ");

@@ -83,7 +83,11 @@ const JS_TO_LIST_ACCESSIBLE_NAMES: &str =
 
 /// Waits for an element whose accessible name contains `substring`, and returns its full name. The DOM elements that mirror the
 /// canvas for screen readers can lag behind, so this also checks that the element is still on the canvas.
-fn wait_for_accessible_name_containing(page: &Page, substring: &str, timeout: Duration) -> Result<Value> {
+pub(super) fn wait_for_accessible_name_containing(
+    page: &Page,
+    substring: &str,
+    timeout: Duration,
+) -> Result<Value> {
     let one = format!(
         "{JS_TO_LIST_ACCESSIBLE_NAMES}.find((name) => name.includes({}) && window.potholes.locate(name))",
         json!(substring)

@@ -9,6 +9,7 @@ mod article;
 mod attempts;
 mod classroom;
 mod crash;
+mod debugger;
 mod deferred_labs;
 mod deferred_text;
 mod faulty_host;
@@ -50,7 +51,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 20] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 21] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -64,6 +65,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 20] = [
     &classroom::SCENARIOS,
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,
+    &debugger::SCENARIOS,
     &attempts::SCENARIOS,
     &reload::SCENARIOS,
     &saved_work::SCENARIOS,

@@ -68,11 +68,13 @@ fn editor_indents_runnable_program(env: &TestEnvironment<'_>) -> Result<()> {
     type_request_handler(&page, "log(40 + 2)")?;
     page.click_on("Run it")?;
     page.wait_until_app_state_satisfies(&format!("s.run.code === {}", json!(EXPECTED_INDENTED_PROGRAM)))?;
-    page.click_on("Log")?;
+    page.click_on("Debug")?;
+    page.click_on("Output")?;
     let logged =
         "[...document.querySelectorAll('#mirror > *')].some((e) => e.ariaLabel?.endsWith('42 (line 3)'))";
     page.wait_until(logged, FAILURE_SEARCH_TIMEOUT, "an entry in the log")?;
     env.save_screenshot(&page, "log")?;
+    page.click_on("Debug")?;
     page.click_on("Python reference")?;
     page.find_element("Rhai nodes")?;
     env.save_screenshot(&page, "reference")
