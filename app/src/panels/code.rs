@@ -7,6 +7,7 @@ pub(crate) mod reference;
 mod stepping;
 mod typeahead;
 
+use eframe::egui::text::LayoutJob;
 use eframe::egui::text_edit::TextEditState;
 use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
 use sim::code::{Language, ProgramError};
@@ -263,7 +264,7 @@ impl ProgramPanel {
     ) {
         let can_step = state.is_debugging() && state.can_trace_lines();
         let line_map = LineMap::new(&buffer.running_program_at_load, &buffer.text);
-        let new_step = self.step_marks.update(state, line_map);
+        let new_step = self.step_marks.update(ui, state, line_map);
         let is_running = !buffer.is_modified();
         let stopped = state.program_error().filter(|_| is_running);
         let first_line = self.executed_lines.highlight_lines_of_selected_event(state, is_running);
@@ -302,11 +303,14 @@ impl ProgramPanel {
             None => (TextSize::Secondary, theme::palette(ui).soft),
         };
         let whole = ui.available_rect_before_wrap();
-        let status =
-            ui.painter().layout(status, theme::text_font(size, FontWeight::Regular), colour, whole.width());
+        let mut status =
+            LayoutJob::simple(status, theme::text_font(size, FontWeight::Regular), colour, whole.width());
+        if can_step && error.is_none() {
+            status.wrap.max_rows = if show_hint { 2 } else { 1 };
+        }
+        let status = ui.painter().layout_job(status);
         // Room for two lines keeps the editor's height steady while the learner steps through events.
-        let text_height = if can_step && error.is_none() { 16.0 } else { status.size().y };
-        let lines = text_height.max(if show_hint { 32.0 } else { 0.0 });
+        let lines = status.size().y.max(if show_hint { 32.0 } else { 0.0 });
         let heading = if error.is_some() || has_untested {
             theme::control_height(ui) + spacing::TIGHT_GAP
         } else {

@@ -16,15 +16,24 @@ type Window = Harness<'static, App>;
 
 const LAPTOP: Vec2 = vec2(1366.0, 768.0);
 
-/// The debugger at the failure of “Raft: replicas that disagree”, whose bug is on line 250.
+/// The debugger at a stale read in “Raft: replicas that disagree”, whose bug is on line 250.
 fn at_failure(size: Vec2) -> Window {
     let text = include_str!("../../../lessons/practice/bug-raft-read.md");
-    let mut run = lessons::Assignment::parse("problem.md", text).unwrap().given.unwrap().run;
-    run.end = Time::millis(1_100);
+    let mut text = text.replace("services=off", "services=off load=off");
+    for (old, new) in [
+        ("at: 150ms write c1 0 7\n", ""),
+        ("at: 300ms write c2 1 8\n", "at: 300ms write c2 0 7\nat: 450ms read c1 0\n"),
+        ("at: 900ms read c3 0\n", ""),
+    ] {
+        assert!(text.contains(old));
+        text = text.replace(old, new);
+    }
+    let mut run = lessons::Assignment::parse("problem.md", &text).unwrap().given.unwrap().run;
+    run.end = Time::millis(700);
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(run), saved);
-    state.playback.jump_to(RunPosition::end_of(Time::millis(1_100)));
+    state.playback.jump_to(RunPosition::end_of(Time::millis(700)));
     state.run_frames_until_idle();
     let mut window = harness(size, state);
     settle(&mut window);
@@ -32,7 +41,7 @@ fn at_failure(size: Vec2) -> Window {
     window
 }
 
-/// The debugger on the line at which n1 acknowledges the write that is then lost.
+/// The debugger on the line at which n1 responds to the read.
 fn at_reply(size: Vec2) -> Window {
     let mut window = at_failure(size);
     click(&mut window, "Trace the response to c1");
@@ -63,17 +72,27 @@ fn has(window: &Window, text: &str) -> bool {
 }
 
 #[test]
-fn a_lost_write_is_followed_to_the_bug_by_clicks_alone() {
+fn a_stale_read_is_followed_to_the_bug_by_clicks_alone() {
     let mut window = at_reply(LAPTOP);
     for input in ["self.commit_index = ", "committed = "] {
         click(&mut window, input);
     }
-    assert!(has(&window, "Line 250, on n1 at 0.5") && has(&window, "Runs of line 250"));
+    assert!(has(&window, "From line 250, on n1 at 0.5") && has(&window, "Runs of line 250"));
     assert!(has(&window, "s, line 250: committed = "), "the debugger has moved there");
     click(&mut window, "m[\"leader_commit\"] = ");
-    assert!(has(&window, "Sent from n2 to n1 in AppendEntries"));
-    click(&mut window, "Back to line 250 on n1");
+    assert!(has(&window, "Sent from n2 to n1: AppendEntries"));
+    click(&mut window, "Back to committed");
     assert!(has(&window, "s, line 250: ") && !has(&window, "Sent from n2"));
+}
+
+#[test]
+fn following_a_value_with_the_keyboard_moves_the_focus_to_its_line() {
+    let mut window = at_reply(LAPTOP);
+    window.get_by_label("self.commit_index = 1").focus();
+    settle(&mut window);
+    window.key_down(Key::Enter);
+    settle(&mut window);
+    assert!(window.get_by_label_contains("From line 251").is_focused());
 }
 
 #[test]
@@ -81,16 +100,22 @@ fn buttons_and_keys_step_and_a_local_starts_a_trail() {
     for size in [LAPTOP, PHONE] {
         let mut window = at_reply(size);
         click(&mut window, "Locals");
-        click(&mut window, "Expand command");
-        assert!(has(&window, "Line 252: on_append_entries"));
+        assert!(has(&window, "command = {") && has(&window, "Line 252: on_append_entries"));
         press(&mut window, Modifiers::SHIFT, Key::ArrowUp);
         assert!(has(&window, "s, line 253"));
         click(&mut window, "Step back a line");
         press(&mut window, Modifiers::NONE, Key::ArrowUp);
         assert!(has(&window, "s, line 251") && !has(&window, "Values of line 252"));
-        click(&mut window, "committed = ");
-        assert!(has(&window, "Line 250, on n1"));
+        click(&mut window, "m = {");
+        assert!(has(&window, "From line 76, on n1"));
     }
+}
+
+#[test]
+fn stepping_back_from_the_failure_leads_to_the_node_that_responded() {
+    let mut window = at_failure(LAPTOP);
+    click(&mut window, "Step back a line");
+    assert!(has(&window, "Calls on n1 at 0.5") && has(&window, "committed = "));
 }
 
 #[test]
@@ -99,7 +124,7 @@ fn a_line_number_says_why_the_line_was_skipped_and_lists_its_runs() {
     press(&mut window, Modifiers::SHIFT, Key::ArrowUp);
     window.get_by_label("Runs of line 248").click();
     settle(&mut window);
-    assert!(has(&window, "because this condition was false"));
+    assert!(has(&window, "because this test was false"));
     click(&mut window, "Line 247: if index <= last_new_index:");
     assert!(has(&window, "s, line 247: "));
 
@@ -121,7 +146,7 @@ fn values_move_with_their_lines_when_the_draft_is_edited() {
     assert!(has(&window, "Values of line 250: committed = "));
     window.get_by_role(Role::MultilineTextInput).focus();
     settle(&mut window);
-    press(&mut window, Modifiers::COMMAND, Key::Home);
+    press(&mut window, Modifiers::COMMAND, Key::ArrowUp);
     window.event(Event::Paste("# A new line\n".to_owned()));
     press(&mut window, Modifiers::NONE, Key::ArrowDown);
     assert!(has(&window, "s, line 253 of the version that is running"), "an arrow key only moves the cursor");
@@ -140,6 +165,6 @@ fn a_step_of_the_story_opens_the_debugger_there() {
     settle(&mut window);
     assert!(!has(&window, "Step over"));
     click(&mut window, "2. ");
-    assert!(has(&window, "Step over") && has(&window, "Go to the failure"));
-    assert!(window.state().state().playback.shown_moment().at < Time::millis(900));
+    assert!(has(&window, "Step over") && has(&window, "Trace the response"));
+    assert!(window.state().state().playback.shown_moment().at < Time::millis(450));
 }

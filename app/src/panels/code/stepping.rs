@@ -1,7 +1,7 @@
 //! The program panel's part in the debugger: the step buttons, and the marks and values on the lines that ran.
 
-use eframe::egui::{Button, Ui};
-use run::debug::{Position, SourceLine};
+use eframe::egui::{Button, Id, Ui};
+use run::debug::{LineStep, Position, SourceLine};
 
 use super::line_map::LineMap;
 use crate::action::{Answer, CodeAction, DebugAction, LineMotion, UiAction};
@@ -48,27 +48,27 @@ pub(super) fn show_menu_entries(ui: &mut Ui, state: &State) {
 pub(super) struct StepMarks {
     pub annotations: Vec<Annotation>,
     pub current_line: Option<u32>,
-    /// The step and the frame to which the editor has scrolled.
-    revealed: Option<(Position, usize)>,
+    /// The step and the frame to which the editor has scrolled, and where it was shown, because each place scrolls separately.
+    revealed: Option<(Position, usize, Id)>,
 }
 
 impl StepMarks {
     /// Returns the current line if the debugger has moved, so that the editor can scroll to it.
-    pub fn update(&mut self, state: &State, lines: LineMap) -> Option<u32> {
+    pub fn update(&mut self, ui: &Ui, state: &State, lines: LineMap) -> Option<u32> {
         let Some(handler) = state.stepped_handler() else {
             *self = Self::default();
             return None;
         };
         let in_draft = |at: SourceLine| lines.to_draft(at.line).filter(|_| at.file == 0);
-        self.annotations = handler
-            .latest_runs()
-            .filter_map(|(_, step)| {
-                Some(Annotation { line: in_draft(step.at)?, values: format_values(&step.values) })
-            })
-            .collect();
+        let annotate = |(_, step): (u32, &LineStep)| {
+            let assigned = step.values.iter().find(|it| it.is_assigned).map(|it| it.preview.to_string());
+            let result = assigned.or(step.outcome.map(|outcome| outcome.to_string()));
+            Some(Annotation { line: in_draft(step.at)?, values: format_values(&step.values), result })
+        };
+        self.annotations = handler.latest_runs().filter_map(annotate).collect();
         let line = handler.current_line().and_then(in_draft);
         self.current_line = line.filter(|_| !handler.has_finished);
-        let stop = (handler.position_of(handler.step), handler.selected_frame);
+        let stop = (handler.position_of(handler.step), handler.selected_frame, ui.scope_id());
         line.filter(|_| self.revealed.replace(stop) != Some(stop))
     }
 }
@@ -81,7 +81,7 @@ pub(super) fn status_text(state: &State, shows_running_program: bool) -> String 
     let Some(handler) = state.stepped_handler() else {
         return match state.pace.is_playing() {
             true => "Pause the run to step through its lines.".to_owned(),
-            false => "No line ran in this event. Step to reach the nearest one that did.".to_owned(),
+            false => "No line ran in this event. Step back or forwards to reach one.".to_owned(),
         };
     };
     let stop = describe_stop(state, handler);

@@ -13,6 +13,8 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, spacing};
 use crate::widgets;
 
+const MIN_VISIBLE_RUNS: usize = 3;
+
 #[derive(Default)]
 pub(crate) struct LineRunsPane {
     /// The condition as it is being typed, and the line that it is for.
@@ -28,6 +30,12 @@ impl LineRunsPane {
             ui.label(theme::muted_text(ui, "Click a line number to list every time that the line ran."));
             return;
         };
+        // In a short pane, the explanation and the filters scroll away to make room for the list.
+        let area = ScrollArea::vertical().id_salt("line").auto_shrink(false).min_scrolled_height(0.0);
+        area.show(ui, |ui| self.show_answer(ui, state, question));
+    }
+
+    fn show_answer(&mut self, ui: &mut Ui, state: &State, question: &LineQuestion) {
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
         ui.horizontal(|ui| {
             widgets::heading(ui, 3, theme::heading_text(format!("Line {}", question.line.line)));
@@ -83,7 +91,7 @@ impl LineRunsPane {
 
 fn show_skip_reason(ui: &mut Ui, state: &State, handler: &Handler, reason: &SkipReason) {
     let (because, step) = match reason {
-        SkipReason::Condition(test) => (format!("this condition was {}:", test.outcome), Some(test.step)),
+        SkipReason::Condition(test) => (format!("this test was {}:", test.outcome), Some(test.step)),
         SkipReason::Raised { step } => ("this line raised an exception:".to_owned(), Some(*step)),
         SkipReason::Suspended { step } => ("the handler is waiting here:".to_owned(), Some(*step)),
         SkipReason::NoException { step } => ("this block raised no exception:".to_owned(), Some(*step)),
@@ -111,6 +119,7 @@ fn show_skip_reason(ui: &mut Ui, state: &State, handler: &Handler, reason: &Skip
     if !values.is_empty() {
         let text = theme::mono_text(format_values(values).join(", ")).color(theme::palette(ui).soft);
         widgets::indented_label(ui, spacing::TIGHT_GAP, text);
+        ui.add_space(spacing::TIGHT_GAP);
     }
 }
 
@@ -129,11 +138,13 @@ fn summarize(state: &State, question: &LineQuestion, found: &LineRuns) -> String
 fn show_runs(ui: &mut Ui, state: &State, runs: &[LineRun], scrolls_to_current: bool) {
     let current = state.debug_position();
     let height = widgets::code_row_height(ui);
+    let min_height = runs.len().min(MIN_VISIBLE_RUNS) as f32 * height;
     ui.spacing_mut().item_spacing.y = 0.0;
-    let mut area = ScrollArea::vertical().id_salt("line runs").auto_shrink(false).min_scrolled_height(0.0);
+    let mut area = ScrollArea::vertical().id_salt("runs").auto_shrink(false).min_scrolled_height(min_height);
     if scrolls_to_current {
         let earlier = runs.partition_point(|run| current.is_some_and(|it| run.position.event < it.event));
-        let hidden = (earlier + 1).min(runs.len()) as f32 * height - ui.available_height();
+        let hidden = (earlier + MIN_VISIBLE_RUNS - 1).min(runs.len()) as f32 * height
+            - ui.available_height().max(min_height);
         area = area.vertical_scroll_offset(hidden.max(0.0));
     }
     let is_current =

@@ -2,25 +2,32 @@
 
 use std::sync::Arc;
 
-use eframe::egui::{Label, ProgressBar, ScrollArea, Ui};
-use run::debug::{Hop, Input, Key, Position, Source, SourceLine, Subject, Tree};
+use eframe::egui::{self, Label, ProgressBar, Response, ScrollArea, Ui};
+use run::debug::{Hop, Input, Key, Position, Source, Subject, Tree};
 use sim::OperationId;
 
 use super::wording::{describe_event, source_text};
 use crate::action::{CodeAction, DebugAction, UiAction};
+use crate::icons::{self, Icon};
 use crate::state::State;
 use crate::state::debugger::questions::trail::Stop;
+use crate::text_format::truncate_with_ellipsis;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, tree};
 
 /// The number of a failure's responses, counting from the latest, from which a trail is offered.
 const MAX_TRAIL_STARTS: usize = 3;
+const MAX_STOP_NAME_CHARS: usize = 24;
 const MAX_PREVIEW_CHARS: usize = 60;
 
 #[derive(Default)]
 pub(crate) struct OriginPane {
     /// The value that the pane showed last. Another one is shown from the top.
     subject: Option<Subject>,
+    /// Whether the user has followed a value with a key. Its row is then gone, so the focus moves to the answer.
+    is_focus_lost: bool,
+    /// Whether Enter or Space was pressed in the previous frame.
+    was_key_pressed: bool,
 }
 
 impl OriginPane {
@@ -33,19 +40,25 @@ impl OriginPane {
         let mut area = ScrollArea::vertical().id_salt("origin").auto_shrink(false).min_scrolled_height(0.0);
         if self.subject.as_ref() != Some(&stop.subject) {
             self.subject = Some(stop.subject.clone());
+            self.is_focus_lost = self.was_key_pressed;
             area = area.vertical_scroll_offset(0.0);
         }
+        self.was_key_pressed =
+            ui.input(|input| input.key_pressed(egui::Key::Enter) || input.key_pressed(egui::Key::Space));
         area.show(ui, |ui| {
             ui.spacing_mut().item_spacing.y = 0.0;
+            show_earlier_stops(ui, state, earlier);
             if let Some(share) = trail.progress() {
                 ui.label(theme::body_text(format!("Finding where {} came from …", stop.name)));
                 ui.add_space(spacing::TIGHT_GAP);
                 ui.add(ProgressBar::new(share).desired_height(spacing::TIGHT_GAP));
             } else {
                 // Rows that were expanded at one stop stay collapsed at the others.
-                show_stop(ui, state, stop, &format!("origin {} {}", earlier.len(), stop.name));
+                let source = show_stop(ui, state, stop, &format!("origin {} {}", earlier.len(), stop.name));
+                if std::mem::take(&mut self.is_focus_lost) {
+                    source.inspect(Response::request_focus);
+                }
             }
-            show_earlier_stops(ui, state, earlier);
         });
     }
 }
@@ -59,6 +72,7 @@ pub(in crate::panels) fn show_trail_starts(ui: &mut Ui, state: &State, operation
     let operations = operations.iter().rev().filter_map(|id| run::history::find_operation(trace, *id));
     let mut answered = operations.filter(|it| it.answered_by.is_some()).take(MAX_TRAIL_STARTS).peekable();
     if answered.peek().is_some() {
+        ui.add_space(spacing::TIGHT_GAP);
         ui.label(theme::secondary_text(ui, "Where did this response come from?"));
     }
     for operation in answered {
@@ -74,7 +88,9 @@ pub(super) fn name_of_part(name: &str, path: &[Key]) -> String {
     path.iter().fold(name.to_owned(), |name, key| format!("{name}{key}"))
 }
 
-fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) {
+/// Returns the row of the line that produced the value.
+fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Response> {
+    let mut source_row = None;
     let origin = stop.origin.as_ref();
     match origin.and_then(|it| it.value.as_ref()) {
         Some(value) => {
@@ -88,16 +104,32 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) {
     origin.into_iter().flat_map(|it| &it.hops).for_each(|hop| show_hop(ui, state, hop));
     match origin.map_or(&Source::Unknown, |it| &it.source) {
         Source::Line { node, at, position, line, inputs, conditions } => {
-            show_caption(ui, "It comes from");
-            show_line(ui, state, &format!("Line {}, on {node} at {at}", line.line), *line, *position);
-            show_inputs(ui, state, &format!("{id} inputs"), inputs);
+            let place = format!("From line {}, on {node} at {at}", line.line);
+            source_row = Some(show_line(ui, state, &place, "", *position));
+            let code =
+                widgets::highlight(source_text(state, *line), state.program_language(), theme::palette(ui));
+            ui.horizontal_top(|ui| {
+                ui.add_space(spacing::TIGHT_GAP);
+                ui.add(Label::new(code).wrap());
+            });
+            let mut shown = Vec::from_iter(inputs);
+            show_inputs(ui, state, &format!("{id} inputs"), &shown);
             if !conditions.is_empty() {
                 show_caption(ui, "That line ran because");
             }
             for (index, (test, inputs)) in conditions.iter().enumerate() {
                 let place = format!("Line {} was {}", test.at.line, test.outcome);
-                show_line(ui, state, &place, test.at, Position { step: Some(test.step), ..*position });
-                show_inputs(ui, state, &format!("{id} condition {index}"), inputs);
+                let position = Position { step: Some(test.step), ..*position };
+                show_line(ui, state, &place, source_text(state, test.at), position);
+                // Neighbouring conditions often test the same values.
+                let is_new = |input: &&Input| {
+                    shown
+                        .iter()
+                        .all(|other| other.expression != input.expression || other.value != input.value)
+                };
+                let new = Vec::from_iter(inputs.iter().filter(is_new));
+                show_inputs(ui, state, &format!("{id} condition {index}"), &new);
+                shown.extend(new);
             }
         }
         Source::Outside { sender, at, .. } => {
@@ -113,8 +145,9 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) {
     }
     if !stop.siblings.is_empty() {
         show_caption(ui, "The rest of the response");
-        show_inputs(ui, state, &format!("{id} siblings"), &stop.siblings);
+        show_inputs(ui, state, &format!("{id} siblings"), &Vec::from_iter(&stop.siblings));
     }
+    source_row
 }
 
 fn show_caption(ui: &mut Ui, text: &str) {
@@ -123,35 +156,29 @@ fn show_caption(ui: &mut Ui, text: &str) {
 }
 
 fn show_hop(ui: &mut Ui, state: &State, hop: &Hop) {
-    let (text, event) = match *hop {
+    let (text, kind, event) = match *hop {
         Hop::Message { id, from, to } => {
             let timeline = state.playback.timeline();
             let Some(arrow) = timeline.arrow(id) else { return };
-            let kind = timeline.kinds.get(usize::from(arrow.kind)).unwrap_or(&"a message");
-            (format!("Sent from {from} to {to} in {kind}, at {}", arrow.sent), arrow.sent_by)
+            let kind = timeline.kinds.get(usize::from(arrow.kind)).filter(|_| from.is_node() && to.is_node());
+            (format!("Sent from {from} to {to}"), kind.copied(), arrow.sent_by)
         }
         Hop::Restart { event, .. } => {
-            (format!("Read from disk at the restart of {}", describe_event(state, event)), event)
+            (format!("Read from disk at the restart of {}", describe_event(state, event)), None, event)
         }
     };
-    if widgets::code_row(ui, &text, "", false).clicked() {
-        state.queued_actions.push(DebugAction::GoTo(Position { event, step: None }));
-    }
+    show_line(ui, state, &text, kind.unwrap_or_default(), Position { event, step: None });
 }
 
-/// Shows a row that goes to `position`, above the text of its line.
-fn show_line(ui: &mut Ui, state: &State, place: &str, line: SourceLine, position: Position) {
-    if widgets::code_row(ui, place, "", state.debug_position() == Some(position)).clicked() {
+fn show_line(ui: &mut Ui, state: &State, place: &str, code: &str, position: Position) -> Response {
+    let row = widgets::code_row(ui, place, code, state.debug_position() == Some(position));
+    if row.clicked() {
         state.queued_actions.push(DebugAction::GoTo(position));
     }
-    ui.horizontal_top(|ui| {
-        ui.add_space(spacing::TIGHT_GAP);
-        let code = widgets::highlight(source_text(state, line), state.program_language(), theme::palette(ui));
-        ui.add(Label::new(code).wrap());
-    });
+    row
 }
 
-fn show_inputs(ui: &mut Ui, state: &State, id: &str, inputs: &[Input]) {
+fn show_inputs(ui: &mut Ui, state: &State, id: &str, inputs: &[&Input]) {
     let roots: Vec<(Arc<str>, Tree)> =
         inputs.iter().map(|it| (it.expression.clone(), it.value.clone())).collect();
     if let Some((index, path)) = tree::value_tree(ui, id, &roots) {
@@ -165,22 +192,40 @@ fn follow(state: &State, name: &str, subject: &Subject, path: &[Key]) {
         .push(CodeAction::Follow { name: name_of_part(name, path), subject: subject.part(path) });
 }
 
+/// Shows the trail so far as a row of links.
 fn show_earlier_stops(ui: &mut Ui, state: &State, stops: &[Stop]) {
-    if !stops.is_empty() {
-        show_caption(ui, "The trail so far, latest first");
+    if stops.is_empty() {
+        return;
     }
-    for (index, stop) in stops.iter().enumerate().rev() {
-        let origin = stop.origin.as_ref();
-        let place = match origin.map(|it| &it.source) {
-            Some(Source::Line { node, line, .. }) => format!("Back to line {} on {node}", line.line),
-            _ => "Back".to_owned(),
-        };
-        let value = match origin.and_then(|it| it.value.as_ref()) {
-            Some(value) => format!("{} = {}", stop.name, tree::preview(value, MAX_PREVIEW_CHARS)),
-            None => stop.name.clone(),
-        };
-        if widgets::code_row(ui, &place, &value, false).clicked() {
-            state.queued_actions.push(CodeAction::ReturnTo(index));
+    ui.horizontal_wrapped(|ui| {
+        ui.spacing_mut().item_spacing.x = spacing::TIGHT_GAP;
+        for (index, stop) in stops.iter().enumerate() {
+            let name = match stop.name.chars().count() > MAX_STOP_NAME_CHARS {
+                true => truncate_with_ellipsis(&stop.name, MAX_STOP_NAME_CHARS),
+                false => stop.name.clone(),
+            };
+            if widgets::link_width(ui, &name) + 2.0 * spacing::SMALL_ICON_SIZE
+                > ui.available_size_before_wrap().x
+            {
+                ui.end_row();
+            }
+            let link = widgets::text_link(ui, &name).accessible_name(format!("Back to {}", stop.name));
+            if link.on_hover_text(describe_earlier_stop(stop)).clicked() {
+                state.queued_actions.push(CodeAction::ReturnTo(index));
+            }
+            icons::show_icon(ui, Icon::ChevronRight, spacing::SMALL_ICON_SIZE, theme::palette(ui).faint);
         }
+    });
+}
+
+fn describe_earlier_stop(stop: &Stop) -> String {
+    let mut text = format!("Go back to {}", stop.name);
+    let Some(origin) = &stop.origin else { return text };
+    if let Some(value) = &origin.value {
+        text += &format!(" = {}", tree::preview(value, MAX_PREVIEW_CHARS));
     }
+    if let Source::Line { node, at, line, .. } = &origin.source {
+        text += &format!(", from line {} on {node} at {at}", line.line);
+    }
+    text
 }

@@ -19,8 +19,16 @@ impl StackPane {
         let Some(handler) = state.stepped_handler() else {
             if !state.can_trace_lines() {
                 ui.label(theme::muted_text(ui, "Only a Python program has local variables to show."));
-            } else if widgets::wrapped_link(ui, "Go to the next line that runs").clicked() {
-                state.queued_actions.push(CodeAction::Step(LineMotion::Into));
+                return;
+            }
+            ui.label(theme::muted_text(ui, "No line of the program ran in this event."));
+            for (motion, label) in [
+                (LineMotion::BackInto, "Go to the previous line that ran"),
+                (LineMotion::Into, "Go to the next line"),
+            ] {
+                if widgets::text_link(ui, label).clicked() {
+                    state.queued_actions.push(CodeAction::Step(motion));
+                }
             }
             return;
         };

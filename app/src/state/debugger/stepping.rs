@@ -47,6 +47,8 @@ pub(crate) struct Handler {
 /// A move out of the current event, which may take several frames.
 struct Departure {
     from: Position,
+    /// The node whose events are entered, or `None` for any.
+    node: Option<ActorId>,
     is_forwards: bool,
     /// The number of events that playback shows. If it changes otherwise, the user has gone elsewhere.
     shown_events: EventId,
@@ -209,12 +211,21 @@ impl State {
             }
             _ => Search::Event(from.event),
         };
+        let node = self.node_to_step_on(from.event);
         let shown_events = self.playback.shown_event_count();
-        self.debugger.stepping.departure = Some(Departure { from, is_forwards, shown_events, search });
+        self.debugger.stepping.departure = Some(Departure { from, node, is_forwards, shown_events, search });
+    }
+
+    /// The node that handled `event`. If a client did, it is the node whose response the client received.
+    fn node_to_step_on(&self, event: EventId) -> Option<ActorId> {
+        let trace = self.playback.trace();
+        let record = trace.event(event)?;
+        let sender = trace.event(record.trigger).filter(|_| matches!(record.kind, EventKind::Deliver(_)));
+        [record.actor, sender.and_then(|it| it.actor)].into_iter().flatten().find(|actor| actor.is_node())
     }
 
     fn continue_departure(&mut self, mut departure: Departure) {
-        let Departure { from, is_forwards, .. } = departure;
+        let Departure { from, node, is_forwards, .. } = departure;
         match &mut departure.search {
             Search::Await { query, otherwise } => {
                 if query.advance(&self.playback, EVENTS_PER_FRAME) {
@@ -230,15 +241,12 @@ impl State {
                     }
                 }
             }
-            Search::Event(passed) => {
-                let node = self.playback.trace().event(from.event).and_then(|it| it.actor);
-                match self.neighbouring_event(*passed, node.filter(|it| it.is_node()), is_forwards) {
-                    Some(event) if self.enter_event(event, is_forwards) => return,
-                    Some(event) => *passed = event,
-                    None if is_forwards && self.extend_run() => {}
-                    None => return self.abandon_departure(from, node, is_forwards),
-                }
-            }
+            Search::Event(passed) => match self.neighbouring_event(*passed, node, is_forwards) {
+                Some(event) if self.enter_event(event, is_forwards) => return,
+                Some(event) => *passed = event,
+                None if is_forwards && self.extend_run() => {}
+                None => return self.abandon_departure(from, node, is_forwards),
+            },
         }
         departure.shown_events = self.playback.shown_event_count();
         self.debugger.stepping.departure = Some(departure);
@@ -285,7 +293,7 @@ impl State {
 
     fn abandon_departure(&mut self, from: Position, node: Option<ActorId>, is_forwards: bool) {
         let direction = if is_forwards { "later" } else { "earlier" };
-        self.toasts.show_message(match node.filter(|it| it.is_node()) {
+        self.toasts.show_message(match node {
             Some(node) => format!("{node} has no {direction} event in this run"),
             None => format!("No node has any {direction} event in this run"),
         });

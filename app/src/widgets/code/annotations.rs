@@ -10,7 +10,7 @@ use crate::widgets::{layout_single_line, with_tooltip};
 /// The room that an editor with annotations has to the right of its longest line, in characters.
 pub(super) const EXTRA_COLUMNS: usize = 40;
 /// An annotation with less room than this, in points, is left out until the editor is scrolled sideways.
-const MIN_WIDTH: f32 = 16.0;
+const MIN_WIDTH: f32 = 24.0;
 const MAX_TOOLTIP_WIDTH: f32 = 480.0;
 
 /// A line that has run, and the values that are shown beside it.
@@ -18,6 +18,8 @@ pub(crate) struct Annotation {
     pub line: u32,
     /// Each is like `index = 3`.
     pub values: Vec<String>,
+    /// What the line assigned or decided, like `3`. It is shown alone if there is no room for a name and a value.
+    pub result: Option<String>,
 }
 
 /// A question about a line of the editor's text.
@@ -70,7 +72,12 @@ impl Annotation {
         let colour = if is_current { palette.act } else { palette.soft };
         let text = self.values.join(", ");
         let width = room.width() - 2.0 * spacing::TIGHT_GAP;
-        let galley = layout_single_line(ui, &text, theme::mono_font(TextSize::Small), colour, width);
+        let lay_out =
+            |text: &str| layout_single_line(ui, text, theme::mono_font(TextSize::Small), colour, width);
+        let galley = match &self.result {
+            Some(result) if lay_out(&format!("{}…", self.values[0])).elided => lay_out(result),
+            _ => lay_out(&text),
+        };
         let rect = room.with_max_x(room.left() + galley.size().x + 2.0 * spacing::TIGHT_GAP);
         // Sensing drags too keeps the text field beneath from taking the focus.
         let response = ui.interact(rect, editor.with(("values", self.line)), Sense::CLICK | Sense::DRAG);

@@ -119,7 +119,8 @@ fn stepping_over_an_await_follows_the_handler_past_other_events() {
     for millis in [400, 120] {
         let mut state = simulated(SLEEPER, millis);
         go_to_first_run(&mut state, 9);
-        assert_eq!([Over, Back].map(|motion| step(&mut state, motion)), [(3, 10), (1, 9)]);
+        let stops = [Over, Over, Back, Back].map(|motion| step(&mut state, motion));
+        assert_eq!(stops, [(3, 9), (3, 10), (3, 9), (1, 9)]);
     }
 }
 
