@@ -7,7 +7,6 @@
 mod builtins;
 mod bytecode;
 mod compiler;
-mod coverage;
 mod error;
 mod expression;
 mod fault;
@@ -28,7 +27,6 @@ mod vm;
 
 #[doc(hidden)]
 pub use {
-    coverage::{Coverage, Test},
     error::{Error, ErrorKind, TraceEntry},
     expression::{EvaluationError, Expression},
     heap::Value,

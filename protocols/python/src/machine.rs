@@ -1,7 +1,6 @@
 //! The embedder's interface: a machine that runs one event at a time, and the host that it calls back.
 
 use crate::builtins;
-use crate::coverage::Coverage;
 use crate::error::Error;
 use crate::fault::{Fault, Outcome, value_error};
 use crate::heap::{Dict, Handle, Heap, Object, Value};
@@ -11,6 +10,7 @@ use crate::program::Program;
 use crate::trace::Attached;
 use crate::types;
 use crate::vm::{Scratch, Vm};
+use std::collections::BTreeSet;
 
 /// Garbage is collected once this much has been allocated, or twice what is live if that is more.
 const MIN_BYTES_BETWEEN_COLLECTIONS: u64 = 128 << 10;
@@ -85,7 +85,7 @@ pub struct Machine {
     /// `sys.modules`
     pub(crate) modules: Value,
     pub(crate) recursion_limit: usize,
-    pub(crate) coverage: Option<Box<Coverage>>,
+    pub(crate) coverage: Option<BTreeSet<u32>>,
     pub(crate) probe: Attached,
     /// See [`Machine::swap_reached`].
     pub(crate) reached: Vec<bool>,
@@ -216,9 +216,9 @@ impl Machine {
         self.live_bytes
     }
 
-    /// Records how the learner's file runs, until the next event begins.
+    /// Records which lines of the learner's file run, until the next event begins.
     pub fn record_coverage(&mut self) {
-        self.coverage = Some(Box::default());
+        self.coverage = Some(BTreeSet::new());
     }
 
     /// Lends the machine a flag for each instruction of the learner's file, or takes the flags back. Running an instruction sets its
@@ -227,8 +227,8 @@ impl Machine {
         std::mem::swap(&mut self.reached, reached);
     }
 
-    pub fn take_coverage(&mut self) -> Coverage {
-        self.coverage.take().map(|it| *it).unwrap_or_default()
+    pub fn take_coverage(&mut self) -> BTreeSet<u32> {
+        self.coverage.take().unwrap_or_default()
     }
 
     pub fn call(&mut self, host: &mut dyn Host, callable: Value, args: &[Value]) -> Result<Value, Error> {

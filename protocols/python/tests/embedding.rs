@@ -106,7 +106,7 @@ fn a_host_function_sees_the_learners_line_and_can_raise_or_abort() {
         node.machine.call(&mut node.host, node.machine.global("node", "use_host").unwrap(), &[]).unwrap_err();
     assert_eq!(node.host.output, "use_host:13\nValueError('no such node')\n");
     assert_eq!((error.kind, error.line), (ErrorKind::Limit, 13));
-    assert_eq!(Vec::from_iter(node.machine.take_coverage().lines), [11, 12, 13, 14, 15]);
+    assert_eq!(Vec::from_iter(node.machine.take_coverage()), [11, 12, 13, 14, 15]);
 }
 
 /// Runs `source` with or without recording, and returns the machine and what the program printed.
@@ -118,28 +118,6 @@ fn run_recording(source: &str, is_recording: bool) -> (Machine, String) {
     }
     machine.run_top_level(&mut host, "__main__").unwrap();
     (machine, host.output)
-}
-
-#[test]
-fn tests_are_recorded_with_their_values() {
-    let source = "a = [1, 'x']\nif len(a) > 2 or not set(): pass\nif 'x' in a: a.append(a)\nfor i in range(99): i < 0\nif a: pass";
-    let tests = run_recording(source, true).0.take_coverage().tests;
-    let describe = |test: &python::Test| {
-        let right =
-            String::from_iter(test.right.iter().map(|(operator, right)| format!(" {operator} {right}")));
-        format!("{}: {}{right} is {}", test.line, test.left, test.holds)
-    };
-    let expected = [
-        "2: 2 > 2 is false",
-        "2: set() is false",
-        r#"3: "x" in [1, "x"] is true"#,
-        "4: 0 < 0 is false",
-        "4: 1 < 0 is false",
-        "4: 2 < 0 is false",
-        "4: 3 < 0 is false",
-        r#"5: [1, "x", [1, "x", [1, "x", […]]]] is true"#,
-    ];
-    assert_eq!(Vec::from_iter(tests.iter().map(describe)), expected);
 }
 
 #[test]

@@ -278,7 +278,6 @@ impl Node {
         };
         let clocks = Clocks::read(context);
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
-        let mut tests = Vec::new();
         let mut reached = std::mem::take(&mut context.coverage_mut().reached);
         if reached.is_empty() {
             reached.extend(program.reached_at_top_level());
@@ -303,8 +302,7 @@ impl Node {
                     context.restore_probe(probe);
                     (handled, 0)
                 } else {
-                    let coverage = lines.as_mut().zip(Some(&mut tests));
-                    (node.handle(python, &input, environment, &mut reached, coverage), 0)
+                    (node.handle(python, &input, environment, &mut reached, lines.as_mut()), 0)
                 }
             }
             None => {
@@ -323,7 +321,6 @@ impl Node {
         coverage.has_read_wall_clock |= handled.has_read_wall_clock;
         if let Some(lines) = lines {
             context.record_executed_program_lines(lines.iter().copied().collect());
-            context.record_program_tests(tests);
         }
         let steps = OVERHEAD_INTERPRETER_STEPS_PER_EVENT + input_steps + handled.steps_used;
         context.report_real_cpu_cost(steps / INTERPRETER_STEPS_PER_COST_UNIT);

@@ -64,20 +64,28 @@ impl Vm<'_> {
         raise(types::UNBOUND_LOCAL_ERROR, format!("cannot access local {problem}"))
     }
 
+    /// Adds the next instruction's line to the coverage, if it is the learner's.
+    #[cold]
+    fn record_line(&mut self) {
+        let code = self.frame.code;
+        if let Some(lines) = self.machine.coverage.as_mut().filter(|_| code.is_user) {
+            lines.insert(code.lines[self.frame.next_op]);
+        }
+    }
+
     /// An arm's value is pushed. An arm that has nothing to push ends with `continue`.
     fn interpret(&mut self, entry: usize) -> Outcome<Exit> {
-        let (is_recording, mut test) = (self.machine.coverage.is_some() || self.is_probed(), None);
+        let is_recording = self.machine.coverage.is_some() || self.is_probed();
         loop {
             let mut max_steps = self.heap.meter.steps_left();
             if is_recording {
-                test = self.record_step(test);
+                self.record_line();
                 self.probe_instruction();
                 max_steps = max_steps.min(1);
             }
             let steps = self.run_simple(entry, max_steps);
             self.heap.meter.record_steps(steps);
             if is_recording && steps > 0 {
-                test.iter_mut().for_each(|it| it.was_fused = true);
                 self.probe_inner_loop();
             }
             if self.stack.reserve(STACK_ROOM) || is_recording && steps > 0 {

@@ -19,7 +19,6 @@ pub mod numbers;
 mod operators;
 pub mod probing;
 pub mod quick;
-mod recording;
 pub mod repr;
 mod sets;
 mod shortcuts;

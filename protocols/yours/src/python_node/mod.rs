@@ -31,7 +31,6 @@ use outbox::Outbox;
 pub(crate) use program::PythonProgram;
 use python::{Error, Key, Limits, Machine, Value, View};
 use sim::prelude::{Role, SortedSet};
-use sim::rules::ProgramTest;
 pub use traceback::Traceback;
 use traceback::program_error;
 pub(crate) use watch::PythonWatch;
@@ -102,7 +101,7 @@ impl PythonNode {
         input: &Input,
         environment: Environment<'_>,
         reached: &mut Vec<bool>,
-        coverage: Option<(&mut SortedSet<u32>, &mut Vec<ProgramTest>)>,
+        coverage: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
         let method = self.method_for(program, input);
         let machine = &mut self.machine;
@@ -115,18 +114,8 @@ impl PythonNode {
         let outcome = dispatch(machine, &mut host, program, self.instance, method, input);
         machine.swap_reached(reached);
         let PythonHost { effects, has_read_wall_clock, .. } = host;
-        if let Some((lines, tests)) = coverage {
-            let recorded = machine.take_coverage();
-            lines.extend(recorded.lines);
-            tests.extend(recorded.tests.into_iter().map(
-                |python::Test { line, left, right, is_of_text, holds }| ProgramTest {
-                    line,
-                    left,
-                    right,
-                    is_of_text,
-                    holds,
-                },
-            ));
+        if let Some(lines) = coverage {
+            lines.extend(machine.take_coverage());
         }
         if matches!(input, Input::Start { .. }) {
             self.instance = machine.global("potholes", "_node").unwrap_or(Value::None);
