@@ -122,6 +122,38 @@ fn real_programs_repeat_and_replay_without_the_program() {
     }
 }
 
+/// A broadcast that passes each new value to only the first two other nodes, and reports no state.
+const TWO_PEERS: &str = r#"import json, sys
+
+seen = set()
+for line in sys.stdin:
+    m = json.loads(line)
+    body, me = m["body"], m["dest"]
+    if body["type"] == "init":
+        peers = [n for n in sorted(body["node_ids"]) if n != me][:2]
+    if "message" in body and body["message"] not in seen:
+        seen.add(body["message"])
+        for peer in peers:
+            print(json.dumps({"src": me, "dest": peer, "body": {"type": "rumour", "message": body["message"]}}), flush=True)
+    if "msg_id" in body:
+        answer = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+        if body["type"] == "read":
+            answer["messages"] = sorted(seen)
+        print(json.dumps({"src": me, "dest": m["src"], "body": answer}), flush=True)
+"#;
+
+#[testkit::needs(deep, ptrace, "python3")]
+#[test]
+fn a_story_follows_a_lost_value_through_the_messages_of_a_real_program() {
+    let folder = Folder::new();
+    let file = folder.file("two_peers.py");
+    std::fs::write(&file, TWO_PEERS).unwrap();
+    let words =
+        ["run", "-w", "broadcast", "--set", "nodes=4", "--for", "4s", "--bin", "python3", "--arg", &file];
+    let steps = say_json(&words)["story"]["steps"].to_string();
+    assert!(steps.contains("it sends `rumour{message: ") && steps.contains("; no message to n"), "{steps}");
+}
+
 #[testkit::needs(deep, ptrace, "go")]
 #[test]
 fn the_guide_leads_from_a_flaky_test_to_a_fix() {

@@ -137,17 +137,17 @@ fn the_recordings_are_small() {
 #[test]
 fn stories_say_only_what_the_recordings_show() {
     let steps = |case: Case| case.replay("original").1["story"]["steps"].to_string();
-    assert!(!steps(YRS).contains("carries “add 3”"), "a byte of an update is not a client's value");
-    assert!(!steps(PYSYNCOBJ).contains("took charge"), "no two nodes lead one term");
+    assert!(!steps(YRS).contains("contains the value `3`"), "a byte of an update is not a client's value");
+    assert!(!steps(FOCA).contains("no message to"), "an encoded message may contain any value");
 }
 
 #[test]
 fn stories_tell_the_step_at_which_each_library_goes_wrong() {
     for (case, phrase) in [
         (YRS, "n2 receives `update 3"),
-        (FOCA, "n2 receives `Announce`"),
+        (FOCA, "n1 receives `TurnUndead` from n2: it sends `TurnUndead`"),
         (PYSYNCOBJ, "`term` goes from `2` to `0`"),
-        (SPLIT_VOTE, "`pre-candidate`; n1's state does not change again"),
+        (SPLIT_VOTE, "`pre-candidate`; n3's state does not change again"),
         (FLAPPING_LINK, "`term` goes from `3` to `4`"),
     ] {
         let steps = case.replay("original").1["story"]["steps"].to_string();

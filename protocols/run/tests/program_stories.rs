@@ -198,7 +198,11 @@ fn a_program_is_explained_by_its_own_lines() {
 fn a_response_is_told_before_the_crash_of_its_sender() {
     let story = story_of_problem("bug-reused-offset");
     let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
-    assert!(position("poll_ok") < position("crashes") && quotes(&story, "flush()"), "{story:#?}");
+    assert!(
+        position("poll_ok") < position("crashes")
+            && position("crashes") < position("`logs[0]` (`[77]`) is gone"),
+        "{story:#?}"
+    );
 }
 
 #[test]

@@ -16,7 +16,10 @@ use crate::run::Run;
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::parameter::{Parameter, ParameterKind};
 use sim::time::{Span, Time};
+use std::collections::VecDeque;
 
+/// How many runs the minimiser remembers, so that it need not simulate them again.
+const MAX_REJECTED_RUNS: usize = 64;
 /// From a run with more commands than this, they are first removed in chunks.
 const MAX_COMMANDS_REMOVED_SINGLY: usize = 16;
 /// In a busy run, nearly every earlier fault shifts the timing enough to change the victim. So only the commands from the start of the
@@ -117,6 +120,8 @@ struct Minimizer {
     original: Harm,
     is_busy: bool,
     smallest: Minimal,
+    /// The latest runs that did not fail in the same way, with how they were judged. The next pass over the commands repeats many of them.
+    rejected: VecDeque<(Run, Time, bool)>,
 }
 
 fn cause_of(run: &Run, trace: &sim::trace::Trace, harm: &Harm) -> ViolationCause {
@@ -143,7 +148,15 @@ pub(super) async fn minimize(
         fails_without_faults_at: None,
     };
     let is_busy = failure.is_busy() && !failure.is_gradual();
-    let mut search = Minimizer { reruns, margin, fix, original: harm.clone(), is_busy, smallest };
+    let mut search = Minimizer {
+        reruns,
+        margin,
+        fix,
+        original: harm.clone(),
+        is_busy,
+        smallest,
+        rejected: VecDeque::new(),
+    };
     search.remove(|_, timed| timed.at.at > harm.at).await;
     // If an invariant fails without any fault, the faults have only decided when it shows.
     search.is_busy &= !harm.witnesses.is_empty();
@@ -255,6 +268,10 @@ impl Minimizer {
     }
 
     async fn same_harm_in(&mut self, run: &Run) -> Option<(Harm, ViolationCause)> {
+        let attempt = (run.clone(), self.reruns.until, self.is_busy);
+        if self.rejected.contains(&attempt) {
+            return None;
+        }
         let rerun = self.reruns.test(run).await;
         self.smallest.is_proved &= rerun.is_some();
         // A broken promise must not turn into an anomaly that the settings or the fault model allow.
@@ -267,8 +284,13 @@ impl Minimizer {
             }
         };
         let Rerun { harm, trace, .. } = rerun?;
-        let harm =
-            harm.filter(|harm| is_promised(harm) >= is_promised(&self.smallest.harm) && is_same(harm))?;
+        let Some(harm) =
+            harm.filter(|harm| is_promised(harm) >= is_promised(&self.smallest.harm) && is_same(harm))
+        else {
+            self.rejected.truncate(MAX_REJECTED_RUNS - 1);
+            self.rejected.push_front(attempt);
+            return None;
+        };
         let cause = cause_of(run, &trace, &harm);
         Some((harm, cause))
     }

@@ -20,6 +20,8 @@ const MAX_QUESTIONS: usize = 100;
 const MAX_COST: u64 = 100_000;
 /// After this many questions, conditions get their turn even if there are values left to follow.
 const MAX_DATA_QUESTIONS: usize = 65;
+/// A line that is more conditions away from the harm than this says too little about it.
+const MAX_CONTROLS: u32 = 2;
 /// How much a query works between two charges.
 const SLICE: u64 = 100;
 /// The entries of a dictionary that a line reads whole are followed one by one if there are at most this many.
@@ -105,7 +107,7 @@ impl<'a, 'i> Trail<'a, 'i> {
             let ranks = trail.queue.iter().map(|it| (is_postponed(it), it.distance));
             let Some((_, nearest)) = ranks.zip(0..).min() else { break };
             let question = trail.queue.remove(nearest);
-            if !asked.contains(&question.subject) {
+            if question.distance.controls <= MAX_CONTROLS && !asked.contains(&question.subject) {
                 asked.push(question.subject.clone());
                 if let Some(Some(answer)) = trail.complete(origin(question.subject.clone())).await {
                     trail.record(&question, answer).await;
