@@ -4,6 +4,7 @@
 mod beside;
 mod breaking;
 mod coverage;
+mod debugging_lesson;
 mod drafts;
 mod editor;
 mod exercises;
@@ -15,7 +16,9 @@ mod overview;
 mod practice;
 mod problems;
 mod rules;
+mod stepping;
 mod teachers;
+mod values;
 
 use eframe::egui::{Color32, Theme, Vec2, vec2};
 use egui_kittest::Harness;

@@ -25,7 +25,9 @@ const SAMPLED_ENTRIES: usize = 32;
 const GUTTER: f32 = 52.0;
 
 /// How the entries of one list are labelled on all nodes.
-pub(super) struct Labels {
+pub(super) struct Labels<'a> {
+    /// The newest entries of the longest list.
+    sample: &'a [Tree],
     /// The numeric field that changes least often, which in most logs is a term or a ballot.
     leading: Option<Key>,
     /// Whether the entries are of several types, such as the variants of an enum.
@@ -39,8 +41,8 @@ fn type_name(tree: &Tree) -> Option<&str> {
     }
 }
 
-impl Labels {
-    pub fn of(lists: &[Option<Tree>]) -> Self {
+impl<'a> Labels<'a> {
+    pub fn of(lists: &'a [Option<Tree>]) -> Self {
         let samples =
             lists.iter().map(rows::entries).map(|it| &it[it.len().saturating_sub(SAMPLED_ENTRIES)..]);
         let sample = samples.clone().max_by_key(|sample| sample.len()).unwrap_or_default();
@@ -51,13 +53,13 @@ impl Labels {
                 sample.windows(2).filter(|pair| pair[0].get(path) != pair[1].get(path)).count()
             });
         let newest_type = sample.last().and_then(type_name);
-        Self { leading, shows_type: samples.flatten().any(|entry| type_name(entry) != newest_type) }
+        Self { sample, leading, shows_type: samples.flatten().any(|entry| type_name(entry) != newest_type) }
     }
 
     /// The label of the cell for `entry`, and the number that selects its colour. `rivals` are the entries at the same index.
     ///
-    /// The label starts with the leading field. Next comes whatever else tells the entry from its rivals, and words come before
-    /// numbers.
+    /// The label starts with the leading field. Next comes whatever tells the entry from its rivals, and then from its neighbours.
+    /// Words come before numbers.
     pub fn summarize(&self, entry: &Tree, rivals: &[&Tree]) -> (String, u64) {
         let leading = self.leading.as_ref().map(std::slice::from_ref);
         let number_in = |entry: &Tree| match entry.get(leading?) {
@@ -78,7 +80,16 @@ impl Labels {
             let is_shared = |rival: &&Tree| {
                 number_in(rival) != number || rival.get(path).is_some_and(|it| word(it) == own)
             };
-            2 * u8::from(rivals.iter().all(is_shared)) + u8::from(!own.ends_with(char::is_alphabetic))
+            let is_word = own.starts_with(char::is_alphabetic) && own.ends_with(char::is_alphabetic);
+            let is_alike = |other: &Tree| other == *term || type_name(other).is_some_and(|name| name == own);
+            let is_constant =
+                self.sample.len() > 2 && self.sample.iter().all(|it| it.get(path).is_some_and(is_alike));
+            match rivals.iter().all(is_shared) {
+                _ if path.is_empty() => 0,
+                false => 1 + u8::from(!is_word),
+                true if !is_constant => 3 + u8::from(!is_word),
+                true => 5,
+            }
         });
         let words = terms.iter().map(|(_, term)| word(term));
         let label = number.map(|it| it.to_string()).into_iter().chain(words).collect::<Vec<_>>().join(" ");

@@ -29,6 +29,8 @@ const INDENT: f32 = 12.0;
 const PADDING: f32 = 5.0;
 /// The width below which columns scroll sideways instead of shrinking, in points.
 const MIN_COLUMN_WIDTH: f32 = 76.0;
+/// The number of rows whose values count when the width is divided.
+const SAMPLED_ROWS: usize = 40;
 
 /// One tree of a [`Table`]. Its parts are the table's top rows.
 #[derive(Clone, Default)]
@@ -111,7 +113,12 @@ impl View {
                     text::key_name(key).chars().count() + if table.removable.contains(key) { 4 } else { 1 };
                 widest.max(row.path.len() as f32 * INDENT + chars as f32 * char_width + 3.0 * PADDING)
             });
-            let needed = needed.within(60.0, width * if width < 420.0 { 0.36 } else { 0.42 }).ceil();
+            // Names get a fair share of the width, and whatever the first values leave over.
+            let values = rows.iter().take(SAMPLED_ROWS).flat_map(|row| row.values.iter().flatten());
+            let chars = values.map(|value| preview(value, 80).chars().count()).max().unwrap_or(0);
+            let column = (chars as f32 * char_width + 3.0 * PADDING).max(MIN_COLUMN_WIDTH);
+            let share = width * if width < 420.0 && table.has_titles() { 0.36 } else { 0.45 };
+            let needed = needed.within(60.0, share.max(width - column * table.columns.len() as f32)).ceil();
             if std::mem::replace(&mut self.name_width, needed) == needed {
                 break;
             }

@@ -166,7 +166,8 @@ impl Painting<'_> {
             _ => None,
         });
         let first_name = names.next().flatten();
-        let is_name_shared = is_open == Some(false) && names.all(|name| name == first_name);
+        let is_name_shared =
+            self.table.has_titles() && is_open == Some(false) && names.all(|name| name == first_name);
         self.for_each_column(rect, &mut |this, column, cell| {
             let marks = row.marks(this.table)[column];
             let face = cell.shrink(1.0);

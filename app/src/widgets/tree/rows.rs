@@ -9,7 +9,9 @@ use super::compare::{Marks, conflict_at, marks_at};
 use super::{Table, text};
 
 /// The length of the longest path at which the main log is looked for.
-const MAX_LOG_DEPTH: usize = 3;
+const MAX_LOG_DEPTH: usize = 4;
+/// The size of the largest dictionary in which the main log is looked for, such as one with a log for each partition.
+const MAX_LOGS_IN_MAP: usize = 8;
 
 /// The values at one path, one for each column.
 pub(super) type Values = Arc<[Option<Tree>]>;
@@ -109,7 +111,12 @@ fn are_lists_of_records(values: &[Option<Tree>]) -> bool {
     are_lists(values) && values.iter().any(|list| entries(list).last().is_some_and(has_parts))
 }
 
-/// Finds the list of records among the fields of `values` that has been the longest so far, with that length.
+fn may_hold_log(tree: &Tree) -> bool {
+    matches!(tree, Tree::Record { .. })
+        || matches!(tree, Tree::Map(entries) if entries.len() <= MAX_LOGS_IN_MAP)
+}
+
+/// Finds the list of records among the parts of `values` that has been the longest so far, with that length.
 fn find_main_log(folds: &mut Folds, path: &[Key], values: &[Option<Tree>]) -> Option<(usize, Path)> {
     let mut best: Option<(usize, Path)> = None;
     for (key, part) in aligned_parts(values) {
@@ -120,7 +127,8 @@ fn find_main_log(folds: &mut Folds, path: &[Key], values: &[Option<Tree>]) -> Op
         }
         let found = if are_lists(&part) {
             folds.get(&path).map(|fold| (fold.max_entries, path))
-        } else if path.len() < MAX_LOG_DEPTH && part.iter().any(|it| matches!(it, Some(Tree::Record { .. })))
+        } else if path.len() < MAX_LOG_DEPTH
+            && part.iter().flatten().all(|it| may_hold_log(it) || !has_parts(it))
         {
             find_main_log(folds, &path, &part)
         } else {

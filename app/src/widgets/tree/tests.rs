@@ -94,15 +94,19 @@ fn long_logs_open_at_their_first_difference_and_a_click_shows_the_entry() {
 #[test]
 fn a_cell_leads_with_its_term_and_with_what_sets_it_apart() {
     let numbered = |index| record(&[("index", Tree::Int(index)), ("term", Tree::Int(1))]);
-    let labels = cells::Labels::of(&[Some(Tree::List((0..3).map(numbered).collect()))]);
+    let lists = [Some(Tree::List((0..3).map(numbered).collect()))];
+    let labels = cells::Labels::of(&lists);
     assert_eq!(labels.summarize(&entry(3, 8), &[]), ("3 write 7 8".to_owned(), 3));
     assert_eq!(labels.summarize(&entry(3, 8), &[&entry(3, 9)]).0, "3 8 write 7");
+    let writes = [Some(Tree::List((0..3).map(|value| entry(1, value)).collect()))];
+    assert_eq!(cells::Labels::of(&writes).summarize(&entry(1, 2), &[]).0, "1 2 7 write");
 
     let variants = ["Prepare", "Commit"].map(|name| Tree::Record {
         name: name.into(),
         fields: [(Key::Field("id".into()), Tree::Int(4))].into(),
     });
-    let labels = cells::Labels::of(&[Some(Tree::List(variants.clone().into()))]);
+    let lists = [Some(Tree::List(variants.clone().into()))];
+    let labels = cells::Labels::of(&lists);
     assert_eq!(variants.map(|it| labels.summarize(&it, &[]).0), ["4 Prepare", "4 Commit"]);
 }
 
@@ -128,6 +132,18 @@ fn only_visible_rows_are_drawn_and_they_are_listed_once() {
     let rows = view.rows.clone();
     view.update_rows(&table, 600.0, 7.0);
     assert!(Arc::ptr_eq(&rows, &view.rows));
+}
+
+#[test]
+fn many_columns_scroll_sideways_under_the_names() {
+    let mut window = window((1..=20).map(|n| node(&format!("n{n}"), &[("term", Tree::Int(1))])).collect());
+    let name = window.get_by_label("term").rect();
+    assert!(window.query_by_label("n20: term = 1").is_none());
+    press(&mut window, &[egui::Key::Tab]);
+    assert_eq!(press(&mut window, &[egui::Key::ArrowRight; 20]), "n20: term = 1");
+    let (title, value) = (window.get_by_label("n20").rect(), window.get_by_label("n20: term = 1").rect());
+    assert!(value.right() <= 680.0 && value.x_range().contains(title.left()));
+    assert_eq!(window.get_by_label("term").rect(), name);
 }
 
 #[test]
