@@ -110,7 +110,7 @@ fn describe(error: &Error, machine: &Machine, variables: &[(&str, Value)]) -> St
         "AttributeError" => attributes.collect(),
         "NameError" => {
             let names = variables.iter().copied().chain(machine.globals(MODULE_NAME));
-            names.map(|(name, _)| ("", name)).chain(attributes).collect()
+            attributes.chain(names.map(|(name, _)| ("", name))).collect()
         }
         _ => return summary,
     };
