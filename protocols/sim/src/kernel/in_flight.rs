@@ -126,11 +126,6 @@ impl InFlightMessages {
         (0..).zip(&self.slab).filter(|(_, flight)| on_its_way(flight)).map(|(handle, _)| handle).collect()
     }
 
-    /// The handle of the message with this ID, if it is in flight.
-    pub fn handle_of(&self, id: MessageId) -> Option<u32> {
-        self.matching_handles(|flight| flight.id == id).pop()
-    }
-
     /// Returns the handles of the messages in flight, oldest first. Messages that still wait for their sender's disk sync are
     /// left out.
     pub fn handles_oldest_first(&self) -> Vec<u32> {

@@ -14,7 +14,7 @@ impl<P: Protocol> World<P> {
             Root::Durable(actor) => P::write_disk(disk(actor)?.durable(), writer),
             Root::Inspector(actor) => write_inspector_fields(self.actor_view(actor), writer),
             Root::Message(id) => {
-                let handle = self.kernel.in_flight_messages.handle_of(id)?;
+                let handle = self.kernel.handle_of_message(id)?;
                 self.messages_and_disks.get_message(handle)?.write_body(writer);
             }
         }
