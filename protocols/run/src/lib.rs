@@ -23,6 +23,7 @@
 //! | [`outage`] | whether clients are currently getting responses |
 //! | `measures` | a run's measures, and whether high or low values are bad |
 //! | [`failure_search`] | searches for a violation and shrinks it |
+//! | `debug` | the debugger's queries: values, their history and origin, and the lines that ran |
 //! | [`explanation`] | traces an event back to its causes |
 //! | `story`, [`counterfactual`] | explains a failure, and tests each claim by a rerun |
 //! | [`causal_cone`] | the causal past and future of an event |
@@ -45,6 +46,8 @@ mod breach;
 pub mod causal_cone;
 pub mod compare;
 pub mod counterfactual;
+#[doc(hidden)]
+pub mod debug;
 pub mod explanation;
 pub mod export;
 pub mod failure_forecast;

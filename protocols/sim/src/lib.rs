@@ -112,6 +112,8 @@ pub mod compare;
 pub mod context;
 #[doc(hidden)]
 pub mod coverage;
+#[doc(hidden)]
+pub mod debug;
 pub mod digest;
 pub mod disk;
 mod english;
