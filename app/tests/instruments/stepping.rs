@@ -88,10 +88,11 @@ fn a_stale_read_is_followed_to_the_bug_by_clicks_alone() {
 #[test]
 fn following_a_value_with_the_keyboard_moves_the_focus_to_its_line() {
     let mut window = at_reply(LAPTOP);
-    window.get_by_label("self.commit_index = 1").focus();
+    window.get_by_label_contains("Line 298 was true").focus();
     settle(&mut window);
-    window.key_down(Key::Enter);
-    settle(&mut window);
+    for key in [Key::Tab, Key::ArrowDown, Key::Enter] {
+        press(&mut window, Modifiers::NONE, key);
+    }
     assert!(window.get_by_label_contains("From line 251").is_focused());
 }
 
