@@ -1,0 +1,116 @@
+//! The program panel's title row, buttons and menu.
+
+use eframe::egui::{Align, Layout, Ui};
+use sim::code::Language;
+
+use super::{EditorBuffer, EditorButtonAction, earlier_draft_label, editor_id};
+use crate::action::{DebugAction, DebugCommand, RunEdit, UiAction};
+use crate::command::Command;
+use crate::icons::Icon;
+use crate::state::State;
+use crate::state::programs::language::language_setting;
+use crate::theme;
+use crate::widgets::{self, Button};
+
+pub(super) fn show_title_row(
+    ui: &mut Ui,
+    state: &State,
+    title: &str,
+    language: Language,
+    is_phone_layout: bool,
+    actions: &mut Vec<UiAction>,
+) {
+    ui.horizontal(|ui| {
+        widgets::heading(ui, 3, theme::heading_text(title));
+        ui.label(theme::secondary_text(ui, format!("in {}", language.name())));
+        ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+            if !is_phone_layout
+                && widgets::icon_button(ui, Icon::ChevronRight, "Hide the program", "").clicked()
+            {
+                actions.push(UiAction::Window(Command::ToggleInspector));
+            }
+            show_header_links(ui, state, language, is_phone_layout, actions);
+        });
+    });
+}
+
+pub(super) fn show_header_links(
+    ui: &mut Ui,
+    state: &State,
+    language: Language,
+    is_phone_layout: bool,
+    actions: &mut Vec<UiAction>,
+) {
+    if is_phone_layout {
+        show_debug_button(ui, state);
+    }
+    let reference = widgets::text_link(ui, &format!("{} reference", language.name()));
+    if reference.on_hover_text(Command::ShowRhaiReference.entry().label).clicked() {
+        actions.push(UiAction::Window(Command::ShowRhaiReference));
+    }
+}
+
+pub(super) fn show_debug_button(ui: &mut Ui, state: &State) {
+    if state.can_debug() && Button::secondary("Debug").show(ui).clicked() {
+        state.queued_actions.push(DebugAction::Run(DebugCommand::Toggle));
+    }
+}
+
+/// Shows “Test” and “Run it”. If `is_narrow`, it shows only “Run it” while there are changes, and otherwise only “Test”.
+pub(super) fn show_program_run_buttons(
+    ui: &mut Ui,
+    buffer: &EditorBuffer,
+    is_narrow: bool,
+) -> Option<EditorButtonAction> {
+    let test = Button::primary("Test").tooltip("Search for a run in which this program fails.");
+    // If it were disabled, a click right after the keystroke that ends a syntax error could be lost.
+    let tests = !(is_narrow && buffer.is_modified()) && test.show(ui).clicked();
+    if is_narrow && !buffer.is_modified() {
+        return tests.then_some(EditorButtonAction::TestProgram);
+    }
+    let tip =
+        "Replay the same run with this program (Ctrl+Enter). The first difference is marked on the timeline.";
+    let run = Button::secondary("Run it").tooltip(tip);
+    let runs = ui
+        .add_enabled_ui(buffer.can_run(), |ui| run.show(ui))
+        .inner
+        .on_disabled_hover_text("Edit the program, and fix any syntax error, to replay this run with it.")
+        .clicked();
+    tests.then_some(EditorButtonAction::TestProgram).or(runs.then_some(EditorButtonAction::RunProgram))
+}
+
+pub(super) fn show_program_menu(
+    ui: &mut Ui,
+    state: &State,
+    buffer: &EditorBuffer,
+    actions: &mut Vec<UiAction>,
+) -> Option<EditorButtonAction> {
+    // In a challenge, the built-in program is the solution.
+    if let Some(default) = state
+        .built_in_program_source()
+        .filter(|_| !state.is_program_challenge())
+        .filter(|default| !buffer.is_modified() && *default != buffer.running_program_at_load)
+    {
+        let restore = ui.button("Restore the default program");
+        if restore.on_hover_text("You can get your own program back with Undo").clicked() {
+            actions.push(UiAction::Edit(RunEdit::Code(default.to_owned())));
+        }
+    }
+    if let Some(other) = state.other_language() {
+        let switch = ui.button(format!("Switch to {}", other.name()));
+        if switch.on_hover_text("Your work in each language is kept").clicked() {
+            actions.push(UiAction::Edit(RunEdit::Parameter(language_setting(other))));
+        }
+    }
+    for draft in state.earlier_drafts() {
+        if ui.button(earlier_draft_label(state, draft)).clicked() {
+            actions.push(UiAction::Edit(RunEdit::Code(draft.to_owned())));
+        }
+    }
+    if ui.button("Find and replace").clicked() {
+        widgets::code::find::open(ui.ctx(), editor_id(), None);
+    }
+    let save =
+        ui.button("Save to a file").on_hover_text("To open a .py or .rhai file, drop it on the window");
+    save.clicked().then_some(EditorButtonAction::SaveToFile)
+}
