@@ -12,7 +12,6 @@ mod suite;
 mod syntax;
 
 use super::harm::Harm;
-use syntax::{Statement, statements};
 use super::reruns::{Meter, Task};
 use crate::failure_search::expand_random_faults_to_commands;
 use crate::on_demand::complete;
@@ -20,6 +19,7 @@ use crate::run::Run;
 use serde::Serialize;
 use sim::code::Language;
 use std::sync::Arc;
+use syntax::{Statement, statements};
 
 /// The number of events that the reruns for one set of hints may simulate.
 const BUDGET: u64 = 2_000_000;

@@ -1,9 +1,9 @@
 //! Looks for edits that repair a program: they fix every failing run, break no passing one, and survive a new search.
 
-use super::syntax::Statement;
 use super::super::reruns::Meter;
 use super::edits::{Edit, Editor};
 use super::suite::{Case, Suite};
+use super::syntax::Statement;
 use crate::sorting::SharedSort;
 use sim::ProgramSource;
 use sim::code::Language;
