@@ -83,6 +83,10 @@ impl Call {
         if let Input::Message(message) = &self.input { Some(message) } else { None }
     }
 
+    pub fn changes_same_field_as(&self, other: &Self) -> bool {
+        self.changes.iter().any(|own| other.changes.iter().any(|it| it.path.first() == own.path.first()))
+    }
+
     pub fn sender(&self) -> Option<ActorId> {
         Some(self.message()?.arrow.from)
     }

@@ -187,8 +187,18 @@ impl<'a> Inquiry<'a> {
             .copied()
             .find(is_revealing)
             .is_some_and(|it| it.is_ok() || self.source.has_dataflow());
-        for node in failure.subjects_of_harm().filter_map(actor_of).filter(|it| it.is_node() && !has_trail) {
-            self.follow_named_node(node, last.map(|it| self.call(it)));
+        let detection = last.map(|it| self.call(it));
+        let mut nodes =
+            Vec::from_iter(failure.subjects_of_harm().filter_map(actor_of).filter(|it| it.is_node()));
+        // If the violation names no other node, the other side is whichever has last changed the same fields.
+        if let Some(own) = detection.filter(|own| nodes.iter().all(|it| *it == own.node)) {
+            let rival = self
+                .calls
+                .last_before(usize::MAX, &|it| it.node != own.node && it.changes_same_field_as(own));
+            nodes.extend(rival.map(|it| self.call(it).node));
+        }
+        for node in nodes.into_iter().filter(|_| !has_trail) {
+            self.follow_named_node(node, detection);
         }
     }
 
@@ -231,10 +241,7 @@ impl<'a> Inquiry<'a> {
                 last(&|it| it.log.is_some()).filter(|_| detection.is_some_and(|it| it.log.is_some()))
             });
         // The other side of a conflict is the last change of the same entries.
-        let is_contested = |call: &Call| {
-            let changes = detection.map_or(&[][..], |it| &it.changes);
-            call.changes.iter().any(|own| changes.iter().any(|it| it.path.first() == own.path.first()))
-        };
+        let is_contested = |call: &Call| detection.is_some_and(|it| call.changes_same_field_as(it));
         let changed = last(&|it| !it.changes.is_empty() && !matches!(it.input, Input::Start));
         let stored = last(&|call| {
             call.changes.iter().any(|it| self.values.iter().any(|value| it.gains(value, false)))
