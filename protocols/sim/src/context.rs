@@ -359,14 +359,6 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
-    /// Like [`Self::record_executed_program_lines`], for the tests that the program made.
-    #[doc(hidden)]
-    pub fn record_program_tests(&mut self, tests: Vec<crate::rules::ProgramTest>) {
-        if let Some(firing) = self.latest_firing() {
-            firing.tests = tests;
-        }
-    }
-
     /// Records the whole of what a line of a learner's program printed. `text` is called only if the debugger has asked for it.
     #[doc(hidden)]
     pub fn record_output(&mut self, line: u32, text: impl FnOnce() -> String) {
@@ -522,7 +514,6 @@ fn push_rule_firing(
             source_location,
             executed_program_line_numbers: Vec::new(),
             subjects: Vec::new(),
-            tests: Vec::new(),
         });
     }
     if let Some(notes) = recorder.notes.as_deref_mut() {

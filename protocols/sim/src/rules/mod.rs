@@ -80,25 +80,6 @@ pub struct RuleFiring {
     /// What the decision was about, if the lab says so with [`Context::concerns`](crate::Context::concerns).
     #[doc(hidden)]
     pub subjects: Vec<crate::subject::Subject>,
-    /// The values with which a Python program's conditions were decided, in order.
-    #[doc(hidden)]
-    pub tests: Vec<ProgramTest>,
-}
-
-/// A comparison or a truth test that a program made.
-#[doc(hidden)]
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ProgramTest {
-    /// Its line, from 1.
-    pub line: u32,
-    /// The value that it tests, or its left operand.
-    pub left: String,
-    /// Its operator and its right operand, if it is a comparison.
-    pub right: Option<(&'static str, String)>,
-    /// Whether `left` is a string.
-    pub is_of_text: bool,
-    /// Its outcome.
-    pub holds: bool,
 }
 
 /// A lab's rule card: a summary of its protocol's roles, state and rules, like figure 2 of the Raft paper.
