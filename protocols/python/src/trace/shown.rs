@@ -43,11 +43,11 @@ impl Trace {
                 // The value of a call that is assigned at once is shown as its target.
                 Some(Op::Call { .. }) => {
                     let callee = self.op(self.operands_of(operand)[0]);
-                    !(is_assignment && index == 0)
-                        && !matches!(
-                            callee,
-                            Some(Op::Other(OtherOp::LoadBuiltin(_) | OtherOp::MakeFunction(..)))
-                        )
+                    let is_implicit = matches!(
+                        callee,
+                        Some(Op::Other(OtherOp::LoadBuiltin(_) | OtherOp::MakeFunction(..)))
+                    );
+                    !(is_implicit || is_assignment && index == 0)
                 }
                 _ => self.variable(operand).is_some_and(|name| name != "self"),
             };

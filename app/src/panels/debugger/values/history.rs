@@ -83,9 +83,10 @@ impl HistoryList {
             }
             // A row beyond each edge lets the Tab key go on.
             let first = ((viewport.top() - extra) / ROW_HEIGHT - 1.0).max(0.0) as usize;
-            for index in first..changes.len().min((viewport.bottom() / ROW_HEIGHT) as usize + 2) {
+            let end = (viewport.bottom() / ROW_HEIGHT) as usize + 2;
+            for (index, change) in changes.iter().enumerate().take(end).skip(first) {
                 if lay_out(ui, index).show(ui, rect_of(index), index, index >= past) {
-                    state.queued_actions.push(DebugAction::GoTo(changes[index].position));
+                    state.queued_actions.push(DebugAction::GoTo(change.position));
                 }
             }
         });
@@ -106,13 +107,15 @@ fn show_header(ui: &mut Ui, state: &State, topic: &Topic) {
     });
     match topic {
         Topic::Value(location) if state.can_trace_lines() && is_set_by_program(location.root) => {
-            if Button::secondary("Where did this come from?").show(ui).clicked() {
+            let button = Button::secondary("Where did this come from?").show(ui);
+            if button.clicked() {
                 let subject = Subject::at(location.clone(), state.playback.shown_event_count());
                 state.queued_actions.push(CodeAction::AskOrigin { name, subject });
             }
         }
         Topic::Watch { expression, node: Some(_) } => {
-            if widgets::text_link(ui, "Show the changes on all nodes").clicked() {
+            let link = widgets::text_link(ui, "Show the changes on all nodes");
+            if link.clicked() {
                 state.queued_actions.push(ValuesAction::AskWatchHistory(expression.clone(), None));
             }
         }
