@@ -15,6 +15,7 @@ use sim::code::{Language, ProgramError};
 
 use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::icons::Icon;
+use crate::panels::debugger::origin::ReceivedResponse;
 use crate::state::State;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
@@ -289,8 +290,10 @@ impl ProgramPanel {
         let traceback = state.program_traceback().filter(|_| is_running && buffer.syntax_error.is_none());
         let callers = traceback.map_or(&[][..], |traceback| &traceback.callers);
         let has_untested = error.is_none() && !can_step && !self.untested_lines.line_numbers().is_empty();
+        let response_here = (can_step && error.is_none()).then(|| ReceivedResponse::current(state)).flatten();
         let status = match (&error, self.executed_lines.caption()) {
             (Some(error), _) => traceback.map_or(&error.text, |traceback| &traceback.message).clone(),
+            (None, _) if response_here.is_some() => String::new(),
             (None, _) if can_step => stepping::status_text(state, is_running),
             (None, _) if !suspects.is_empty() => {
                 format!("Suspect lines: {}", sim::kit::join_as_prose_list(&suspects))
@@ -313,6 +316,7 @@ impl ProgramPanel {
         let status = ui.painter().layout_job(status);
         // Room for two lines keeps the editor's height steady while the learner steps through events.
         let lines = status.size().y.max(if show_hint { 32.0 } else { 0.0 });
+        let lines = if response_here.is_some() { lines.max(widgets::code_row_height(ui)) } else { lines };
         let heading = if error.is_some() || has_untested {
             theme::control_height(ui) + spacing::TIGHT_GAP
         } else {
@@ -354,6 +358,9 @@ impl ProgramPanel {
                         self.line_to_scroll_to = Some(error.line);
                     }
                 });
+            }
+            if let Some(response) = &response_here {
+                response.show(ui, state);
             }
             if !status.is_empty() {
                 let label = ui.label(status);

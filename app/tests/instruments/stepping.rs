@@ -120,6 +120,34 @@ fn stepping_back_from_the_failure_leads_to_the_node_that_responded() {
 }
 
 #[test]
+fn the_failure_offers_the_response_first_and_the_line_that_sent_it() {
+    let mut window = at_failure(LAPTOP);
+    let tab = window.get_by_role_and_label(Role::Tab, "Failure").rect();
+    assert!(window.get_by_label_contains("Trace the response to c1").rect().top() < tab.bottom() + 110.0);
+    click(&mut window, "Go to the line where n1 responded to c1");
+    assert!(has(&window, "From line 307, on n1") && has(&window, "s, line 307"));
+}
+
+#[test]
+fn an_origin_leads_to_the_callers_of_its_line() {
+    let mut window = at_reply(LAPTOP);
+    click(&mut window, "Called from line 252: self.apply_committed()");
+    assert!(has(&window, "s, line 252"));
+}
+
+#[test]
+fn the_values_of_a_line_that_is_too_long_stay_in_view() {
+    let mut window = at_reply(vec2(1100.0, 768.0));
+    press(&mut window, Modifiers::SHIFT, Key::ArrowUp);
+    let editor = window.get_by_role(Role::MultilineTextInput).rect();
+    let chip = window.get_by_label_contains("Values of line 250: ");
+    assert!(editor.contains_rect(chip.rect()) && chip.rect().left() > editor.right() - 40.0);
+    chip.click();
+    settle(&mut window);
+    assert!(has(&window, "s, line 250: "));
+}
+
+#[test]
 fn a_line_number_says_why_the_line_was_skipped_and_lists_its_runs() {
     let mut window = at_reply(LAPTOP);
     press(&mut window, Modifiers::SHIFT, Key::ArrowUp);

@@ -2,7 +2,7 @@
 
 use super::{PHONE, harness, lab};
 use eframe::egui::accesskit::Role;
-use eframe::egui::{Key, Modifiers, Vec2, vec2};
+use eframe::egui::{Key, Modifiers, Shape, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use potholes::App;
@@ -69,8 +69,12 @@ fn debugging(size: Vec2, state: State, millis: u64) -> Window {
 }
 
 fn program(size: Vec2) -> Window {
+    running(size, PROGRAM)
+}
+
+fn running(size: Vec2, code: &str) -> Window {
     let mut state = lab("yours", 10, &["load=off", "language=python"]);
-    state.apply_action(UiAction::Edit(RunEdit::Code(PROGRAM.to_owned())));
+    state.apply_action(UiAction::Edit(RunEdit::Code(code.to_owned())));
     debugging(size, state, 390)
 }
 
@@ -91,6 +95,46 @@ fn logs_are_compared_without_any_action() {
     let window = program(LAPTOP);
     window.get_by_label(r#"Entry n1: log[1] = {"term": 1, "value": 2}"#);
     window.get_by_label(r#"Entry n2: log[2] = {"term": 1, "value": 2}, differs, changed"#);
+}
+
+#[test]
+fn an_entry_that_has_crossed_a_message_reads_the_same() {
+    let code = PROGRAM
+        .replace(
+            "{'term': 1, 'value': self.count}",
+            "{'value': self.count, 'type': 'put', 'term': 7, 'key': 0}",
+        )
+        .replace("'number': self.count", "'entry': self.log[-1]")
+        .replace("{'term': 1, 'value': min(m['number'], 2)}", "m['entry']");
+    let window = running(LAPTOP, &code);
+    let is_label = |shape: &Shape| matches!(shape, Shape::Text(it) if it.galley.text() == "7 put 0 2");
+    assert_eq!(window.output().shapes.iter().filter(|it| is_label(&it.shape)).count(), 2);
+    assert!(window.query_all_by_label_contains("}, differs").next().is_none());
+}
+
+#[test]
+fn a_clicked_cell_stays_in_place_and_its_rows_go_away_again() {
+    let mut window = program(vec2(1366.0, 640.0));
+    let cell = "Entry n1: log[2]";
+    let places =
+        |window: &Window| [cell, "n1: count = 3"].map(|it| window.get_by_label_contains(it).rect().top());
+    let before = places(&window);
+    for undo in [cell, "Collapse log[2]"] {
+        click(&mut window, cell);
+        assert_eq!(window.get_by_label_contains(cell).rect().top(), before[0]);
+        click(&mut window, undo);
+        assert_eq!(places(&window), before);
+    }
+}
+
+#[test]
+fn an_empty_list_in_a_message_starts_a_trail() {
+    let mut window =
+        running(LAPTOP, &PROGRAM.replace("'type': 'entry'", "'type': 'entry', 'rest': self.log[9:]"));
+    open_tab(&mut window, "Messages");
+    click(&mut window, r#"from n1["rest"] = []"#);
+    click(&mut window, "Where did this come from?");
+    window.get_by_label_contains("From line 13, on n1");
 }
 
 #[test]

@@ -66,6 +66,16 @@ impl StepMarks {
             Some(Annotation { line: in_draft(step.at)?, values: format_values(&step.values), result })
         };
         self.annotations = handler.latest_runs().filter_map(annotate).collect();
+        // The calls that led to an origin stay marked while the user looks at the conditions before them.
+        let stop = state.debugger.questions.trail.stops().last().filter(|stop| {
+            state.debugger.answer == Answer::Origin
+                && stop.position().is_some_and(|it| it.event == handler.event)
+        });
+        for line in stop.into_iter().flat_map(|stop| &stop.callers).filter_map(|(at, _)| in_draft(*at)) {
+            if let Err(index) = self.annotations.binary_search_by_key(&line, |it| it.line) {
+                self.annotations.insert(index, Annotation { line, values: Vec::new(), result: None });
+            }
+        }
         let line = handler.current_line().and_then(in_draft);
         self.current_line = line.filter(|_| !handler.has_finished);
         let stop = (handler.position_of(handler.step), handler.selected_frame, ui.scope_id());
@@ -81,7 +91,7 @@ pub(super) fn status_text(state: &State, shows_running_program: bool) -> String 
     let Some(handler) = state.stepped_handler() else {
         return match state.pace.is_playing() {
             true => "Pause the run to step through its lines.".to_owned(),
-            false => "No line ran in this event. Step back or forwards to reach one.".to_owned(),
+            false => "No line ran in this event. Press a step button above the code to reach one.".to_owned(),
         };
     };
     let stop = describe_stop(state, handler);

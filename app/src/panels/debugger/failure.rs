@@ -34,6 +34,9 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             ui.label(theme::secondary_text(ui, "Press “Test” to try your program under other faults."));
         }
     } else {
+        if let Some(harm) = state.playback.harm() {
+            super::origin::show_trail_starts(ui, state, &harm.witnesses);
+        }
         verdict::show_verdict_summary(ui, state);
         ui.add_space(spacing::STANDARD_GAP);
         let can_look_ahead = state.lesson.is_none() && state.playback.harm().is_none();

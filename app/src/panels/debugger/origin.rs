@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use eframe::egui::{self, Label, ProgressBar, Response, ScrollArea, Ui};
-use run::debug::{Hop, Input, Key, Position, Source, Subject, Tree};
-use sim::OperationId;
+use run::debug::{Hop, Input, Key, Location, Position, Root, Source, SourceLine, Subject, Tree};
+use sim::trace::EventKind;
+use sim::{ActorId, MessageId, OperationId};
 
 use super::wording::{describe_event, source_text};
 use crate::action::{CodeAction, DebugAction, UiAction};
@@ -83,6 +84,39 @@ pub(in crate::panels) fn show_trail_starts(ui: &mut Ui, state: &State, operation
     }
 }
 
+/// A node's response that a client received in the debugger's event, in which no line of the program runs.
+pub(in crate::panels) struct ReceivedResponse {
+    id: MessageId,
+    node: ActorId,
+    client: ActorId,
+}
+
+impl ReceivedResponse {
+    pub fn current(state: &State) -> Option<Self> {
+        if state.pace.is_playing()
+            || state.debugger.stepping.is_searching()
+            || state.stepped_handler().is_some()
+        {
+            return None;
+        }
+        let record = state.playback.trace().event(state.debug_position()?.event)?;
+        let EventKind::Deliver(id) = record.kind else { return None };
+        let arrow = state.playback.timeline().arrow(id)?;
+        let (node, client) = (arrow.from, arrow.to);
+        (node.is_node() && client.is_client()).then_some(Self { id, node, client })
+    }
+
+    /// Offers to go to the code that sent the response.
+    pub fn show(&self, ui: &mut Ui, state: &State) {
+        let place = format!("Go to the line where {} responded to {}", self.node, self.client);
+        if widgets::code_row(ui, &place, "", false).clicked() {
+            let location = Location { root: Root::Message(self.id), path: Vec::new() };
+            let subject = Subject::at(location, state.playback.shown_event_count());
+            state.queued_actions.push(CodeAction::AskOrigin { name: "response".to_owned(), subject });
+        }
+    }
+}
+
 /// The expression for a part of the value called `name`.
 pub(super) fn name_of_part(name: &str, path: &[Key]) -> String {
     path.iter().fold(name.to_owned(), |name, key| format!("{name}{key}"))
@@ -114,10 +148,20 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
             });
             let mut shown = Vec::from_iter(inputs);
             show_inputs(ui, state, &format!("{id} inputs"), &shown);
-            if !conditions.is_empty() {
+            if !conditions.is_empty() || !stop.callers.is_empty() {
                 show_caption(ui, "That line ran because");
             }
+            let show_caller = |ui: &mut Ui, &(line, step): &(SourceLine, u32)| {
+                let place = format!("Called from line {}", line.line);
+                let position = Position { step: Some(step), ..*position };
+                show_line(ui, state, &place, source_text(state, line), position);
+            };
+            // Calls and conditions form one list, which leads back in time.
+            let mut callers = stop.callers.iter().peekable();
             for (index, (test, inputs)) in conditions.iter().enumerate() {
+                while let Some(caller) = callers.next_if(|(_, step)| *step >= test.step) {
+                    show_caller(ui, caller);
+                }
                 let place = format!("Line {} was {}", test.at.line, test.outcome);
                 let position = Position { step: Some(test.step), ..*position };
                 show_line(ui, state, &place, source_text(state, test.at), position);
@@ -131,6 +175,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
                 show_inputs(ui, state, &format!("{id} condition {index}"), &new);
                 shown.extend(new);
             }
+            callers.for_each(|caller| show_caller(ui, caller));
         }
         Source::Outside { sender, at, .. } => {
             show_caption(ui, &format!("It comes from outside the program: {sender} sent it at {at}."));

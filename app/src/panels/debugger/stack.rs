@@ -3,7 +3,7 @@
 use eframe::egui::{ScrollArea, Ui};
 use run::debug::Subject;
 
-use super::origin::name_of_part;
+use super::origin::{ReceivedResponse, name_of_part};
 use super::wording::describe_event;
 use crate::action::{CodeAction, DebugAction, LineMotion, UiAction};
 use crate::state::State;
@@ -22,6 +22,9 @@ impl StackPane {
                 return;
             }
             ui.label(theme::muted_text(ui, "No line of the program ran in this event."));
+            if let Some(response) = ReceivedResponse::current(state) {
+                response.show(ui, state);
+            }
             for (motion, label) in [
                 (LineMotion::BackInto, "Go to the previous line that ran"),
                 (LineMotion::Into, "Go to the next line"),

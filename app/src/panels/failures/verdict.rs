@@ -261,12 +261,20 @@ pub(in crate::panels) fn show_story_without_heading(
     actions: &mut Vec<UiAction>,
 ) {
     let Some(builder) = state.story() else { return };
+    let show_trail_starts = |ui: &mut Ui| {
+        crate::panels::debugger::origin::show_trail_starts(ui, state, &builder.harm().witnesses)
+    };
+    // The headline alone can fill the debugger's pane, and the steps often fill any other.
+    if state.is_debugging() {
+        show_trail_starts(ui);
+    }
     let headline = &builder.story().headline;
     if !above.starts_with(headline) && !prefix_actor_ids_with_roles(state, above).starts_with(headline) {
         ui.label(theme::body_text(headline));
     }
-    // The steps often fill the pane.
-    crate::panels::debugger::origin::show_trail_starts(ui, state, &builder.harm().witnesses);
+    if !state.is_debugging() {
+        show_trail_starts(ui);
+    }
     super::hints::show_hints(ui, state, actions);
     story::show_steps(ui, state, builder, actions);
     story::show_conclusions(ui, builder);

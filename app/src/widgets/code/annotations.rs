@@ -1,7 +1,9 @@
 //! What the debugger adds to the code editor: values beside lines, and line numbers that can be clicked.
 
 use eframe::egui::text_edit::TextEditOutput;
-use eframe::egui::{CursorIcon, Id, Label, Rect, Response, Role, Sense, Ui, WidgetInfo, pos2};
+use eframe::egui::{
+    CursorIcon, Id, Label, Rect, Response, Role, Sense, Stroke, StrokeKind, Ui, WidgetInfo, pos2,
+};
 
 use super::CodeEditor;
 use crate::theme::{self, TextSize, spacing};
@@ -9,8 +11,9 @@ use crate::widgets::{layout_single_line, with_tooltip};
 
 /// The room that an editor with annotations has to the right of its longest line, in characters.
 pub(super) const EXTRA_COLUMNS: usize = 40;
-/// An annotation with less room than this, in points, is left out until the editor is scrolled sideways.
+/// An annotation with less room than this, in points, becomes a chip of this width at the editor's right edge.
 const MIN_WIDTH: f32 = 24.0;
+const CHIP_TEXT: &str = "=…";
 const MAX_TOOLTIP_WIDTH: f32 = 480.0;
 
 /// A line that has run, and the values that are shown beside it.
@@ -65,16 +68,19 @@ impl CodeEditor<'_> {
 impl Annotation {
     /// Shows the values in `room`, the visible space after the line's text. Returns whether they were clicked.
     fn show(&self, ui: &Ui, editor: Id, room: Rect, is_current: bool) -> bool {
-        if self.values.is_empty() || room.width() < MIN_WIDTH {
+        if self.values.is_empty() {
             return false;
         }
         let palette = theme::palette(ui);
-        let colour = if is_current { palette.act } else { palette.soft };
+        let is_chip = room.width() < MIN_WIDTH;
+        let room = if is_chip { room.with_min_x(room.right() - MIN_WIDTH) } else { room };
+        let colour = if is_current || is_chip { palette.act } else { palette.soft };
         let text = self.values.join(", ");
         let width = room.width() - 2.0 * spacing::TIGHT_GAP;
         let lay_out =
             |text: &str| layout_single_line(ui, text, theme::mono_font(TextSize::Small), colour, width);
         let galley = match &self.result {
+            _ if is_chip => lay_out(CHIP_TEXT),
             Some(result) if lay_out(&format!("{}…", self.values[0])).elided => lay_out(result),
             _ => lay_out(&text),
         };
@@ -83,8 +89,14 @@ impl Annotation {
         let response = ui.interact(rect, editor.with(("values", self.line)), Sense::CLICK | Sense::DRAG);
         let name = format!("Values of line {}: {text}", self.line);
         response.widget_info(|| WidgetInfo::labeled(Role::Button, true, &name));
-        if !is_current {
-            ui.painter().rect_filled(rect.shrink(spacing::HAIRLINE_WIDTH), 3, palette.raised);
+        let face = rect.shrink(spacing::HAIRLINE_WIDTH);
+        if is_chip {
+            // It covers the code up to the editor's edge, and the outline sets it off.
+            let face = face.with_max_x(room.right() + spacing::STANDARD_GAP - spacing::HAIRLINE_WIDTH);
+            let outline = Stroke::new(spacing::HAIRLINE_WIDTH, colour);
+            ui.painter().rect(face, 3, palette.panel, outline, StrokeKind::Outside);
+        } else if !is_current {
+            ui.painter().rect_filled(face, 3, palette.raised);
         }
         let top = rect.center().y - galley.size().y / 2.0;
         ui.painter().galley(pos2(rect.left() + spacing::TIGHT_GAP, top), galley, colour);

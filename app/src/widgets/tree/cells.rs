@@ -7,7 +7,7 @@ use run::sorting::SharedSort;
 use sim::debug::{Key, Path, Tree};
 
 use super::paint::{Painting, Target};
-use super::rows::{self, Row};
+use super::rows::{self, Pick, Row};
 use super::{INDENT, PADDING, compare, text};
 use crate::icons::{self, Icon};
 use crate::theme::{self, spacing};
@@ -21,15 +21,15 @@ const MAX_CELL_CHARS: usize = 22;
 const MAX_SCALARS: usize = 24;
 /// The number of a list's newest entries from which its labels are chosen.
 const SAMPLED_ENTRIES: usize = 32;
+/// The usual names of the field that says under which leader an entry was made.
+const EPOCH_FIELDS: [&str; 4] = ["term", "ballot", "view", "epoch"];
 /// The width of the node's name before a row of cells, in points.
 const GUTTER: f32 = 52.0;
 
 /// How the entries of one list are labelled on all nodes.
-pub(super) struct Labels<'a> {
-    /// The newest entries of the longest list.
-    sample: &'a [Tree],
-    /// The numeric field that changes least often, which in most logs is a term or a ballot.
-    leading: Option<Key>,
+pub(super) struct Labels {
+    /// The numeric field that selects a cell's colour: the term or the ballot, or else the field that changes least often.
+    colour_field: Option<Key>,
     /// Whether the entries are of several types, such as the variants of an enum.
     shows_type: bool,
 }
@@ -41,60 +41,67 @@ fn type_name(tree: &Tree) -> Option<&str> {
     }
 }
 
-impl<'a> Labels<'a> {
-    pub fn of(lists: &'a [Option<Tree>]) -> Self {
+fn is_named(key: Option<&Key>, names: &[&str]) -> bool {
+    matches!(key, Some(Key::Field(name) | Key::Entry(name)) if names.contains(&name.trim_matches('"')))
+}
+
+fn word(term: &Tree) -> String {
+    type_name(term).map_or_else(|| text::preview(term, MAX_CELL_CHARS).replace('"', ""), str::to_owned)
+}
+
+impl Labels {
+    pub fn of(lists: &[Option<Tree>]) -> Self {
         let samples =
             lists.iter().map(rows::entries).map(|it| &it[it.len().saturating_sub(SAMPLED_ENTRIES)..]);
         let sample = samples.clone().max_by_key(|sample| sample.len()).unwrap_or_default();
         let fields = sample.last().into_iter().flat_map(Tree::parts).take(MAX_SCALARS);
-        let leading =
+        let colour_field =
             fields.filter(|(_, part)| matches!(part, Tree::Int(_))).map(|(key, _)| key).min_by_key(|key| {
                 let path = std::slice::from_ref(key);
-                sample.windows(2).filter(|pair| pair[0].get(path) != pair[1].get(path)).count()
+                let changes = sample.windows(2).filter(|pair| pair[0].get(path) != pair[1].get(path)).count();
+                (!is_named(Some(key), &EPOCH_FIELDS), changes, key.clone())
             });
         let newest_type = sample.last().and_then(type_name);
-        Self { sample, leading, shows_type: samples.flatten().any(|entry| type_name(entry) != newest_type) }
+        Self { colour_field, shows_type: samples.flatten().any(|entry| type_name(entry) != newest_type) }
     }
 
-    /// The label of the cell for `entry`, and the number that selects its colour. `rivals` are the entries at the same index.
+    /// The parts of `entry` that make up its label: the term or the ballot, the type, other words, and then the rest.
     ///
-    /// The label starts with the leading field. Next comes whatever tells the entry from its rivals, and then from its neighbours.
-    /// Words come before numbers.
-    pub fn summarize(&self, entry: &Tree, rivals: &[&Tree]) -> (String, u64) {
-        let leading = self.leading.as_ref().map(std::slice::from_ref);
-        let number_in = |entry: &Tree| match entry.get(leading?) {
-            Some(Tree::Int(number)) => Some(*number),
-            _ => None,
-        };
-        let number = number_in(entry);
+    /// The order depends only on the entry, so that it reads the same on every node and at every moment.
+    fn terms<'a>(&self, entry: &'a Tree) -> Vec<(Path, &'a Tree)> {
         let mut terms =
             Vec::from_iter((self.shows_type && type_name(entry).is_some()).then(|| (Vec::new(), entry)));
         collect_terms(entry, Vec::new(), &mut terms);
-        terms.retain(|(path, _)| number.is_none() || Some(path.as_slice()) != leading);
-        let word = |term: &Tree| {
-            type_name(term)
-                .map_or_else(|| text::preview(term, MAX_CELL_CHARS).replace('"', ""), str::to_owned)
-        };
-        terms.order_by(|(path, term)| {
-            let own = word(term);
-            let is_shared = |rival: &&Tree| {
-                number_in(rival) != number || rival.get(path).is_some_and(|it| word(it) == own)
-            };
-            let is_word = own.starts_with(char::is_alphabetic) && own.ends_with(char::is_alphabetic);
-            let is_alike = |other: &Tree| other == *term || type_name(other).is_some_and(|name| name == own);
-            let is_constant =
-                self.sample.len() > 2 && self.sample.iter().all(|it| it.get(path).is_some_and(is_alike));
-            match rivals.iter().all(is_shared) {
-                _ if path.is_empty() => 0,
-                false => 1 + u8::from(!is_word),
-                true if !is_constant => 3 + u8::from(!is_word),
-                true => 5,
+        terms.order_by(|(path, term)| match term {
+            _ if is_named(path.first(), &EPOCH_FIELDS) => 0_u8,
+            _ if type_name(term).is_some() || is_named(path.last(), &["type"]) => 1,
+            Tree::Text(text) | Tree::Symbol(text)
+                if text.len() <= MIN_CELL_CHARS && text.chars().all(char::is_alphabetic) =>
+            {
+                2
             }
+            _ => 3,
         });
-        let words = terms.iter().map(|(_, term)| word(term));
-        let label = number.map(|it| it.to_string()).into_iter().chain(words).collect::<Vec<_>>().join(" ");
-        let colour = number.map_or_else(|| label.bytes().map(u64::from).sum(), i64::unsigned_abs);
+        terms
+    }
+
+    /// The label of the cell for `entry`, and the number that selects its colour.
+    pub fn summarize(&self, entry: &Tree) -> (String, u64) {
+        let label = self.terms(entry).iter().map(|(_, term)| word(term)).collect::<Vec<_>>().join(" ");
+        let colour = match self.colour_field.as_ref().and_then(|key| entry.get(std::slice::from_ref(key))) {
+            Some(Tree::Int(number)) => number.unsigned_abs(),
+            _ => label.bytes().map(u64::from).sum(),
+        };
         (label, colour)
+    }
+
+    /// Names the values in the label of `entry`, one per line and in the same order.
+    pub fn explain(&self, entry: &Tree) -> String {
+        let line = |(path, term): &(Path, &Tree)| {
+            let value = type_name(term).map_or_else(|| text::preview(term, 80), str::to_owned);
+            if path.is_empty() { value } else { format!("{} = {value}", text::path_name(path)) }
+        };
+        self.terms(entry).iter().map(line).collect::<Vec<_>>().join("\n")
     }
 }
 
@@ -135,9 +142,9 @@ impl Painting<'_> {
         let count = length.within(fitting(MAX_CELL_CHARS), fitting(MIN_CELL_CHARS));
         let last_start = length.saturating_sub(count);
         let fold = self.view.folds.entry(row.path.clone()).or_default();
-        let anchor = fold.picked.or(first_difference);
-        let default = anchor.map_or(last_start, |index| index.saturating_sub(count / 2));
-        let mut first = fold.first_cell.unwrap_or(default).min(last_start);
+        let default = first_difference.map_or(last_start, |index| index.saturating_sub(count / 2));
+        let mut first =
+            fold.first_cell.or(fold.picked.map(|pick| pick.first_cell)).unwrap_or(default).min(last_start);
         let cursor = self.view.cursor;
         if self.has_cursor_moved && self.rows.get(cursor.row).is_some_and(|it| it.path == row.path) {
             first = first.min(cursor.entry).max((cursor.entry + 1).saturating_sub(count));
@@ -198,9 +205,7 @@ impl Painting<'_> {
             let Some(entry) = rows::entries(&row.values[column]).get(index) else { break };
             let cell = first_cell.translate(vec2((index - window.start) as f32 * first_cell.width(), 0.0));
             let path = [row.path.as_slice(), &[Key::Index(index as u64)]].concat();
-            let rivals: Vec<_> =
-                row.values.iter().filter_map(|list| rows::entries(list).get(index)).collect();
-            let (label, colour) = labels.summarize(entry, &rivals);
+            let (label, colour) = labels.summarize(entry);
             let mut marks = compare::marks_at(self.table, &path)[column];
             marks.differs = compare::conflict_at(&row.values, index);
             let was_selected = self.is_selected(column, &path);
@@ -224,12 +229,13 @@ impl Painting<'_> {
             let name = self.value_name(column, &path, &text::preview(entry, 200), marks);
             let response = self.interact(cell, Target::Entry(index), &format!("Entry {name}"));
             if self.offer_value(&response, column, &path, entry) {
-                self.view.to_reveal = Some(path);
-                let fold = self.view.fold(&row.path);
-                fold.picked = Some(index).filter(|_| fold.picked != Some(index) || !was_selected);
-                fold.first_cell = Some(window.start);
+                let pick = Pick { column, index, first_cell: window.start };
+                let old = self.view.unpick(&row.path);
+                if old.is_none_or(|old| (old.column, old.index) != (column, index)) {
+                    self.view.fold(&row.path).picked = Some(pick);
+                }
             }
-            response.on_hover_ui(|ui| drop(ui.label(theme::mono_text(text::preview(entry, 400)))));
+            response.on_hover_ui(|ui| drop(ui.label(theme::mono_text(labels.explain(entry)))));
         }
     }
 }

@@ -37,15 +37,13 @@ pub(super) fn handle(ui: &Ui, id: Id, view: &mut View, rows: &[Row]) -> bool {
         (Key::ArrowLeft, Kind::Cells { .. }, _) => cursor.entry = cursor.entry.saturating_sub(1),
         (_, Kind::Cells { .. }, _) => cursor.entry += 1,
         (Key::ArrowLeft, _, Some(column)) => cursor.column = column.checked_sub(1),
-        (Key::ArrowLeft, Kind::Value { is_open: Some(true), .. }, None) => {
-            view.fold(&row.path).is_open = Some(false);
-        }
+        (Key::ArrowLeft, Kind::Value { is_open: Some(true), .. }, None) => view.set_open(&row.path, false),
         (Key::ArrowLeft, ..) => {
             let is_parent =
                 |it: &Row| matches!(it.kind, Kind::Value { .. }) && row.path.starts_with(&it.path);
             cursor.row = rows[..cursor.row].iter().rposition(is_parent).unwrap_or(cursor.row);
         }
-        (_, Kind::Value { is_open: Some(false), .. }, None) => view.fold(&row.path).is_open = Some(true),
+        (_, Kind::Value { is_open: Some(false), .. }, None) => view.set_open(&row.path, true),
         (_, _, column) => cursor.column = Some(column.map_or(0, |column| last_column.min(column + 1))),
     }
     let cursor = &mut view.cursor;

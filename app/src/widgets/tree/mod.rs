@@ -20,7 +20,7 @@ use crate::theme::{self, TextSize};
 use crate::within::Within;
 use keyboard::Cursor;
 use paint::Painting;
-use rows::{Fold, Folds, Row};
+use rows::{Fold, Folds, Pick, Row};
 pub(crate) use text::{path_name, preview, wrap};
 
 /// The indentation of each level, in points.
@@ -69,8 +69,6 @@ pub(crate) enum TableEvent {
 struct View {
     folds: Folds,
     cursor: Cursor,
-    /// The entry that has just been picked, which is yet to be scrolled into view.
-    to_reveal: Option<Path>,
     rows: Arc<[Row]>,
     /// The columns that `rows` was made from, and the table's width. It is `None` if the rows are out of date.
     source: Option<(Vec<Column>, f32)>,
@@ -83,6 +81,25 @@ impl View {
     fn fold(&mut self, path: &[Key]) -> &mut Fold {
         self.source = None;
         self.folds.entry(path.to_vec()).or_default()
+    }
+
+    /// Removes the rows of the entry that is picked in the list at `path`, and returns that pick.
+    fn unpick(&mut self, path: &[Key]) -> Option<Pick> {
+        let pick = self.fold(path).picked.take()?;
+        let entry = [path, &[Key::Index(pick.index as u64)]].concat();
+        self.folds.retain(|other, _| !other.starts_with(&entry));
+        Some(pick)
+    }
+
+    /// Expands or collapses the row at `path`. A picked entry has no collapsed form, so its row is removed.
+    fn set_open(&mut self, path: &[Key], is_open: bool) {
+        let Some((key, list)) = path.split_last() else { return };
+        let picked = self.folds.get(list).and_then(|fold| fold.picked);
+        if !is_open && picked.is_some_and(|pick| *key == Key::Index(pick.index as u64)) {
+            self.unpick(list);
+        } else {
+            self.fold(path).is_open = Some(is_open);
+        }
     }
 
     fn update_rows(&mut self, table: &Table<'_>, width: f32, char_width: f32) {

@@ -45,9 +45,6 @@ pub(super) struct Painting<'a> {
 
 impl Painting<'_> {
     pub fn show_rows(&mut self) {
-        if let Some(path) = self.view.to_reveal.take() {
-            self.reveal_entry(&path);
-        }
         let index_at = |y: f32| ((y - self.content.top()) / self.row_height).max(0.0) as usize;
         let (first, last) = (index_at(self.visible.top()), index_at(self.visible.bottom()));
         for (index, row) in self.rows.iter().enumerate().take(last.saturating_add(1)).skip(first) {
@@ -77,18 +74,6 @@ impl Painting<'_> {
                 rect = cell.with_min_x(cell.left() - self.name_width);
             }
             self.ui.scroll_to_rect(rect, None);
-        }
-    }
-
-    /// Scrolls to as much of the entry at `path` as fits below its list's cells.
-    fn reveal_entry(&self, path: &[Key]) {
-        let is_header =
-            |row: &Row| matches!(row.kind, Kind::Indices { .. }) && row.path == path[..path.len() - 1];
-        let last = self.rows.iter().rposition(|row| row.path.starts_with(path));
-        if let (Some(first), Some(last)) = (self.rows.iter().position(is_header), last) {
-            let rect = self.row_rect(first).union(self.row_rect(last));
-            let bottom = rect.bottom().min(rect.top() + self.visible.height() - self.row_height / 2.0);
-            self.ui.scroll_to_rect(rect.with_max_y(bottom), None);
         }
     }
 
@@ -148,7 +133,7 @@ impl Painting<'_> {
         self.paint_text(rect.with_min_x(left), &text::key_name(key), palette.soft);
         if response.on_hover_text(theme::mono_text(name)).clicked() {
             match (is_open, row.values.iter().position(Option::is_some)) {
-                (Some(is_open), _) => self.view.fold(&row.path).is_open = Some(!is_open),
+                (Some(is_open), _) => self.view.set_open(&row.path, !is_open),
                 (None, Some(column)) => self.event = Some(TableEvent::Ask(column, row.path.clone())),
                 (None, None) => {}
             }

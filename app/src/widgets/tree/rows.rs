@@ -25,8 +25,17 @@ pub(super) struct Fold {
     max_entries: usize,
     /// The index of the leftmost cell, if the user has scrolled.
     pub first_cell: Option<usize>,
-    /// The entry that is shown whole below the cells.
-    pub picked: Option<usize>,
+    /// The entry that is shown below the cells.
+    pub picked: Option<Pick>,
+}
+
+/// A cell that the user has clicked.
+#[derive(Clone, Copy)]
+pub(super) struct Pick {
+    pub column: usize,
+    pub index: usize,
+    /// The index of the leftmost cell at the time, which keeps the clicked cell in place.
+    pub first_cell: usize,
 }
 
 pub(super) type Folds = BTreeMap<Path, Fold>;
@@ -201,11 +210,13 @@ impl Builder<'_> {
                 }
             }
         }
-        let picked = fold.picked.filter(|index| has_cells && *index < longest(values));
+        let picked = fold.picked.map(|pick| pick.index).filter(|index| has_cells && *index < longest(values));
         let picked_key = picked.map(|index| Key::Index(index as u64));
         if let (Some(index), Some(key)) = (picked, &picked_key) {
             let entry = values.iter().map(|list| entries(list).get(index).cloned()).collect();
-            self.add([path.as_slice(), std::slice::from_ref(key)].concat(), &entry, usize::MAX);
+            // Only a difference is worth the rows that push the other variables down.
+            let levels = if conflict_at(values, index) { usize::MAX } else { 1 };
+            self.add([path.as_slice(), std::slice::from_ref(key)].concat(), &entry, levels);
         }
         if is_open == Some(true) {
             self.add_parts(&path, values, picked_key, open_levels.saturating_sub(1));

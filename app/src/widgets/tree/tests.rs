@@ -92,14 +92,17 @@ fn long_logs_open_at_their_first_difference_and_a_click_shows_the_entry() {
 }
 
 #[test]
-fn a_cell_leads_with_its_term_and_with_what_sets_it_apart() {
+fn a_cell_has_its_term_and_type_first_whatever_the_other_entries_are() {
     let numbered = |index| record(&[("index", Tree::Int(index)), ("term", Tree::Int(1))]);
     let lists = [Some(Tree::List((0..3).map(numbered).collect()))];
     let labels = cells::Labels::of(&lists);
-    assert_eq!(labels.summarize(&entry(3, 8), &[]), ("3 write 7 8".to_owned(), 3));
-    assert_eq!(labels.summarize(&entry(3, 8), &[&entry(3, 9)]).0, "3 8 write 7");
+    assert_eq!(labels.summarize(&entry(3, 8)), ("3 write 7 8".to_owned(), 3));
+    assert_eq!(
+        labels.explain(&entry(3, 8)),
+        "term = 3\ncommand.type = \"write\"\ncommand.key = 7\ncommand.value = 8"
+    );
     let writes = [Some(Tree::List((0..3).map(|value| entry(1, value)).collect()))];
-    assert_eq!(cells::Labels::of(&writes).summarize(&entry(1, 2), &[]).0, "1 2 7 write");
+    assert_eq!(cells::Labels::of(&writes).summarize(&entry(1, 2)).0, "1 write 7 2");
 
     let variants = ["Prepare", "Commit"].map(|name| Tree::Record {
         name: name.into(),
@@ -107,7 +110,7 @@ fn a_cell_leads_with_its_term_and_with_what_sets_it_apart() {
     });
     let lists = [Some(Tree::List(variants.clone().into()))];
     let labels = cells::Labels::of(&lists);
-    assert_eq!(variants.map(|it| labels.summarize(&it, &[]).0), ["4 Prepare", "4 Commit"]);
+    assert_eq!(variants.map(|it| labels.summarize(&it).0), ["Prepare 4", "Commit 4"]);
 }
 
 #[test]

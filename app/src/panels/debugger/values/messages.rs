@@ -36,6 +36,9 @@ pub(super) fn show(ui: &mut Ui, state: &State) {
             return super::show_notice(ui, "This event neither receives nor sends a message.");
         }
         show_list(ui, state, "event", &list);
+        if state.can_trace_lines() {
+            super::show_notice(ui, "To trace a field to its line, click it and ask where it came from.");
+        }
     });
 }
 

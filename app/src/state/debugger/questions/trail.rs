@@ -1,6 +1,7 @@
 //! The trail from a value back through the lines that produced it.
 
-use run::debug::{self, Input, Origin, Position, Query, Source, Subject};
+use run::Playback;
+use run::debug::{self, Input, Origin, Position, Query, Source, SourceLine, Stepper, Subject};
 use sim::OperationId;
 
 use super::EVENTS_PER_FRAME;
@@ -22,6 +23,8 @@ pub(crate) struct Stop {
     pub origin: Option<Origin>,
     /// If the value is a field of a response, the response's other fields.
     pub siblings: Vec<Input>,
+    /// The lines whose calls led to the origin's line, innermost first, each with the index of its step.
+    pub callers: Vec<(SourceLine, u32)>,
 }
 
 impl Trail {
@@ -43,6 +46,12 @@ impl Stop {
             Source::Outside { event, .. } => Some(Position { event, step: None }),
             Source::TopLevel(_) | Source::Unknown => None,
         }
+    }
+
+    fn find_callers(&self, playback: &Playback) -> Option<Vec<(SourceLine, u32)>> {
+        let Position { event, step } = self.position()?;
+        let frames = Stepper::new(playback, event)?.frames(step?);
+        Some(frames.iter().rev().skip(1).map(|frame| (frame.at, frame.step)).collect())
     }
 }
 
@@ -66,7 +75,7 @@ impl State {
         if trail.query.replace(debug::origin(subject.clone())).is_some() {
             trail.stops.pop();
         }
-        trail.stops.push(Stop { name, subject, origin: None, siblings: Vec::new() });
+        trail.stops.push(Stop { name, subject, origin: None, siblings: Vec::new(), callers: Vec::new() });
         self.show_answer(Answer::Origin);
     }
 
@@ -84,6 +93,7 @@ impl State {
         let Some((query, stop)) = pending.as_mut().zip(stops.last_mut()) else { return false };
         if query.advance(&self.playback, EVENTS_PER_FRAME) {
             stop.origin = query.answer().clone();
+            stop.callers = stop.find_callers(&self.playback).unwrap_or_default();
             *pending = None;
             // A user who has turned to something else in the meantime stays where they are.
             if self.debugger.answer == Answer::Origin {
