@@ -153,7 +153,7 @@ fn a_line_number_says_why_the_line_was_skipped_and_lists_its_runs() {
     press(&mut window, Modifiers::SHIFT, Key::ArrowUp);
     window.get_by_label("Runs of line 248").click();
     settle(&mut window);
-    assert!(has(&window, "because this test was false"));
+    assert!(has(&window, "because this line was false"));
     click(&mut window, "Line 247: if index <= last_new_index:");
     assert!(has(&window, "s, line 247: "));
 

@@ -91,7 +91,9 @@ impl LineRunsPane {
 
 fn show_skip_reason(ui: &mut Ui, state: &State, handler: &Handler, reason: &SkipReason) {
     let (because, step) = match reason {
-        SkipReason::Condition(test) => (format!("this test was {}:", test.outcome), Some(test.step)),
+        SkipReason::Condition(test) => {
+            (format!("this line {}:", super::origin::describe_outcome(state, test)), Some(test.step))
+        }
         SkipReason::Raised { step } => ("this line raised an exception:".to_owned(), Some(*step)),
         SkipReason::Suspended { step } => ("the handler is waiting here:".to_owned(), Some(*step)),
         SkipReason::NoException { step } => ("this block raised no exception:".to_owned(), Some(*step)),

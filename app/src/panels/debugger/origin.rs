@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use eframe::egui::{self, Label, ProgressBar, Response, ScrollArea, Ui};
-use run::debug::{Hop, Input, Key, Location, Position, Root, Source, SourceLine, Subject, Tree};
+use run::debug::{Condition, Hop, Input, Key, Location, Position, Root, Source, SourceLine, Subject, Tree};
 use sim::trace::EventKind;
 use sim::{ActorId, MessageId, OperationId};
 
@@ -162,7 +162,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
                 while let Some(caller) = callers.next_if(|(_, step)| *step >= test.step) {
                     show_caller(ui, caller);
                 }
-                let place = format!("Line {} was {}", test.at.line, test.outcome);
+                let place = format!("Line {} {}", test.at.line, describe_outcome(state, test));
                 let position = Position { step: Some(test.step), ..*position };
                 show_line(ui, state, &place, source_text(state, test.at), position);
                 // Neighbouring conditions often test the same values.
@@ -193,6 +193,16 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
         show_inputs(ui, state, &format!("{id} siblings"), &Vec::from_iter(&stop.siblings));
     }
     source_row
+}
+
+/// What a test found, as a predicate. A `for` loop tests whether it has another item.
+pub(super) fn describe_outcome(state: &State, test: &Condition) -> &'static str {
+    match (source_text(state, test.at).trim_start().starts_with("for "), test.outcome) {
+        (true, true) => "had another item",
+        (true, false) => "had no more items",
+        (false, true) => "was true",
+        (false, false) => "was false",
+    }
 }
 
 fn show_caption(ui: &mut Ui, text: &str) {
