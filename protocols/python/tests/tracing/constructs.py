@@ -199,3 +199,6 @@ def main():
         coroutine.throw(KeyError())
     except StopIteration:
         pass
+
+# Each construct is here to be stepped through, so none may be simplified.
+# ruff: noqa: F841, FURB192, PIE790, PLW0120, RUF059, SIM114

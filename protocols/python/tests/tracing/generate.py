@@ -2,7 +2,7 @@
 
 import random
 
-rng = random.Random(SEED)
+rng = random.Random(SEED)  # noqa: F821 (the test defines it)
 PRELUDE = """
 class Box:
     def __init__(self, n):

@@ -40,13 +40,13 @@ def trace(frame, event, _):
     return trace
 
 
-for source in SOURCES:
+for source in SOURCES:  # noqa: F821 (the test defines it)
     module = {"__name__": "node"}
-    exec(compile(source, "node", "exec"), module)
+    exec(compile(source, "node", "exec"), module)  # noqa: S102
     sys.settrace(trace)
     try:
         module["main"]()
-    except Exception:
+    except Exception:  # noqa: BLE001, S110 (only the steps are compared)
         pass
     finally:
         sys.settrace(None)

@@ -1,5 +1,7 @@
 # n1 stores each write, and passes it to n2. Tests find a line by its comment.
 
+from potholes import *
+
 LIMIT = 100  # limit
 
 
@@ -60,3 +62,6 @@ class Node:
             reply(m, {"doubled": 2 * m["number"]})  # double
         elif m["value"]:
             self.copy = m["value"]  # keep copy
+
+# A test follows a value through the condition that max() would hide.
+# ruff: noqa: PLR1730

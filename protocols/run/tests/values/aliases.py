@@ -3,6 +3,7 @@ import random
 from collections import deque, namedtuple
 from dataclasses import dataclass
 from enum import Enum
+
 from potholes import *
 
 Point = namedtuple("Point", "x y")
