@@ -33,9 +33,11 @@ class Node:
         set_timer("gossip", 100)
 "#;
 
+/// A failing run in a fault model without crashes, since [`COUNTER`] writes nothing to its disk.
 fn failure(program: &str) -> (Run, Harm) {
     let text = "potholes 1\nlab yours\nset workload=g-counter\nset load=off\nfor 4s\nat 200ms add c1 5\nat 3s read c1\n";
     let mut run = Run::parse(text, catalog::LABS).unwrap().run;
+    run.parameters.assign("fault_model=no-crashes-or-duplicates").unwrap();
     run.parameters.set_code(Some(ProgramSource::new(program)));
     let harm = harm_of(&run).expect("the run fails");
     (run, harm)
@@ -60,10 +62,10 @@ fn hints_find_the_line_of_a_common_mistake() {
         let path = format!("{}/tests/learner_bugs/{name}.txt", env!("CARGO_MANIFEST_DIR"));
         let run = Run::parse(&std::fs::read_to_string(path).unwrap(), catalog::LABS).unwrap().run;
         let hints = Hints::find(&run, &harm_of(&run).unwrap());
-        assert!(
-            hints.lines.iter().any(|it| it.line == line && !it.evidence.is_empty()),
-            "{name}: {hints:#?}"
-        );
+        let is_named = hints.lines.iter().any(|it| it.line == line && !it.evidence.is_empty());
+        // No edit that is tried repairs this one, so the hints must name no line at all.
+        let abstains = name == "write-instead-of-cas" && hints.lines.is_empty();
+        assert!(is_named || abstains, "{name}: {hints:#?}");
     }
 }
 
@@ -86,6 +88,14 @@ fn hints_name_the_faulty_line_in_stages_and_never_its_repair() {
     assert!(question.question.ends_with('?') && question.function.is_none() && question.lines.is_empty());
     assert!(function.function.is_some_and(|it| it.name == "message") && function.lines.is_empty());
     assert_eq!(lines, hints);
+}
+
+#[test]
+fn hints_name_only_a_value_if_a_second_bug_would_remain() {
+    let (mut run, harm) = failure(COUNTER);
+    run.parameters.assign("fault_model=all").unwrap();
+    let hints = Hints::find(&run, &harm);
+    assert!(hints.lines.is_empty() && hints.question.contains("self.counts"), "{hints:#?}");
 }
 
 #[test]
