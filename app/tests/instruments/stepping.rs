@@ -18,7 +18,7 @@ const LAPTOP: Vec2 = vec2(1366.0, 768.0);
 
 /// The debugger at a stale read in “Raft: replicas that disagree”, whose bug is on line 250.
 fn at_failure(size: Vec2) -> Window {
-    let text = include_str!("../../../lessons/practice/bug-raft-read.md");
+    let text = lessons::assignment::practice::built_in_text("bug-raft-read").unwrap();
     let mut text = text.replace("services=off", "services=off load=off");
     for (old, new) in [
         ("at: 150ms write c1 0 7\n", ""),

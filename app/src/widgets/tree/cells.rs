@@ -52,7 +52,7 @@ fn word(term: &Tree) -> String {
 impl Labels {
     pub fn of(lists: &[Option<Tree>]) -> Self {
         let samples =
-            lists.iter().map(rows::entries).map(|it| &it[it.len().saturating_sub(SAMPLED_ENTRIES)..]);
+            lists.iter().map(compare::entries).map(|it| &it[it.len().saturating_sub(SAMPLED_ENTRIES)..]);
         let sample = samples.clone().max_by_key(|sample| sample.len()).unwrap_or_default();
         let fields = sample.last().into_iter().flat_map(Tree::parts).take(MAX_SCALARS);
         let colour_field =
@@ -202,7 +202,7 @@ impl Painting<'_> {
         }
         let labels = Labels::of(&row.values);
         for index in window.clone() {
-            let Some(entry) = rows::entries(&row.values[column]).get(index) else { break };
+            let Some(entry) = compare::entries(&row.values[column]).get(index) else { break };
             let cell = first_cell.translate(vec2((index - window.start) as f32 * first_cell.width(), 0.0));
             let path = [row.path.as_slice(), &[Key::Index(index as u64)]].concat();
             let (label, colour) = labels.summarize(entry);

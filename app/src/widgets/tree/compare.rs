@@ -4,7 +4,6 @@ use run::sorting::SharedSort;
 use sim::debug::{Key, Tree};
 
 use super::Table;
-use super::rows::entries;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct Marks {
@@ -47,6 +46,13 @@ pub(super) fn marks_at(table: &Table<'_>, path: &[Key]) -> Vec<Marks> {
         }
     });
     marks.collect()
+}
+
+pub(super) fn entries(list: &Option<Tree>) -> &[Tree] {
+    match list {
+        Some(Tree::List(entries)) => entries,
+        _ => &[],
+    }
 }
 
 /// Whether two lists have different entries at `index`. A list that is merely shorter does not count.

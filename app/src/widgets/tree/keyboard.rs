@@ -3,7 +3,8 @@
 use eframe::egui::{EventFilter, Id, Key, Modifiers, Ui};
 
 use super::View;
-use super::rows::{self, Kind, Row};
+use super::compare::entries;
+use super::rows::{Kind, Row};
 
 /// The number of rows that Page Up and Page Down move by.
 const PAGE_ROWS: usize = 10;
@@ -57,7 +58,7 @@ pub(super) fn handle(ui: &Ui, id: Id, view: &mut View, rows: &[Row]) -> bool {
         if !matches!(row.kind, Kind::Cells { .. }) {
             cursor.entry = first_difference.unwrap_or(usize::MAX);
         }
-        cursor.entry = cursor.entry.min(rows::entries(&reached.values[column]).len().saturating_sub(1));
+        cursor.entry = cursor.entry.min(entries(&reached.values[column]).len().saturating_sub(1));
     }
     true
 }

@@ -5,8 +5,8 @@ use eframe::egui::{
 };
 use sim::debug::{Key, Tree};
 
-use super::compare::Marks;
-use super::rows::{self, Kind, Row};
+use super::compare::{Marks, entries};
+use super::rows::{Kind, Row};
 use super::{INDENT, PADDING, Table, TableEvent, View, font, text};
 use crate::icons::{self, Icon};
 use crate::number_format::format_grouped_digits;
@@ -161,7 +161,7 @@ impl Painting<'_> {
             }
             this.paint_marks(face, marks, palette.text);
             let Some(value) = &row.values[column] else { return };
-            let summary = |max_chars| match rows::entries(&row.values[column]).len() {
+            let summary = |max_chars| match entries(&row.values[column]).len() {
                 1 if has_cells => "1 entry".to_owned(),
                 count @ 2.. if has_cells => format!("{} entries", format_grouped_digits(count as i64)),
                 _ => text::preview(value, max_chars),

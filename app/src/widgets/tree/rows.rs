@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use sim::debug::{Key, Path, Tree};
 
-use super::compare::{Marks, conflict_at, marks_at};
+use super::compare::{Marks, conflict_at, entries, marks_at};
 use super::{Table, text};
 
 /// The length of the longest path at which the main log is looked for.
@@ -63,13 +63,6 @@ pub(super) struct Row {
 impl Row {
     pub fn marks(&self, table: &Table<'_>) -> &[Marks] {
         self.marks.get_or_init(|| marks_at(table, &self.path))
-    }
-}
-
-pub(super) fn entries(list: &Option<Tree>) -> &[Tree] {
-    match list {
-        Some(Tree::List(entries)) => entries,
-        _ => &[],
     }
 }
 
