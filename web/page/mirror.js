@@ -79,10 +79,11 @@ export class Mirror {
     const hasEntered = node && focus === node.id && this.focus !== focus;
     this.focus = focus;
     if (!node) return;
-    const isControl = (other) => other.clickable && other.enabled && other.role !== '';
+    const isControl = (other) => other.clickable && other.focusable && other.enabled && other.role !== '';
     this.editorId = node.id;
     this.beforeEditor = nodes.slice(0, index).findLast(isControl)?.id;
-    this.afterEditor = nodes.slice(index + 1).find(isControl)?.id;
+    // The editor may be the last control, and Tab must still leave it.
+    this.afterEditor = [...nodes.slice(index + 1), ...nodes.slice(0, index)].find(isControl)?.id;
     editor.setAttribute('aria-label', node.name);
     Object.assign(editor.style, box(node.place));
     // While the user types, the app's copy lags behind.

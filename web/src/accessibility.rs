@@ -42,6 +42,8 @@ pub struct AccessibleNode {
     pub enabled: bool,
     /// Whether a screen reader can click this element.
     pub clickable: bool,
+    /// Whether the element can take the keyboard focus.
+    pub focusable: bool,
     /// The element's bounding rectangle on the canvas.
     pub bounds: CssRect,
 }
@@ -158,6 +160,7 @@ fn to_accessible_node(
         is_toggled_on: node.toggled().map(|toggled| toggled == Toggled::True),
         enabled: !node.is_disabled(),
         clickable: node.supports_action(accesskit::Action::Click),
+        focusable: node.supports_action(accesskit::Action::Focus),
         bounds: CssRect {
             x: bounds.x0 * zoom,
             y: bounds.y0 * zoom,

@@ -47,6 +47,7 @@ pub fn accessible_nodes_json(nodes: &AccessibleNodes, revision: u64) -> String {
                 "on": node.is_toggled_on,
                 "enabled": node.enabled,
                 "clickable": node.clickable,
+                "focusable": node.focusable,
                 "place": rect_json(place),
             })
         })
