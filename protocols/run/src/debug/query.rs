@@ -11,6 +11,7 @@ pub trait Recording {
     fn checkpoint_before(&self, event: EventId) -> &dyn Running;
 }
 
+#[doc(hidden)]
 impl Recording for Playback {
     fn run(&self) -> &Run {
         self.run()
