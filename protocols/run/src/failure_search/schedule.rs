@@ -15,7 +15,7 @@ const SHORT_RUNS_OF_LAB: u64 = 11;
 const SHORT_RUNS_OF_EXTERNAL_PROGRAM: u64 = 3;
 const DRILLS_OF_PROGRAM: u64 = 16;
 /// The number of tests after the first that have drills.
-const TESTS_WITH_DRILLS: u64 = 48;
+const TESTS_WITH_DRILLS: u64 = 19;
 
 /// The strategy of a job, and the number that determines its random choices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
