@@ -296,6 +296,7 @@ mod tests {
             ui.label("Three nodes, one client");
             let _ = ui.add(egui::Button::new("Crash").selected(true));
             ui.add_enabled(false, egui::Button::new("Undo"));
+            let _ = ui.add(egui::Button::new("Line 7").sense(egui::Sense::CLICK));
         });
         let names: Vec<&str> = nodes.in_reading_order.iter().map(|node| node.name.as_str()).collect();
         assert!(names.contains(&"Three nodes, one client"), "{names:?}");
@@ -306,6 +307,8 @@ mod tests {
         );
         let undo = nodes.in_reading_order.iter().find(|node| node.name == "Undo").unwrap();
         assert!(!undo.enabled);
+        let number = nodes.in_reading_order.iter().find(|node| node.name == "Line 7").unwrap();
+        assert!(crash.focusable && number.clickable && !number.focusable);
         let place = nodes.rect_by_name("Crash").unwrap();
         assert!(place.width > 10.0 && place.height > 10.0 && place.y > 0.0, "{place:?}");
         assert_eq!(nodes.rect_by_name("Nobody"), None);
