@@ -1,3 +1,5 @@
+//! Tests that the tree widget draws, compares and expands values.
+
 use eframe::egui::{self, Event, OutputCommand};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};

@@ -1,4 +1,4 @@
-//! Tells which operand of an instruction supplied one part of the object that it built or modified.
+//! Finds which operand of an instruction supplied one part of the object that it built or modified.
 //!
 //! Native and library code is not traced, so for a call this compares values: the part is either one of the arguments, or it is in
 //! the corresponding place of an argument that was copied.

@@ -1,4 +1,4 @@
-//! Tells which parts of which containers an iterator will give next.
+//! Finds which parts of which containers an iterator will give next.
 
 use super::Part;
 use super::record::Item;

@@ -97,7 +97,7 @@ pub fn evaluate(
     Ok(values)
 }
 
-/// Says what kind of event `event` is, as in "n1 receives n2's vote".
+/// Describes an event in a few words, as in "n1 receives n2's vote".
 pub fn describe_event(recording: &dyn Recording, event: EventId) -> String {
     let trace = recording.trace();
     trace

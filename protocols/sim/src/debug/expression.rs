@@ -12,7 +12,7 @@ pub enum EvaluationError {
     Mutates,
     /// It exceeded its limit on steps or memory.
     Endless,
-    /// It raised this exception, which it may not do at another moment.
+    /// It raised this exception. It may succeed at another point in the run.
     Raised(String),
 }
 

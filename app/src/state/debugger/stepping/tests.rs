@@ -1,3 +1,5 @@
+//! Tests that stepping moves through a handler, and stays on its node.
+
 use run::debug::{SkipReason, SourceLine, Subject};
 use run::{Playback, Run};
 use sim::code::ProgramSource;

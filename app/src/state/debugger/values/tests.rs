@@ -1,3 +1,5 @@
+//! Tests the state behind the values pane: snapshots, histories and watches.
+
 use run::Run;
 use run::debug::{Key, Location, Tree, WatchError};
 use sim::{ActorId, RunPosition, Time};

@@ -177,7 +177,7 @@ impl<'a> Inquiry<'a> {
         })
     }
 
-    /// Says what the call at `index` sends. Apart from a response to a client, that is told only if the call changes nothing.
+    /// Says what the call at `index` sends. Apart from a response to a client, that is mentioned only if the call changes nothing.
     fn describe_sends(&self, index: usize, is_idle: bool) -> Vec<String> {
         let call = self.call(index);
         let mut requests = self.requests.iter().copied().chain(&self.narrator.failure.trace.story.operations);

@@ -13,7 +13,7 @@ use sim::subject::Subject;
 use sim::time::Span;
 use sim::timeline_data::OperationRecord;
 
-/// A story tells at most this many calls.
+/// A story includes at most this many calls.
 pub(super) const MAX_CALLS_TOLD: usize = 6;
 /// A node is said to have stopped changing only after this long.
 const LONG_TIME: Span = Span::secs(1);
@@ -23,7 +23,7 @@ const LONG_TIME: Span = Span::secs(1);
 pub(super) enum Lead {
     /// The response with this ID.
     Response(MessageId),
-    /// The changes that its step tells.
+    /// The state changes that the call's step describes.
     Changes,
     /// The line at which an error stopped it.
     Error,
@@ -74,7 +74,7 @@ pub(super) struct Inquiry<'a> {
     pub narrator: &'a Narrator<'a>,
     pub source: &'a Source<'a>,
     pub calls: &'a Calls,
-    /// The calls to tell, most telling first.
+    /// The calls to include in the story, most relevant first.
     pub notes: Vec<Note>,
     /// The witnesses, and the last request of each other client that the violation names.
     pub requests: Vec<&'a OperationRecord>,

@@ -93,7 +93,7 @@ pub(super) async fn add_handlers(
     beats.extend(inquiry.logged_exception());
 }
 
-/// Gives each of the inquiry's requests a beat, and removes the beats of requests that a call's step tells.
+/// Gives each of the inquiry's requests a beat, and removes the beats of requests that a call's step covers.
 fn add_requests(inquiry: &Inquiry<'_>, beats: &mut Vec<Beat>) {
     let (narrator, failure) = (inquiry.narrator, inquiry.narrator.failure);
     for request in &inquiry.requests {

@@ -1,7 +1,7 @@
 //! Follows a Python program's recorded dependencies backwards from the calls in which a failure shows.
 //!
 //! Each edge is an answer of [`origin`]. The search follows the values that lines read, and then the conditions and messages without which
-//! they would not have run. The story tells the nearest calls, and quotes the nearest lines of each.
+//! they would not have run. The story includes the nearest calls, and quotes the nearest lines of each.
 
 use super::super::reruns::Meter;
 use super::calls::{Call, Checkpoints, Input};

@@ -61,7 +61,7 @@ struct Fate<'a> {
     refusals: Vec<usize>,
     /// Whether a message to the reader contained it.
     has_arrived: bool,
-    /// Whether a message to the reader was too long to tell, or may have had it in an encoded form.
+    /// Whether a message to the reader was too long to inspect, or may have carried the value in an encoded form.
     is_uncertain: bool,
 }
 

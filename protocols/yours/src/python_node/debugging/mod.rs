@@ -23,7 +23,7 @@ use std::any::Any;
 use std::cell::Cell;
 use watchpoint::{NodeWatchpoint, Target};
 
-/// A Python node between events, or the handlers that it runs in one event.
+/// A copy of a Python node for the debugger to query, either between events or during one.
 pub(crate) struct PythonDebuggee {
     settings: Settings,
     /// The node, if it is up and between events.
