@@ -107,9 +107,22 @@ fn an_entry_that_has_crossed_a_message_reads_the_same() {
         .replace("'number': self.count", "'entry': self.log[-1]")
         .replace("{'term': 1, 'value': min(m['number'], 2)}", "m['entry']");
     let window = running(LAPTOP, &code);
-    let is_label = |shape: &Shape| matches!(shape, Shape::Text(it) if it.galley.text() == "7 put 0 2");
+    let is_label =
+        |shape: &Shape| matches!(shape, Shape::Text(it) if it.galley.text() == "term=7 put key=0 value=2");
     assert_eq!(window.output().shapes.iter().filter(|it| is_label(&it.shape)).count(), 2);
     assert!(window.query_all_by_label_contains("}, differs").next().is_none());
+}
+
+#[test]
+fn a_compacted_log_lines_up_and_its_entries_have_their_own_histories() {
+    let code = PROGRAM.replace("min(m['number'], 2)})", "m['number']})\n        del self.log[:-2]");
+    let mut window = running(LAPTOP, &code);
+    let [whole, compacted] =
+        ["Entry n1: log[2]", "Entry n2: log[1]"].map(|it| window.get_by_label_contains(it).rect());
+    assert_eq!(whole.left(), compacted.left());
+    assert!(window.query_all_by_label_contains("}, differs").next().is_none());
+    click(&mut window, "Entry n2: log[1]");
+    window.get_by_label_contains("self.log[1] on n2");
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! Finds the values that differ between columns, have changed or are not yet durable.
 
 use run::sorting::SharedSort;
-use sim::debug::{Key, Tree};
+use sim::debug::{Key, Path, Tree};
 
-use super::Table;
+use super::Column;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct Marks {
@@ -13,12 +13,12 @@ pub(super) struct Marks {
     pub is_unsynced: bool,
 }
 
-/// Compares the values at `path` with each other, with their earlier values and with their durable ones.
-pub(super) fn marks_at(table: &Table<'_>, path: &[Key]) -> Vec<Marks> {
-    let Some((key, parent)) = path.split_last() else { return Vec::new() };
-    // A node that is down, or whose kind has no such field, takes no part in the comparison.
-    let values: Vec<Option<Option<&Tree>>> = (table.columns.iter())
-        .map(|column| {
+/// Compares the values at `paths`, one for each column, with each other, with their earlier values and with their durable ones.
+pub(super) fn marks_at(columns: &[Column], paths: &[Option<Path>]) -> Vec<Marks> {
+    // A node takes no part in the comparison if it is down, if its kind has no such field, or if it has compacted the entry.
+    let values: Vec<Option<Option<&Tree>>> = (columns.iter().zip(paths))
+        .map(|(column, path)| {
+            let (key, parent) = path.as_ref()?.split_last()?;
             let parent = column.value.as_ref()?.get(parent)?;
             let value = parent.get(std::slice::from_ref(key));
             let is_field = matches!(key, Key::Field(_)) || matches!(parent, Tree::Record { .. });
@@ -35,15 +35,29 @@ pub(super) fn marks_at(table: &Table<'_>, path: &[Key]) -> Vec<Marks> {
     let agrees: Vec<_> = values.iter().map(|value| value.map(|value| is_equal(candidate, value))).collect();
     let count = |wanted| agrees.iter().filter(|it| **it == Some(wanted)).count();
     let has_majority = count(true) > count(false);
-    let marks = table.columns.iter().zip(&values).zip(&agrees).map(|((column, value), agrees)| {
+    let marks = columns.iter().zip(paths).enumerate().map(|(index, (column, path))| {
+        let (value, agrees) = (values[index].flatten(), agrees[index]);
         let is_unlike = |other: &Option<Tree>| {
-            other.as_ref().is_some_and(|other| !is_equal(other.get(path), value.flatten()))
+            other.as_ref().zip(path.as_ref()).is_some_and(|(other, path)| !is_equal(other.get(path), value))
         };
         Marks {
             differs: agrees.is_some_and(|agrees| !agrees || !has_majority),
             is_changed: column.value.is_some() && is_unlike(&column.before),
             is_unsynced: is_unlike(&column.durable),
         }
+    });
+    marks.collect()
+}
+
+/// Compares each entry of the list at `path` with its earlier value and with its durable one.
+pub(super) fn entry_marks(column: &Column, path: &[Key]) -> Vec<Marks> {
+    let [now, before, durable] = [&column.value, &column.before, &column.durable]
+        .map(|it| it.as_ref().map(|it| it.get(path).cloned()));
+    let now = now.flatten();
+    let marks = entries(&now).iter().enumerate().map(|(index, entry)| {
+        let is_unlike = |list: &Option<Tree>| !is_equal(entries(list).get(index), Some(entry));
+        let [is_changed, is_unsynced] = [&before, &durable].map(|it| it.as_ref().is_some_and(is_unlike));
+        Marks { differs: false, is_changed, is_unsynced }
     });
     marks.collect()
 }
@@ -55,18 +69,12 @@ pub(super) fn entries(list: &Option<Tree>) -> &[Tree] {
     }
 }
 
-/// Whether two lists have different entries at `index`. A list that is merely shorter does not count.
-pub(super) fn conflict_at(lists: &[Option<Tree>], index: usize) -> bool {
-    let mut present = lists.iter().filter_map(|list| entries(list).get(index));
-    present.next().is_some_and(|first| present.any(|other| !is_same(other, first)))
-}
-
 fn is_equal(a: Option<&Tree>, b: Option<&Tree>) -> bool {
     a.zip(b).map_or(a.is_none() && b.is_none(), |(a, b)| is_same(a, b))
 }
 
 /// Whether two values are equal, whatever the order of their keys. A message does not keep the order of a dictionary's keys.
-fn is_same(a: &Tree, b: &Tree) -> bool {
+pub(super) fn is_same(a: &Tree, b: &Tree) -> bool {
     let have_same_parts = |ours: &[(Key, Tree)], theirs: &[(Key, Tree)]| {
         let is_same_part = |(a, b): (&(Key, Tree), &(Key, Tree))| a.0 == b.0 && is_same(&a.1, &b.1);
         ours.len() == theirs.len()

@@ -3,8 +3,8 @@
 use eframe::egui::{EventFilter, Id, Key, Modifiers, Ui};
 
 use super::View;
-use super::compare::entries;
 use super::rows::{Kind, Row};
+use crate::within::Within;
 
 /// The number of rows that Page Up and Page Down move by.
 const PAGE_ROWS: usize = 10;
@@ -15,8 +15,8 @@ pub(super) struct Cursor {
     pub row: usize,
     /// The column in a row of values, or `None` for its name.
     pub column: Option<usize>,
-    /// The index in a row of cells.
-    pub entry: usize,
+    /// The slot in a row of cells.
+    pub slot: usize,
 }
 
 /// Handles the keys of the tree with this ID, which has the focus. Returns whether one was pressed.
@@ -35,8 +35,8 @@ pub(super) fn handle(ui: &Ui, id: Id, view: &mut View, rows: &[Row]) -> bool {
         (Key::ArrowDown, ..) => cursor.row += 1,
         (Key::PageUp, ..) => cursor.row = cursor.row.saturating_sub(PAGE_ROWS),
         (Key::PageDown, ..) => cursor.row += PAGE_ROWS,
-        (Key::ArrowLeft, Kind::Cells { .. }, _) => cursor.entry = cursor.entry.saturating_sub(1),
-        (_, Kind::Cells { .. }, _) => cursor.entry += 1,
+        (Key::ArrowLeft, Kind::Cells { .. }, _) => cursor.slot = cursor.slot.saturating_sub(1),
+        (_, Kind::Cells { .. }, _) => cursor.slot += 1,
         (Key::ArrowLeft, _, Some(column)) => cursor.column = column.checked_sub(1),
         (Key::ArrowLeft, Kind::Value { is_open: Some(true), .. }, None) => view.set_open(&row.path, false),
         (Key::ArrowLeft, ..) => {
@@ -49,16 +49,18 @@ pub(super) fn handle(ui: &Ui, id: Id, view: &mut View, rows: &[Row]) -> bool {
     }
     let cursor = &mut view.cursor;
     cursor.row = cursor.row.min(rows.len() - 1);
-    if matches!(rows[cursor.row].kind, Kind::Indices { .. }) {
+    if matches!(rows[cursor.row].kind, Kind::Indices(_)) {
         cursor.row =
             if key == Key::ArrowDown { (rows.len() - 1).min(cursor.row + 1) } else { cursor.row - 1 };
     }
-    let reached = &rows[cursor.row];
-    if let Kind::Cells { column, first_difference } = reached.kind {
+    if let Kind::Cells { column, log } = &rows[cursor.row].kind {
         if !matches!(row.kind, Kind::Cells { .. }) {
-            cursor.entry = first_difference.unwrap_or(usize::MAX);
+            cursor.slot = log.alignment.first_difference.unwrap_or(usize::MAX);
         }
-        cursor.entry = cursor.entry.min(entries(&reached.values[column]).len().saturating_sub(1));
+        let slots = &log.alignment.slots[*column];
+        // An empty row keeps the slot for the rows beyond it.
+        let slots = if slots.is_empty() { 0..log.alignment.slot_count() } else { slots.clone() };
+        cursor.slot = cursor.slot.within(slots.start, slots.end.saturating_sub(1));
     }
     true
 }

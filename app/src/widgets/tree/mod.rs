@@ -2,9 +2,11 @@
 //!
 //! The rows are listed again only when a tree is replaced or a row is expanded, and only the visible ones are painted.
 
+mod align;
 mod cells;
 mod compare;
 mod keyboard;
+mod labels;
 mod paint;
 mod rows;
 #[cfg(test)]
@@ -55,6 +57,8 @@ pub(crate) struct Table<'a> {
     pub removable: &'a [Key],
     /// The column and path of the value to outline.
     pub selected: Option<(usize, &'a [Key])>,
+    /// Whether the values look like links.
+    pub has_links: bool,
 }
 
 #[derive(Debug, PartialEq)]
@@ -86,7 +90,7 @@ impl View {
     /// Removes the rows of the entry that is picked in the list at `path`, and returns that pick.
     fn unpick(&mut self, path: &[Key]) -> Option<Pick> {
         let pick = self.fold(path).picked.take()?;
-        let entry = [path, &[Key::Index(pick.index as u64)]].concat();
+        let entry = [path, &[Key::Index(pick.slot as u64)]].concat();
         self.folds.retain(|other, _| !other.starts_with(&entry));
         Some(pick)
     }
@@ -95,7 +99,7 @@ impl View {
     fn set_open(&mut self, path: &[Key], is_open: bool) {
         let Some((key, list)) = path.split_last() else { return };
         let picked = self.folds.get(list).and_then(|fold| fold.picked);
-        if !is_open && picked.is_some_and(|pick| *key == Key::Index(pick.index as u64)) {
+        if !is_open && picked.is_some_and(|pick| *key == Key::Index(pick.slot as u64)) {
             self.unpick(list);
         } else {
             self.fold(path).is_open = Some(is_open);
@@ -258,12 +262,12 @@ impl Table<'_> {
     }
 }
 
-/// Shows named values one below the other, as tall as they are. Returns the index and the path of the value that was chosen.
+/// Shows named values as links, one below the other. Returns the index and the path of the value that was chosen.
 pub(crate) fn value_tree(ui: &mut Ui, id_salt: &str, roots: &[(Arc<str>, Tree)]) -> Option<(usize, Path)> {
-    named_values(ui, id_salt, roots, 0, None)
+    show_named(ui, id_salt, roots, None, Table { has_links: true, ..Table::default() })
 }
 
-/// Like [`value_tree`], with `open_levels` levels expanded at first and the `selected` value outlined.
+/// Like [`value_tree`], but in plain text, with `open_levels` levels expanded at first and the `selected` value outlined.
 pub(crate) fn named_values(
     ui: &mut Ui,
     id_salt: &str,
@@ -271,13 +275,24 @@ pub(crate) fn named_values(
     open_levels: usize,
     selected: Option<(usize, &[Key])>,
 ) -> Option<(usize, Path)> {
+    show_named(ui, id_salt, roots, selected, Table { open_levels, ..Table::default() })
+}
+
+/// Shows `roots` in a table that is as tall as its rows, and otherwise like `style`.
+fn show_named(
+    ui: &mut Ui,
+    id_salt: &str,
+    roots: &[(Arc<str>, Tree)],
+    selected: Option<(usize, &[Key])>,
+    style: Table<'_>,
+) -> Option<(usize, Path)> {
     let fields: Arc<[_]> =
         roots.iter().map(|(name, tree)| (Key::Field(name.clone()), tree.clone())).collect();
     let columns = [Column { value: Some(Tree::Map(fields.clone())), ..Column::default() }];
     let selected =
         selected.and_then(|(root, path)| Some([std::slice::from_ref(&fields.get(root)?.0), path].concat()));
     let selected = selected.as_deref().map(|path| (0, path));
-    let table = Table { columns: &columns, open_levels, selected, ..Table::default() };
+    let table = Table { columns: &columns, selected, ..style };
     let visible = Rect::from_x_y_ranges(ui.available_rect_before_wrap().x_range(), ui.clip_rect().y_range());
     let TableEvent::Ask(_, path) = table.show_rows(ui, ui.scope_id().with(id_salt), visible).0? else {
         return None;

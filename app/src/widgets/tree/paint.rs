@@ -18,7 +18,7 @@ use crate::widgets::{layout_single_line, paint_text_left_aligned, set_accessible
 pub(super) enum Target {
     Name,
     Column(usize),
-    Entry(usize),
+    Slot(usize),
 }
 
 /// One frame of one table.
@@ -56,10 +56,8 @@ impl Painting<'_> {
                     self.show_name(row, rect, *is_open);
                 }
                 Kind::Text(lines) => self.show_lines(rect, lines),
-                Kind::Indices { first_difference } => self.show_indices(row, rect, *first_difference),
-                Kind::Cells { column, first_difference } => {
-                    self.show_cells(row, rect, *column, *first_difference)
-                }
+                Kind::Indices(log) => self.show_indices(row, rect, log),
+                Kind::Cells { column, log } => self.show_cells(row, rect, *column, log),
             }
         }
         let cursor = self.view.cursor;
@@ -134,7 +132,9 @@ impl Painting<'_> {
         if response.on_hover_text(theme::mono_text(name)).clicked() {
             match (is_open, row.values.iter().position(Option::is_some)) {
                 (Some(is_open), _) => self.view.set_open(&row.path, !is_open),
-                (None, Some(column)) => self.event = Some(TableEvent::Ask(column, row.path.clone())),
+                (None, Some(column)) => {
+                    self.event = row.path_in(column).map(|it| TableEvent::Ask(column, it))
+                }
                 (None, None) => {}
             }
         }
@@ -160,7 +160,9 @@ impl Painting<'_> {
                 this.ui.painter().rect_filled(face, 3, palette.hovered_colour(palette.panel));
             }
             this.paint_marks(face, marks, palette.text);
-            let Some(value) = &row.values[column] else { return };
+            let (Some(original), Some(path)) = (&row.values[column], row.path_in(column)) else { return };
+            let [value, before] = if has_cells { [None; 2] } else { row.previewed(this.table, column) };
+            let value = value.unwrap_or(original);
             let summary = |max_chars| match entries(&row.values[column]).len() {
                 1 if has_cells => "1 entry".to_owned(),
                 count @ 2.. if has_cells => format!("{} entries", format_grouped_digits(count as i64)),
@@ -175,18 +177,21 @@ impl Painting<'_> {
             {
                 shown = text::preview(&Tree::Record { name: "".into(), fields: fields.clone() }, width);
             }
-            let before =
-                this.table.columns[column].before.as_ref().filter(|_| marks.is_changed && !has_cells);
-            if let Some(before) = before.and_then(|before| before.get(&row.path)) {
+            if let Some(before) = before {
                 let change = format!("{} → {shown}", text::preview(before, width));
                 if change.chars().count() <= width {
                     shown = change;
                 }
             }
-            this.paint_text(cell, &shown, palette.text);
-            let name = this.value_name(column, &row.path, &summary(80), marks);
+            let name = this.value_name(column, &path, &summary(80), marks);
             let response = this.interact(cell, Target::Column(column), &name);
-            this.offer_value(&response, column, &row.path, value);
+            let has_links = this.table.has_links;
+            let text = this.paint_text(cell, &shown, if has_links { palette.act } else { palette.text });
+            if has_links && response.hovered() {
+                let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, palette.act);
+                this.ui.painter().hline(text.x_range(), text.bottom(), stroke);
+            }
+            this.offer_value(&response, column, &path, original);
         });
     }
 
@@ -243,7 +248,7 @@ impl Painting<'_> {
         match target {
             Target::Name => cursor.column = None,
             Target::Column(column) => cursor.column = Some(column),
-            Target::Entry(entry) => cursor.entry = entry,
+            Target::Slot(slot) => cursor.slot = slot,
         }
         let response = if cursor == self.view.cursor && !self.is_cursor_shown {
             self.is_cursor_shown = true;
@@ -278,8 +283,12 @@ impl Painting<'_> {
         }
     }
 
-    pub fn paint_text(&self, rect: Rect, text: &str, colour: Color32) {
+    /// Paints one line at the left of `rect`, and returns the area that it covers.
+    pub fn paint_text(&self, rect: Rect, text: &str, colour: Color32) -> Rect {
         let galley = layout_single_line(self.ui, text, font(), colour, rect.width() - 2.0 * PADDING + 1.0);
-        paint_text_left_aligned(self.ui, rect, rect.left() + PADDING, galley);
+        let corner = pos2(rect.left() + PADDING, rect.center().y - galley.size().y / 2.0);
+        let area = Rect::from_min_size(corner, galley.size());
+        paint_text_left_aligned(self.ui, rect, area.left(), galley);
+        area
     }
 }

@@ -5,16 +5,15 @@ use std::sync::{Arc, OnceLock};
 
 use sim::debug::{Key, Path, Tree};
 
-use super::compare::{Marks, conflict_at, entries, marks_at};
+use super::align::{Alignment, Values, aligned_parts, in_common_order};
+use super::compare::{Marks, entries, entry_marks, marks_at};
+use super::labels::Labels;
 use super::{Table, text};
 
 /// The length of the longest path at which the main log is looked for.
 const MAX_LOG_DEPTH: usize = 4;
 /// The size of the largest dictionary in which the main log is looked for, such as one with a log for each partition.
 const MAX_LOGS_IN_MAP: usize = 8;
-
-/// The values at one path, one for each column.
-pub(super) type Values = Arc<[Option<Tree>]>;
 
 /// What the user has done to the row at one path.
 #[derive(Clone, Copy, Default)]
@@ -23,7 +22,7 @@ pub(super) struct Fold {
     pub is_open: Option<bool>,
     /// The most records that one of the row's lists has had.
     max_entries: usize,
-    /// The index of the leftmost cell, if the user has scrolled.
+    /// The slot of the leftmost cell, if the user has scrolled.
     pub first_cell: Option<usize>,
     /// The entry that is shown below the cells.
     pub picked: Option<Pick>,
@@ -33,40 +32,78 @@ pub(super) struct Fold {
 #[derive(Clone, Copy)]
 pub(super) struct Pick {
     pub column: usize,
-    pub index: usize,
-    /// The index of the leftmost cell at the time, which keeps the clicked cell in place.
+    pub slot: usize,
+    /// The slot of the leftmost cell at the time, which keeps the clicked cell in place.
     pub first_cell: usize,
 }
 
 pub(super) type Folds = BTreeMap<Path, Fold>;
 
-#[derive(Clone, Debug, PartialEq)]
+/// The lists of records at one path, which are drawn as cells.
+pub(super) struct Log {
+    pub alignment: Alignment,
+    pub labels: Labels,
+}
+
 pub(super) enum Kind {
     /// A name and its values. `is_open` is `None` if there is nothing more to show.
     Value { is_open: Option<bool>, has_cells: bool },
     /// One line of an expanded text, for each column.
     Text(Vec<String>),
     /// The indices above a list's cells.
-    Indices { first_difference: Option<usize> },
+    Indices(Arc<Log>),
     /// One column's list, as cells.
-    Cells { column: usize, first_difference: Option<usize> },
+    Cells { column: usize, log: Arc<Log> },
 }
 
 pub(super) struct Row {
+    /// In a list that is drawn as cells, it has slots in place of indices.
     pub path: Path,
     pub kind: Kind,
     pub values: Values,
-    /// Comparing large values is slow, so it waits until the row is visible.
+    /// The logs along `path` whose slots are not indices, each with the position of its slot in `path`.
+    shifted_logs: Vec<(usize, Arc<Log>)>,
+    /// Comparing and reordering large values is slow, so both wait until the row is visible.
     marks: OnceLock<Vec<Marks>>,
+    previewed: OnceLock<Vec<Option<Tree>>>,
 }
 
 impl Row {
+    /// The path of the row's value in one column. There is none if the column's list starts after this row's slot.
+    pub fn path_in(&self, column: usize) -> Option<Path> {
+        let mut path = self.path.clone();
+        for (position, log) in &self.shifted_logs {
+            if let Key::Index(slot) = &mut path[*position] {
+                *slot = slot.checked_sub(log.alignment.slots[column].start as u64)?;
+            }
+        }
+        Some(path)
+    }
+
+    /// The marks of each column's value or, in a row of cells, of each entry.
     pub fn marks(&self, table: &Table<'_>) -> &[Marks] {
-        self.marks.get_or_init(|| marks_at(table, &self.path))
+        self.marks.get_or_init(|| match self.kind {
+            Kind::Cells { column, .. } => {
+                self.path_in(column).map(|it| entry_marks(&table.columns[column], &it)).unwrap_or_default()
+            }
+            _ => marks_at(table.columns, &Vec::from_iter((0..self.values.len()).map(|it| self.path_in(it)))),
+        })
+    }
+
+    /// The value to preview in one column, and the earlier one if it has changed. Keys are in the same order in all columns.
+    pub fn previewed(&self, table: &Table<'_>, column: usize) -> [Option<&Tree>; 2] {
+        let all = self.previewed.get_or_init(|| {
+            let earlier = self.marks(table).iter().enumerate().map(|(column, marks)| {
+                let before = table.columns[column].before.as_ref().filter(|_| marks.is_changed)?;
+                before.get(&self.path_in(column)?).cloned()
+            });
+            in_common_order(&Vec::from_iter(self.values.iter().cloned().chain(earlier)))
+        });
+        [all[column].as_ref(), all[self.values.len() + column].as_ref()]
     }
 }
 
-pub(super) fn longest(lists: &[Option<Tree>]) -> usize {
+fn longest(lists: &[Option<Tree>]) -> usize {
     lists.iter().map(|list| entries(list).len()).max().unwrap_or(0)
 }
 
@@ -74,34 +111,13 @@ fn has_parts(tree: &Tree) -> bool {
     tree.parts().next().is_some()
 }
 
-/// The parts of `values`, aligned by key.
-fn aligned_parts(values: &[Option<Tree>]) -> Vec<(Key, Values)> {
-    let mut positions = BTreeMap::new();
-    let mut parts: Vec<(Key, Vec<Option<Tree>>)> = Vec::new();
-    let mut are_sorted = true;
-    for (column, tree) in values.iter().enumerate() {
-        let mut previous = None;
-        for (key, part) in tree.iter().flat_map(Tree::parts) {
-            are_sorted &= previous.replace(key.clone()).is_none_or(|previous| previous < key);
-            let position = *positions.entry(key.clone()).or_insert(parts.len());
-            if position == parts.len() {
-                parts.push((key, vec![None; values.len()]));
-            }
-            parts[position].1[column] = Some(part.clone());
-        }
-    }
-    let order: Vec<usize> =
-        if are_sorted { positions.into_values().collect() } else { (0..parts.len()).collect() };
-    order.into_iter().map(|at| (parts[at].0.clone(), std::mem::take(&mut parts[at].1).into())).collect()
-}
-
 /// Lists the rows of `table`, whose columns have space for `width` characters each.
 pub(super) fn flatten(table: &Table<'_>, folds: &mut Folds, width: usize) -> Vec<Row> {
     let roots: Vec<_> = table.columns.iter().map(|column| column.value.clone()).collect();
     let main_log = table.has_titles().then(|| find_main_log(folds, &[], &roots)).flatten().map(|it| it.1);
-    let mut builder =
-        Builder { table, folds, width, main_log: main_log.unwrap_or_default(), rows: Vec::new() };
-    builder.add_parts(&[], &roots, None, table.open_levels);
+    let main_log = main_log.unwrap_or_default();
+    let mut builder = Builder { table, folds, width, main_log, shifted_logs: Vec::new(), rows: Vec::new() };
+    builder.add_parts(&[], &aligned_parts(&roots), table.open_levels);
     builder.rows
 }
 
@@ -148,22 +164,21 @@ struct Builder<'a> {
     width: usize,
     /// The path of the list that is shown first and without being asked for, or an empty path.
     main_log: Path,
+    /// The [`Row::shifted_logs`] of the rows that are being added.
+    shifted_logs: Vec<(usize, Arc<Log>)>,
     rows: Vec<Row>,
 }
 
 impl Builder<'_> {
-    /// Adds the parts of `values`, apart from `skipped`. Removable rows come first, and then the way to the main log.
-    fn add_parts(&mut self, path: &[Key], values: &[Option<Tree>], skipped: Option<Key>, open_levels: usize) {
+    /// Adds the parts of the value at `path`. Removable rows come first, and then the way to the main log.
+    fn add_parts(&mut self, path: &[Key], parts: &[(Key, Values)], open_levels: usize) {
         let towards_log = self.main_log.strip_prefix(path).and_then(<[Key]>::first).cloned();
         let removable = if path.is_empty() { self.table.removable } else { &[] };
         let rank = |key: &Key| {
             if removable.contains(key) { 0 } else { 2 - u8::from(Some(key) == towards_log.as_ref()) }
         };
-        let parts = aligned_parts(values);
         for wanted in 0..3 {
-            for (key, part) in
-                parts.iter().filter(|(key, _)| rank(key) == wanted && Some(key) != skipped.as_ref())
-            {
+            for (key, part) in parts.iter().filter(|(key, _)| rank(key) == wanted) {
                 self.add([path, std::slice::from_ref(key)].concat(), part, open_levels);
             }
         }
@@ -179,7 +194,15 @@ impl Builder<'_> {
         let is_nested = values.iter().flatten().any(has_parts);
         let has_long_text = values.iter().flatten().any(is_long);
         let is_open = (is_nested || has_long_text).then(|| fold.is_open.unwrap_or(is_open_at_first));
-        let row = |kind| Row { path: path.clone(), kind, values: values.clone(), marks: OnceLock::new() };
+        let shifted_logs = self.shifted_logs.clone();
+        let row = |kind| Row {
+            path: path.clone(),
+            kind,
+            values: values.clone(),
+            shifted_logs: shifted_logs.clone(),
+            marks: OnceLock::new(),
+            previewed: OnceLock::new(),
+        };
         self.rows.push(row(Kind::Value { is_open, has_cells }));
         if has_long_text && is_open == Some(true) {
             let texts: Vec<String> = (values.iter())
@@ -195,24 +218,29 @@ impl Builder<'_> {
             }
         }
         if has_cells {
-            let first_difference = (0..longest(values)).find(|index| conflict_at(values, *index));
-            self.rows.push(row(Kind::Indices { first_difference }));
+            let log = Arc::new(Log { alignment: Alignment::of(values), labels: Labels::of(values) });
+            self.rows.push(row(Kind::Indices(log.clone())));
             for (column, value) in values.iter().enumerate() {
                 if value.is_some() || self.table.columns[column].value.is_none() {
-                    self.rows.push(row(Kind::Cells { column, first_difference }));
+                    self.rows.push(row(Kind::Cells { column, log: log.clone() }));
                 }
             }
-        }
-        let picked = fold.picked.map(|pick| pick.index).filter(|index| has_cells && *index < longest(values));
-        let picked_key = picked.map(|index| Key::Index(index as u64));
-        if let (Some(index), Some(key)) = (picked, &picked_key) {
-            let entry = values.iter().map(|list| entries(list).get(index).cloned()).collect();
-            // Only a difference is worth the rows that push the other variables down.
-            let levels = if conflict_at(values, index) { usize::MAX } else { 1 };
-            self.add([path.as_slice(), std::slice::from_ref(key)].concat(), &entry, levels);
-        }
-        if is_open == Some(true) {
-            self.add_parts(&path, values, picked_key, open_levels.saturating_sub(1));
+            self.shifted_logs.extend(log.alignment.is_shifted().then(|| (path.len(), log.clone())));
+            let alignment = &log.alignment;
+            let part = |slot: usize| (Key::Index(slot as u64), alignment.entries_at(values, slot));
+            let picked = fold.picked.map(|pick| pick.slot).filter(|slot| *slot < alignment.slot_count());
+            if let Some(slot) = picked {
+                // Only a difference is worth the rows that push the other variables down.
+                let levels = if alignment.conflicts[slot] { usize::MAX } else { 1 };
+                self.add_parts(&path, &[part(slot)], levels);
+            }
+            if is_open == Some(true) {
+                let others = (0..alignment.slot_count()).filter(|slot| Some(*slot) != picked);
+                self.add_parts(&path, &Vec::from_iter(others.map(part)), open_levels.saturating_sub(1));
+            }
+            self.shifted_logs.truncate(shifted_logs.len());
+        } else if is_open == Some(true) {
+            self.add_parts(&path, &aligned_parts(values), open_levels.saturating_sub(1));
         }
     }
 }

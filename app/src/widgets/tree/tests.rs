@@ -90,29 +90,115 @@ fn long_logs_open_at_their_first_difference_and_a_click_shows_the_entry() {
     assert_eq!(window.state().1, [TableEvent::Ask(1, vec![Key::Field("log".into()), Key::Index(300)])]);
     click(&mut window, "Earlier entries of log");
     assert!(window.query_by_label_contains("Entry n1: log[300]").is_none());
-    window.get_by_label_contains("Entry n1: log[295]");
+    window.get_by_label_contains("Entry n1: log[297]");
+}
+
+/// Aligns lists with one entry for each letter. Returns their first slots and the first difference.
+fn align(lists: &[&str]) -> (Vec<usize>, Option<usize>) {
+    let list = |text: &&str| Some(Tree::List(text.bytes().map(|it| entry(1, it.into())).collect()));
+    let alignment = align::Alignment::of(&Vec::from_iter(lists.iter().map(list)));
+    (alignment.slots.iter().map(|it| it.start).collect(), alignment.first_difference)
+}
+
+#[test]
+fn compacted_logs_are_aligned_by_their_entries() {
+    assert_eq!(align(&["abcdef", "def", "", "f"]), (vec![0, 3, 0, 5], None));
+    assert_eq!(align(&["cdefgh", "abc"]), (vec![2, 0], None));
+    assert_eq!(align(&["abcdef", "cdxy"]), (vec![0, 2], Some(4)));
+    assert_eq!(align(&["ab", "efghij", "bcde"]), (vec![0, 4, 1], None), "through a third log");
+    assert_eq!(align(&["0abcdef", "1dex"]), (vec![0, 3], Some(6)), "after a placeholder");
+    assert_eq!(align(&["abacabad", "cabad"]), (vec![0, 3], None), "with repeated entries");
+}
+
+#[test]
+fn alignment_hides_no_lost_reordered_or_replaced_entry() {
+    for (lists, first) in [
+        (["abcdefgh", "abdefgh"], 2),
+        (["ab", "ba"], 0),
+        (["abc", "bca"], 0),
+        (["0ab", "0ba"], 1),
+        (["0abc", "0bc"], 1),
+        (["abcd", "xbcd"], 0),
+        (["abc", "xyz"], 0),
+        (["aaab", "aab"], 2),
+    ] {
+        assert_eq!(align(&lists), (vec![0, 0], Some(first)), "{lists:?}");
+    }
+}
+
+#[test]
+fn an_entry_of_a_compacted_log_keeps_its_own_index() {
+    use egui::Key::{ArrowDown, ArrowLeft, Tab};
+    let log = |title, from: i64, last_term| {
+        let entries = (from..10).map(|index| entry(if index < 9 { 1 } else { last_term }, index));
+        node(title, &[("log", Tree::List(entries.collect()))])
+    };
+    let mut window = window(vec![log("n1", 0, 1), log("n2", 8, 2)]);
+    let left = |window: &Window, label| window.get_by_label_contains(label).rect().left();
+    assert_eq!(left(&window, "Entry n1: log[8]"), left(&window, "Entry n2: log[0]"));
+    assert_eq!(window.query_all_by_label_contains("), differs").count(), 2);
+    assert!(press(&mut window, &[Tab, ArrowDown, ArrowDown]).starts_with("Entry n2: log[1]"));
+    assert!(press(&mut window, &[ArrowLeft; 3]).starts_with("Entry n2: log[0]"));
+
+    click(&mut window, "Entry n2: log[1]");
+    window.get_by_label("n1: log[9].command.value = 9");
+    click(&mut window, "n2: log[1].term = 2, differs");
+    let path = vec![Key::Field("log".into()), Key::Index(1), Key::Field("term".into())];
+    assert_eq!(window.state().1.last(), Some(&TableEvent::Ask(1, path)));
+    click(&mut window, "Collapse log[9]");
+    click(&mut window, "Expand log");
+    assert!(
+        window.query_by_label_contains("n2: log[0] = (command=(key=7, type=\"write\", value=0").is_none()
+    );
+    window.get_by_label("n1: log[0] = (command=(key=7, type=\"write\", value=0), term=1)");
+}
+
+#[test]
+fn the_cursor_on_the_name_of_a_log_does_not_scroll_its_cells() {
+    let log = Tree::List((0..50).map(|index| entry(1, index)).collect());
+    let mut window = window(vec![node("n1", &[("log", log)])]);
+    assert_eq!(press(&mut window, &[egui::Key::Tab, egui::Key::ArrowUp]), "Expand log");
+    window.get_by_label_contains("Entry n1: log[49]");
+}
+
+#[test]
+fn equal_dictionaries_show_their_keys_in_the_same_order() {
+    let with = |title, keys: [&str; 2]| {
+        let inner = Tree::Map(keys.map(|key| (Key::text(key), Tree::Int(1))).into());
+        node(title, &[("store", Tree::Map(keys.map(|key| (Key::text(key), inner.clone())).into()))])
+    };
+    let window = window(vec![with("n1", ["b", "a"]), with("n2", ["a", "b"])]);
+    for title in ["n1", "n2"] {
+        window.get_by_label(&format!(
+            r#"{title}: store = {{"b": {{"b": 1, "a": 1}}, "a": {{"b": 1, "a": 1}}}}"#
+        ));
+    }
 }
 
 #[test]
 fn a_cell_has_its_term_and_type_first_whatever_the_other_entries_are() {
     let numbered = |index| record(&[("index", Tree::Int(index)), ("term", Tree::Int(1))]);
     let lists = [Some(Tree::List((0..3).map(numbered).collect()))];
-    let labels = cells::Labels::of(&lists);
-    assert_eq!(labels.summarize(&entry(3, 8)), ("3 write 7 8".to_owned(), 3));
+    let labels = labels::Labels::of(&lists);
+    assert_eq!(labels.summarize(&entry(3, 8)), ("term=3 write key=7 value=8".to_owned(), 3));
     assert_eq!(
         labels.explain(&entry(3, 8)),
         "term = 3\ncommand.type = \"write\"\ncommand.key = 7\ncommand.value = 8"
     );
     let writes = [Some(Tree::List((0..3).map(|value| entry(1, value)).collect()))];
-    assert_eq!(cells::Labels::of(&writes).summarize(&entry(1, 2)).0, "1 write 7 2");
+    assert_eq!(labels::Labels::of(&writes).summarize(&entry(1, 2)).0, "term=1 write key=7 value=2");
 
     let variants = ["Prepare", "Commit"].map(|name| Tree::Record {
         name: name.into(),
         fields: [(Key::Field("id".into()), Tree::Int(4))].into(),
     });
     let lists = [Some(Tree::List(variants.clone().into()))];
-    let labels = cells::Labels::of(&lists);
-    assert_eq!(variants.map(|it| labels.summarize(&it).0), ["Prepare 4", "Commit 4"]);
+    let labels = labels::Labels::of(&lists);
+    assert_eq!(variants.map(|it| labels.summarize(&it).0), ["Prepare id=4", "Commit id=4"]);
+
+    let pair = Tree::List([Tree::Int(2), Tree::Text("a".into())].into());
+    assert_eq!(labels.summarize(&pair).0, "2 a");
+    assert_eq!(labels.summarize(&record(&[("op", Tree::Null), ("stamp", pair)])).0, "op=None stamp=2,a");
 }
 
 #[test]

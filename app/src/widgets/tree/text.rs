@@ -4,7 +4,7 @@ use std::fmt::{self, Write};
 
 use sim::debug::{Key, Tree};
 
-/// The start of `tree` on one line, at most `max_chars` long. The cost does not depend on the size of the tree.
+/// The start of `tree` on one line, at most `max_chars` long. The parts beyond that are not visited.
 pub(crate) fn preview(tree: &Tree, max_chars: usize) -> String {
     struct Bounded(String, usize);
 
@@ -19,7 +19,12 @@ pub(crate) fn preview(tree: &Tree, max_chars: usize) -> String {
     }
 
     let mut start = Bounded(String::new(), max_chars);
-    if write!(start, "{tree}").is_err() {
+    let written = match tree {
+        // Quoting a text scans all of it.
+        Tree::Text(text) => write!(start, "{:?}", text.chars().take(max_chars).collect::<String>()),
+        _ => write!(start, "{tree}"),
+    };
+    if written.is_err() {
         start.0.pop();
         start.0.push('…');
     }

@@ -43,7 +43,7 @@ pub(super) fn show(ui: &mut Ui, state: &State) {
         )),
     });
     let selected = selected.as_ref().map(|(column, path)| (*column, path.as_slice()));
-    let table = Table { columns: &columns, open_levels: 0, removable: &removable, selected };
+    let table = Table { columns: &columns, removable: &removable, selected, ..Table::default() };
     let space = ui.available_rect_before_wrap();
     let (above, below) = space.split_top_bottom_at_y(space.bottom() - TextSize::Secondary.line_height());
     let event = table.show(&mut ui.new_child(UiBuilder::new().max_rect(above)), state.lab().about().id);

@@ -102,7 +102,7 @@ impl ValuesState {
                 if self.snapshot.as_ref().is_none_or(|snapshot| snapshot.moment != moment) {
                     self.snapshot = Some(Snapshot::read(playback, moment));
                 }
-                for watch in &mut self.watches {
+                for watch in self.watches.iter_mut().filter(|_| self.tab == ValuesTab::State) {
                     watch.evaluate(playback, moment);
                 }
             }
