@@ -101,7 +101,8 @@ impl Painting<'_> {
             let cell = first_cell.translate(vec2((slot - window.start) as f32 * first_cell.width(), 0.0));
             let path = [list_path.as_slice(), &[Key::Index(index as u64)]].concat();
             let (mut label, colour) = log.labels.summarize(entry);
-            if index != slot {
+            // The indices above the cells are another list's.
+            if index != slot && slot == window.start.max(slots.start) {
                 label = format!("[{index}] {label}");
             }
             let marks = Marks { differs: log.alignment.conflicts[slot], ..row.marks(self.table)[index] };

@@ -15,6 +15,8 @@ const MAX_SCALARS: usize = 24;
 const SAMPLED_ENTRIES: usize = 32;
 /// The usual names of the field that says under which leader an entry was made.
 const EPOCH_FIELDS: [&str; 4] = ["term", "ballot", "view", "epoch"];
+/// The fields that every request has besides its content. An entry often holds a whole request.
+const ENVELOPE_FIELDS: [&str; 3] = ["msg_id", "src", "dest"];
 
 /// How the entries of one list are labelled on all nodes.
 pub(super) struct Labels {
@@ -75,7 +77,7 @@ impl Labels {
         Self { max_chars: lengths.max().unwrap_or(0), ..labels }
     }
 
-    /// The parts of `entry` that make up its label: the term or the ballot, the type, other words, and then the rest.
+    /// The parts of `entry` that make up its label: the term or the ballot, the type, other words, the rest, and the envelope.
     ///
     /// The order depends only on the entry, so that it reads the same on every node and at every moment.
     fn terms<'a>(&self, entry: &'a Tree) -> Vec<(Path, &'a Tree)> {
@@ -85,6 +87,7 @@ impl Labels {
         terms.order_by(|(path, term)| match term {
             _ if is_named(path.first(), &EPOCH_FIELDS) => 0_u8,
             _ if is_kind(path, term) => 1,
+            _ if is_named(path.last(), &ENVELOPE_FIELDS) => 4,
             // The items of a tuple have no names, so they keep their order.
             _ if path.last().and_then(field_name).is_none() => 3,
             Tree::Text(text) | Tree::Symbol(text)

@@ -196,6 +196,8 @@ fn a_cell_has_its_term_and_type_first_whatever_the_other_entries_are() {
     let labels = labels::Labels::of(&lists);
     assert_eq!(variants.map(|it| labels.summarize(&it).0), ["Prepare id=4", "Commit id=4"]);
 
+    let request = record(&[("msg_id", Tree::Int(1)), ("value", Tree::Int(8))]);
+    assert_eq!(labels.summarize(&request).0, "value=8 msg_id=1");
     let pair = Tree::List([Tree::Int(2), Tree::Text("a".into())].into());
     assert_eq!(labels.summarize(&pair).0, "2 a");
     assert_eq!(labels.summarize(&record(&[("op", Tree::Null), ("stamp", pair)])).0, "op=None stamp=2,a");
