@@ -23,14 +23,27 @@ fn click(window: &mut Window, label: &str) {
     settle(window);
 }
 
-/// Clicks each of `labels`, answers the step's question, and goes on to the next step.
+fn apply(window: &mut Window, action: LessonAction) {
+    window.state_mut().state_mut().apply_action(UiAction::Lesson(action));
+    settle(window);
+}
+
+fn answer(window: &mut Window) {
+    apply(window, LessonAction::Choose(0));
+    apply(window, LessonAction::SubmitAnswer);
+}
+
+fn is_step_done(window: &Window) -> bool {
+    window.state().state().lesson.as_ref().unwrap().phase() == lessons::session::StepPhase::Done
+}
+
+/// Answers the step's question, completes the step by clicking each of `labels`, and goes on to the next step.
 #[track_caller]
 fn follow_step(window: &mut Window, labels: &[&str]) {
+    answer(window);
     labels.iter().for_each(|label| click(window, label));
-    for action in [LessonAction::Choose(0), LessonAction::SubmitAnswer, LessonAction::NextStep] {
-        window.state_mut().state_mut().apply_action(UiAction::Lesson(action));
-        settle(window);
-    }
+    assert!(is_step_done(window), "{labels:?}");
+    apply(window, LessonAction::NextStep);
 }
 
 #[test]
@@ -41,10 +54,17 @@ fn the_controls_that_the_lesson_names_lead_from_the_wrong_value_to_the_bug() {
     settle(&mut window);
     follow_step(&mut window, &["Expand counts"]);
     follow_step(&mut window, &[r#"n1: counts["n2"] = 5"#, "n1: 5, line 33"]);
-    follow_step(&mut window, &["Where did this come from?", r#"m["count"] = 5"#]);
+    follow_step(&mut window, &["Where did this come from?", r#"m["count"] = 5"#, "From line 27, on n2"]);
+    answer(&mut window);
     let back = "Step back a line";
-    for label in ["From line 27, on n2", back, back, back, "Step into"] {
+    for label in [back, back, back, "Step into"] {
         click(&mut window, label);
     }
-    assert!(window.query_all_by_label_contains("line 12").next().is_some());
+    window.get_by_label_contains(" s, line 12");
+    assert!(!is_step_done(&window));
+    for _ in 0..2 {
+        click(&mut window, back);
+    }
+    assert!(is_step_done(&window));
+    window.get_by_label_contains("n2 at 0.520 s, line 33");
 }
