@@ -276,6 +276,12 @@ pub struct StepTable {
 }
 
 impl StepTable {
+    /// The lines without instructions that directly precede any of these instructions.
+    pub fn marks_at(&self, indices: std::ops::Range<usize>) -> impl Iterator<Item = u32> {
+        let first = self.marks.partition_point(|mark| mark.0 < indices.start);
+        self.marks[first..].iter().take_while(move |mark| mark.0 < indices.end).map(|mark| mark.1)
+    }
+
     /// The lines without instructions that control passes on its way to the instruction at `index`, through `label` if it jumps.
     pub fn marks_on_way_to(&self, index: usize, label: Option<Label>) -> impl Iterator<Item = u32> {
         let first = match label {

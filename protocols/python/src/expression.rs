@@ -22,7 +22,7 @@ use crate::vm::Vm;
 
 /// The variable to which the compiled code assigns the result. No expression can spell it.
 const RESULT: &str = "<temporary>";
-const MAX_SOURCE_BYTES: usize = 4 << 10;
+const MAX_SOURCE_CHARS: usize = 4 << 10;
 
 /// A Python expression, which can be evaluated on any machine.
 pub struct Expression {
@@ -54,8 +54,8 @@ pub enum EvaluationError {
 impl Expression {
     pub fn parse(source: &str) -> Result<Self, Error> {
         let refuse = |message: &str| Error::new(ErrorKind::Syntax, "SyntaxError", message.to_owned());
-        if source.len() > MAX_SOURCE_BYTES {
-            return Err(refuse(&format!("an expression has at most {MAX_SOURCE_BYTES} characters")));
+        if source.chars().count() > MAX_SOURCE_CHARS {
+            return Err(refuse(&format!("an expression has at most {MAX_SOURCE_CHARS} characters")));
         }
         let mut tree = parse(source.trim()).map_err(|error| *error)?;
         let value = match tree.body[..] {

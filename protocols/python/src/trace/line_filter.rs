@@ -22,7 +22,7 @@ pub struct Candidate {
 #[derive(Debug)]
 pub(super) struct LineFilter {
     line: u32,
-    /// The depth and the index of the latest instruction, if all of it is on the line.
+    /// The depth and the index of the latest instruction, if all of it is on the line and its frame is still running.
     pub previous: Option<(usize, usize)>,
     candidates: Vec<Candidate>,
 }
@@ -39,12 +39,12 @@ impl LineFilter {
         let (table, at) = (&frame.code.steps, frame.next_op);
         let fused = at..at + frame.code.ops[at].unfused().1;
         let lines = &table.lines[fused.clone()];
-        let mut marks = table.marks.iter().filter(|(index, _)| fused.contains(index)).peekable();
+        let mut marks = table.marks_at(fused).peekable();
         let is_within = marks.peek().is_none() && lines.iter().all(|line| *line == self.line);
         let previous = std::mem::replace(&mut self.previous, is_within.then_some((frame.depth, at)));
         let continues =
             is_within && previous.is_some_and(|(depth, index)| depth == frame.depth && index < at);
-        let touches = lines.contains(&self.line) || marks.any(|(_, line)| *line == self.line);
+        let touches = lines.contains(&self.line) || marks.any(|line| line == self.line);
         if touches && !continues && self.candidates.len() < MAX_CANDIDATES {
             let variables = frame.code.locals.iter().zip(frame.locals).filter_map(|(&name, &held)| {
                 let value = if let Object::Cell(value) = *vm.heap.get(held) { value } else { held };

@@ -54,7 +54,7 @@ pub struct Trace {
     records: Vec<Record>,
     /// The operands of all records.
     operands: Vec<RecordId>,
-    /// For each moment, the instruction that was at work just before it.
+    /// For each moment, the instruction that was running just before it.
     writers: Vec<Option<RecordId>>,
     /// The arguments of the event's first [`Machine::call`], and the moment of that call.
     arguments: Option<(Vec<Value>, Moment)>,
@@ -214,7 +214,7 @@ pub enum Origin {
     /// It was in this place when the event began. Find the last event that changed [`Machine::read`] of the place, and ask
     /// its trace about [`Subject::at_end`]. If no event did, the top level set it.
     Earlier(Place),
-    /// Library code made it on its own, or the trace is truncated.
+    /// Library code made it on its own, or the event was too long to follow.
     Unknown,
 }
 
@@ -227,7 +227,7 @@ pub enum SkipReason<'a> {
     Raised { step: u32 },
     /// The call is waiting at the `await` or `yield` in this step.
     Suspended { step: u32 },
-    /// The line handles an exception, and the `try` or `with` block that starts at this step raised none.
+    /// The line handles an exception, and the `try` or `with` block that starts or resumes at this step raised none.
     NoException { step: u32 },
     /// The call resumed at this step, from which it cannot reach the line.
     ResumedPast { step: u32 },

@@ -153,7 +153,7 @@ impl Trace {
             && let Some(change) =
                 last_change(&Place::contents(value), moment, replay).filter(|it| it.moment > since)
             && change.before.has_holder
-            && let Some(writer) = self.writer(change)
+            && let Some(writer) = *self.writers.get(change.moment as usize)?
             && is_mutable_container(&machine_at(change.moment, replay)?.heap, value)
         {
             return Some(self.mutation(writer, replay));

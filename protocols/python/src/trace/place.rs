@@ -62,6 +62,12 @@ impl Reading {
     pub fn value(&self) -> Option<Value> {
         self.value.if_set()
     }
+
+    /// The number of items that were hashed to take this reading, which must be fresh.
+    pub(super) fn hashed_items(&self, heap: &Heap) -> u64 {
+        let length = heap.length(heap.payload(self.value)).filter(|_| self.contents_hash != 0);
+        length.map_or(0, i64::unsigned_abs)
+    }
 }
 
 impl Machine {
@@ -136,15 +142,15 @@ impl Place {
     }
 
     pub(super) fn read(&self, heap: &Heap) -> Reading {
-        if let Slot::Shallow(slot) = &self.slot {
-            let whole = Self { holder: self.holder, slot: Slot::clone(slot) };
-            return Reading { contents_hash: 0, ..whole.read(heap) };
-        }
         if !exists(heap, self.holder) {
             return Reading { has_holder: false, value: Value::Unset, contents_hash: 0 };
         }
         let holder = heap.get(self.holder);
-        let value = match (holder, &self.slot) {
+        let mut slot = &self.slot;
+        while let Slot::Shallow(inner) = slot {
+            slot = inner;
+        }
+        let value = match (holder, slot) {
             (_, Slot::Contents) => Some(self.holder),
             (_, Slot::Name(name)) => heap.lookup_text(self.holder, name),
             (Object::Dict(dict), &Slot::Entry { hash, key }) => entry(dict, hash, key),
@@ -159,8 +165,9 @@ impl Place {
             _ => None,
         };
         let value = value.unwrap_or(Value::Unset);
-        let contents_hash = match holder {
-            Object::Generator(generator) if self.slot == Slot::Contents => {
+        let contents_hash = match (holder, &self.slot) {
+            (_, Slot::Shallow(_)) => 0,
+            (Object::Generator(generator), Slot::Contents) => {
                 let is_finished = generator.state == GeneratorState::Finished;
                 generator.stack.iter().fold(2 * generator.next_op as u64 + u64::from(is_finished), mix)
             }

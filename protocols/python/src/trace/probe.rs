@@ -11,6 +11,12 @@ use crate::machine::Machine;
 use crate::vm::Vm;
 use crate::vm::probing::FrameView;
 
+/// Reading a container hashes its items, and the meter does not see that work. After this many items, the watched places are
+/// read only once more, at the end.
+const MAX_HASHED_ITEMS: u64 = 40_000_000;
+/// The moment of a change that was only noticed at the end. No instruction is its writer.
+const UNKNOWN_MOMENT: Moment = Moment::MAX;
+
 /// Observes one replay of an event. See [`Replay`].
 #[derive(Debug, Default)]
 pub struct Probe {
@@ -21,6 +27,7 @@ pub struct Probe {
     recorder: Option<Recorder>,
     wanted_detail: Option<Detail>,
     watches: Vec<Watch>,
+    hashed_items: u64,
     filter: Option<LineFilter>,
     /// The moments at which to copy the machine, latest first.
     stops: Vec<Moment>,
@@ -50,7 +57,7 @@ struct Watch {
 /// The latest change of a watched place.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Change {
-    /// The first moment at which the place read `after`.
+    /// The first moment at which the place read `after`, or [`UNKNOWN_MOMENT`].
     pub moment: Moment,
     pub before: Reading,
     pub after: Reading,
@@ -85,6 +92,9 @@ impl Machine {
     pub fn detach(&mut self) -> Probe {
         let Some(mut probe) = self.probe.0.take() else { return Probe::default() };
         probe.tick_outside(self);
+        if probe.hashed_items >= MAX_HASHED_ITEMS && probe.moment <= probe.last_moment {
+            probe.read_watches(&self.heap, UNKNOWN_MOMENT);
+        }
         let later = std::mem::take(&mut probe.stops).len();
         probe.snapshots.extend((0..later).map(|_| Snapshot { machine: self.clone(), locals: Vec::new() }));
         *probe
@@ -141,17 +151,27 @@ impl Probe {
         Self { last_moment, watches: places.iter().map(watch).collect(), ..Self::default() }
     }
 
+    fn read_watches(&mut self, heap: &Heap, moment: Moment) {
+        for watch in &mut self.watches {
+            let after = watch.place.read(heap);
+            self.hashed_items += 1 + after.hashed_items(heap);
+            if let Some(before) = watch.reading.replace(after).filter(|before| *before != after) {
+                watch.change = Some(Change { moment, before, after });
+            }
+        }
+    }
+
     /// Passes a moment, and returns it.
     fn tick(&mut self, heap: &Heap, snapshot: &dyn Fn() -> Snapshot) -> Moment {
         let moment = self.moment;
         self.moment = moment.saturating_add(1);
-        if std::mem::replace(&mut self.may_have_written, true) && moment <= self.last_moment {
-            for watch in &mut self.watches {
-                let after = watch.place.read(heap);
-                if let Some(before) = watch.reading.replace(after).filter(|before| *before != after) {
-                    watch.change = Some(Change { moment, before, after });
-                }
+        let may_have_written = std::mem::replace(&mut self.may_have_written, true);
+        if self.hashed_items < MAX_HASHED_ITEMS {
+            if may_have_written && moment <= self.last_moment {
+                self.read_watches(heap, moment);
             }
+        } else if moment == self.last_moment {
+            self.read_watches(heap, UNKNOWN_MOMENT);
         }
         while self.stops.pop_if(|stop| *stop <= moment).is_some() {
             self.snapshots.push(snapshot());
@@ -214,6 +234,10 @@ impl Probe {
     }
 
     pub(crate) fn before_suspension(&mut self, depth: usize) {
+        // Another task may resume on the same line and at the same depth.
+        if let Some(filter) = &mut self.filter {
+            filter.previous = None;
+        }
         if let Some(recorder) = &mut self.recorder {
             recorder.suspend(depth);
         }

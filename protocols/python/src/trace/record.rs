@@ -6,7 +6,8 @@ use crate::heap::Value;
 use std::ops::Range;
 
 /// Counts the points at which a probe looks at the machine: when it is attached and detached, at each call from the embedder,
-/// before each of the learner's instructions or fused sequences, before an exception is thrown into a generator, and after each call of the host.
+/// before each of the learner's instructions or fused sequences, before an exception is thrown into a generator, and after each
+/// call of the host.
 pub(super) type Moment = u32;
 
 /// An index into a trace's records.

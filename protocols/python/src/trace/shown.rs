@@ -9,7 +9,11 @@ use crate::types;
 
 const MAX_VALUES_PER_STEP: usize = 8;
 /// The built-in methods whose receiver counts as assigned.
-const MUTATORS: &str = "add append appendleft clear discard extend insert pop popitem popleft remove reverse setdefault sort update";
+#[rustfmt::skip]
+const MUTATORS: &[&str] = &[
+    "add", "append", "appendleft", "clear", "discard", "extend", "insert", "pop", "popitem", "popleft", "remove", "reverse",
+    "setdefault", "sort", "update",
+];
 
 /// Whether a value is worth showing or following, unlike a function, a class or a module.
 pub(super) fn is_data(heap: &Heap, value: Value) -> bool {
@@ -111,5 +115,5 @@ impl Trace {
 }
 
 fn is_mutator(method: &str) -> bool {
-    MUTATORS.split(' ').any(|name| name == method)
+    MUTATORS.contains(&method)
 }

@@ -28,7 +28,9 @@ impl Program {
     pub fn may_have_run(&self, line: u32, reached: &[bool]) -> bool {
         (0..self.0.prelude[0].0).map(|id| self.0.code(CodeId(id))).filter(|code| has_line(code, line)).any(
             |code| {
-                let is_on_line = |at| code.steps.lines[at] == line || code.steps.marks.contains(&(at, line));
+                let is_on_line = |at: usize| {
+                    code.steps.lines[at] == line || code.steps.marks_at(at..at + 1).any(|it| it == line)
+                };
                 let flags = reached.iter().skip(code.first_instruction).zip(&code.ops).enumerate();
                 flags
                     .filter(|(_, (flag, _))| **flag)
@@ -106,7 +108,8 @@ impl Trace {
 
     /// Finds the last record from which the fewest decisions lead to the goal. Whatever followed it led away.
     fn closest_approach(&self, function: CodeId, goal: &Goal) -> Option<SkipReason<'static>> {
-        let distances = distances(self.program.0.code(function), goal);
+        let code = self.program.0.code(function);
+        let distances = distances(code, goal);
         let records = (0..self.records.len() as RecordId).rev();
         let mut own = records
             .filter(|&id| self.calls[self.get(id).call as usize].code == function && self.op(id).is_some());
@@ -115,9 +118,18 @@ impl Trace {
         let Some((_, id)) = closest else {
             let call = self.get(own.next()?).call;
             let step = self.steps.iter().position(|step| step.call == call && step.is_resumption)?;
-            return self.calls[call as usize]
-                .is_resumed
-                .then_some(SkipReason::ResumedPast { step: step as u32 });
+            let (step, resumed_at) = (step as u32, self.records.iter().find(|it| it.call == call)?.at);
+            // The `try` itself ran in an earlier event.
+            let leads_to_goal = |(at, op): (usize, &Op)| {
+                matches!(*op, Op::Other(OtherOp::Try { handler, .. })
+                    if distances[code.labels[handler.0 as usize]].is_some() && protects(code, at, resumed_at))
+            };
+            let reason = if code.ops.iter().enumerate().any(leads_to_goal) {
+                SkipReason::NoException { step }
+            } else {
+                SkipReason::ResumedPast { step }
+            };
+            return self.calls[call as usize].is_resumed.then_some(reason);
         };
         let step = self.get(id).step;
         match (self.get(id).ending, self.op(id)?) {
@@ -127,6 +139,27 @@ impl Trace {
             _ => Some(SkipReason::Condition { step, outcome: self.outcome(id)? }),
         }
     }
+}
+
+/// Whether the instruction at `target` is in the block that the `Try` at `start` opens.
+fn protects(code: &Code, start: usize, target: usize) -> bool {
+    // Each instruction comes with the number of blocks that are open before it.
+    let (mut pending, mut seen) = (vec![(start + 1, 1_u32)], BTreeSet::new());
+    while let Some((at, mut depth)) = pending.pop() {
+        if depth == 0 || at == code.ops.len() || !seen.insert(at) {
+            continue;
+        }
+        match code.ops[at] {
+            Op::Other(OtherOp::Try { handler, .. }) => {
+                depth += 1;
+                pending.push((code.labels[handler.0 as usize], depth));
+            }
+            Op::Other(OtherOp::PopBlock) => depth -= 1,
+            _ => {}
+        }
+        pending.extend(successors(code, at).map(|(next, _)| (next, depth)));
+    }
+    seen.contains(&target)
 }
 
 /// For each instruction, the fewest decisions on a path from it to the goal. Raising an exception counts as one.

@@ -3,7 +3,7 @@
 use super::{Event, show};
 use crate::conformance::{assert_reference_version, check_recording};
 use crate::support::{AMPLE_LIMITS, Recorder, assert_same_lines, programs, run, run_cpython};
-use python::trace::{Origin, Probe, SkipReason, Trace};
+use python::trace::{Origin, Place, Probe, SkipReason, Subject, Trace, candidates_for_line};
 use python::{Machine, Program};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -154,6 +154,45 @@ fn only_the_beginning_of_a_long_event_is_recorded() {
     assert_eq!(trace.why_skipped(4), Some(SkipReason::Truncated));
     let last = trace.pauses(&[trace.steps.len() as u32 - 1], &event.replay()).remove(0);
     assert!(matches!(trace.origin(&last.frames[0].locals[0].subject, &event.replay()), Origin::Line { .. }));
+}
+
+#[testkit::needs(deep)]
+#[test]
+fn a_late_change_to_a_huge_list_has_an_unknown_origin() {
+    let source = "early, late = [0] * 200_000, [0] * 200_000
+def main():
+    early.append(1)
+    local = late
+    for i in range(2000):
+        str(i)
+    local.append(1)
+    pass
+";
+    let event = Event::new(Event::load(source), "main").unwrap();
+    let (trace, replay) = (event.trace(), event.replay());
+    let origin = |name| {
+        let place = Place::contents(event.before.global("node", name).unwrap());
+        trace.origin(&Subject::at_end(place), &replay)
+    };
+    assert!(matches!(origin("early"), Origin::Line { step: 0, .. }));
+    assert!(matches!(origin("late"), Origin::Unknown));
+    let last = trace.pauses(&[trace.steps.len() as u32 - 1], &replay).remove(0);
+    let local = last.frames[0].locals.iter().find(|it| &*it.name == "local").unwrap();
+    assert!(matches!(trace.origin(&local.subject, &replay), Origin::Unknown));
+}
+
+#[test]
+fn each_generator_that_resumes_on_a_line_is_a_candidate() {
+    let source = "def task():
+    yield (yield (yield))
+tasks = [task(), task()]
+next(tasks[0]), next(tasks[1]), next(tasks[1])
+def main():
+    list(map(next, tasks))
+";
+    let event = Event::new(Event::load(source), "main").unwrap();
+    assert_eq!(event.trace().steps.iter().filter(|step| step.line == 2).count(), 2);
+    assert_eq!(candidates_for_line(2, &event.replay()).unwrap().len(), 2);
 }
 
 #[test]
