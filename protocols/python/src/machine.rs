@@ -216,6 +216,12 @@ impl Machine {
         self.live_bytes
     }
 
+    /// The memory that a clone holds on to once the original has moved on. Garbage counts too, so this is often many times
+    /// [`Machine::live_bytes`]. It scans the heap.
+    pub fn footprint_bytes(&self) -> u64 {
+        self.heap.arena.footprint_bytes()
+    }
+
     /// Records which lines of the learner's file run, until the next event begins.
     pub fn record_coverage(&mut self) {
         self.coverage = Some(BTreeSet::new());

@@ -150,6 +150,15 @@ impl Arena {
             .map(|address| Handle(address as u32))
     }
 
+    /// The nominal size of every chunk but the unchanged permanent ones, including garbage and vacant addresses.
+    pub fn footprint_bytes(&self) -> u64 {
+        let own_bytes = |(index, chunk): (usize, &Chunk)| match self.permanent().get(index) {
+            Some((original, _)) if Arc::ptr_eq(chunk, original) => 0,
+            _ => bytes_of(chunk),
+        };
+        self.chunks.len() as u64 * ITEM_BYTES + self.chunks.iter().enumerate().map(own_bytes).sum::<u64>()
+    }
+
     pub fn is_permanent(&self, handle: Handle) -> bool {
         handle.index() / CHUNK_OBJECTS < self.permanent().len()
     }

@@ -76,6 +76,7 @@ pub(crate) struct PythonNode {
     /// The interned string from which the role was last read, and that role. Most changes of state keep the role, and
     /// parsing it again would allocate.
     last_role: Option<(Value, Role)>,
+    has_invariants: bool,
 }
 
 impl PythonNode {
@@ -90,11 +91,12 @@ impl PythonNode {
             version: 0,
             role: None,
             last_role: None,
+            has_invariants: program.has_invariants(),
         }
     }
 
     /// Handles one event, and flags the instructions that run in `reached`. If `coverage` is given, it receives the source lines
-    /// that ran and the tests that they made.
+    /// that ran.
     pub fn handle(
         &mut self,
         program: &PythonProgram,
@@ -202,8 +204,10 @@ impl PythonNode {
         Some(Role { version, ..role })
     }
 
+    /// The memory that a copy of the node holds on to. The monitor cannot report its own, so this includes the node's share of the
+    /// [`PythonChecker`], which has a copy of its state.
     pub fn heap_bytes(&self) -> u64 {
-        self.machine.live_bytes()
+        self.machine.footprint_bytes() * if self.has_invariants { 2 } else { 1 }
     }
 
     fn attributes(&self) -> Vec<(&str, Value)> {
