@@ -316,7 +316,7 @@ impl ProgramPanel {
         let status = ui.painter().layout_job(status);
         // Room for two lines keeps the editor's height steady while the learner steps through events.
         let lines = status.size().y.max(if show_hint { 32.0 } else { 0.0 });
-        let lines = if response_here.is_some() { lines.max(widgets::code_row_height(ui)) } else { lines };
+        let lines = if response_here.is_some() { lines.max(widgets::code_row_height(ui, 1)) } else { lines };
         let heading = if error.is_some() || has_untested {
             theme::control_height(ui) + spacing::TIGHT_GAP
         } else {

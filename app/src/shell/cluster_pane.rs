@@ -108,6 +108,7 @@ impl App {
             let message = match state.preview.as_ref().filter(|(_, message)| !message.is_empty()) {
                 Some((_, message)) => format!("Preview: {message}"),
                 None if state.is_prediction_pending() || is_told_by_story(state) => String::new(),
+                None if let Some(line) = state.debugged_event_line() => line,
                 None if let Some(text) = suggestion => text.to_owned(),
                 None => state.isolated_leader_hint().unwrap_or_else(|| state.narration_line()),
             };

@@ -1,7 +1,7 @@
 //! The debugger's layout: the cluster, the answer to the current question, the values and the code. Where they do not all fit, some
 //! share an area as tabs.
 
-use eframe::egui::{CentralPanel, Frame, Margin, Panel, Rect, Ui, vec2};
+use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, Rect, Ui, UiBuilder, vec2};
 
 use super::divider::resize_handle_ui;
 use super::phone_layout::bottom_bar_ui;
@@ -10,8 +10,7 @@ use crate::action::{Answer, DebugAction, DebugCommand, Pane, SidePanelTab, UiAct
 use crate::icons::Icon;
 use crate::panels::debugger::line_runs::LineRunsPane;
 use crate::panels::debugger::origin::OriginPane;
-use crate::panels::debugger::stack::StackPane;
-use crate::panels::debugger::{failure, values::ValuesPane};
+use crate::panels::debugger::{failure, stack, values::ValuesPane};
 use crate::panels::workbench::rules::RulesTab;
 use crate::state::State;
 use crate::theme::{self, spacing};
@@ -36,6 +35,8 @@ const RULES_SHARE: f32 = 0.3;
 const CLUSTER_SHARE: f32 = 0.44;
 /// The values' share of the height above the time bar.
 const VALUES_SHARE: f32 = 0.46;
+/// The values' share of that height below an enlarged answer.
+const VALUES_SHARE_BELOW_LARGE_ANSWER: f32 = 0.25;
 /// The answer's share of a phone's height.
 const ANSWER_SHARE: f32 = 0.44;
 const PANE_MARGIN: f32 = 12.0;
@@ -44,13 +45,13 @@ const PANE_MARGIN: f32 = 12.0;
 #[derive(Default)]
 pub(super) struct DebuggerPanes {
     values: ValuesPane,
-    stack: StackPane,
     origin: OriginPane,
     line_runs: LineRunsPane,
     rules: RulesTab,
     /// The sizes to which the user has dragged the dividers.
     code_width: Option<f32>,
-    values_height: Option<f32>,
+    /// The second applies while the answer is enlarged.
+    values_heights: [Option<f32>; 2],
 }
 
 /// What a tab shows.
@@ -161,20 +162,24 @@ impl App {
             self.pane_group_ui(ui, left, &with_lesson(&[Pane::Values, Pane::Cluster]), actions);
             return self.pane_group_ui(ui, right, &[Pane::Answer], actions);
         }
-        let height = self.panel_states.debugger.values_height.unwrap_or(stage.height() * VALUES_SHARE);
+        let is_large = self.state.debugger.is_answer_large;
+        let share = if is_large { VALUES_SHARE_BELOW_LARGE_ANSWER } else { VALUES_SHARE };
+        let chosen = self.panel_states.debugger.values_heights[usize::from(is_large)];
+        let height = chosen.unwrap_or(stage.height() * share);
         let min_height = MIN_PANE_SIZE[1].min(stage.height() / 2.0);
         let height = height.within(min_height, stage.height() - min_height).round();
         let (upper, lower) = stage.split_top_bottom_at_y(stage.bottom() - height);
-        if is_wide {
+        let (answer, panes) = if is_wide && !is_large {
             let edge = (upper.left() + upper.width() * CLUSTER_SHARE).round();
             let (cluster, answer) = upper.split_left_right_at_x(edge);
             self.pane_group_ui(ui, cluster, &with_lesson(&[Pane::Cluster]), actions);
-            self.pane_group_ui(ui, answer, &[Pane::Answer], actions);
+            (answer, vec![Pane::Answer])
         } else {
-            self.pane_group_ui(ui, upper, &with_lesson(&[Pane::Cluster, Pane::Answer]), actions);
-        }
+            (upper, with_lesson(&[Pane::Cluster, Pane::Answer]))
+        };
+        self.pane_group_with_toggle_ui(ui, answer, &panes, true, actions);
         self.pane_group_ui(ui, lower, &[Pane::Values], actions);
-        let chosen = &mut self.panel_states.debugger.values_height;
+        let chosen = &mut self.panel_states.debugger.values_heights[usize::from(is_large)];
         resize_handle_ui(ui, "Resize the values", lower.with_max_y(lower.top()), height, chosen);
     }
 
@@ -222,6 +227,18 @@ impl App {
 
     /// Shows the one of `panes` that was last brought to the front, below tabs for all of them.
     fn pane_group_ui(&mut self, ui: &mut Ui, rect: Rect, panes: &[Pane], actions: &mut Vec<UiAction>) {
+        self.pane_group_with_toggle_ui(ui, rect, panes, false, actions);
+    }
+
+    /// Like [`Self::pane_group_ui`]. If `has_toggle` is true, the tabs are followed by a control that enlarges the answer.
+    fn pane_group_with_toggle_ui(
+        &mut self,
+        ui: &mut Ui,
+        rect: Rect,
+        panes: &[Pane],
+        has_toggle: bool,
+        actions: &mut Vec<UiAction>,
+    ) {
         let state = &self.state;
         let Some(front) = state.debugger.frontmost(panes) else { return };
         if front != Pane::Cluster {
@@ -243,7 +260,7 @@ impl App {
                 head.shrink2(vec2(PANE_MARGIN, 0.0)),
                 &format!("{:?} tabs", panes[0]),
                 |ui| {
-                    tabs_ui(ui, state, &tabs, active);
+                    tabs_ui(ui, state, &tabs, active, has_toggle);
                 },
             );
         }
@@ -283,10 +300,10 @@ impl App {
             Answer::Failure => {
                 scrollable_tab_ui(ui, (SidePanelTab::Verdict, run), |ui| failure::show(ui, state, actions));
             }
-            Answer::Stack => panes.stack.show(ui, state, actions),
+            Answer::Stack => stack::show(ui, state),
             Answer::History => panes.values.show_history(ui, state, actions),
-            Answer::Origin => panes.origin.show(ui, state, actions),
-            Answer::LineRuns => panes.line_runs.show(ui, state, actions),
+            Answer::Origin => panes.origin.show(ui, state),
+            Answer::LineRuns => panes.line_runs.show(ui, state),
             Answer::Panel(tab) => {
                 scrollable_tab_ui(ui, (tab, run), |ui| self.side_panel_tab_ui(ui, tab, actions))
             }
@@ -298,14 +315,37 @@ fn tab_row_height(ui: &Ui) -> f32 {
     theme::control_height(ui) + spacing::TIGHT_GAP
 }
 
-fn tabs_ui(ui: &mut Ui, state: &State, tabs: &[Tab], active: Tab) {
+fn tabs_ui(ui: &mut Ui, state: &State, tabs: &[Tab], active: Tab, has_toggle: bool) {
     let titles: Vec<&str> = tabs.iter().map(|tab| tab.title(state)).collect();
     let active = tabs.iter().position(|tab| *tab == active).unwrap_or_default();
     ui.add_space(spacing::TIGHT_GAP / 2.0);
-    if let Some(index) = widgets::tab_bar(ui, &titles, active) {
+    let row = ui.available_rect_before_wrap();
+    let (label, icon) = if state.debugger.is_answer_large {
+        ("Shrink", Icon::ChevronRight)
+    } else {
+        ("Enlarge", Icon::ChevronLeft)
+    };
+    let link_width = widgets::link_width(ui, label) + spacing::STANDARD_GAP;
+    let has_link = widgets::tab_bar_min_width(ui, &titles) + link_width <= row.width();
+    let toggle_width = if has_link { link_width } else { theme::square_control_size(ui).x };
+    let (bar, toggle) = row.split_left_right_at_x(row.right() - if has_toggle { toggle_width } else { 0.0 });
+    if let Some(index) = widgets::tab_bar(&mut ui.new_child(UiBuilder::new().max_rect(bar)), &titles, active)
+    {
         state.queued_actions.push(match tabs[index] {
             Tab::Pane(pane) => DebugAction::BringToFront(pane),
             Tab::Answer(answer) => DebugAction::Show(answer),
         });
+    }
+    if has_toggle {
+        let ui =
+            &mut ui.new_child(UiBuilder::new().max_rect(toggle).layout(Layout::right_to_left(Align::Center)));
+        let name = format!("{label} this pane");
+        let toggle = match has_link {
+            true => widgets::text_link(ui, label).accessible_name(name),
+            false => widgets::icon_button(ui, icon, &name, ""),
+        };
+        if toggle.clicked() {
+            state.queued_actions.push(DebugAction::ToggleLargeAnswer);
+        }
     }
 }

@@ -38,15 +38,19 @@ impl State {
             Key::GoToEnd => self.seek(self.playback.latest_simulated_moment()),
             Key::StepBack | Key::PreviousKeyEvent => {
                 self.pause_playback();
-                let moved = match ui_command {
-                    Key::StepBack => match self.actor_to_step_through() {
-                        Some(actor) => self.step_back_through(actor),
-                        None => self.playback.step_back(),
-                    },
+                let actor = self.actor_to_step_through().filter(|_| ui_command == Key::StepBack);
+                let moved = match (ui_command, actor) {
+                    (_, Some(actor)) => self.step_back_through(actor),
+                    (Key::StepBack, None) => self.playback.step_back(),
                     _ => self.playback.try_seek_previous_significant_event(),
                 };
                 if !moved {
-                    self.toasts.show_message("You are at the start of the run");
+                    self.toasts.show_message(match actor {
+                        Some(actor) => {
+                            format!("{actor} has no earlier event. Press Esc to step through all events")
+                        }
+                        None => "You are at the start of the run".to_owned(),
+                    });
                 }
             }
             _ => self.step_to_next_event(ui_command),

@@ -33,7 +33,7 @@ pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots,
 pub(crate) use choice::{progress_dots_with_skips, responsive_option_picker};
 pub use code::{CodeEditor, fixed_height_code_editor};
 pub(crate) use code::{highlight, token_format};
-pub(crate) use code_row::{code_row, code_row_height};
+pub(crate) use code_row::{code_row, code_row_height, code_row_lines, wrapped_code_row};
 pub use field::{slider, text_field};
 pub(crate) use menu::{MENU_MARGIN, max_menu_height, show_scrollable_menu};
 pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label, plain_key_value_row};

@@ -130,6 +130,65 @@ fn clicks_lead_from_the_wrong_response_to_the_line_with_the_bug() {
     wait_for(&mut window, "From line 250, on n1 at 0.516 s");
 }
 
+/// The visible lines of text in the answer's pane, from the top and without spaces.
+fn answer_text(window: &Window) -> String {
+    let [top, bottom] = ["Failure", "State"].map(|tab| window.get_by_role_and_label(Role::Tab, tab).rect());
+    let right = window.get_by_label("Resize the code").rect().left();
+    let pane = Rect::from_x_y_ranges(top.left() - 4.0..=right, top.bottom()..=bottom.top());
+    let mut lines = labels::painted(&window.output().shapes);
+    lines.retain(|line| pane.contains(line.rect.center()));
+    lines.sort_by(|a, b| a.rect.top().total_cmp(&b.rect.top()));
+    lines.iter().flat_map(|line| line.text.split_whitespace()).collect()
+}
+
+#[test]
+fn answers_show_long_lines_whole() {
+    let mut window = harness(LAPTOP, problem("bug-raft-read"));
+    for name in ["Debug", "Trace the response to c1"] {
+        click_on(&mut window, name);
+    }
+    wait_for(&mut window, "From line 307");
+    window.get_by_label_contains("Line 298 was true").scroll_to_me();
+    settle(&mut window);
+    assert!(
+        answer_text(&window).contains("whileself.last_applied<min(self.commit_index,self.last_index()):")
+    );
+
+    window.get_by_label_contains("Called from line 252").click_accesskit();
+    settle(&mut window);
+    click_on(&mut window, "Runs of line 250");
+    wait_for(&mut window, "0.516 s, n1: committed = 1");
+    settle(&mut window);
+    let text = answer_text(&window);
+    assert!(text.contains("self.last_index())") && !text.contains('…'), "{text}");
+}
+
+#[test]
+fn an_enlarged_answer_shows_more_of_the_story() {
+    let mut window = harness(LAPTOP, problem("bug-raft-read"));
+    click_on(&mut window, "Debug");
+    wait_for(&mut window, "Copy as Markdown");
+    let before = answer_text(&window).len();
+    click_on(&mut window, "Enlarge this pane");
+    settle(&mut window);
+    assert!(answer_text(&window).len() > 2 * before);
+    window.get_by_role_and_label(Role::Tab, "Cluster");
+    click_on(&mut window, "Shrink this pane");
+    settle(&mut window);
+    assert_eq!(answer_text(&window).len(), before);
+}
+
+#[test]
+fn the_caption_below_the_cluster_describes_the_debuggers_event() {
+    let mut window = harness(LAPTOP, problem("bug-raft-read"));
+    for name in ["Debug", "n1: commit_index = 0", "0.566 s, n1: 3"] {
+        click_on(&mut window, name);
+    }
+    settle(&mut window);
+    let caption = window.get_by_label_contains("0.566 s: ").value().unwrap();
+    assert!(caption.contains("n1 receives") && caption.contains("n2's AppendEntries"), "{caption}");
+}
+
 #[test]
 fn a_button_a_shortcut_and_the_palette_open_and_close_it() {
     let mut window = harness(LAPTOP, lab());

@@ -13,6 +13,8 @@ pub(crate) use values::{ValuesAction, ValuesTab};
 pub(crate) enum DebugAction {
     Run(DebugCommand),
     BringToFront(Pane),
+    /// Lets the answer take the cluster's place and some of the values' height, or gives them back.
+    ToggleLargeAnswer,
     /// Opens the debugger at this position.
     GoTo(Position),
     /// Opens the debugger with this answer in front.

@@ -86,7 +86,7 @@ impl StepMarks {
 /// Says where the debugger is, and gives the current line's values, for which the line itself may have no room.
 pub(super) fn status_text(state: &State, shows_running_program: bool) -> String {
     if state.debugger.stepping.is_searching() {
-        return "Looking for the next line that ran …".to_owned();
+        return "Looking for the next line that ran…".to_owned();
     }
     let Some(handler) = state.stepped_handler() else {
         return match state.pace.is_playing() {

@@ -5,7 +5,7 @@ use run::debug::{LineRun, LineRuns, Position, SkipReason, SourceLine};
 use sim::ActorId;
 
 use super::wording::{describe_event, format_values, source_text};
-use crate::action::{CodeAction, DebugAction, UiAction};
+use crate::action::{CodeAction, DebugAction};
 use crate::state::State;
 use crate::state::debugger::questions::line_runs::LineQuestion;
 use crate::state::debugger::stepping::Handler;
@@ -14,6 +14,8 @@ use crate::theme::{self, spacing};
 use crate::widgets;
 
 const MIN_VISIBLE_RUNS: usize = 3;
+/// The number of lines over which the values of one run may wrap.
+const MAX_LINES_PER_RUN: usize = 3;
 
 #[derive(Default)]
 pub(crate) struct LineRunsPane {
@@ -25,7 +27,7 @@ pub(crate) struct LineRunsPane {
 }
 
 impl LineRunsPane {
-    pub fn show(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State) {
         let Some(question) = &state.debugger.questions.line else {
             ui.label(theme::muted_text(ui, "Click a line number to list every time that the line ran."));
             return;
@@ -37,9 +39,12 @@ impl LineRunsPane {
 
     fn show_answer(&mut self, ui: &mut Ui, state: &State, question: &LineQuestion) {
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
-        ui.horizontal(|ui| {
+        ui.horizontal_top(|ui| {
             widgets::heading(ui, 3, theme::heading_text(format!("Line {}", question.line.line)));
-            ui.add(Label::new(theme::mono_text(source_text(state, question.line))).truncate());
+            let code = source_text(state, question.line);
+            ui.add(
+                Label::new(widgets::highlight(&code, state.program_language(), theme::palette(ui))).wrap(),
+            );
         });
         if let Some(handler) = state.stepped_handler()
             && let Some(reason) = question.why_skipped_in(handler.event)
@@ -112,8 +117,13 @@ fn show_skip_reason(ui: &mut Ui, state: &State, handler: &Handler, reason: &Skip
     ui.label(theme::body_text(format!("It did not run on {event}, because {because}")));
     let Some((index, step)) = step.and_then(|index| Some((index, handler.step_at(index)?))) else { return };
     let is_current = !handler.has_finished && handler.step == index;
-    if widgets::code_row(ui, &format!("Line {}", step.at.line), source_text(state, step.at), is_current)
-        .clicked()
+    if widgets::wrapped_code_row(
+        ui,
+        &format!("Line {}", step.at.line),
+        &source_text(state, step.at),
+        is_current,
+    )
+    .clicked()
     {
         state.queued_actions.push(DebugAction::GoTo(handler.position_of(index)));
     }
@@ -139,7 +149,14 @@ fn summarize(state: &State, question: &LineQuestion, found: &LineRuns) -> String
 
 fn show_runs(ui: &mut Ui, state: &State, runs: &[LineRun], scrolls_to_current: bool) {
     let current = state.debug_position();
-    let height = widgets::code_row_height(ui);
+    let describe =
+        |run: &LineRun| (format!("{}, {}", run.at, run.actor), format_values(&run.values).join(", "));
+    // Only the visible rows are laid out, so all have the height of the longest.
+    let length =
+        |run: &&LineRun| run.values.iter().map(|it| it.expression.len() + it.preview.len()).sum::<usize>();
+    let Some((place, values)) = runs.iter().max_by_key(length).map(describe) else { return };
+    let lines = widgets::code_row_lines(ui, &place, &values, MAX_LINES_PER_RUN);
+    let height = widgets::code_row_height(ui, lines);
     let min_height = runs.len().min(MIN_VISIBLE_RUNS) as f32 * height;
     ui.spacing_mut().item_spacing.y = 0.0;
     let mut area = ScrollArea::vertical().id_salt("runs").auto_shrink(false).min_scrolled_height(min_height);
@@ -153,9 +170,8 @@ fn show_runs(ui: &mut Ui, state: &State, runs: &[LineRun], scrolls_to_current: b
         |run: Position| current.is_some_and(|it| it == run || it == Position { step: None, ..run });
     area.show_rows(ui, height, runs.len(), |ui, visible| {
         for run in &runs[visible] {
-            let (place, values) =
-                (format!("{}, {}", run.at, run.actor), format_values(&run.values).join(", "));
-            if widgets::code_row(ui, &place, &values, is_current(run.position)).clicked() {
+            let (place, values) = describe(run);
+            if widgets::code_row(ui, &place, &values, lines, is_current(run.position)).clicked() {
                 state.queued_actions.push(DebugAction::GoTo(run.position));
             }
         }

@@ -8,7 +8,7 @@ use sim::trace::EventKind;
 use sim::{ActorId, MessageId, OperationId};
 
 use super::wording::{describe_event, source_text};
-use crate::action::{CodeAction, DebugAction, UiAction};
+use crate::action::{CodeAction, DebugAction};
 use crate::icons::{self, Icon};
 use crate::state::State;
 use crate::state::debugger::questions::trail::Stop;
@@ -32,7 +32,7 @@ pub(crate) struct OriginPane {
 }
 
 impl OriginPane {
-    pub fn show(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State) {
         let trail = &state.debugger.questions.trail;
         let Some((stop, earlier)) = trail.stops().split_last() else {
             ui.label(theme::muted_text(ui, "Click a local variable to see where its value came from."));
@@ -50,7 +50,7 @@ impl OriginPane {
             ui.spacing_mut().item_spacing.y = 0.0;
             show_earlier_stops(ui, state, earlier);
             if let Some(share) = trail.progress() {
-                ui.label(theme::body_text(format!("Finding where {} came from …", stop.name)));
+                ui.label(theme::body_text(format!("Finding where {} came from…", stop.name)));
                 ui.add_space(spacing::TIGHT_GAP);
                 ui.add(ProgressBar::new(share).desired_height(spacing::TIGHT_GAP));
             } else {
@@ -72,13 +72,14 @@ pub(in crate::panels) fn show_trail_starts(ui: &mut Ui, state: &State, operation
     let trace = state.playback.trace();
     let operations = operations.iter().rev().filter_map(|id| run::history::find_operation(trace, *id));
     let mut answered = operations.filter(|it| it.answered_by.is_some()).take(MAX_TRAIL_STARTS).peekable();
-    if answered.peek().is_some() {
+    // The debugger's pane has no room to spare for the question.
+    if answered.peek().is_some() && !state.is_debugging() {
         ui.add_space(spacing::TIGHT_GAP);
         ui.label(theme::secondary_text(ui, "Where did this response come from?"));
     }
     for operation in answered {
         let place = format!("Trace the response to {}", operation.client);
-        if widgets::code_row(ui, &place, &operation.result_label(), false).clicked() {
+        if widgets::code_row(ui, &place, &operation.result_label(), 1, false).clicked() {
             state.queued_actions.push(CodeAction::AskResponseOrigin(operation.id));
         }
     }
@@ -109,7 +110,7 @@ impl ReceivedResponse {
     /// Offers to go to the code that sent the response.
     pub fn show(&self, ui: &mut Ui, state: &State) {
         let place = format!("Go to the line where {} responded to {}", self.node, self.client);
-        if widgets::code_row(ui, &place, "", false).clicked() {
+        if widgets::code_row(ui, &place, "", 1, false).clicked() {
             let location = Location { root: Root::Message(self.id), path: Vec::new() };
             let subject = Subject::at(location, state.playback.shown_event_count());
             state.queued_actions.push(CodeAction::AskOrigin { name: "response".to_owned(), subject });
@@ -141,12 +142,15 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
             let place = format!("From line {}, on {node} at {at}", line.line);
             source_row = Some(show_line(ui, state, &place, "", *position));
             let code =
-                widgets::highlight(source_text(state, *line), state.program_language(), theme::palette(ui));
+                widgets::highlight(&source_text(state, *line), state.program_language(), theme::palette(ui));
             ui.horizontal_top(|ui| {
                 ui.add_space(spacing::TIGHT_GAP);
                 ui.add(Label::new(code).wrap());
             });
             let mut shown = Vec::from_iter(inputs);
+            if !shown.is_empty() {
+                show_caption(ui, "It read these values. Click one to see where it came from.");
+            }
             show_inputs(ui, state, &format!("{id} inputs"), &shown);
             if !conditions.is_empty() || !stop.callers.is_empty() {
                 show_caption(ui, "That line ran because");
@@ -154,7 +158,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
             let show_caller = |ui: &mut Ui, &(line, step): &(SourceLine, u32)| {
                 let place = format!("Called from line {}", line.line);
                 let position = Position { step: Some(step), ..*position };
-                show_line(ui, state, &place, source_text(state, line), position);
+                show_line(ui, state, &place, &source_text(state, line), position);
             };
             // Calls and conditions form one list, which leads back in time.
             let mut callers = stop.callers.iter().peekable();
@@ -164,7 +168,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
                 }
                 let place = format!("Line {} {}", test.at.line, describe_outcome(state, test));
                 let position = Position { step: Some(test.step), ..*position };
-                show_line(ui, state, &place, source_text(state, test.at), position);
+                show_line(ui, state, &place, &source_text(state, test.at), position);
                 // Neighbouring conditions often test the same values.
                 let is_new = |input: &&Input| {
                     shown
@@ -197,7 +201,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
 
 /// What a test found, as a predicate. A `for` loop tests whether it has another item.
 pub(super) fn describe_outcome(state: &State, test: &Condition) -> &'static str {
-    match (source_text(state, test.at).trim_start().starts_with("for "), test.outcome) {
+    match (source_text(state, test.at).starts_with("for "), test.outcome) {
         (true, true) => "had another item",
         (true, false) => "had no more items",
         (false, true) => "was true",
@@ -226,7 +230,7 @@ fn show_hop(ui: &mut Ui, state: &State, hop: &Hop) {
 }
 
 fn show_line(ui: &mut Ui, state: &State, place: &str, code: &str, position: Position) -> Response {
-    let row = widgets::code_row(ui, place, code, state.debug_position() == Some(position));
+    let row = widgets::wrapped_code_row(ui, place, code, state.debug_position() == Some(position));
     if row.clicked() {
         state.queued_actions.push(DebugAction::GoTo(position));
     }

@@ -5,43 +5,38 @@ use run::debug::Subject;
 
 use super::origin::{ReceivedResponse, name_of_part};
 use super::wording::describe_event;
-use crate::action::{CodeAction, DebugAction, LineMotion, UiAction};
+use crate::action::{CodeAction, DebugAction, LineMotion};
 use crate::state::State;
 use crate::state::debugger::stepping::Handler;
 use crate::theme::{self, spacing};
 use crate::widgets;
 
-#[derive(Default)]
-pub(crate) struct StackPane {}
-
-impl StackPane {
-    pub fn show(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<UiAction>) {
-        let Some(handler) = state.stepped_handler() else {
-            if !state.can_trace_lines() {
-                ui.label(theme::muted_text(ui, "Only a Python program has local variables to show."));
-                return;
-            }
-            ui.label(theme::muted_text(ui, "No line of the program ran in this event."));
-            if let Some(response) = ReceivedResponse::current(state) {
-                response.show(ui, state);
-            }
-            for (motion, label) in [
-                (LineMotion::BackInto, "Go to the previous line that ran"),
-                (LineMotion::Into, "Go to the next line"),
-            ] {
-                if widgets::text_link(ui, label).clicked() {
-                    state.queued_actions.push(CodeAction::Step(motion));
-                }
-            }
+pub(crate) fn show(ui: &mut Ui, state: &State) {
+    let Some(handler) = state.stepped_handler() else {
+        if !state.can_trace_lines() {
+            ui.label(theme::muted_text(ui, "Only a Python program has local variables to show."));
             return;
-        };
-        ScrollArea::vertical().id_salt("stack").auto_shrink(false).min_scrolled_height(0.0).show(ui, |ui| {
-            ui.spacing_mut().item_spacing.y = 0.0;
-            show_calls(ui, state, handler);
-            ui.add_space(spacing::STANDARD_GAP);
-            show_locals(ui, state, handler);
-        });
-    }
+        }
+        ui.label(theme::muted_text(ui, "No line of the program ran in this event."));
+        if let Some(response) = ReceivedResponse::current(state) {
+            response.show(ui, state);
+        }
+        for (motion, label) in [
+            (LineMotion::BackInto, "Go to the previous line that ran"),
+            (LineMotion::Into, "Go to the next line"),
+        ] {
+            if widgets::text_link(ui, label).clicked() {
+                state.queued_actions.push(CodeAction::Step(motion));
+            }
+        }
+        return;
+    };
+    ScrollArea::vertical().id_salt("stack").auto_shrink(false).min_scrolled_height(0.0).show(ui, |ui| {
+        ui.spacing_mut().item_spacing.y = 0.0;
+        show_calls(ui, state, handler);
+        ui.add_space(spacing::STANDARD_GAP);
+        show_locals(ui, state, handler);
+    });
 }
 
 fn show_calls(ui: &mut Ui, state: &State, handler: &Handler) {
@@ -53,7 +48,7 @@ fn show_calls(ui: &mut Ui, state: &State, handler: &Handler) {
     });
     for (index, frame) in handler.frames.iter().enumerate().rev() {
         let place = format!("Line {}", frame.at.line);
-        if widgets::code_row(ui, &place, &frame.function, index == handler.selected_frame).clicked() {
+        if widgets::code_row(ui, &place, &frame.function, 1, index == handler.selected_frame).clicked() {
             state.queued_actions.push(CodeAction::SelectFrame(index));
         }
     }

@@ -2,14 +2,44 @@
 
 use run::debug::{LineValue, SourceLine};
 use sim::EventId;
+use sim::code::{Language, TokenKind};
 
 use crate::state::State;
 use crate::state::debugger::stepping::Handler;
 
-/// The running program's text on `line`, without its indentation.
-pub(super) fn source_text(state: &State, line: SourceLine) -> &str {
+/// The number of lines of a statement that are quoted.
+const MAX_QUOTED_LINES: usize = 12;
+
+/// The running program's code on `line`, continued until the brackets that it opens are closed.
+pub(super) fn source_text(state: &State, line: SourceLine) -> String {
     let index = line.line.checked_sub(1).filter(|_| line.file == 0);
-    index.and_then(|index| state.program_text()?.lines().nth(index as usize)).unwrap_or_default().trim()
+    let (Some(index), Some(program)) = (index, state.program_text()) else { return String::new() };
+    join_continued_lines(program.lines().skip(index as usize))
+}
+
+/// Joins the first of these lines of Python to those that continue it, without indentation and comments.
+fn join_continued_lines<'a>(lines: impl Iterator<Item = &'a str>) -> String {
+    let (mut joined, mut depth) = (String::new(), 0);
+    for line in lines.take(MAX_QUOTED_LINES).map(str::trim) {
+        let is_tight =
+            joined.is_empty() || joined.ends_with(['(', '[', '{']) || line.starts_with([')', ']', '}']);
+        joined += if is_tight { "" } else { " " };
+        for (range, token) in Language::Python.tokenize(line) {
+            let text = &line[range];
+            if token == TokenKind::Punctuation {
+                depth += text.matches(['(', '[', '{']).count();
+                depth = depth.saturating_sub(text.matches([')', ']', '}']).count());
+            }
+            if token != TokenKind::Comment {
+                joined += text;
+            }
+        }
+        joined.truncate(joined.trim_end().len());
+        if depth == 0 {
+            break;
+        }
+    }
+    if depth == 0 { joined } else { joined + " …" }
 }
 
 /// Says who handled `event` and when, as in "n1 at 0.516 s".
@@ -38,4 +68,23 @@ pub(in crate::panels) fn format_values(values: &[LineValue]) -> Vec<String> {
         format!("{} {} {}", value.expression, if is_replaced { "was" } else { "=" }, value.preview)
     };
     values.iter().map(format).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::join_continued_lines;
+
+    #[test]
+    fn a_line_is_quoted_until_its_brackets_close() {
+        for (code, quoted) in [
+            ("  x = f(1)  # why (\ny = 2", "x = f(1)"),
+            ("x = '('\ny = 2", "x = '('"),
+            ("while a and f(\n    b,  # first\n    c[0]\n):\n    pass", "while a and f(b, c[0]):"),
+            ("):\n    pass", "):"),
+            ("x = [\n    1,", "x = [1, …"),
+            ("", ""),
+        ] {
+            assert_eq!(join_continued_lines(code.lines()), quoted);
+        }
+    }
 }

@@ -23,7 +23,7 @@ pub(super) struct LookAhead {
 impl State {
     /// Simulates the run until it fails, or until `until`, so that the failure has a story and questions cover it.
     pub(in crate::state) fn look_for_failure(&mut self, until: Time) {
-        let (origin, until) = (self.position_after_pending_seek(), until.min(self.playback.run().end));
+        let (origin, until) = (self.resting_position(), until.min(self.playback.run().end));
         // A lesson's goals would react to the moments that the replay passes.
         if self.lesson.is_some() {
             return;
@@ -31,6 +31,18 @@ impl State {
         self.seek(RunPosition::end_of(until.min(FIRST_STOP)).max(origin));
         let trace_version = self.playback.trace_version();
         self.debugger.look_ahead = Some(LookAhead { trace_version, until, origin: Some(origin) });
+    }
+
+    /// Where the playhead will be once any seek and any search for a failure are over.
+    pub(super) fn resting_position(&self) -> RunPosition {
+        let origin = self.debugger.look_ahead.and_then(|it| it.origin);
+        origin.unwrap_or_else(|| self.position_after_pending_seek())
+    }
+
+    /// The time up to which the open run has been replayed in search of a failure, or is being replayed.
+    pub(in crate::state) fn failure_search_limit(&self) -> Option<Time> {
+        let look_ahead = self.debugger.look_ahead;
+        look_ahead.filter(|it| it.trace_version == self.playback.trace_version()).map(|it| it.until)
     }
 
     /// Leaves the playhead wherever the user has sent it in the meantime.
@@ -44,8 +56,7 @@ impl State {
 
     /// The time up to which the open run has been replayed in search of a failure.
     pub(crate) fn searched_for_failure_until(&self) -> Option<Time> {
-        let done = self.debugger.look_ahead.filter(|it| it.origin.is_none());
-        done.filter(|it| it.trace_version == self.playback.trace_version()).map(|it| it.until)
+        self.failure_search_limit().filter(|_| !self.is_looking_for_failure())
     }
 
     /// Once the replay has arrived at a stop, seeks to the next, or back to the playhead. Returns whether it started a seek.
@@ -68,7 +79,9 @@ impl State {
             return true;
         }
         if let Some(harm) = self.playback.harm().filter(|_| self.story().is_none()) {
-            self.narration.story_of_open_run = start_story(self.playback.run(), harm);
+            // Returning without a story would report that the run has no failure.
+            let Some(story) = start_story(self.playback.run(), harm) else { return false };
+            self.narration.story_of_open_run = Some(story);
         }
         self.debugger.look_ahead = Some(LookAhead { origin: None, until: reached, ..replay });
         self.playback.seek(origin);

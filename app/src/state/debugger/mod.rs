@@ -22,6 +22,7 @@ pub(crate) struct Debugger {
     /// The panes that have been brought to the front, the latest last.
     raised: Vec<Pane>,
     pub answer: Answer,
+    pub is_answer_large: bool,
     /// The [`run::Playback::trace_version`] to which the answers belong.
     trace_version: u64,
     pub values: values::ValuesState,
@@ -88,6 +89,14 @@ impl State {
         }
     }
 
+    /// Opens the debugger in place of the table of a program's state. A lesson's step that names the table plays on.
+    pub(in crate::state) fn open_debugger_for_state_table(&mut self) {
+        match self.lesson {
+            Some(_) => self.debugger.is_open = true,
+            None => self.open_debugger(),
+        }
+    }
+
     pub(in crate::state) fn close_debugger(&mut self) {
         self.debugger.is_open = false;
         // Otherwise a node that was only focused would get its card.
@@ -145,6 +154,10 @@ impl State {
         match action {
             DebugAction::Run(command) => self.run_debug_command(command),
             DebugAction::BringToFront(pane) => self.debugger.bring_to_front(pane),
+            DebugAction::ToggleLargeAnswer => {
+                self.debugger.is_answer_large ^= true;
+                self.debugger.bring_to_front(Pane::Answer);
+            }
             DebugAction::GoTo(position) => self.debug_at(position),
             DebugAction::Show(answer) => self.show_answer(answer),
             DebugAction::Values(action) => self.apply_values_action(action),
@@ -154,12 +167,13 @@ impl State {
 
     /// Does one frame's work on the open questions. Returns whether another frame is needed immediately.
     pub(super) fn poll_debugger(&mut self) -> bool {
-        if !self.is_debugging() || self.is_looking_for_failure() {
+        if !self.is_debugging() {
             return false;
         }
         run::on_demand::call(|| {
             self.discard_stale_answers();
-            self.working.is_none() && (self.poll_stepping() | self.poll_values() | self.poll_questions())
+            let is_settled = self.working.is_none() && !self.is_looking_for_failure();
+            is_settled && (self.poll_stepping() | self.poll_values() | self.poll_questions())
         })
     }
 
@@ -170,6 +184,9 @@ impl State {
             debugger.values.reset();
             debugger.stepping.reset();
             debugger.questions.reset();
+            if matches!(debugger.answer, Answer::Origin | Answer::LineRuns) {
+                debugger.answer = Answer::Failure;
+            }
         }
     }
 }

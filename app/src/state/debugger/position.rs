@@ -5,7 +5,7 @@ use run::debug::Position;
 use sim::view::ActorStatus;
 use sim::{ActorId, EventId, RunPosition};
 
-use crate::action::{Pane, Selection};
+use crate::action::{Answer, Pane, Selection};
 use crate::state::State;
 
 /// How many events are searched for one that the focused actor handled.
@@ -43,6 +43,7 @@ impl State {
         let (playback, actor) = (&self.playback, self.focused_actor());
         let target = self.debugger.target.filter(|it| {
             it.moment == playback.shown_moment()
+                && it.position.event < playback.shown_event_count()
                 && self.debugger.trace_version == playback.trace_version()
                 && actor.is_none_or(|actor| is_handled_by(playback, it.position.event, actor))
         });
@@ -64,6 +65,7 @@ impl State {
             self.selection = record.actor.map_or(Selection::None, Selection::Actor);
         }
         let moment = self.playback.position_after_event(position.event);
+        self.stop_looking_for_failure();
         if moment != Some(self.position_after_pending_seek()) {
             self.seek_to_event(position.event);
         }
@@ -76,7 +78,7 @@ impl State {
     /// Makes `position` the debugger's, for as long as the playhead stays where it is going now.
     pub(super) fn set_debug_target(&mut self, position: Position) {
         self.discard_stale_answers();
-        self.debugger.target = Some(Target { position, moment: self.position_after_pending_seek() });
+        self.debugger.target = Some(Target { position, moment: self.resting_position() });
     }
 
     /// The selected actor, if stepping by event skips the events of all others. Outside the debugger, that is so beside the editor.
@@ -144,7 +146,7 @@ impl State {
             self.set_debug_target(Position { event: EventId(event.into()), step });
         }
         if step.is_some() {
-            self.debugger.answer = crate::action::Answer::Stack;
+            self.debugger.answer = Answer::Stack;
         }
         Some(())
     }

@@ -117,7 +117,7 @@ impl State {
         let before = self.playback.current_branch_index();
         // The same faults may make the new program fail a little later.
         let failing_until = self.story().map(|story| story.harm().at + LOOK_AHEAD_AFTER_FAILURE);
-        let searched_until = failing_until.max(self.searched_for_failure_until());
+        let searched_until = failing_until.max(self.failure_search_limit());
         let is_own = self.is_program_challenge() || self.built_in_program_source() != Some(text);
         let language = self.program_language();
         // Outside an exercise, each language has its own draft.

@@ -3,6 +3,7 @@
 use run::Playback;
 use sim::names::NameKind;
 use sim::timeline_data::ExecutedCommand;
+use sim::trace::EventKind;
 
 use crate::state::State;
 use crate::state::failures::run_summary::RunSummaryState;
@@ -62,6 +63,25 @@ impl State {
             .narration_line(&self.playback)
             .unwrap_or_else(|| describe_latest_event(&self.playback));
         self.add_actor_kinds_to_sentence(&line)
+    }
+
+    /// Describes the event at which the debugger has paused, as `TIME: SENTENCE`, whether or not it is significant.
+    pub(crate) fn debugged_event_line(&self) -> Option<String> {
+        if !self.is_debugging() || self.pace.is_playing() || self.point_of_view_actor().is_some() {
+            return None;
+        }
+        let (trace, event) = (self.playback.trace(), self.debug_position()?.event);
+        let record = trace.event(event)?;
+        let command = match record.kind {
+            EventKind::Command(index) => trace.story.marks.get(index as usize),
+            _ => None,
+        };
+        let sentence = match (command, trace.facts.iter_for_event(event).find(|fact| fact.matters)) {
+            (Some(command), _) => command.describe(self.lab().names()),
+            (None, Some(fact)) => fact.sentence.to_string(),
+            (None, None) => run::on_demand::call(|| run::debug::describe_event(&self.playback, event)),
+        };
+        Some(self.add_actor_kinds_to_sentence(&format!("{}: {sentence}", record.at)))
     }
 }
 

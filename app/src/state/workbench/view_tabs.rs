@@ -27,8 +27,7 @@ impl State {
     }
 
     fn view_ids(&self) -> impl Iterator<Item = &'static str> {
-        // An embedded or presented run has no debugger.
-        let has_state_table = self.stage != WindowLayoutMode::AllPanels;
+        let has_state_table = self.has_state_table();
         let strips = self.displayed_view().strips.iter().map(|strip| strip.title);
         let strips = strips.filter(move |id| *id != STATE_TABLE_ID || has_state_table);
         let overview = self.lab().has_whiteboard().then_some(OVERVIEW_TAB_ID);
@@ -38,6 +37,13 @@ impl State {
             .chain(strips)
             .chain(self.saved.layout.figures.then_some(CHARTS_TAB_ID))
             .chain(rules)
+    }
+
+    /// Whether the table of a program's state is a view. An embedded or presented run has no debugger to replace it, and neither
+    /// does a lesson for newcomers.
+    fn has_state_table(&self) -> bool {
+        self.stage != WindowLayoutMode::AllPanels
+            || self.is_beginner_mode() && !self.lesson_allows_ui_element("debugger")
     }
 
     pub(crate) fn has_rule_card(&self) -> bool {
@@ -112,8 +118,8 @@ impl State {
             self.narration.lecture.iter_mut().for_each(|lecture| lecture.view_id = Some(view_id.to_owned()));
             return;
         }
-        if view_id == STATE_TABLE_ID && self.stage == WindowLayoutMode::AllPanels {
-            return self.open_debugger();
+        if view_id == STATE_TABLE_ID && !self.has_state_table() {
+            return self.open_debugger_for_state_table();
         }
         // The picture is the default outside lessons. Remembering it would replace the strip that a lesson describes.
         let is_default = view_id == OVERVIEW_TAB_ID && self.lesson.is_none();

@@ -171,3 +171,33 @@ fn a_trail_moves_the_debugger_and_is_dropped_with_its_program() {
     state.run_frames_until_idle();
     assert!(!state.debugger.questions.has_origin() && !state.debugger.questions.has_line_runs());
 }
+
+#[test]
+fn answers_about_the_old_program_are_gone_while_the_new_one_is_searched_for_a_failure() {
+    let mut state = simulated(COUNTER, 150);
+    go_to_first_run(&mut state, 13);
+    state.apply_action(UiAction::Edit(RunEdit::Code(format!("# A new line\n{COUNTER}"))));
+    state.look_for_failure(Time::millis(450));
+    state.poll_debugger();
+    assert!(state.is_looking_for_failure() && state.stepped_handler().is_none());
+    assert_eq!((state.debugger.questions.has_line_runs(), state.debugger.answer), (false, Answer::Failure));
+}
+
+#[test]
+fn a_search_for_a_failure_returns_to_the_step_even_if_it_is_started_again() {
+    let mut state = simulated(COUNTER, 150);
+    go_to_first_run(&mut state, 11);
+    let (moment, link) = (state.playback.shown_moment(), state.debug_link_value());
+    // A reloaded page starts the search before it reads the position from its link.
+    state.look_for_failure(Time::millis(450));
+    state.apply_debug_link_value(&link).unwrap();
+    state.look_for_failure(Time::millis(450));
+    state.run_frames_until_idle();
+    assert_eq!((state.playback.shown_moment(), stop(&state)), (moment, (1, 11)));
+
+    state.look_for_failure(Time::millis(450));
+    state.apply_action(UiAction::Edit(RunEdit::Code(format!("{COUNTER}# The end\n"))));
+    state.run_frames_until_idle();
+    assert_eq!(state.playback.shown_moment(), moment);
+    assert_eq!(state.searched_for_failure_until(), Some(Time::millis(450)));
+}
