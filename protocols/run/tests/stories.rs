@@ -188,7 +188,13 @@ fn scrambling_a_labs_wording_changes_neither_the_events_nor_the_blame() {
 fn reruns_confirm_the_story_of_every_pothole() {
     let mut wrong = Vec::new();
     for (line, run) in pothole_runs() {
-        let (story, pothole) = (tell(&run), line.split([' ', '=']).nth(1).unwrap());
+        let Some(harm) = harm_of(&run) else {
+            wrong.push(format!(
+                "{line}: this seed does no harm. Run the lab's every_pothole test with UPDATE=1"
+            ));
+            continue;
+        };
+        let (story, pothole) = (Story::tell(&run, harm), line.split([' ', '=']).nth(1).unwrap());
         let card = RuleCard::parse(run.lab().card()).unwrap();
         let rule = story.mechanism.as_ref().filter(|it| it.step.is_some()).and_then(|it| card.rule(&it.rule));
         let is_right = rule.is_some_and(|rule| rule.is_changed_by_pothole(pothole));
