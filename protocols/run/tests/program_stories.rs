@@ -1,4 +1,4 @@
-//! Checks that the story of a program tells the decisive events and lines, and only what the run shows.
+//! Checks that the story of a program shows the decisive events and lines, and only what the run shows.
 
 use crate::stories::{parse, read, says, tell};
 use run::debug::{SourceLine, Stepper};
@@ -60,7 +60,7 @@ fn text_of(story: &Story) -> String {
 }
 
 #[test]
-fn a_learners_bug_is_told_briefly_with_its_faulty_line_and_its_decisive_event() {
+fn a_learners_bug_gets_a_short_story_with_its_faulty_line_and_its_decisive_event() {
     let mut wrong = Vec::new();
     for (name, lines, fact) in testkit::every_nth_unless_deep(LEARNER_BUGS, 4) {
         let story = tell(&parse(&learner_bug(name)));
@@ -145,7 +145,7 @@ fn a_lost_message_is_not_said_to_bring_a_value_that_its_receiver_has() {
 }
 
 #[test]
-fn the_faults_that_lose_one_value_are_not_told_with_another() {
+fn the_faults_that_lose_one_value_are_not_blamed_for_another() {
     let story = tell(&parse(&learner_bug("two-values-lost")));
     assert!(story.smaller_run.is_some() && !says(&story, "broadcast{message: 0}"), "{story:#?}");
 }
@@ -155,8 +155,9 @@ fn story_of_problem(id: &str) -> Story {
     let file = read(&format!("lessons/practice/{id}.md"));
     let values = |key| file.lines().filter_map(move |line| line.strip_prefix(key));
     let script = String::from_iter(values("at: ").map(|command| format!("at {command}\n")));
-    let mut run =
-        parse(&format!("potholes 1\nlab yours 5\nfor {}\n{script}", values("for: ").next().unwrap()));
+    let (lab, end) =
+        (values("lab: ").next().unwrap().split(' ').next().unwrap(), values("for: ").next().unwrap());
+    let mut run = parse(&format!("potholes 1\nlab {lab}\nfor {end}\n{script}"));
     for (setting, value) in
         values("lab: ").flat_map(|line| line.split(' ')).filter_map(|it| it.split_once('='))
     {
@@ -188,14 +189,14 @@ fn a_program_is_explained_by_its_own_lines() {
     let answer = story.steps.iter().find(|step| step.text.contains("n1's request() handles `read")).unwrap();
     assert!(
         answer.code.iter().any(|(number, text)| (*number, text.trim_start()) == (line, buggy))
-            && answer.text.contains("no message to n1"),
+            && answer.text.contains("no message to n1 has arrived with `7`"),
         "{answer:#?}"
     );
     assert!(story.steps.iter().any(|step| step.text.contains("contains the value `7`")), "{story:#?}");
 }
 
 #[test]
-fn a_response_is_told_before_the_crash_of_its_sender() {
+fn a_response_comes_before_the_crash_of_its_sender() {
     let story = story_of_problem("bug-reused-offset");
     let position = |text| story.steps.iter().position(|step| step.text.contains(text)).expect(text);
     assert!(
@@ -206,7 +207,7 @@ fn a_response_is_told_before_the_crash_of_its_sender() {
 }
 
 #[test]
-fn a_duplicate_is_told_with_the_check_that_it_passed() {
+fn a_duplicate_is_shown_with_the_check_that_it_passed() {
     let story = story_of_problem("bug-two-holders");
     assert!(quotes(&story, "== self.latest.get(client, -1)"), "{story:#?}");
 }
@@ -224,7 +225,7 @@ fn a_timer_that_fires_early_is_named() {
 }
 
 #[test]
-fn a_restart_is_told_with_the_line_that_resets_a_version() {
+fn a_restart_is_shown_with_the_line_that_resets_a_version() {
     let story = story_of_problem("bug-stock-count");
     assert!(
         says(&story, "n3 restarts") && quotes(&story, "self.versions: dict[str, int] = {node: 0"),
@@ -233,7 +234,25 @@ fn a_restart_is_told_with_the_line_that_resets_a_version() {
 }
 
 #[test]
-fn a_sum_that_is_too_high_is_told_with_the_duplicate_that_was_added() {
+fn a_sum_that_is_too_high_is_shown_with_the_duplicate_that_was_added() {
     let story = story_of_problem("bug-high-count");
     assert!(says(&story, "`total` goes from `500` to `1000`"), "{story:#?}");
+}
+
+#[test]
+fn a_step_quotes_the_line_that_combines_its_message_with_the_state() {
+    let story = story_of_problem("bug-raft-read");
+    assert!(quotes(&story, "committed = min("), "{story:#?}");
+}
+
+#[test]
+fn a_conflict_is_shown_with_the_messages_by_which_the_rivals_allowed_it() {
+    let story = story_of_problem("bug-critical-section");
+    assert!(says(&story, "it sends `reply` to n1") && says(&story, "it sends `reply` to n2"), "{story:#?}");
+}
+
+#[test]
+fn a_value_that_is_never_sent_is_shown_with_the_first_acknowledgement_after_it() {
+    let story = story_of_problem("bug-incomplete-replica");
+    assert!(says(&story, "`acked[n1]` goes from `0` to `2`"), "{story:#?}");
 }

@@ -311,14 +311,11 @@ mod tests {
     #[test]
     fn the_story_of_a_buggy_program_has_the_decisive_step() {
         let stories = [
-            (
-                "bug-critical-section",
-                ["acknowledges client c1's “enter”", "acknowledges client c2's “enter”"],
-            ),
+            ("bug-critical-section", ["from n1: `clock`", "it sends `reply` to n1"]),
             ("bug-critical-section", ["c3's request “enter”", "c3 sends “leave”"]),
             ("bug-double-append", ["times out waiting for lin-kv c4 to answer `cas", "[77, 77]"]),
             ("bug-high-count", ["n3 restarts: `applied` loses `c3:1`", "`total` goes from `500` to `1000`"]),
-            ("bug-incomplete-replica", ["`elements` gains `2`", "`acked[n1]` goes from `2` to `4`"]),
+            ("bug-incomplete-replica", ["`elements` gains `2`", "`acked[n1]` goes from `0` to `2`"]),
             ("bug-missing-message", ["`broadcast{message: 59}`", "`unacked[n1]` loses `59`"]),
             ("bug-reused-offset", ["`logs[0]` becomes `[88]`", "n1 restarts: `logs[0]`"]),
             ("bug-stock-count", ["add{delta: -300}", "n3: 2}}` from n3, and its state does not change"]),

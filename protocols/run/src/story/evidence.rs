@@ -57,10 +57,8 @@ impl Evidence {
 
     /// The first event of the step that contains `event`.
     pub fn step_start(&self, event: EventId) -> EventId {
-        self.step_starts[..self.step_starts.partition_point(|start| *start <= event)]
-            .last()
-            .copied()
-            .unwrap_or(event)
+        let count = self.step_starts.partition_point(|start| *start <= event);
+        self.step_starts[..count].last().copied().unwrap_or(event)
     }
 
     /// The first event that is covered.

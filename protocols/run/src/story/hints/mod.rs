@@ -170,7 +170,7 @@ impl HintBuilder {
 
     /// The share of the budget that has been used. The hints are often ready before it is all used.
     pub fn share_done(&self) -> f32 {
-        (self.suspects.events_used() as f32 / BUDGET as f32).min(1.0)
+        self.suspects.share_used()
     }
 }
 

@@ -33,13 +33,13 @@ pub(super) async fn ask(run: Run, harm: Harm, meter: Arc<Meter>) -> String {
         );
     };
     let request = format!("{client}'s “{label}”");
-    let Some(at) = completed else {
+    // A request that times out is complete, but has no response.
+    let Some((at, result)) = completed.zip(debug::responses(&playback, id).into_iter().next()) else {
         return format!(
             "Step through the handler that receives {request}, and then the events that it causes. Where should a response have been sent?"
         );
     };
-    let result = debug::responses(&playback, id).into_iter().next();
-    match source_in_state(playback, result, &meter).await {
+    match source_in_state(playback, Some(result), &meter).await {
         Some((node, Input { expression, value, .. })) => format!(
             "The response to {request} at {at} comes from {expression} on {node}, which was {}. Follow that value in the \
              debugger. Which change should not have happened, or is missing?",

@@ -70,16 +70,11 @@ async fn execute(meter: &Meter, run: &Run, max_events: u64) -> Outcome {
         }
     }
     execution.poll_verdicts_done(DEFAULT_CHECKER_STEP_BUDGET / 100);
+    let operations = execution.trace().story.operations.iter();
     Outcome {
         fails: execution.stop_reason().is_some() || execution.harm().is_some_and(|harm| harm.is_failure()),
         digest: execution.trace_digest(),
-        successes: execution
-            .trace()
-            .story
-            .operations
-            .iter()
-            .filter(|it| it.outcome == OperationOutcome::Ok)
-            .count(),
+        successes: operations.filter(|it| it.outcome == OperationOutcome::Ok).count(),
         events: execution.event_count().0,
     }
 }

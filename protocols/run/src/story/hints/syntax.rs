@@ -57,9 +57,8 @@ pub(super) fn statements(program: &str, language: Language) -> Vec<Statement<'_>
                     let indent = &program[program[..start].trim_end_matches([' ', '\t']).len()..start];
                     all.push(Statement { program, indent, tokens: Vec::new() });
                 }
-                all.last_mut()
-                    .into_iter()
-                    .for_each(|it| it.tokens.push(Token { text, kind, line, start, depth }));
+                let token = Token { text, kind, line, start, depth };
+                all.last_mut().into_iter().for_each(|it| it.tokens.push(token));
             }
             start += text.len();
             line += text.matches('\n').count() as u32;

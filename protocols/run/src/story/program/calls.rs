@@ -73,6 +73,8 @@ pub(super) struct Call {
     pub root: usize,
     pub lines: Vec<u32>,
     pub changes: Vec<Change>,
+    /// Whether the states before and after it are both known. Otherwise `changes` is empty, whatever it changed.
+    pub is_compared: bool,
     pub sends: Vec<Message>,
     /// The first line that it logs.
     pub log: Option<String>,
@@ -142,7 +144,7 @@ pub(super) struct Calls {
 }
 
 impl Calls {
-    /// Replays the failure once. The result has only its first checkpoint unless `needs_checkpoints` is set.
+    /// Replays the failure once. It saves checkpoints only if `needs_checkpoints` is set.
     pub async fn record<'a>(
         narrator: &Narrator<'a>,
         meter: &Meter,
@@ -164,14 +166,9 @@ impl Calls {
             checkpoints.advance(&mut replay, EventId(event.0 + 1), interval(harm.event.0 - first)).await;
             meter.charge_for_reading(STATE_COST).await;
             let known = calls.states.get(&call.node);
+            let is_external = run.has_external_program() && call.node.is_node();
             match read(&*replay.simulation, Root::State(call.node), &[], known) {
-                Some(state)
-                    if run.has_external_program()
-                        && call.node.is_node()
-                        && state.parts().next().is_none() =>
-                {
-                    silent.insert(call.node);
-                }
+                Some(state) if is_external && state.parts().next().is_none() => _ = silent.insert(call.node),
                 Some(state) => {
                     if silent.remove(&call.node) && known.is_some() {
                         call.input = Input::Restart;
@@ -179,14 +176,14 @@ impl Calls {
                     let empty = Tree::Map(Default::default());
                     if let Some(known) = known.or((call.node.is_client() && first == 0).then_some(&empty)) {
                         compare(&mut Vec::new(), Some(known), Some(&state), &mut call.changes);
+                        call.is_compared = true;
                     }
                     calls.states.insert(call.node, state);
                 }
                 None => {}
             }
             // An external program does not wait for a flush. Only its output does.
-            if let (Input::Synced, Some(cause), true) = (&call.input, call.cause, run.has_external_program())
-            {
+            if let Some(cause) = call.cause.filter(|_| is_external && matches!(call.input, Input::Synced)) {
                 let cause = &mut calls.all[cause];
                 cause.changes.append(&mut call.changes);
                 cause.log = cause.log.take().or(call.log.take());
@@ -200,14 +197,17 @@ impl Calls {
     pub fn at(&self, event: EventId) -> Option<usize> {
         let index = self.all.binary_search_by_key(&event, |call| call.event).ok()?;
         let Call { input, lines, changes, cause, .. } = &self.all[index];
-        cause
-            .filter(|_| matches!(input, Input::Synced) && lines.is_empty() && changes.is_empty())
-            .or(Some(index))
+        let is_idle_flush = matches!(input, Input::Synced) && lines.is_empty() && changes.is_empty();
+        cause.filter(|_| is_idle_flush).or(Some(index))
     }
 
     /// The index of the last call before the one at `end` that meets a condition.
     pub fn last_before(&self, end: usize, is_wanted: &dyn Fn(&Call) -> bool) -> Option<usize> {
         self.all[..end.min(self.all.len())].iter().rposition(is_wanted)
+    }
+
+    pub fn last(&self, is_wanted: &dyn Fn(&Call) -> bool) -> Option<usize> {
+        self.all.iter().rposition(is_wanted)
     }
 
     /// Describes the input of `event`, if a node or a service handles it.
@@ -234,6 +234,7 @@ impl Calls {
             root: cause.map_or(self.all.len(), |cause| self.all[cause].root),
             lines: SortedSet::from_iter(lines.copied()).into_iter().collect(),
             changes: Vec::new(),
+            is_compared: false,
             sends: Vec::new(),
             log: facts.find(|it| it.name == LOG_FACT).and_then(|it| Some(it.values.first()?.to_string())),
         })

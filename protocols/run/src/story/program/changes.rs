@@ -35,16 +35,14 @@ impl Change {
 
     /// Whether `value` is the changed entry, a part of it, or a container with the new items.
     pub fn results_in(&self, value: &Tree) -> bool {
+        let last_key = &self.path[self.path.len().saturating_sub(1)..];
         match &self.now {
             Some(now) if self.index.is_some() && !is_scalar(value) && !items(value).is_empty() => {
                 !items(now).is_empty() && items(now).iter().all(|it| contains(value, it, false))
                     || contains(now, value, false)
             }
             Some(now) => contains(now, value, false) || contains(value, now, false),
-            None => {
-                matches!(value, Tree::Map(_))
-                    && value.get(&self.path[self.path.len().saturating_sub(1)..]).is_none()
-            }
+            None => matches!(value, Tree::Map(_)) && value.get(last_key).is_none(),
         }
     }
 

@@ -5,7 +5,7 @@ use super::super::failure::Failure;
 use super::super::steps::{Beat, Purpose};
 use super::calls::{Call, Input, LOG_FACT, Message};
 use super::changes::{Change, contains, field};
-use super::inquiry::{Inquiry, Note};
+use super::inquiry::{Inquiry, Lead, Note};
 use super::printer::{MAX_PARTS, Printer};
 use crate::debug::{self, Tree};
 use crate::sorting::SharedSort;
@@ -32,15 +32,12 @@ impl<'a> Inquiry<'a> {
     }
 
     fn show(&self, message: &Message) -> String {
-        if message.body == Tree::Null {
-            "a long message".to_owned()
-        } else {
-            self.printer().show(&message.body)
-        }
+        let body = Some(&message.body).filter(|it| **it != Tree::Null);
+        body.map_or_else(|| "a long message".to_owned(), |it| self.printer().show(it))
     }
 
     /// The changes that bear on the failure. If none is known to, these are the call's first changes, or what a restart takes away.
-    pub(super) fn changes_to_tell(&self, note: &Note) -> Vec<&'a Change> {
+    pub(super) fn relevant_changes(&self, note: &Note) -> Vec<&'a Change> {
         let call = self.call(note.call);
         let rank = |change: &Change| note.paths.iter().position(|it| *it == change.path);
         let mut changes =
@@ -56,10 +53,15 @@ impl<'a> Inquiry<'a> {
 
     /// The numbered lines that the step of `note` quotes, and the index of the nearest in its event. Each has a comment, or an empty one.
     pub(super) fn lines_to_quote(&self, note: &Note) -> (Vec<(u32, String)>, Option<u32>) {
-        let (call, mut quotes) =
-            (self.call(note.call), Vec::from_iter(note.quotes.iter().filter(|it| !it.is_dull)));
+        let (call, mut quotes) = (
+            self.call(note.call),
+            Vec::from_iter(note.quotes.iter().filter(|it| !it.is_dull || it.uses_message)),
+        );
         let controls = quotes.iter().map(|it| it.distance.controls).min().unwrap_or(0);
-        quotes.order_by(|it| (it.distance.controls, it.distance.lines));
+        // A line that combines the message with the node's state shows what the message did, however far it is from the first line.
+        quotes.order_by(|it| {
+            (it.distance.controls, it.distance.lines > 0 && !it.uses_message, it.distance.lines)
+        });
         let is_start = self.source.has_dataflow() && note.leads.iter().any(|(_, is_followed)| *is_followed);
         let (extra, mut lines) =
             (if is_start { EXTRA_LINES_AT_START } else { 0 }, Vec::<(u32, String)>::new());
@@ -72,13 +74,11 @@ impl<'a> Inquiry<'a> {
         }
         if !self.source.has_dataflow() {
             // Without dataflow, the lines that say most about a call are those that the fewest other calls run.
-            lines.extend(call.lines.iter().map(|line| (*line, String::new())));
-            lines.retain(|(line, _)| self.source.line(*line).contains(char::is_alphabetic));
             let count =
-                |line: &u32| self.calls.all.iter().filter(|it| it.lines.binary_search(line).is_ok()).count();
-            let mut counted = Vec::from_iter(lines.drain(..).map(|it| (count(&it.0), it)));
-            counted.order_by(|(count, _)| *count);
-            lines.extend(counted.into_iter().map(|(_, it)| it));
+                |line| self.calls.all.iter().filter(|it| it.lines.binary_search(line).is_ok()).count();
+            let code = call.lines.iter().filter(|it| self.source.line(**it).contains(char::is_alphabetic));
+            let counted = SortedSet::from_iter(code.map(|line| (count(line), *line)));
+            lines.extend(counted.into_iter().map(|(_, line)| (line, String::new())));
         }
         lines.truncate(MAX_LINES_PER_CALL + extra);
         (lines, quotes.first().map(|it| it.step))
@@ -86,10 +86,8 @@ impl<'a> Inquiry<'a> {
 
     /// A comment for `line`, with the values of its longest expressions, and its outcome if it is a condition.
     pub(super) fn comment(&self, line: u32, inputs: &[debug::Input], outcome: Option<bool>) -> String {
-        let (code, printer) = (
-            self.source.line(line).replace('\'', "\""),
-            Printer { max_parts: MAX_VALUES_PER_LINE + 1, ..self.printer() },
-        );
+        let code = self.source.line(line).replace('\'', "\"");
+        let printer = Printer { max_parts: MAX_VALUES_PER_LINE + 1, ..self.printer() };
         // The step shows the message, and an object or a function would say nothing.
         let is_shown = |it: &&debug::Input| {
             code.contains(&*it.expression)
@@ -157,12 +155,10 @@ impl<'a> Inquiry<'a> {
             field(&it.body, "in_reply_to") == field(&response.body, "in_reply_to") && it.body != response.body
         });
         // A transaction's response repeats its request, and any part of a witness's may be the one that is wrong.
-        let name = if request.function == "txn" {
-            "transaction".to_owned()
-        } else {
-            format!("“{}”", request.label)
+        let whose = match request.function {
+            "txn" => format!("{}'s transaction", request.client),
+            _ => format!("{}'s “{}”", request.client, request.label),
         };
-        let whose = format!("{}'s {name}", request.client);
         let is_witness = self.narrator.witnesses.iter().any(|it| it.id == request.id);
         let max_parts = if is_witness { 4 * MAX_PARTS } else { MAX_PARTS };
         let body = Printer { max_parts, ..self.printer() }.show(&response.body);
@@ -177,8 +173,8 @@ impl<'a> Inquiry<'a> {
         })
     }
 
-    /// Says what the call at `index` sends. Apart from a response to a client, that is mentioned only if the call changes nothing.
-    fn describe_sends(&self, index: usize, is_idle: bool) -> Vec<String> {
+    /// Says what the call at `index` sends. Anything but a response to a client is mentioned only if `with_peers` is set.
+    fn describe_sends(&self, index: usize, with_peers: bool) -> Vec<String> {
         let call = self.call(index);
         let mut requests = self.requests.iter().copied().chain(&self.narrator.failure.trace.story.operations);
         let answered = requests.find(|it| self.responder(it) == Some(index));
@@ -186,7 +182,7 @@ impl<'a> Inquiry<'a> {
             answered.and_then(|it| self.describe_response(index, it, call.sender() == Some(it.client)));
         let has_value = |message: &Message| self.values.iter().any(|it| contains(&message.body, it, false));
         let others =
-            call.sends.iter().filter(|it| is_idle && answered.is_none_or(|own| own.client != it.arrow.to));
+            call.sends.iter().filter(|it| with_peers && answered.is_none_or(|own| own.client != it.arrow.to));
         let best = others.clone().rev().max_by_key(|it| (has_value(it), it.arrow.asks));
         let other = best.filter(|it| response.is_none() || has_value(it)).map(|best| {
             let receivers = others.filter(|it| self.show(it) == self.show(best)).map(|it| it.arrow.to);
@@ -199,23 +195,20 @@ impl<'a> Inquiry<'a> {
     pub(super) fn describe(&self, note: &Note, strike: Option<&RuleFiring>) -> String {
         let (call, failure) = (self.call(note.call), self.narrator.failure);
         let mut results =
-            Vec::from_iter(self.changes_to_tell(note).into_iter().map(|it| self.printer().describe(it)));
+            Vec::from_iter(self.relevant_changes(note).into_iter().map(|it| self.printer().describe(it)));
         results
             .extend(call.log.iter().map(|line| format!("it logs “{}”", shorten::after(line, MAX_LOG_CHARS))));
         if self.fails(call) {
             let error = failure.trace.facts.iter_for_event(call.event).rfind(|it| it.matters);
             results.extend(error.map(|fact| fact.sentence.to_string()));
         }
-        results.extend(self.describe_sends(note.call, results.is_empty()));
+        let is_lead =
+            |it: &Message| it.arrow.to.is_node() && note.leads.contains(&(Lead::Response(it.id), true));
+        results.extend(self.describe_sends(note.call, results.is_empty() || call.sends.iter().any(is_lead)));
         let timeout = note.timeout.and_then(|id| Some((id, failure.trace.story.arrow(id)?)));
-        let mut clause = match timeout.map(|it| Message::new(self.narrator, it)) {
-            Some(request) => {
-                format!(
-                    "{} times out waiting for {} to answer {}",
-                    call.node,
-                    request.arrow.to,
-                    self.show(&request)
-                )
+        let mut clause = match timeout.map(|it| (it.1.to, self.show(&Message::new(self.narrator, it)))) {
+            Some((peer, request)) => {
+                format!("{} times out waiting for {peer} to answer {request}", call.node)
             }
             None => self.opening(call),
         };
@@ -225,14 +218,14 @@ impl<'a> Inquiry<'a> {
         clause.extend(strike_rule.map(|it| format!(", and {}", it.explanation)));
         if !results.is_empty() {
             clause += &format!(": {}", join_as_prose_list(results));
-        } else if strike.is_none() && call.message().is_some() && self.calls.states.contains_key(&call.node) {
+        } else if strike.is_none() && call.message().is_some() && call.is_compared {
             clause += ", and its state does not change";
         }
         clause.extend(note.remark.iter().map(|it| format!("; {it}")));
         clause
     }
 
-    /// Tells the first uncaught exception in the program's own log. A thread can die of one while the process carries on.
+    /// Describes the first uncaught exception in the program's own log. A thread can die of one while the process carries on.
     pub(super) fn logged_exception(&self) -> Option<Beat> {
         let Failure { trace, harm, .. } = self.narrator.failure;
         let lines = trace.facts.range(..trace.facts.first_fact_index_from_event(harm.event));
@@ -247,10 +240,8 @@ impl<'a> Inquiry<'a> {
         let times = 1 + lines.filter(|(.., line)| is_opening(line)).count();
         let again = if times > 1 { format!(", the first of {times}") } else { String::new() };
         let input = self.calls.at(event).map(|it| self.opening(self.call(it)) + ", and ").unwrap_or_default();
-        let clause = format!(
-            "{input}{node} logs an uncaught exception{again}: “{}”",
-            shorten::after(&name, MAX_LOG_CHARS)
-        );
+        let name = shorten::after(&name, MAX_LOG_CHARS);
+        let clause = format!("{input}{node} logs an uncaught exception{again}: “{name}”");
         Some(Beat::new(event, Purpose::Link, clause))
     }
 }

@@ -14,14 +14,14 @@ use sim::time::Span;
 use sim::timeline_data::OperationRecord;
 
 /// A story includes at most this many calls.
-pub(super) const MAX_CALLS_TOLD: usize = 6;
+pub(super) const MAX_CALLS: usize = 6;
 /// A node is said to have stopped changing only after this long.
 const LONG_TIME: Span = Span::secs(1);
 
 /// The part of a call from which its causes are followed.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Lead {
-    /// The response with this ID.
+    /// The response, or the other message, that it sends with this ID.
     Response(MessageId),
     /// The state changes that the call's step describes.
     Changes,
@@ -45,12 +45,14 @@ pub(super) struct Quote {
     pub distance: Distance,
     /// Whether it only passes a value from one line to another.
     pub is_dull: bool,
+    /// Whether it combines a part of the call's message with another variable.
+    pub uses_message: bool,
 }
 
 impl Quote {
     pub fn bare(line: u32, step: u32) -> Self {
         let distance = Distance { lines: 1, ..Distance::default() };
-        Self { line, step, comment: String::new(), distance, is_dull: false }
+        Self { line, step, comment: String::new(), distance, is_dull: false, uses_message: false }
     }
 }
 
@@ -104,7 +106,7 @@ impl<'a> Inquiry<'a> {
         &self.calls.all[index]
     }
 
-    pub fn is_told(&self, index: usize) -> bool {
+    pub fn includes(&self, index: usize) -> bool {
         self.notes.iter().any(|it| it.call == index)
     }
 
@@ -163,7 +165,7 @@ impl<'a> Inquiry<'a> {
             Some(call) if !call.changes.is_empty() || call.log.is_some() => self.follow(last, Lead::Changes),
             _ => {}
         }
-        let last = last.filter(|it| self.is_told(*it));
+        let last = last.filter(|it| self.includes(*it));
         for request in self.requests.clone().into_iter().rev() {
             match self.response(request) {
                 Some((index, id)) if request.is_ok() || last.is_none() => {
@@ -181,28 +183,38 @@ impl<'a> Inquiry<'a> {
         let is_revealing = |it: &&OperationRecord| {
             it.completed_by == Some(failure.harm.event) && self.response(it).is_some()
         };
-        let has_trail = self
-            .requests
-            .iter()
-            .copied()
-            .find(is_revealing)
-            .is_some_and(|it| it.is_ok() || self.source.has_dataflow());
+        let revealing = self.requests.iter().copied().find(is_revealing);
+        let has_trail = revealing.is_some_and(|it| it.is_ok() || self.source.has_dataflow());
         let detection = last.map(|it| self.call(it));
         let mut nodes =
             Vec::from_iter(failure.subjects_of_harm().filter_map(actor_of).filter(|it| it.is_node()));
         // If the violation names no other node, the other side is whichever has last changed the same fields.
         if let Some(own) = detection.filter(|own| nodes.iter().all(|it| *it == own.node)) {
-            let rival = self
-                .calls
-                .last_before(usize::MAX, &|it| it.node != own.node && it.changes_same_field_as(own));
+            let rival = self.calls.last(&|it| it.node != own.node && it.changes_same_field_as(own));
             nodes.extend(rival.map(|it| self.call(it).node));
         }
         for node in nodes.into_iter().filter(|_| !has_trail) {
             self.follow_named_node(node, detection);
         }
+        if !failure.has_proof() {
+            self.follow_consent();
+        }
     }
 
-    /// Notes a restart that removes an entry which a told call creates again. No line removes that entry, so no trail leads there.
+    /// If two nodes conflict over the same fields, notes why each sent the last message that changed those fields on the other.
+    fn follow_consent(&mut self) {
+        let sides = Vec::from_iter(self.notes.iter().map(|it| (it.call, self.call(it.call))));
+        for &(index, own) in &sides {
+            let rivals = sides.iter().filter(|(_, it)| it.node != own.node && it.changes_same_field_as(own));
+            let is_from_rival = |call: &Call| rivals.clone().any(|(_, it)| call.sender() == Some(it.node));
+            let is_it = |it: &Call| it.node == own.node && it.changes_same_field_as(own) && is_from_rival(it);
+            if let Some(call) = self.calls.last_before(index, &is_it).map(|it| self.call(it)) {
+                call.message().into_iter().for_each(|it| self.follow(call.cause, Lead::Response(it.id)));
+            }
+        }
+    }
+
+    /// Notes a restart that removes an entry which a call in the story creates again. No line removes that entry, so no trail leads there.
     pub fn find_forgetful_restart(&mut self) {
         let mut restarts = self.notes.iter().filter_map(|note| {
             let own = self.call(note.call);
@@ -221,41 +233,32 @@ impl<'a> Inquiry<'a> {
     /// Notes the last call that `request` led to and, if its client is still not served, the call that handles the client's last request.
     fn follow_stall(&mut self, request: &OperationRecord) {
         let root = self.receiver(request);
-        let last = self.calls.last_before(usize::MAX, &|it| Some(it.root) == root);
+        let last = self.calls.last(&|it| Some(it.root) == root);
         self.follow(last.and_then(|it| self.calls.at(self.call(it).event)), Lead::LastConditions);
         if self.narrator.failure.harm.is_about_progress() {
-            let latest = self.calls.last_before(usize::MAX, &|it| it.sender() == Some(request.client));
+            let latest = self.calls.last(&|it| it.sender() == Some(request.client));
             self.follow(latest, Lead::LastConditions);
         }
     }
 
     /// Notes how a node that the violation names came to its state. `detection` is the call after which the violation was found.
     fn follow_named_node(&mut self, node: ActorId, detection: Option<&Call>) {
-        let last = |is_wanted: &dyn Fn(&Call) -> bool| {
-            self.calls.last_before(usize::MAX, &|it| it.node == node && is_wanted(it))
-        };
+        let last = |test: &dyn Fn(&Call) -> bool| self.calls.last(&|it| it.node == node && test(it));
         // A textbook algorithm is judged by what its nodes log.
         let is_named = |word: &str| self.values.contains(&Tree::Text(word.into()));
-        let logged =
-            last(&|it| it.log.as_ref().is_some_and(|it| it.split(' ').any(is_named))).or_else(|| {
-                last(&|it| it.log.is_some()).filter(|_| detection.is_some_and(|it| it.log.is_some()))
-            });
+        let any_log = last(&|it| it.log.is_some()).filter(|_| detection.is_some_and(|it| it.log.is_some()));
+        let logged = last(&|it| it.log.as_ref().is_some_and(|it| it.split(' ').any(is_named))).or(any_log);
         // The other side of a conflict is the last change of the same entries.
         let is_contested = |call: &Call| detection.is_some_and(|it| call.changes_same_field_as(it));
         let changed = last(&|it| !it.changes.is_empty() && !matches!(it.input, Input::Start));
-        let stored = last(&|call| {
-            call.changes.iter().any(|it| self.values.iter().any(|value| it.gains(value, false)))
-        });
+        let is_stored = |change: &Change| self.values.iter().any(|value| change.gains(value, false));
+        let stored = last(&|call| call.changes.iter().any(is_stored));
         let found = logged.or_else(|| last(&is_contested));
         self.follow(found.or(stored), Lead::Changes);
-        // A node that has not done what it should have is told by the last thing that it did.
+        // If a node has not done what it should have, the story shows the last thing that it did.
         let changed = changed.filter(|_| found.is_none());
-        let lead = if self.source.has_dataflow() && detection.is_none() {
-            Lead::LastConditions
-        } else {
-            Lead::Changes
-        };
-        self.follow(changed, lead);
+        let has_conditions = self.source.has_dataflow() && detection.is_none();
+        self.follow(changed, if has_conditions { Lead::LastConditions } else { Lead::Changes });
         let failure = self.narrator.failure;
         if let Some(index) = changed.filter(|_| detection.is_none())
             && failure.time_of(self.call(index).event) + LONG_TIME < failure.harm.at

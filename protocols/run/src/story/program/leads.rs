@@ -2,7 +2,7 @@
 
 use super::calls::{Call, Input, Message};
 use super::changes::{contains, contents, field};
-use super::inquiry::{Lead, MAX_CALLS_TOLD, Quote};
+use super::inquiry::{Lead, MAX_CALLS, Quote};
 use super::trail::{Distance, Question, Trail, body_of};
 use crate::debug::{Location, Path, Position, Root, Source, Subject, Tree, origin};
 use sim::ids::EventId;
@@ -49,7 +49,7 @@ impl Trail<'_, '_> {
                 questions.extend(whole.map(|it| Question { is_about_control: true, ..ask(body_of(it.id)) }));
             }
             Lead::Changes => {
-                for change in self.inquiry.changes_to_tell(&self.inquiry.notes[position]) {
+                for change in self.inquiry.relevant_changes(&self.inquiry.notes[position]) {
                     // An entry that is gone was removed by the last change of its container.
                     let length = change.path.len().saturating_sub(usize::from(change.now.is_none()));
                     let location = Location { root: Root::State(node), path: change.path[..length].to_vec() };
@@ -94,10 +94,8 @@ impl Trail<'_, '_> {
         }) {
             self.inquiry.note(index).quotes.push(Quote::bare(last.at.line, *step));
         }
-        tests
-            .into_iter()
-            .map(|(at, it)| (Subject::step(Position { event, step: Some(*at) }), it.outcome))
-            .collect()
+        let subject = |step| Subject::step(Position { event, step: Some(step) });
+        tests.into_iter().map(|(at, it)| (subject(*at), it.outcome)).collect()
     }
 
     /// If a request of the call at `index` times out, notes the call in which its handler continues, with that handler's last lines.
@@ -108,10 +106,8 @@ impl Trail<'_, '_> {
     ) -> Option<()> {
         let (calls, call) = (self.inquiry.calls, self.inquiry.call(index));
         let response = |request: &Message| {
-            let mut later = calls.all.iter().enumerate().skip(index);
-            later
-                .find(|(_, it)| it.message().is_some_and(|it| it.answers(request)))
-                .map_or(usize::MAX, |it| it.0)
+            let is_response = |it: &usize| calls.all[*it].message().is_some_and(|it| it.answers(request));
+            (index..calls.all.len()).find(is_response).unwrap_or(usize::MAX)
         };
         let requests = call.sends.iter().filter(|it| it.expects_response() && is_wanted(it));
         let (answered, request) = requests.map(|it| (response(it), it)).max_by_key(|it| it.0)?;
@@ -124,27 +120,23 @@ impl Trail<'_, '_> {
         let resumed = self.complete(query).await??;
         let sequel = calls.at(resumed.event).filter(|it| *it < answered && is_timer(&calls.all[*it]))?;
         let (stepper, first) = (self.stepper(sequel).await?, resumed.step?);
-        let steps = Vec::from_iter(
-            (0..).zip(&stepper.execution().steps).filter(|(at, _)| stepper.same_handler(first, *at)),
-        );
+        let steps = (0..).zip(&stepper.execution().steps);
+        let steps = Vec::from_iter(steps.filter(|(at, _)| stepper.same_handler(first, *at)));
         // The handler may only have slept, and not waited for the request at all.
-        let is_caught = steps
-            .iter()
-            .any(|(_, it)| self.inquiry.source.line(it.at.line).trim_start().starts_with("except"));
+        let is_caught = steps.iter().any(|(_, it)| self.inquiry.source.first_word(it.at.line) == "except");
         let note = is_caught.then(|| self.inquiry.note(sequel))?;
         note.timeout = Some(request.id);
-        note.quotes.extend(
-            steps.iter().rev().take(MAX_LINES_AFTER_TIMEOUT).map(|(at, it)| Quote::bare(it.at.line, *at)),
-        );
+        let last = steps.iter().rev().take(MAX_LINES_AFTER_TIMEOUT);
+        note.quotes.extend(last.map(|(at, it)| Quote::bare(it.at.line, *at)));
         Some(())
     }
 
-    /// Adds the timeouts that the told calls run into, and quotes the `await` of a handler that resumes and has little else to show.
+    /// Adds the timeouts that the story's calls run into, and quotes the `await` of a handler that resumes and has little else to show.
     pub async fn add_resumptions(&mut self) {
         for position in 0..self.inquiry.notes.len() {
             let index = self.inquiry.notes[position].call;
             let call = self.inquiry.call(index);
-            if self.inquiry.notes.len() <= MAX_CALLS_TOLD {
+            if self.inquiry.notes.len() <= MAX_CALLS {
                 self.follow_timeout(call.cause.filter(|_| call.node.is_client()).unwrap_or(index), &|_| true)
                     .await;
             }

@@ -83,12 +83,8 @@ pub(super) async fn add_handlers(
         beats.retain(|it| (it.event, it.purpose) != (call.event, Purpose::Fault) || !it.faults.is_empty());
         let purpose = if strike.is_some() { Purpose::Misfire } else { Purpose::Link };
         let beat = Beat::new(call.event, purpose, inquiry.describe(note, strike));
-        beats.push(Beat {
-            actors: Vec::from_iter(call.sender()),
-            code: source.excerpt(lines),
-            line_step,
-            ..beat
-        });
+        let (actors, code) = (Vec::from_iter(call.sender()), source.excerpt(lines));
+        beats.push(Beat { actors, code, line_step, ..beat });
     }
     beats.extend(inquiry.logged_exception());
 }
@@ -121,11 +117,11 @@ fn add_requests(inquiry: &Inquiry<'_>, beats: &mut Vec<Beat>) {
                 beat.event = inquiry.call(index).event;
             }
         }
-        call.is_none_or(|index| !inquiry.is_told(index))
+        call.is_none_or(|index| !inquiry.includes(index))
     });
-    // The duplicate of a request that leads to a told call explains why the request has its effect twice.
+    // The duplicate of a request that leads to a call in the story explains why the request has its effect twice.
     let mut roots =
-        inquiry.notes.iter().map(|it| inquiry.call(it.call).root).filter(|it| !inquiry.is_told(*it));
+        inquiry.notes.iter().map(|it| inquiry.call(it.call).root).filter(|it| !inquiry.includes(*it));
     let duplicate = roots
         .find(|it| failure.oddity_of(inquiry.call(*it).event) == Some(super::arrivals::Oddity::Duplicate));
     beats.extend(duplicate.and_then(|it| narrator.odd_arrival_beat(inquiry.call(it).event)));

@@ -128,7 +128,7 @@ mod tests {
         Printer { language: Language::Python, max_parts: MAX_PARTS, wanted: &[Tree::Int(77)] };
 
     #[test]
-    fn only_the_entries_that_change_are_told() {
+    fn only_the_entries_that_change_are_described() {
         let before =
             r#"{"counts": {"n1": 5, "n2": 1}, "gone": 1, "seen": [1, 2, 4], "tag": [1, "n2"], "vote": "n1"}"#;
         let after = r#"{"counts": {"n1": 3, "n2": 1}, "seen": [1, 2, 3, 4], "tag": [2, "n1"], "vote": null}"#;

@@ -30,18 +30,23 @@ impl<'a> Source<'a> {
         self.lines.get((number as usize).wrapping_sub(1)).copied().unwrap_or_default()
     }
 
+    pub fn first_word(&self, number: u32) -> &'a str {
+        let code = self.line(number).trim_start();
+        code.split(|it: char| !it.is_alphanumeric() && it != '_').next().unwrap_or_default()
+    }
+
     pub fn is_loop(&self, number: u32) -> bool {
-        self.line(number).trim_start().starts_with("for ")
+        self.first_word(number) == "for"
     }
 
     /// Whether the line is a `for` loop, or has a comprehension.
     pub fn has_loop(&self, number: u32) -> bool {
-        self.line(number).contains(" for ")
+        self.line(number).split('#').next().is_some_and(|code| code.contains(" for "))
     }
 
     /// Whether the line begins a statement that chooses between blocks by a condition or an exception.
     pub fn is_branch(&self, number: u32) -> bool {
-        ["if ", "elif ", "while ", "except"].iter().any(|it| self.line(number).trim_start().starts_with(it))
+        matches!(self.first_word(number), "if" | "elif" | "while" | "except")
     }
 
     /// Whether line `inner` is in the block that line `outer` opens.

@@ -6,14 +6,15 @@
 use super::super::reruns::Meter;
 use super::calls::{Call, Checkpoints, Input};
 use super::changes::{contains, field, is_scalar, items};
-use super::inquiry::{Inquiry, MAX_CALLS_TOLD, Note, Quote};
+use super::inquiry::{Inquiry, MAX_CALLS, Note, Quote};
 use crate::debug::{
-    self, Hop, Location, Origin, Position, Query, Root, Source, Stepper, Subject, Tree, changed_paths,
+    self, Condition, Hop, Location, Origin, Query, Root, Source, Stepper, Subject, Tree, changed_paths,
     origin, values_after,
 };
 use crate::sorting::SharedSort;
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::ordered::SortedMap;
+use std::cmp::Reverse;
 
 /// The search ends after this many questions, or once it has cost as much as this many events.
 const MAX_QUESTIONS: usize = 100;
@@ -24,8 +25,6 @@ const MAX_DATA_QUESTIONS: usize = 65;
 const MAX_CONTROLS: u32 = 2;
 /// How much a query works between two charges.
 const SLICE: u64 = 100;
-/// The entries of a dictionary that a line reads whole are followed one by one if there are at most this many.
-const MAX_ENTRIES_FOLLOWED: usize = 5;
 
 /// How far a line is from the start of the trail.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,6 +35,12 @@ pub(super) struct Distance {
     pub events: u32,
     /// The number of edges since the last of those.
     pub lines: u32,
+}
+
+impl Distance {
+    fn in_earlier_event(self) -> Self {
+        Self { events: self.events + 1, lines: 0, ..self }
+    }
 }
 
 /// A question that has not been asked yet.
@@ -50,22 +55,28 @@ pub(super) struct Question {
     pub is_about_control: bool,
     /// Whether the trail goes on from its answer.
     pub is_followed: bool,
-    /// If a line that only copies the value raises it, the index of that line among its call's quotes.
-    pub copy: Option<usize>,
+    /// If a line copies the value, the index of that line among its call's quotes.
+    pub copier: Option<usize>,
+    /// The same for a line that combines the value with another variable.
+    pub combiner: Option<usize>,
 }
 
 impl Question {
     pub fn new(subject: Subject, call: usize, distance: Distance) -> Self {
-        Self {
-            subject,
-            call,
-            distance,
-            outcome: None,
-            is_about_control: false,
-            is_followed: true,
-            copy: None,
-        }
+        let (outcome, copier, combiner, is_about_control) = (None, None, None, false);
+        Self { subject, call, distance, outcome, is_about_control, is_followed: true, copier, combiner }
     }
+}
+
+/// The line that answers a question.
+#[derive(Clone, Copy)]
+struct Answer<'a> {
+    /// The index of its call.
+    call: usize,
+    distance: Distance,
+    line: u32,
+    step: u32,
+    value: Option<&'a Tree>,
 }
 
 /// What the trail has found in one call.
@@ -75,10 +86,6 @@ struct Visit {
     distance: Distance,
     /// Whether one of its lines does more than pass on a value.
     computes: bool,
-    /// Whether the trail has gone on to whatever made it run.
-    is_explained: bool,
-    /// Whether it makes a write that was not yet durable in a crash.
-    is_unsynced: bool,
 }
 
 pub(super) struct Trail<'a, 'i> {
@@ -137,17 +144,16 @@ impl<'a, 'i> Trail<'a, 'i> {
 
     /// Asks for the line that sent the message of the call at `index`. For a service's response, visits the service instead.
     pub fn ask_about_message(&mut self, index: usize, distance: Distance) {
-        let call = self.inquiry.call(index);
+        let (calls, call) = (self.inquiry.calls, self.inquiry.call(index));
+        let is_service = |sender: usize| calls.all[sender].node.is_client();
         match call.message().zip(call.cause) {
-            Some((_, sender)) if self.inquiry.call(sender).node.is_client() => {
-                self.visit_service(sender, None, distance);
-            }
+            Some((_, sender)) if is_service(sender) => self.visit_service(sender, None, distance),
             Some((message, _)) => self.queue.push(Question::new(body_of(message.id), index, distance)),
             None => {}
         }
     }
 
-    /// Visits the change by which the key that the service's call at `index` is asked about gained `value`, or else its last change.
+    /// For the key of the service's call at `index`, visits the call that stored `value`, or else the last call that changed the key.
     fn visit_service(&mut self, index: usize, value: Option<&Tree>, distance: Distance) {
         let (calls, service) = (self.inquiry.calls, self.inquiry.call(index));
         let key = |call: &Call| field(&call.message()?.body, "key").cloned();
@@ -160,7 +166,7 @@ impl<'a, 'i> Trail<'a, 'i> {
         if let Some(writer) = writer.or_else(|| calls.last_before(index + 1, &is_writer))
             && !self.visits.contains_key(&writer)
         {
-            let distance = Distance { events: distance.events + 1, lines: 0, ..distance };
+            let distance = distance.in_earlier_event();
             self.visit(writer, distance).computes = true;
             self.ask_about_message(writer, distance);
         }
@@ -172,103 +178,111 @@ impl<'a, 'i> Trail<'a, 'i> {
 
     /// Notes the line that answers `question`, and asks about what that line depends on.
     async fn record(&mut self, question: &Question, Origin { value, hops, source }: Origin) {
-        let (calls, mut distance) = (self.inquiry.calls, question.distance);
+        let calls = self.inquiry.calls;
+        let writer = if let Source::Line { position, .. } = source { calls.at(position.event) } else { None };
+        self.classify_reader(question, &hops, writer);
         for hop in hops.iter().filter(|_| question.is_followed) {
-            match *hop {
-                Hop::Message { id, .. } => {
-                    let service = calls.senders.get(&id).filter(|it| calls.all[**it].node.is_client());
-                    service.into_iter().for_each(|it| self.visit_service(*it, value.as_ref(), distance));
-                }
-                Hop::Restart { event, .. } => {
-                    calls.at(event).into_iter().for_each(|it| _ = self.visit(it, distance))
-                }
+            self.visit_hop(hop, value.as_ref(), question.distance);
+        }
+        let Source::Line { position, line, inputs, conditions, .. } = source else { return };
+        let writer = writer.filter(|it| question.is_followed || *it == question.call);
+        let Some((index, step)) = writer.zip(position.step) else { return };
+        let distance =
+            if index == question.call { question.distance } else { question.distance.in_earlier_event() };
+        let answer = Answer { call: index, distance, line: line.line, step, value: value.as_ref() };
+        // The causes of a line that several calls on the trail run have already been followed.
+        let runs = self.visits.iter().filter(|(_, it)| it.note.quotes.iter().any(|it| it.line == line.line));
+        let is_routine = runs.count() > 1 && !self.inquiry.follows_fault(&calls.all[index]);
+        self.record_line(question, answer, &inputs);
+        if question.is_followed && !is_routine {
+            self.record_conditions(question, answer, conditions);
+            let sender = Distance { controls: distance.controls + 1, lines: u32::MAX / 2, ..distance };
+            match calls.all[index].input {
+                Input::Restart => self.ask_about_lost_writes(index).await,
+                _ => self.ask_about_message(index, sender),
             }
         }
-        let writer = if let Source::Line { position, .. } = source { calls.at(position.event) } else { None };
+    }
+
+    /// Classifies the line that raised `question`, now that it is known to lead across `hops` to the call at `writer`.
+    fn classify_reader(&mut self, question: &Question, hops: &[Hop], writer: Option<usize>) {
+        let own = self.inquiry.call(question.call).message().map(|it| it.id);
+        let is_received = matches!(hops.first(), Some(Hop::Message { id, .. }) if Some(*id) == own);
+        if let Some(at) = question.combiner.filter(|_| is_received) {
+            self.visit(question.call, question.distance).note.quotes[at].uses_message = true;
+        }
         // Of the lines that copy a value within one call, only the first and the last say anything.
-        if let Some(copy) = question.copy.filter(|_| writer == Some(question.call) || !hops.is_empty()) {
-            self.visit(question.call, distance).note.quotes[copy].is_dull = true;
+        if let Some(at) = question.copier.filter(|_| writer == Some(question.call) || !hops.is_empty()) {
+            self.visit(question.call, question.distance).note.quotes[at].is_dull = true;
         }
-        let Source::Line { position: Position { step: Some(step), .. }, line, inputs, conditions, .. } =
-            source
-        else {
-            return;
-        };
-        let Some(index) = writer.filter(|it| question.is_followed || *it == question.call) else { return };
-        if index != question.call {
-            distance = Distance { events: distance.events + 1, lines: 0, ..distance };
+    }
+
+    /// Visits the restart that `value` survives in `hop`, or the service that sends it.
+    fn visit_hop(&mut self, hop: &Hop, value: Option<&Tree>, distance: Distance) {
+        let calls = self.inquiry.calls;
+        match *hop {
+            Hop::Message { id, .. } => {
+                let service = calls.senders.get(&id).filter(|it| calls.all[**it].node.is_client());
+                service.into_iter().for_each(|it| self.visit_service(*it, value, distance));
+            }
+            Hop::Restart { event, .. } => {
+                calls.at(event).into_iter().for_each(|it| _ = self.visit(it, distance))
+            }
         }
-        let (call, inquiry) = (&calls.all[index], &*self.inquiry);
-        let is_loop = inquiry.source.is_loop(line.line) && question.outcome.is_none();
-        let is_input = |is_in: &dyn Fn(&Tree, &Tree) -> bool| {
-            inputs.iter().position(|it| value.as_ref().is_some_and(|own| is_in(own, &it.value)))
-        };
-        let copied = is_input(&|own, input| own == input).filter(|_| question.outcome.is_none());
-        // A node's ID in a subscript or an address says whose value it is, and not what the value is.
-        let is_address = |it: &Tree| {
-            matches!(it, Tree::Text(id) if id.parse::<ActorId>().is_ok()) && Some(it) != value.as_ref()
-        };
+    }
+
+    /// Quotes the line of `answer`, notes the changes that it makes, and asks about its `inputs`.
+    fn record_line(&mut self, question: &Question, answer: Answer<'_>, inputs: &[debug::Input]) {
+        let Answer { call: index, distance, line, step, value } = answer;
+        let call = self.inquiry.call(index);
+        let is_loop = self.inquiry.source.is_loop(line) && question.outcome.is_none();
+        let copied = inputs.iter().position(|it| Some(&it.value) == value && question.outcome.is_none());
         let data =
-            inputs.iter().enumerate().filter(|(_, it)| !is_address(&it.value) && !question.is_about_control);
-        let data = Vec::from_iter(data);
-        let is_used = |it: &Tree| {
-            field(it, "type").is_none() && !value.as_ref().is_some_and(|own| contains(own, it, false))
-        };
+            inputs.iter().enumerate().filter(|(_, it)| is_data(it, value) && !question.is_about_control);
+        let is_used =
+            |it: &Tree| field(it, "type").is_none() && !value.is_some_and(|own| contains(own, it, false));
         let computes = copied.is_none()
             && !is_loop
-            && data.iter().any(|(_, it)| is_used(&it.value))
-            && !(matches!(call.input, Input::Start) && value.as_ref().is_none_or(is_blank));
+            && data.clone().any(|(_, it)| is_used(&it.value))
+            && !(matches!(call.input, Input::Start) && value.is_none_or(is_blank));
         // The step's sentence has the value at which the trail starts.
         let is_known = distance == Distance::default() && copied.is_some() && inputs.len() == 1;
-        let comment = inquiry.comment(line.line, if is_known { &[] } else { &inputs }, question.outcome);
-        let is_routine =
-            self.visits.iter().filter(|(_, it)| it.note.quotes.iter().any(|it| it.line == line.line)).count()
-                > 1
-                && !inquiry.follows_fault(call);
-        let mut quotes = vec![Quote { line: line.line, step, comment, distance, is_dull: is_loop }];
-        let next = Distance { lines: distance.lines + 1, ..distance };
-        let control = Distance { controls: distance.controls + 1, ..next };
-        let (first_quote, mut questions) =
-            (self.visits.get(&index).map_or(0, |it| it.note.quotes.len()), Vec::new());
-        for (at, input) in data {
-            let copy = Some(first_quote).filter(|_| copied == Some(at) && distance.lines > 0);
-            questions.push(Question { copy, ..Question::new(input.subject.clone(), index, next) });
-            let is_small = matches!(&input.value, Tree::Map(it) if it.len() <= MAX_ENTRIES_FOLLOWED && field(&input.value, "type").is_none());
-            let entries =
-                input.value.parts().filter(|_| is_small && computes && value.as_ref().is_some_and(is_scalar));
-            questions.extend(entries.map(|(key, _)| Question::new(input.subject.part(&[key]), index, next)));
-        }
-        for (condition, inputs) in conditions.into_iter().filter(|_| question.is_followed && !is_routine) {
-            let (line, step) = (condition.at.line, condition.step);
-            if !inquiry.source.has_loop(line) && !only_routes(call, &inputs) {
-                let control = match question.is_about_control {
-                    true => Distance { lines: quotes.len() as u32, ..next },
-                    false => control,
-                };
-                let comment = inquiry.comment(line, &inputs, Some(condition.outcome));
-                quotes.push(Quote { line, step, comment, distance: control, is_dull: false });
-                let data = inputs.into_iter().filter(|it| !is_address(&it.value));
-                questions.extend(data.map(|it| Question::new(it.subject, index, control)));
-            }
-        }
+        let comment = self.inquiry.comment(line, if is_known { &[] } else { inputs }, question.outcome);
         let visit = self.visit(index, distance);
         visit.computes |= computes;
-        visit.is_unsynced |= question.distance == Distance::default()
-            && matches!(calls.all[question.call].input, Input::Restart)
-            && index != question.call;
-        visit.note.quotes.extend(quotes);
-        let changes =
-            call.changes.iter().filter(|it| value.as_ref().is_some_and(|value| it.results_in(value)));
+        let changes = call.changes.iter().filter(|it| value.is_some_and(|value| it.results_in(value)));
         visit.note.paths.extend(changes.map(|it| it.path.clone()));
-        if !question.is_followed {
-            return;
+        let quote = visit.note.quotes.len();
+        visit.note.quotes.push(Quote { comment, distance, is_dull: is_loop, ..Quote::bare(line, step) });
+        let ask = |subject| Question::new(subject, index, Distance { lines: distance.lines + 1, ..distance });
+        for (at, input) in data.filter(|_| question.is_followed) {
+            let is_combined = !is_loop && inputs.iter().any(|it| variable_of(it) != variable_of(input));
+            let copier = (copied == Some(at) && distance.lines > 0).then_some(quote);
+            let combiner = is_combined.then_some(quote);
+            self.queue.push(Question { copier, combiner, ..ask(input.subject.clone()) });
         }
-        let is_explained = std::mem::replace(&mut visit.is_explained, true);
-        self.queue.extend(questions);
-        match call.input {
-            _ if is_explained || is_routine => {}
-            Input::Restart => self.ask_about_lost_writes(index).await,
-            _ => self.ask_about_message(index, Distance { lines: u32::MAX / 2, ..control }),
+    }
+
+    /// Quotes the conditions without which the line of `answer` would not have run, and asks about their inputs.
+    fn record_conditions(
+        &mut self,
+        question: &Question,
+        answer: Answer<'_>,
+        mut conditions: Vec<(Condition, Vec<debug::Input>)>,
+    ) {
+        let (call, Distance { controls, events, lines }) = (self.inquiry.call(answer.call), answer.distance);
+        conditions
+            .retain(|(it, inputs)| !self.inquiry.source.has_loop(it.at.line) && !only_routes(call, inputs));
+        for (depth, (Condition { at, step, outcome, .. }, inputs)) in (1..).zip(conditions) {
+            let distance = match question.is_about_control {
+                true => Distance { controls, events, lines: depth },
+                false => Distance { controls: controls + 1, events, lines: lines + 1 },
+            };
+            let comment = self.inquiry.comment(at.line, &inputs, Some(outcome));
+            let quote = Quote { comment, distance, ..Quote::bare(at.line, step) };
+            self.visit(answer.call, answer.distance).note.quotes.push(quote);
+            let data = inputs.into_iter().filter(|it| is_data(it, answer.value));
+            self.queue.extend(data.map(|it| Question::new(it.subject, answer.call, distance)));
         }
     }
 
@@ -285,45 +299,43 @@ impl<'a, 'i> Trail<'a, 'i> {
         }
     }
 
-    /// Moves the visits that the story has room for into its notes.
+    /// Moves the visits that the story has room for into its notes. Those that follow a fault come first, and then the nearest.
     fn choose_calls(&mut self) {
         let (inquiry, mut visits) = (&mut *self.inquiry, Vec::from_iter(std::mem::take(&mut self.visits)));
-        visits.order_by(|(index, Visit { distance, .. })| {
-            let is_ordinary = !inquiry.follows_fault(inquiry.call(*index));
-            (
-                !inquiry.is_told(*index),
-                is_ordinary,
-                distance.events + distance.controls,
-                *distance,
-                usize::MAX - index,
-            )
+        visits.order_by(|&(index, Visit { distance, .. })| {
+            let is_ordinary = !inquiry.follows_fault(inquiry.call(index));
+            let edges = distance.events + distance.controls;
+            (!inquiry.includes(index), is_ordinary, edges, distance, Reverse(index))
         });
-        for (index, Visit { note: found, distance, computes, is_unsynced, .. }) in visits {
-            let call = inquiry.call(index);
-            // Replicas do the same with the same data, and a node does the same for each request.
-            let repeats = inquiry.notes.iter().filter(|told| {
-                let has = |quote: &Quote| told.quotes.iter().any(|it| it.line == quote.line);
-                let mut entries = found.quotes.iter().filter(|it| it.distance.lines == 0).peekable();
-                entries.peek().is_some() && entries.all(has)
-            });
-            let is_direct = distance.events <= 1 && distance.controls == 0;
-            let is_novel = repeats.count() <= usize::from(is_direct || inquiry.follows_fault(call));
-            let changes_service = |told: &Note| {
-                inquiry.call(told.call).node.is_client() && inquiry.call(told.call).cause == Some(index)
-            };
-            let has_effect = !found.paths.is_empty()
-                || computes && (distance.controls == 0 || !call.changes.is_empty())
-                || inquiry.notes.iter().any(changes_service);
-            let is_news = match call.input {
-                Input::Start => is_direct && computes,
-                _ => is_novel && (has_effect || inquiry.follows_fault(call)),
-            };
-            let room = MAX_CALLS_TOLD - usize::from(distance.controls > 0);
-            if inquiry.is_told(index) || (is_news || is_unsynced) && inquiry.notes.len() < room {
+        for (index, visit) in visits {
+            let has_room = inquiry.notes.len() < MAX_CALLS;
+            if inquiry.includes(index) || has_room && visit.is_informative(inquiry, index) {
                 let note = inquiry.note(index);
-                note.quotes.extend(found.quotes);
-                note.paths.extend(found.paths);
+                note.quotes.extend(visit.note.quotes);
+                note.paths.extend(visit.note.paths);
             }
+        }
+    }
+}
+
+impl Visit {
+    /// Whether this visit of the call at `index` adds something to the notes of `inquiry`.
+    fn is_informative(&self, inquiry: &Inquiry<'_>, index: usize) -> bool {
+        let (call, Distance { controls, events, .. }) = (inquiry.call(index), self.distance);
+        let (is_direct, follows_fault) = (events <= 1 && controls == 0, inquiry.follows_fault(call));
+        // Replicas do the same with the same data, and a node does the same for each request.
+        let entries = Vec::from_iter(self.note.quotes.iter().filter(|it| it.distance.lines == 0));
+        let is_repeat = |note: &&Note| {
+            !entries.is_empty() && entries.iter().all(|own| note.quotes.iter().any(|it| it.line == own.line))
+        };
+        let is_new =
+            inquiry.notes.iter().filter(is_repeat).count() <= usize::from(is_direct || follows_fault);
+        let mut chosen = inquiry.notes.iter().map(|it| inquiry.call(it.call));
+        let changes_service = chosen.any(|it| it.node.is_client() && it.cause == Some(index));
+        let has_effect = self.computes || changes_service || !self.note.paths.is_empty();
+        match call.input {
+            Input::Start => is_direct && self.computes,
+            _ => is_new && (has_effect || follows_fault),
         }
     }
 }
@@ -334,6 +346,16 @@ fn is_blank(value: &Tree) -> bool {
         Tree::Null | Tree::Bool(false) | Tree::Int(0) => true,
         _ => !is_scalar(value) && value.parts().all(|(_, part)| is_blank(part)),
     }
+}
+
+/// Whether `input` is data for `result`. A node's ID in a subscript or an address only says whose value that is.
+fn is_data(input: &debug::Input, result: Option<&Tree>) -> bool {
+    Some(&input.value) == result || !matches!(&input.value, Tree::Text(id) if id.parse::<ActorId>().is_ok())
+}
+
+/// The variable with which the expression of `input` begins.
+fn variable_of(input: &debug::Input) -> &str {
+    input.expression.split(['[', '.']).next().unwrap_or_default()
 }
 
 /// Whether a condition only tests the type of the message that `call` handles, which the step shows.

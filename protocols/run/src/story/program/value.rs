@@ -1,12 +1,12 @@
 //! Follows a value through changes of state and messages, by exact equality. This needs no source code, so it works for any program.
 //!
-//! Two equal values may be unrelated. That can make a step less telling, but not false, because a step only says where the value occurs.
+//! Two equal values may be unrelated. That can make a step less useful, but not false, because a step only says where the value occurs.
 
 use super::super::anomaly::find_missed_operation;
 use super::super::topic::written_steps;
 use super::calls::{Call, Input, Message};
 use super::changes::{Change, contains, contents, field, is_scalar, items};
-use super::inquiry::{Inquiry, Lead, MAX_CALLS_TOLD};
+use super::inquiry::{Inquiry, Lead, MAX_CALLS};
 use super::printer::show_path;
 use crate::debug::{Key, Path, Tree};
 use crate::outage::is_read;
@@ -46,7 +46,9 @@ impl Write {
     }
 
     fn is_gained(&self, change: &Change) -> bool {
-        change.gains(&self.value, self.is_element)
+        // A count that reaches the same number as an element of a set is not that element.
+        let is_count = self.is_element && matches!(change.was, Some(Tree::Int(_)));
+        !is_count && change.gains(&self.value, self.is_element)
     }
 }
 
@@ -95,7 +97,7 @@ impl<'a> Inquiry<'a> {
                 responses.for_each(|(_, is_followed)| *is_followed = false);
             }
         }
-        self.tell_fate(&write, &fate, answer);
+        self.note_fate(&write, &fate, answer);
         Some(())
     }
 
@@ -135,12 +137,8 @@ impl<'a> Inquiry<'a> {
                 let was = if let Some(Tree::Int(was)) = change.was { was } else { 0 };
                 (now.abs_diff(was) == delta.unsigned_abs()).then_some((index, change, now))
             })?;
-            let write = Write {
-                value: Tree::Int(total),
-                is_element: false,
-                origin,
-                total: Some(change.path.clone()),
-            };
+            let (value, total) = (Tree::Int(total), Some(change.path.clone()));
+            let write = Write { value, is_element: false, origin, total };
             let fate = self.fate_of(&write, answer);
             // A later addition at the same node replaces the total with one that includes it.
             let is_known =
@@ -196,25 +194,19 @@ impl<'a> Inquiry<'a> {
             let is_relay = call.sends.iter().any(|it| Some(it.arrow.to) != call.sender() && write.is_in(it));
             let is_idle = call.changes.is_empty() && !is_relay;
             let is_new = !is_holder || call.node == reader && write.total.is_none() && !write.is_element;
-            if is_received
-                && is_idle
-                && is_new
-                && index != answer
-                && self.calls.states.contains_key(&call.node)
-            {
+            if is_received && is_idle && is_new && index != answer && call.is_compared {
                 fate.refusals.push(index);
             }
         }
         fate
     }
 
-    fn tell_fate(&mut self, write: &Write, fate: &Fate<'a>, answer: usize) {
+    fn note_fate(&mut self, write: &Write, fate: &Fate<'a>, answer: usize) {
         let (holder, reader) = (self.call(write.origin).node, self.call(answer).node);
         let stored = self.call(write.origin).changes.iter().filter(|it| write.is_gained(it));
         let note = self.note(write.origin);
-        note.paths.extend(
-            write.total.clone().map_or_else(|| stored.map(|it| it.path.clone()).collect(), |it| vec![it]),
-        );
+        note.paths.extend(write.total.clone());
+        note.paths.extend(stored.filter(|_| write.total.is_none()).map(|it| it.path.clone()));
         note.leads.push((Lead::Changes, false));
         let value = self.printer().show(&write.value);
         let copy = fate.copies.iter().find(|(index, _)| self.call(*index).node == reader);
@@ -223,7 +215,7 @@ impl<'a> Inquiry<'a> {
         self.note(answer).remark = match copy {
             Some((_, change)) => Some(format!("{value} is in its {}", show_path(&change.path))),
             None if has_arrived || fate.is_uncertain => None,
-            None => Some(format!("no message to {reader} since {since} has contained {value}")),
+            None => Some(format!("no message to {reader} has arrived with {value} since {since}")),
         };
         // A removal matters at the reader or a service. Elsewhere it does if the value never arrives, unless it is for another node.
         let calls = &self.calls.all;
@@ -249,19 +241,17 @@ impl<'a> Inquiry<'a> {
             fate.refusals.iter().copied().filter(is_unheeded).min_by_key(|it| calls[*it].node != reader);
         if let Some(&(index, change)) = loss {
             self.note(index).paths.push(change.path.clone());
-            self.follow(
-                Some(index),
-                if calls[index].node.is_client() { Lead::Message } else { Lead::Changes },
-            );
+            let lead = if calls[index].node.is_client() { Lead::Message } else { Lead::Changes };
+            self.follow(Some(index), lead);
         }
         self.follow(refusal, Lead::LastConditions);
         if !has_arrived && refusal.is_none() && loss.is_none() {
-            self.tell_silence(write, holder, answer);
+            self.note_silence(write, holder, answer);
         }
     }
 
     /// Notes the last chances that `holder` had to pass a write on to the node that makes the call at `answer`.
-    fn tell_silence(&mut self, write: &Write, holder: ActorId, answer: usize) {
+    fn note_silence(&mut self, write: &Write, holder: ActorId, answer: usize) {
         let reader = self.call(answer).node;
         let last = |is_wanted: &dyn Fn(&Call) -> bool| self.calls.last_before(answer, is_wanted);
         let contact =
@@ -279,31 +269,34 @@ impl<'a> Inquiry<'a> {
             let is_open =
                 |it: &usize| *it < write.origin && self.call(*it).sends.iter().any(Message::expects_response);
             let request = request.filter(is_open);
-            self.follow(asked.filter(|_| !is_silent), Lead::Changes);
+            // The first message from the reader is the holder's first chance to mistake the write for delivered.
+            let is_news =
+                |it: &Call| it.node == holder && it.sender() == Some(reader) && !it.changes.is_empty();
+            let first = (write.origin + 1..answer).find(|it| is_news(self.call(*it)));
+            self.follow(first.filter(|_| !is_silent), Lead::Changes);
             self.follow(request, Lead::RequestTo(holder));
             self.follow(timer.filter(|_| is_silent || request.is_none()), Lead::LastConditions);
         }
-        if let Some(index) = timer.filter(|it| *it < write.origin && self.is_told(*it)) {
-            self.note(index).remark = Some(format!("none of {holder}'s timers fires again"));
+        if let Some(index) = timer.filter(|it| *it < write.origin && self.includes(*it)) {
+            self.note(index).remark = Some(format!("none of {holder}'s timers fires again before the read"));
         }
     }
 
     /// Without dataflow, follows the values of each lead backwards: to the change that stored one, and to the node that had sent it.
     pub(super) fn follow_values_back(&mut self) {
         let mut next = 0;
-        while let Some(note) = self.notes.get(next).filter(|_| self.notes.len() < MAX_CALLS_TOLD) {
+        while let Some(note) = self.notes.get(next).filter(|_| self.notes.len() < MAX_CALLS) {
             let (index, call) = (note.call, self.call(note.call));
             let (mut stored, mut sent) = (Vec::new(), Vec::new());
             for (lead, _) in note.leads.iter().filter(|(_, is_followed)| *is_followed) {
                 let response = call.sends.iter().filter(|it| *lead == Lead::Response(it.id));
                 stored.extend(response.flat_map(|it| contents(&it.body)).map(|(_, value)| value));
-                let changes = self.changes_to_tell(note).into_iter().filter(|_| *lead == Lead::Changes);
+                let changes = self.relevant_changes(note).into_iter().filter(|_| *lead == Lead::Changes);
                 sent.extend(changes.filter_map(|it| it.now.as_ref()));
             }
             let sender = call.cause.filter(|it| self.call(*it).node != call.node);
-            let restart = self
-                .calls
-                .last_before(index, &|it| it.node == call.node && matches!(it.input, Input::Restart));
+            let is_restart = |it: &Call| it.node == call.node && matches!(it.input, Input::Restart);
+            let restart = self.calls.last_before(index, &is_restart);
             let sources =
                 stored.into_iter().map(|it| (it, Some(index))).chain(sent.into_iter().map(|it| (it, sender)));
             let found = sources.filter_map(|(value, end)| self.last_gain(value, end?)).max_by_key(|it| it.0);
