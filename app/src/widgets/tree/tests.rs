@@ -145,11 +145,10 @@ fn an_entry_of_a_compacted_log_keeps_its_own_index() {
     click(&mut window, "n2: log[1].term = 2, differs");
     let path = vec![Key::Field("log".into()), Key::Index(1), Key::Field("term".into())];
     assert_eq!(window.state().1.last(), Some(&TableEvent::Ask(1, path)));
-    click(&mut window, "Collapse log[9]");
+    window.get_by_label("Collapse log[9]").click();
+    window.run_steps(3);
     click(&mut window, "Expand log");
-    assert!(
-        window.query_by_label_contains("n2: log[0] = (command=(key=7, type=\"write\", value=0").is_none()
-    );
+    window.get_by_label("n2: log[0] = (command=(key=7, type=\"write\", value=8), term=1)");
     window.get_by_label("n1: log[0] = (command=(key=7, type=\"write\", value=0), term=1)");
 }
 
