@@ -1,7 +1,7 @@
 //! The debugger's view of a Python program: stepping, values beside lines, the runs of a line, and the trail of a value.
 
 use eframe::egui::accesskit::Role;
-use eframe::egui::{Event, Key, Modifiers, Vec2, vec2};
+use eframe::egui::{Event, Key, Modifiers, MouseWheelSource, MouseWheelUnit, TouchPhase, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use potholes::App;
@@ -74,6 +74,18 @@ fn has(window: &Window, text: &str) -> bool {
 #[test]
 fn a_stale_read_is_followed_to_the_bug_by_clicks_alone() {
     let mut window = at_reply(LAPTOP);
+    let [top, condition] =
+        ["From line 307", "Line 298 was true"].map(|name| window.get_by_label_contains(name).rect().center());
+    let (unit, phase, source) = (MouseWheelUnit::Point, TouchPhase::Move, MouseWheelSource::Unknown);
+    window.hover_at(top);
+    window.event(Event::MouseWheel {
+        unit,
+        delta: top - condition,
+        phase,
+        source,
+        modifiers: Modifiers::NONE,
+    });
+    settle(&mut window);
     for input in ["self.commit_index = ", "committed = "] {
         click(&mut window, input);
     }

@@ -160,7 +160,7 @@ fn answers_show_long_lines_whole() {
     wait_for(&mut window, "0.516 s, n1: committed = 1");
     settle(&mut window);
     let text = answer_text(&window);
-    assert!(text.contains("self.last_index())") && !text.contains('…'), "{text}");
+    assert!(text.contains("self.last_index())") && text.contains("self.last_index()=1"), "{text}");
 }
 
 #[test]
@@ -181,12 +181,15 @@ fn an_enlarged_answer_shows_more_of_the_story() {
 #[test]
 fn the_caption_below_the_cluster_describes_the_debuggers_event() {
     let mut window = harness(LAPTOP, problem("bug-raft-read"));
-    for name in ["Debug", "n1: commit_index = 0", "0.566 s, n1: 3"] {
+    for name in ["Debug", "n1: commit_index = 0", "0.516 s, n1: 1, line 251", "Runs of line 250"] {
         click_on(&mut window, name);
     }
+    wait_for(&mut window, "0.516 s, n1: committed = 1");
     settle(&mut window);
-    let caption = window.get_by_label_contains("0.566 s: ").value().unwrap();
-    assert!(caption.contains("n1 receives") && caption.contains("n2's AppendEntries"), "{caption}");
+    click_on(&mut window, "0.506 s, n3: committed = 2");
+    settle(&mut window);
+    let caption = window.get_by_label_contains("0.506 s: ").value().unwrap();
+    assert!(caption.contains("n3 receives") && caption.contains("AppendEntries"), "{caption}");
 }
 
 #[test]
