@@ -53,15 +53,14 @@ fn check_keyframes(program: &str, nodes: &str, end: Time, budget: u64) -> u64 {
     let freed = measure(|| playback.set_memory_budget(0)).bytes_current.unsigned_abs();
     let estimate = before.keyframes - playback.memory_usage().keyframes;
     let figures = format!("{held} bytes held, {freed} freed, {estimate} estimated, {before:?}");
-    println!("{figures}, {} events", playback.trace().events.len());
-    assert!((budget / 3..=budget).contains(&before.keyframes), "{figures}");
+    assert!(before.frames > 2 && (budget / 3..=budget).contains(&before.keyframes), "{figures}");
     assert!((estimate / 4..=estimate).contains(&freed), "{figures}");
     held - freed
 }
 
 #[test]
 fn keyframes_need_no_more_memory_than_their_estimate() {
-    check_keyframes(&bundle("shardkv"), "nodes=9", Time::millis(4_000), 12 << 20);
+    check_keyframes(&bundle("shardkv"), "nodes=9", Time::millis(4_000), 4 << 20);
 }
 
 #[test]
@@ -72,7 +71,7 @@ def logs_are_short(cluster):
     return all(len(node.raft.log) < 1000 for node in cluster.values())
 ";
     let program = format!("from potholes import invariant\n{}{invariant}", bundle("kv"));
-    check_keyframes(&program, "nodes=3", Time::millis(3_000), 6 << 20);
+    check_keyframes(&program, "nodes=3", Time::millis(3_000), 2 << 20);
 }
 
 #[testkit::needs(deep)]
@@ -80,5 +79,5 @@ def logs_are_short(cluster):
 fn five_minutes_of_the_sharded_store_fit_the_default_budget() {
     let rest =
         check_keyframes(&bundle("shardkv"), "nodes=9", Time::millis(300_000), DEFAULT_MEMORY_BUDGET_BYTES);
-    assert!(rest < 192 << 20, "the trace and the checker hold {rest} bytes");
+    assert!(rest < 32 << 20, "the trace and the checker hold {rest} bytes");
 }
