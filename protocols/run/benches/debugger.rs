@@ -1,6 +1,6 @@
 //! What the debugger's queries cost on the sharded store in `tests/programs/store`, compared with a plain replay.
 //!
-//! `cargo bench -p potholes-run --bench debugger -- SECONDS` sets the length of the run, which is 30 by default.
+//! `cargo bench -p potholes-run --bench debugger -- SECONDS` sets the length of the run. By default, it measures 30 and then 300.
 
 #![allow(clippy::expect_used, reason = "what fails here fails the benchmark")]
 
@@ -12,12 +12,14 @@ use std::time::{Duration, Instant};
 
 /// The number of events that one slice of a query may work for.
 const SLICE_EVENTS: u64 = 2_000;
+/// The number of rows of a history that fit in the window.
+const SHOWN_ROWS: usize = 25;
 /// The line that advances the commit index.
 const COMMIT_LINE: &str = "self.commit_index = max(";
 
 fn main() {
-    let seconds = std::env::args().find_map(|argument| argument.parse().ok()).unwrap_or(30);
-    for seconds in [seconds, 10 * seconds] {
+    let seconds = std::env::args().find_map(|argument| argument.parse().ok());
+    for seconds in seconds.map_or(vec![30, 300], |seconds| vec![seconds]) {
         measure(&sharded_store(seconds));
     }
 }
@@ -72,14 +74,37 @@ impl Table<'_> {
         self.row(name, slowest, slowest);
     }
 
-    fn query<T>(&self, name: &str, mut query: Box<dyn Query<Answer = T>>, count: fn(&T) -> usize) {
-        let (mut total, mut longest, mut is_complete) = (Duration::ZERO, Duration::ZERO, false);
-        while !is_complete {
-            let slice;
-            (slice, is_complete) = time(|| query.advance(self.playback, SLICE_EVENTS));
-            (total, longest) = (total + slice, longest.max(slice));
+    /// Completes a query. Returns the time of each slice.
+    fn slices<T>(&self, query: &mut dyn Query<Answer = T>) -> Vec<Duration> {
+        let mut slices = Vec::new();
+        loop {
+            let (slice, is_complete) = time(|| query.advance(self.playback, SLICE_EVENTS));
+            slices.push(slice);
+            if is_complete {
+                return slices;
+            }
         }
-        self.row(&format!("{name} ({} found)", count(query.answer())), total, longest);
+    }
+
+    fn sliced_row(&self, name: &str, found: usize, slices: &[Duration]) {
+        let longest = slices.iter().max().copied().unwrap_or_default();
+        self.row(&format!("{name} ({found} found)"), slices.iter().sum(), longest);
+    }
+
+    fn query<T>(&self, name: &str, mut query: Box<dyn Query<Answer = T>>, count: fn(&T) -> usize) {
+        let slices = self.slices(&mut *query);
+        self.sliced_row(name, count(query.answer()), &slices);
+    }
+
+    /// Like the window with its playhead at the end, it finds all the changes and then the lines of the last screenful.
+    fn history(&self, name: &str, location: Location) {
+        let mut query = debug::history(location);
+        query.find_lines_of(0..0);
+        let mut slices = self.slices(&mut *query);
+        let count = query.answer().changes.len();
+        query.find_lines_of(count.saturating_sub(SHOWN_ROWS)..count);
+        slices.extend(self.slices(&mut *query));
+        self.sliced_row(name, count, &slices);
     }
 }
 
@@ -114,19 +139,14 @@ fn measure(run: &Run) {
     let program = run.parameters.code().expect("the run has a program").text();
     let line =
         (1..).zip(program.lines()).find(|(_, text)| text.contains(COMMIT_LINE)).expect("it has the line").0;
-    let changes = |history: &debug::History| history.changes.len();
     let runs = |runs: &Result<debug::LineRuns, _>| runs.as_ref().map_or(0, |it| it.runs.len());
 
     table.calls("all values", &samples, |event| debug::values_after(&playback, event));
     for fields in [&["raft", "commit_index"][..], &["raft", "log"], &[]] {
         let name = format!("history of `{}`", [&["self"], fields].concat().join("."));
-        table.query(&name, debug::history(location(fields)), changes);
+        table.history(&name, location(fields));
     }
-    table.query(
-        "history of the disk",
-        debug::history(Location { root: Root::Disk(node), path: Vec::new() }),
-        changes,
-    );
+    table.history("history of the disk", Location { root: Root::Disk(node), path: Vec::new() });
     for expression in ["self.raft.commit_index", "len(self.raft.log)"] {
         let name = format!("watch `{expression}` on all nodes");
         table.query(&name, debug::watch(expression, None), |it| it.as_ref().map_or(0, |it| it.changes.len()));

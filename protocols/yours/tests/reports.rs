@@ -118,7 +118,7 @@ fn state_lines_are_patches_and_a_restart_forgets_them() {
 
 #[test]
 fn the_debugger_shows_reported_state_its_history_and_whole_lines() {
-    use run::debug::{Key, Location, Root, history, output_of};
+    use run::debug::{Key, Location, Query, Root, history, output_of};
     let long = "x".repeat(3_000);
     let lines = [(1, 0, r#"state {"log": [1]}"#), (1, 100, r#"state {"log[1:]": [7]}"#), (1, 100, &long)];
     let mut playback = run::Playback::new(scripted(&lines, &[]));

@@ -4,6 +4,7 @@ use super::probing::Captor;
 use super::scan::{Reading, Scan};
 use super::{Anchor, Location, Position, Query, Recording, Root, SourceLine, Tree, TreeWriter, value_after};
 use sim::{ActorId, EventId, MessageId, Running, Time};
+use std::ops::Range;
 use std::task::{Poll, ready};
 
 /// Comparing this many parts of a value takes about as long as a typical event.
@@ -33,6 +34,7 @@ pub enum Cause {
         id: &'static str,
         explanation: String,
     },
+    /// The actor started, and no line is known.
     Start,
     Crash,
     /// Only the event is known.
@@ -48,53 +50,65 @@ pub struct History {
 }
 
 /// Finds every change of the value at `location` in the part of the run that has been simulated.
-pub fn history(location: Location) -> Box<dyn Query<Answer = History>> {
-    let scan = Scan::new(location.root.actor()).of_value(location.clone());
-    Box::new(HistoryQuery { location, scan, located: 0, captor: Captor::default() })
+pub fn history(location: Location) -> Box<HistoryQuery> {
+    let scan = Scan::new(location.root.actor()).of_root(location.root);
+    let (wanted, captor) = (0..usize::MAX, Captor::default());
+    Box::new(HistoryQuery { location, scan, wanted, is_located: Vec::new(), captor })
 }
 
 /// Finds the changes in one replay, and then their lines in a second one. Tracing an event is costly, and only its end shows whether
-/// it changes the value.
-struct HistoryQuery {
+/// it changes the value. Its progress is that of the first replay.
+pub struct HistoryQuery {
     location: Location,
     scan: Scan,
-    /// The number of changes whose lines have been looked for.
-    located: usize,
+    /// The indices of the changes whose lines are still wanted.
+    wanted: Range<usize>,
+    /// For each change, whether its line has been looked for.
+    is_located: Vec<bool>,
     captor: Captor,
 }
 
 impl HistoryQuery {
-    /// Adds the step and the line to each new change that a Python program made.
+    /// From now on, finds the steps and lines of only the changes with these indices, such as those on the screen, and not of all.
+    /// The query must then be advanced again.
+    pub fn find_lines_of(&mut self, changes: Range<usize>) {
+        self.wanted = changes;
+    }
+
+    /// Adds the step and the line to each wanted change that a Python program made.
     fn locate_changes(&mut self, recording: &dyn Recording, mut budget: u64) -> Poll<()> {
         let changes = &mut self.scan.history.changes;
         let is_python = |node| recording.checkpoint_before(EventId(0)).debuggee(node).is_some();
         let anchor = match self.location.root {
             Root::State(node) if is_python(node) => Anchor::State,
             Root::Disk(node) if is_python(node) => Anchor::Disk,
-            _ => {
-                self.located = changes.len();
-                return Poll::Ready(());
-            }
+            _ => return Poll::Ready(()),
         };
-        while let Some(group) = changes[self.located..].chunk_by_mut(|a, b| a.position == b.position).next() {
+        self.is_located.resize(changes.len(), false);
+        let end = self.wanted.end.min(changes.len());
+        while let Some(first) = (self.wanted.start..end).find(|index| !self.is_located[*index]) {
+            self.wanted.start = first;
+            // One trace serves all the changes of an event.
+            let event = changes[first].position.event;
+            let indices = changes.partition_point(|it| it.position.event < event)
+                ..changes.partition_point(|it| it.position.event <= event);
+            let group = &mut changes[indices.clone()];
             if budget == 0 {
                 return Poll::Pending;
             }
             if group[0].cause != Cause::Crash
-                && let Some(debuggee) =
-                    ready!(self.captor.capture(recording, group[0].position.event, &mut budget))
+                && let Some(debuggee) = ready!(self.captor.capture(recording, event, &mut budget))
             {
                 let paths =
                     Vec::from_iter(group.iter().map(|it| [&self.location.path[..], &it.path].concat()));
                 for (change, write) in group.iter_mut().zip(debuggee.last_changes(&anchor, &paths)) {
-                    change.position.step = write.map(|(step, _)| step);
-                    if let (Cause::Event, Some((_, line))) = (&change.cause, write) {
-                        change.cause = Cause::Line(line);
+                    if let Some((step, line)) = write {
+                        (change.position.step, change.cause) = (Some(step), Cause::Line(line));
                     }
                 }
                 budget = budget.saturating_sub(debuggee.cost());
             }
-            self.located += group.len();
+            self.is_located[indices].fill(true);
         }
         Poll::Ready(())
     }
@@ -138,10 +152,6 @@ impl Query for HistoryQuery {
     }
 
     fn progress(&self) -> f32 {
-        if self.location.root.actor().is_none() {
-            return 1.0;
-        }
-        let (scanned, changes) = (self.scan.progress(), self.scan.history.changes.len());
-        scanned.midpoint(if changes == 0 { scanned.floor() } else { self.located as f32 / changes as f32 })
+        if self.location.root.actor().is_some() { self.scan.progress() } else { 1.0 }
     }
 }

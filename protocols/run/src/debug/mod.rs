@@ -14,7 +14,7 @@ mod stepping;
 mod values;
 mod watch;
 
-pub use history::{Cause, Change, History, history};
+pub use history::{Cause, Change, History, HistoryQuery, history};
 pub use line_runs::{LineRun, LineRuns, line_runs};
 pub use origin::{Hop, Input, Origin, Source, Subject, origin, responses};
 pub use query::{Query, Recording};

@@ -1,7 +1,7 @@
 //! Replays a whole run in slices, reads a value after each step that may have changed it, and lists the changes.
 
 use super::replay::event_count;
-use super::{Cause, Change, History, Location, Path, Position, Recording, Replay, Root, Tree, changed_paths};
+use super::{Cause, Change, History, Path, Position, Recording, Replay, Root, Tree, changed_paths};
 use sim::rules::RuleFiring;
 use sim::timeline_data::TimelineActorState;
 use sim::trace::EventKind;
@@ -33,9 +33,9 @@ pub(super) type Reader<'a> = dyn FnMut(&dyn Running, ActorId, Option<&Tree>) -> 
 pub(super) struct Scan {
     pub history: History,
     only_actor: Option<ActorId>,
-    /// Where the value is, if it is stored rather than computed.
-    location: Option<Location>,
-    /// The value that has to change for the one that is read to change.
+    /// The root that the value is a part of, if it is stored rather than computed.
+    root: Option<Root>,
+    /// For a computed value, the root of each actor that has to change for the value to change.
     source: Option<fn(ActorId) -> Root>,
     /// It is `None` until the first slice.
     replay: Option<Replay>,
@@ -61,7 +61,7 @@ impl Scan {
         Self {
             history: History::default(),
             only_actor: actor,
-            location: None,
+            root: None,
             source: None,
             replay: None,
             actors: Vec::new(),
@@ -78,9 +78,9 @@ impl Scan {
         Self { source: Some(source), ..self }
     }
 
-    /// Declares that the value is the one at `location`.
-    pub fn of_value(self, location: Location) -> Self {
-        Self { location: Some(location), ..self }
+    /// Declares that the value is a part of `root`.
+    pub fn of_root(self, root: Root) -> Self {
+        Self { root: Some(root), ..self }
     }
 
     pub fn progress(&self) -> f32 {
@@ -155,7 +155,7 @@ impl Scan {
             if record.actor.is_some_and(|other| other != actor) {
                 continue;
             }
-            let source = self.location.as_ref().map(|it| it.root).or(self.source.map(|root| root(actor)));
+            let source = self.root.or(self.source.map(|root| root(actor)));
             let version = source.and_then(|root| simulation.value_version(root));
             // A handler that fails takes its node's unsynced writes with it.
             let is_unchanged = is_plain && version.is_some() && version == followed.version;

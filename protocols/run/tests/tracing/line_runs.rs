@@ -90,3 +90,42 @@ fn a_condition_is_tried_in_each_iteration_of_a_loop_on_one_line() {
     let found = answer(&playback, line_runs(SourceLine::in_main_file(4), None, Some("i == 2"))).unwrap();
     assert_eq!(found.runs.len(), 1);
 }
+
+#[test]
+fn the_runs_are_those_that_stepping_through_every_event_shows() {
+    // Each start has two handlers, and the timer reaches line 4 both often and after long gaps.
+    let program = "from potholes import *
+class Node:
+    def note(self, count):
+        self.noted = count
+    def start(self, disk):
+        self.count = 0
+        self.note(0)
+        set_timer('tick', 3)
+    def request(self, r):
+        if r['type'] == 'topology':
+            self.note(-1)
+    def timer(self, name):
+        self.count += 1
+        if self.count in (1, 2, 4, 110, 111):
+            self.note(self.count)
+        set_timer('tick', 3)
+";
+    let playback = play_program(program, &["workload=broadcast"], &["400ms crash n1", "900ms restart n1"]);
+    let (line, mut expected) = (SourceLine::in_main_file(4), Vec::new());
+    for event in (0..playback.shown_event_count().0).map(sim::EventId) {
+        let Some(stepper) = run::debug::Stepper::new(&playback, event) else { continue };
+        let runs = (0..).zip(&stepper.execution().steps).filter(|(_, step)| step.at == line);
+        expected
+            .extend(runs.map(|(index, step)| (Position { event, step: Some(index) }, step.values.clone())));
+    }
+    assert_eq!(expected.len(), 26);
+    for condition in [None, Some("count < 200")] {
+        let whole = line_runs(line, None, condition).finish(&playback).clone();
+        assert_eq!(whole, answer(&playback, line_runs(line, None, condition)));
+        assert_eq!(
+            Vec::from_iter(whole.unwrap().runs.into_iter().map(|it| (it.position, it.values))),
+            expected
+        );
+    }
+}

@@ -1,8 +1,9 @@
 //! A value's history, checked against the whole value after every step.
 
 use super::{ALIASES, N1, path, play, run_of, run_of_program};
-use run::debug::{Cause, History, Location, Position, Root, SourceLine, Stepper, Tree, history, read};
+use run::debug::{Cause, History, Location, Position, Query, Root, SourceLine, Stepper, Tree, history, read};
 use run::{Playback, Run};
+use sim::trace::EventKind;
 use sim::{EventId, MessageId, RunPosition, Time, TraceRecorder};
 use std::ops::Range;
 use testkit::pick_by_test_depth;
@@ -28,6 +29,10 @@ fn history_of(playback: &Playback, root: Root, at: &str) -> History {
     while !query.advance(playback, 7) {}
     assert_eq!(query.progress(), 1.0);
     query.answer().clone()
+}
+
+fn line_of(code: &str) -> SourceLine {
+    SourceLine::in_main_file(ALIASES.lines().position(|it| it.trim() == code).unwrap() as u32 + 1)
 }
 
 fn assert_histories_agree(playback: &Playback, root: Root, paths: &[&str]) {
@@ -92,7 +97,8 @@ fn crashes_and_restarts_are_changes() {
     let playback = play(run_of_program(ALIASES, 600, &RESTARTS));
     let changes = history_of(&playback, Root::State(N1), "helpers").changes;
     let listed = changes.iter().map(|it| (it.at.0 / 1_000_000, it.cause.clone(), it.value.is_some()));
-    let (start, crash) = (|at| (at, Cause::Start, true), |at| (at, Cause::Crash, false));
+    let line = line_of(r#"self.helpers = [self, self.change, 2**70, b"ab"]"#);
+    let (start, crash) = (|at| (at, Cause::Line(line), true), |at| (at, Cause::Crash, false));
     assert_eq!(Vec::from_iter(listed), [start(0), crash(300), start(350), crash(500), start(520)]);
     assert_eq!(playback.trace().event(changes[4].position.event).unwrap().actor, Some(N1));
 }
@@ -108,16 +114,16 @@ fn a_long_value_is_listed_by_the_parts_that_changed() {
 #[test]
 fn a_python_change_names_its_line_and_step() {
     let playback = play(run_of_program(ALIASES, 1_000, &RESTARTS));
+    let is_start = |event| playback.trace().event(event).unwrap().kind == EventKind::ActorStarted;
     let cases = [
         (Root::State(N1), "log 0 term", "self.first.term += 1"),
         (Root::State(N1), "log 1 tags", "self.index[1].append(self.count)"),
         (Root::Disk(N1), r#"["count"]"#, r#"write("count", self.count)"#),
     ];
     for (root, at, code) in cases {
-        let line =
-            SourceLine::in_main_file(ALIASES.lines().position(|it| it.trim() == code).unwrap() as u32 + 1);
+        let line = line_of(code);
         let mut changes = history_of(&playback, root, at).changes;
-        changes.retain(|change| !matches!(change.cause, Cause::Start | Cause::Crash));
+        changes.retain(|change| change.cause != Cause::Crash && !is_start(change.position.event));
         assert!(changes.iter().all(|change| change.cause == Cause::Line(line)), "{changes:?}");
         let Position { event, step } = changes[0].position;
         assert_eq!(
@@ -126,8 +132,53 @@ fn a_python_change_names_its_line_and_step() {
         );
     }
     let changes = history_of(&playback, Root::State(N1), "").changes;
-    let without_line = Vec::from_iter(changes.iter().filter(|change| change.cause == Cause::Event));
+    let without_line =
+        Vec::from_iter(changes.iter().filter(|it| matches!(it.cause, Cause::Event | Cause::Start)));
     assert!(without_line.is_empty(), "{without_line:?}");
+}
+
+#[test]
+fn the_first_change_of_a_nested_value_names_the_line_that_set_it() {
+    let program = "class Log:
+    def __init__(self):
+        self.commit_index = 0
+        self.entries = []
+class Node:
+    def start(self, disk):
+        self.log = Log()
+        self.term = 1
+    def request(self, r):
+        pass
+";
+    let playback = play(run_of_program(program, 10, &[]));
+    for (at, line) in [("log commit_index", 3), ("log entries", 4), ("term", 8)] {
+        let first = history_of(&playback, Root::State(N1), at).changes.remove(0);
+        assert_eq!(first.cause, Cause::Line(SourceLine::in_main_file(line)), "{at}");
+    }
+}
+
+#[test]
+fn a_change_to_an_attribute_of_a_short_object_names_its_line() {
+    let playback = play(run_of_program(ALIASES, 600, &[]));
+    let changes = history_of(&playback, Root::State(N1), "first").changes;
+    let cause = Cause::Line(line_of("self.first.term += 1"));
+    assert!(changes.len() > 1 && changes[1..].iter().all(|change| change.cause == cause), "{changes:?}");
+}
+
+#[test]
+fn lines_are_found_only_for_the_wanted_changes_and_in_any_order() {
+    let playback = play(run_of_program(ALIASES, 600, &RESTARTS));
+    let all = history_of(&playback, Root::State(N1), "");
+    let mut query = history(Location { root: Root::State(N1), path: Vec::new() });
+    let count = all.changes.len();
+    query.find_lines_of(count - 3..count + 5);
+    let changes = &query.finish(&playback).changes;
+    assert_eq!(changes[count - 3..], all.changes[count - 3..]);
+    assert!(changes[..count / 2].iter().all(|change| change.position.step.is_none()));
+    for index in (0..count).rev() {
+        query.find_lines_of(index..index + 1);
+        assert_eq!(query.finish(&playback).changes[index], all.changes[index]);
+    }
 }
 
 #[test]
@@ -168,7 +219,7 @@ class Node:
     let playback = play(run_of_program(program, 700, &[]));
     let history = history_of(&playback, Root::State(N1), "text");
     let events = playback.trace().events.iter().filter(|it| it.actor == Some(N1));
-    let ticks = events.filter(|it| matches!(it.kind, sim::trace::EventKind::Timer(_))).count();
+    let ticks = events.filter(|it| matches!(it.kind, EventKind::Timer(_))).count();
     assert!(history.omitted > 0);
     assert_eq!(history.changes.len() + history.omitted as usize, 1 + ticks);
 }

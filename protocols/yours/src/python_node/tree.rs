@@ -28,7 +28,7 @@ pub(crate) fn key_of(machine: &Machine, key: Value) -> Key {
     Key::Entry(Walk::new(machine).describe_key(key).into())
 }
 
-/// The value whose tree is the part `key` of the tree of `value`.
+/// The value whose tree is the item or the field `key` of the tree of `value`.
 pub(crate) fn part(machine: &Machine, value: Value, key: &Key) -> Option<Value> {
     let item = |items: &[Value], index: &u64| items.get(usize::try_from(*index).ok()?).copied();
     let field = |fields: Vec<(&str, Value)>, name: &str| Some(fields.into_iter().find(|it| it.0 == name)?.1);
@@ -37,9 +37,6 @@ pub(crate) fn part(machine: &Machine, value: Value, key: &Key) -> Option<Value> 
         (View::Tuple(items), Key::Field(name)) => field(named_items(machine, value, items)?, name),
         (View::Deque(items), Key::Index(index)) => item(&items, index),
         (View::Set(items), Key::Index(index)) => item(&Walk::new(machine).sorted(items), index),
-        (View::Dict(entries), Key::Entry(_)) => {
-            Some(entries.iter().find(|it| key_of(machine, it.0) == *key)?.1)
-        }
         (View::Instance { fields, .. }, Key::Field(name)) => field(fields, name),
         _ => None,
     }

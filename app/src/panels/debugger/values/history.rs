@@ -42,7 +42,7 @@ impl HistoryList {
                     let omitted = format_count_with_noun(found.omitted, "later change");
                     super::show_notice(ui, &format!("To save memory, the list leaves out {omitted}."));
                 }
-                self.show_changes(ui, state, &history.topic, found);
+                self.show_changes(ui, state, history, found);
             }
             _ if history.progress.is_some() => {
                 super::show_notice(ui, "Replaying the run to find the changes…")
@@ -51,11 +51,11 @@ impl HistoryList {
         }
     }
 
-    fn show_changes(&mut self, ui: &mut Ui, state: &State, topic: &Topic, history: &History) {
-        let events = state.playback.shown_event_count();
-        let past = history.changes.partition_point(|change| change.position.event < events);
+    fn show_changes(&mut self, ui: &mut Ui, state: &State, history: &ValueHistory, found: &History) {
+        let (topic, events) = (&history.topic, state.playback.shown_event_count());
+        let past = found.changes.partition_point(|change| change.position.event < events);
         // Later changes could give away the answer to an open prediction.
-        let changes = if state.is_prediction_pending() { &history.changes[..past] } else { &history.changes };
+        let changes = if state.is_prediction_pending() { &found.changes[..past] } else { &found.changes };
         // One event can have several changes.
         let position = state.debug_position();
         let last_event = changes[..past].last().map(|change| change.position.event);
@@ -84,6 +84,9 @@ impl HistoryList {
             // A row beyond each edge lets the Tab key go on.
             let first = ((viewport.top() - extra) / ROW_HEIGHT - 1.0).max(0.0) as usize;
             let end = (viewport.bottom() / ROW_HEIGHT) as usize + 2;
+            if history.set_shown_rows(first..end) {
+                ui.ctx().request_repaint();
+            }
             for (index, change) in changes.iter().enumerate().take(end).skip(first) {
                 if lay_out(ui, index).show(ui, rect_of(index), index, index >= past) {
                     state.queued_actions.push(DebugAction::GoTo(change.position));

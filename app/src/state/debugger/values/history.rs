@@ -1,9 +1,11 @@
 //! The changes of one value or expression, which are found a slice at a time.
 
+use std::cell::Cell;
+use std::ops::Range;
 use std::sync::Arc;
 
 use run::Playback;
-use run::debug::{self, History, Location, Query, WatchError, Watched};
+use run::debug::{self, History, HistoryQuery, Location, Query, WatchError, Watched};
 use sim::ActorId;
 
 /// The work that a history gets in each frame, in events.
@@ -38,7 +40,7 @@ impl Topic {
 }
 
 enum Search {
-    Value(Box<dyn Query<Answer = History>>),
+    Value(Box<HistoryQuery>),
     Watch(Box<dyn Query<Answer = Watched>>),
 }
 
@@ -46,26 +48,38 @@ pub(crate) struct ValueHistory {
     pub topic: Topic,
     /// It is `None` until the first slice, so that the web app's first load does not need the queries.
     search: Option<Search>,
-    /// The share of the work that is done, while there is more.
+    /// The share of the run that has been searched for changes, while there is more.
     pub progress: Option<f32>,
+    /// The first row on the screen, and the one after the last. Only their lines are looked for.
+    shown_rows: Cell<(usize, usize)>,
 }
 
 impl ValueHistory {
     pub(super) fn new(topic: Topic) -> Self {
-        Self { topic, search: None, progress: Some(0.0) }
+        Self { topic, search: None, progress: Some(0.0), shown_rows: Cell::default() }
     }
 
-    /// Does one frame's work. Returns whether the history covers all that has been simulated.
+    /// Asks for the lines of these changes. Returns whether they differ from the last ones, so that another frame is needed.
+    pub fn set_shown_rows(&self, rows: Range<usize>) -> bool {
+        self.shown_rows.replace((rows.start, rows.end)) != (rows.start, rows.end)
+    }
+
+    /// Does one frame's work. Returns whether the history covers all that has been simulated, and the rows on the screen
+    /// have their lines.
     pub(super) fn advance(&mut self, playback: &Playback) -> bool {
         let search = self.search.get_or_insert_with(|| match &self.topic {
             Topic::Value(location) => Search::Value(debug::history(location.clone())),
             Topic::Watch { expression, node } => Search::Watch(debug::watch(expression, *node)),
         });
         let (is_complete, progress) = match search {
-            Search::Value(query) => (query.advance(playback, EVENTS_PER_FRAME), query.progress()),
+            Search::Value(query) => {
+                let (first, end) = self.shown_rows.get();
+                query.find_lines_of(first..end);
+                (query.advance(playback, EVENTS_PER_FRAME), query.progress())
+            }
             Search::Watch(query) => (query.advance(playback, EVENTS_PER_FRAME), query.progress()),
         };
-        self.progress = (!is_complete).then_some(progress);
+        self.progress = (!is_complete && progress < 1.0).then_some(progress);
         is_complete
     }
 

@@ -4,7 +4,7 @@ use super::disk_search::writes_to;
 use super::handler::Handler;
 use super::parts::{Link, follow};
 use super::provenance::DISK_CALLS;
-use python::trace::{Place, Trace};
+use python::trace::{Part, Place, Trace};
 use python::{Machine, Value, View};
 use sim::debug::{Key, Path};
 
@@ -44,21 +44,34 @@ fn changed_places(
     }
 }
 
-/// The nearest objects within `root` whose contents differ.
+/// The nearest containers and attributes within `root` whose contents differ.
 fn changed_objects(before: &Machine, after: &Machine, root: Value) -> Vec<Place> {
     let (mut objects, mut changed) = (vec![root], Vec::new());
+    let mut has_changed = |place: Place| {
+        let differs = before.read(&place) != after.read(&place);
+        // An alias or a cycle leads to a place again.
+        if differs && !changed.contains(&place) {
+            changed.push(place);
+        }
+        differs
+    };
     for index in 0..MAX_COMPARED_OBJECTS {
         let Some(&object) = objects.get(index) else { break };
-        let place = Place::contents(object);
-        if before.read(&place) != after.read(&place) {
-            changed.push(place);
+        // An instance has no contents of its own.
+        let view = after.view(object);
+        if !matches!(view, View::Instance { .. }) && has_changed(Place::contents(object)) {
             continue;
         }
-        let parts = match after.view(object) {
+        let parts = match view {
             View::List(items) | View::Tuple(items) => items.to_vec(),
             View::Deque(items) => items,
             View::Dict(entries) => entries.into_iter().map(|(_, value)| value).collect(),
-            View::Instance { fields, .. } => fields.into_iter().map(|(_, value)| value).collect(),
+            View::Instance { fields, .. } => {
+                let place = |name: &str| Place::of(after, object, &Part::Attribute(name.into()));
+                let unchanged =
+                    fields.into_iter().filter(|(name, _)| !place(name).is_some_and(&mut has_changed));
+                unchanged.map(|(_, value)| value).collect()
+            }
             _ => continue,
         };
         let room = MAX_COMPARED_OBJECTS - objects.len();

@@ -1,12 +1,10 @@
 //! Copies one call of a handler with everything that it can see, so that it can be run again without the simulator.
 
-use super::watchpoint::NodeWatchpoint;
-use super::{PythonDebuggee, line_values};
+use super::line_values;
 use crate::host::{Clocks, HostEffect};
 use crate::host_api::HandlerContext;
 use crate::lang::PerEventLimits;
 use crate::node::{INTERPRETER_STEPS_PER_COST_UNIT, Input};
-use crate::program::HandlerResult;
 use crate::python_node::host::PythonHost;
 use crate::python_node::{
     Environment, PYTHON_STEPS_PER_STEP, PythonNode, PythonProgram, dispatch, python_limits,
@@ -15,9 +13,8 @@ use crate::settings::Settings;
 use crate::storage::Storage;
 use python::Machine;
 use python::trace::{self, Pause, Trace};
-use sim::debug::{Condition, Probe, SkipReason, SourceLine};
+use sim::debug::{Condition, SkipReason, SourceLine};
 use sim::{ActorId, EventId};
-use std::any::Any;
 use std::cell::{Cell, OnceCell};
 
 /// How many times as long a handler takes when it is run again, on average over the kinds of tracing.
@@ -32,35 +29,6 @@ pub(crate) struct Arguments<'a> {
     pub environment: Environment<'a>,
     /// The number of messages that the node has sent since it started.
     pub send_count: u32,
-}
-
-impl PythonNode {
-    /// Like [`Self::handle`], in a replay that the debugger observes.
-    #[cold]
-    pub fn handle_probed(&mut self, probe: &mut Probe, arguments: Arguments<'_>) -> HandlerResult {
-        let me = arguments.environment.context.me;
-        match probe {
-            Probe::Capture { event, debuggee } if *event == arguments.event => {
-                let debuggee =
-                    debuggee.get_or_insert_with(|| Box::new(PythonDebuggee::new(arguments.settings)));
-                if let Some(PythonDebuggee { handlers, .. }) =
-                    (&mut **debuggee as &mut dyn Any).downcast_mut()
-                {
-                    handlers.push(Handler::new(self, &arguments));
-                }
-            }
-            Probe::Watch { node, events, watchpoint }
-                if node.is_none_or(|node| node == me) && events.contains(&arguments.event) =>
-            {
-                if let Some(watchpoint) = (&mut **watchpoint as &mut dyn Any).downcast_mut::<NodeWatchpoint>()
-                {
-                    return watchpoint.observe(self, arguments);
-                }
-            }
-            _ => {}
-        }
-        self.handle(arguments.program, arguments.input, arguments.environment, &mut Vec::new(), None)
-    }
 }
 
 pub(super) struct Handler {
@@ -79,7 +47,7 @@ pub(super) struct Handler {
 }
 
 impl Handler {
-    fn new(
+    pub fn new(
         node: &PythonNode,
         Arguments { settings, input, environment, send_count, .. }: &Arguments<'_>,
     ) -> Self {

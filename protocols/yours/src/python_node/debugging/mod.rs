@@ -3,6 +3,7 @@
 //! The interpreter knows one event's lines and objects. This module adds what lies outside it: messages, the disk and other events.
 
 mod changes;
+mod copies;
 mod disk_search;
 mod handler;
 mod parts;
@@ -12,8 +13,10 @@ mod watchpoint;
 
 use super::watch::PythonWatch;
 use super::{PythonNode, tree};
+use crate::program::HandlerResult;
 use crate::settings::Settings;
 use crate::{Actor, Storage};
+use copies::Copies;
 use disk_search::DiskSearch;
 pub(crate) use handler::Arguments;
 use handler::{Handler, Traced};
@@ -32,7 +35,8 @@ pub(crate) struct PythonDebuggee {
     durable_write_count: u64,
     /// A start may be followed by the `topology` request. Any other event has one handler.
     handlers: Vec<Handler>,
-    evaluation_cost: Cell<u64>,
+    /// The work done so far, apart from running `handlers`.
+    other_cost: Cell<u64>,
 }
 
 impl PythonDebuggee {
@@ -52,7 +56,7 @@ impl PythonDebuggee {
             idle_node: None,
             durable_write_count: 0,
             handlers: Vec::new(),
-            evaluation_cost: Cell::new(0),
+            other_cost: Cell::new(0),
         }
     }
 
@@ -72,6 +76,35 @@ impl PythonDebuggee {
             let index = step.checked_sub(traced.first_step)?;
             ((index as usize) < traced.trace.steps.len()).then_some((traced, index))
         })
+    }
+}
+
+impl PythonNode {
+    /// Like [`Self::handle`], in a replay that the debugger observes.
+    #[cold]
+    pub fn handle_probed(&mut self, probe: &mut Probe, arguments: Arguments<'_>) -> HandlerResult {
+        let me = arguments.environment.context.me;
+        match probe {
+            Probe::Capture { event, debuggee } if *event == arguments.event => {
+                let debuggee =
+                    debuggee.get_or_insert_with(|| Box::new(PythonDebuggee::new(arguments.settings)));
+                if let Some(PythonDebuggee { handlers, .. }) =
+                    (&mut **debuggee as &mut dyn Any).downcast_mut()
+                {
+                    handlers.push(Handler::new(self, &arguments));
+                }
+            }
+            Probe::Watch { node, events, watchpoint }
+                if node.is_none_or(|node| node == me) && events.contains(&arguments.event) =>
+            {
+                if let Some(watchpoint) = (&mut **watchpoint as &mut dyn Any).downcast_mut::<NodeWatchpoint>()
+                {
+                    return watchpoint.observe(self, arguments);
+                }
+            }
+            _ => {}
+        }
+        self.handle(arguments.program, arguments.input, arguments.environment, &mut Vec::new(), None)
     }
 }
 
@@ -160,16 +193,24 @@ impl Debuggee for PythonDebuggee {
         condition: Option<&str>,
     ) -> Result<Box<dyn Watchpoint>, EvaluationError> {
         let compile = |source| PythonWatch::condition(source, &self.settings).map(Box::new);
-        Ok(NodeWatchpoint::boxed(Target::Line { line, condition: condition.map(compile).transpose()? }))
+        let condition = condition.map(compile).transpose()?;
+        Ok(NodeWatchpoint::boxed(Target::Line { line, condition, copies: Copies::default() }))
     }
 
+    /// Between events, it answers for the oldest hit that it has not been asked about, if the watchpoint has a copy of its handler.
     fn visits(&self, line: &mut dyn Watchpoint) -> Vec<LineVisit> {
-        let Some(NodeWatchpoint { target: Target::Line { line, condition }, .. }) =
+        let Some(NodeWatchpoint { target: Target::Line { line, condition, copies }, .. }) =
             (line as &mut dyn Any).downcast_mut()
         else {
             return Vec::new();
         };
-        self.visits_of(line.line, condition.as_deref_mut())
+        if !self.handlers.is_empty() {
+            return self.visits_of(&self.handlers, line.line, condition.as_deref_mut());
+        }
+        let Some(handler) = copies.take_oldest() else { return Vec::new() };
+        let visits = self.visits_of(std::slice::from_ref(&handler), line.line, condition.as_deref_mut());
+        self.other_cost.update(|cost| cost + handler.cost());
+        visits
     }
 
     fn provenance(&self, anchor: &Anchor, path: &[Key]) -> (Option<Tree>, Provenance) {
@@ -215,7 +256,7 @@ impl Debuggee for PythonDebuggee {
     }
 
     fn cost(&self) -> u64 {
-        self.evaluation_cost.get() + self.handlers.iter().map(Handler::cost).sum::<u64>()
+        self.other_cost.get() + self.handlers.iter().map(Handler::cost).sum::<u64>()
     }
 }
 

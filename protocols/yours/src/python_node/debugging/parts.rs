@@ -23,9 +23,12 @@ pub(super) fn follow(machine: &Machine, root: Value, path: &[Key]) -> Vec<Link> 
 }
 
 fn link(machine: &Machine, container: Value, key: &Key) -> Option<Link> {
-    if let Key::Entry(_) = key {
-        let (name, value) =
-            machine.entries(container)?.rfind(|(name, _)| tree::key_of(machine, *name) == *key)?;
+    if let Key::Entry(text) = key {
+        let mut matches =
+            machine.entries(container)?.filter(|(name, _)| tree::key_of(machine, *name) == *key);
+        // Two objects can look alike as keys, and a tree means the first. A string or a number is unique, and usually recent.
+        let is_unique = text.starts_with('"') || text.parse::<i64>().is_ok();
+        let (name, value) = if is_unique { matches.next_back() } else { matches.next() }?;
         return Some(Link { container, part: Part::Key(name), value });
     }
     let value = tree::part(machine, container, key)?;

@@ -1,27 +1,35 @@
 //! Lists the runs of one line in an event, and evaluates a condition before each.
 
+use super::handler::Handler;
 use super::{PythonDebuggee, line_values};
 use crate::python_node::watch::PythonWatch;
 use python::trace::{Candidate, Trace, candidates_for_line};
 use python::{Machine, Value};
 use sim::ActorId;
-use sim::debug::{EvaluationError, LineVisit};
+use sim::debug::{EvaluationError, Expression as _, LineVisit};
 
 /// The number of copies of a machine that are made in one replay, to evaluate a condition on.
 const PAUSES_PER_REPLAY: usize = 100;
-/// Copying a machine and evaluating a condition on it take about as long as this many events.
-const CONDITION_COST: u64 = 5;
+/// Copying a machine to evaluate a condition on it takes about as long as this many events.
+const COPY_COST: u64 = 4;
 
 type Outcome = Result<bool, EvaluationError>;
 
 impl PythonDebuggee {
     /// If the condition never holds, the result may be a single visit that stands for all.
-    pub(super) fn visits_of(&self, line: u32, mut condition: Option<&mut PythonWatch>) -> Vec<LineVisit> {
-        if let Some(meets_condition) = condition.as_deref_mut().and_then(|it| self.rule_out(line, it)) {
+    pub(super) fn visits_of(
+        &self,
+        handlers: &[Handler],
+        line: u32,
+        mut condition: Option<&mut PythonWatch>,
+    ) -> Vec<LineVisit> {
+        if let Some(meets_condition) =
+            condition.as_deref_mut().and_then(|it| self.rule_out(handlers, line, it))
+        {
             return vec![LineVisit { step: 0, values: Vec::new(), meets_condition }];
         }
         let (mut visits, mut first_step) = (Vec::new(), 0);
-        for handler in &self.handlers {
+        for handler in handlers {
             let replay = |probe| handler.replay(probe);
             let Some(trace) = Trace::record_line(line, &replay) else { break };
             let runs = (0..).zip(&trace.steps).filter(|(_, step)| step.line == line && !step.is_resumption);
@@ -52,9 +60,9 @@ impl PythonDebuggee {
     }
 
     /// Shows without a trace that the condition never holds, by returning false, or its exception if it always raises one.
-    fn rule_out(&self, line: u32, condition: &mut PythonWatch) -> Option<Outcome> {
+    fn rule_out(&self, handlers: &[Handler], line: u32, condition: &mut PythonWatch) -> Option<Outcome> {
         let mut summary = None;
-        for handler in &self.handlers {
+        for handler in handlers {
             for Candidate { machine, locals } in candidates_for_line(line, &|probe| handler.replay(probe))? {
                 let locals = Vec::from_iter(locals.iter().map(|(name, value)| (&**name, *value)));
                 match self.evaluate(condition, &machine, handler.node_id(), &locals) {
@@ -74,7 +82,8 @@ impl PythonDebuggee {
         node: ActorId,
         locals: &[(&str, Value)],
     ) -> Outcome {
-        self.evaluation_cost.update(|cost| cost + CONDITION_COST);
-        condition.holds(machine, node, locals)
+        let outcome = condition.holds(machine, node, locals);
+        self.other_cost.update(|cost| cost + COPY_COST + condition.cost());
+        outcome
     }
 }

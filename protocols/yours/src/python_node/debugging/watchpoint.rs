@@ -1,7 +1,8 @@
 //! Tests each handler of a replay, without tracing it, to find the few events that are worth tracing.
 
-use super::Arguments;
+use super::copies::Copies;
 use super::disk_search::DiskSearch;
+use super::handler::Arguments;
 use crate::host::HostEffect;
 use crate::node::Input;
 use crate::program::HandlerResult;
@@ -31,6 +32,7 @@ pub(super) enum Target {
     Line {
         line: SourceLine,
         condition: Option<Box<PythonWatch>>,
+        copies: Copies,
     },
     /// It is hit when the program sets the timer with this name.
     Timer(Arc<str>),
@@ -48,6 +50,10 @@ impl NodeWatchpoint {
 
     /// Runs the handler, and records whether it is a hit.
     pub fn observe(&mut self, node: &mut PythonNode, arguments: Arguments<'_>) -> HandlerResult {
+        let copy = match &self.target {
+            Target::Line { copies, .. } => copies.before_handler(node, &arguments),
+            _ => None,
+        };
         let Arguments { event, program, input, environment, .. } = arguments;
         let disk = environment.disk;
         let places = match &self.target {
@@ -69,8 +75,10 @@ impl NodeWatchpoint {
             }
             Target::Disk(_) => false,
         };
-        if let Target::Disk(search) = &mut self.target {
-            search.observe(event, disk, &result.effects);
+        match &mut self.target {
+            Target::Disk(search) => search.observe(event, disk, &result.effects),
+            Target::Line { copies, .. } => copies.after_handler(event, input, copy, is_hit),
+            _ => {}
         }
         if is_hit && self.hits.last() != Some(&event) {
             self.hits.push(event);
