@@ -7,6 +7,7 @@
 use run::debug::{self, Key, Location, Query, Root, SourceLine, Stepper, Subject};
 use run::{Playback, Run};
 use sim::{ActorId, EventId, ProgramSource, RunPosition, Time, TraceRecorder};
+use std::cell::Cell;
 use std::hint::black_box;
 use std::time::{Duration, Instant};
 
@@ -59,12 +60,16 @@ fn peak_memory() -> String {
 
 struct Table<'a> {
     playback: &'a Playback,
-    replay: Duration,
+    /// Times a plain replay. A shared machine's speed drifts, so each row is compared with the replays just before and after it.
+    replay: &'a dyn Fn() -> Duration,
+    last_replay: Cell<Duration>,
 }
 
 impl Table<'_> {
     fn row(&self, name: &str, total: Duration, longest_slice: Duration) {
-        let (replays, millis) = (total.div_duration_f64(self.replay), longest_slice.as_secs_f64() * 1e3);
+        let after = (self.replay)();
+        let replay = (self.last_replay.replace(after) + after) / 2;
+        let (replays, millis) = (total.div_duration_f64(replay), longest_slice.as_secs_f64() * 1e3);
         println!("| {name} | {replays:.3} | {millis:.1} ms | {} |", peak_memory());
     }
 
@@ -114,12 +119,13 @@ fn measure(run: &Run) {
     playback.jump_to(end);
     let replay =
         || run.lab().start(run.simulator_setup()).advance(end, u64::MAX, &mut TraceRecorder::discarding());
-    let table = Table { playback: &playback, replay: time(replay).0.min(time(replay).0) };
+    let table =
+        Table { playback: &playback, replay: &|| time(replay).0, last_replay: Cell::new(time(replay).0) };
     let events = EventId(playback.trace().events.len() as u64);
     println!(
         "\n{}: {events} events, replayed in {:.0?}; peak memory {}\n",
         run.end,
-        table.replay,
+        table.last_replay.get(),
         peak_memory()
     );
     println!("| query | replays | longest slice | peak memory |\n|-|-|-|-|");

@@ -10,8 +10,9 @@ use std::collections::VecDeque;
 use std::ops::Range;
 use std::task::Poll;
 
-/// A forward search looks for hits after this many events, which bounds the work that it does beyond the first.
-const EVENTS_PER_LOOK: u64 = 200;
+/// A forward search looks for hits after this many events, which bounds the work that it does beyond the first. It also
+/// lets a watchpoint's copies be used while they are still in the CPU's cache.
+const EVENTS_PER_LOOK: u64 = 8;
 /// Copying a checkpoint takes about as long as this many events.
 const FORK_COST: u64 = 10;
 
