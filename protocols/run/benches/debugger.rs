@@ -157,7 +157,7 @@ fn measure(run: &Run) {
         let name = format!("watch `{expression}` on all nodes");
         table.query(&name, debug::watch(expression, None), |it| it.as_ref().map_or(0, |it| it.changes.len()));
     }
-    let line = SourceLine::in_main_file(line);
+    let line = SourceLine::new(line);
     table.query("runs of a line", debug::line_runs(line, None, None), runs);
     table.query(
         "runs of a line, with a condition",

@@ -104,7 +104,7 @@ fn a_step_has_the_position_of_a_line_that_it_quotes() {
     for step in quoting {
         let stepper = Stepper::new(&playback, step.position().event).unwrap();
         let at = stepper.execution().steps[step.position().step.unwrap() as usize].at;
-        assert!(step.code.iter().any(|(line, _)| SourceLine::in_main_file(*line) == at), "{step:#?}");
+        assert!(step.code.iter().any(|(line, _)| SourceLine::new(*line) == at), "{step:#?}");
     }
 }
 

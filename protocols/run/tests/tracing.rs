@@ -44,7 +44,7 @@ fn play_run(run: Run) -> Playback {
 /// The line of [`RELAY`] that ends with this comment.
 fn line(comment: &str) -> SourceLine {
     let index = RELAY.lines().position(|line| line.ends_with(&format!("# {comment}"))).expect(comment);
-    SourceLine::in_main_file(index as u32 + 1)
+    SourceLine::new(index as u32 + 1)
 }
 
 /// Runs a query in the smallest slices, each of which must make progress.

@@ -2,6 +2,8 @@
 //!
 //! [`tokenize`] is a simple tokeniser for C-like syntax. It is used for highlighting and for finding the names in a program.
 
+#[doc(hidden)]
+pub mod files;
 mod language;
 
 #[doc(hidden)]

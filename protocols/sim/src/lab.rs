@@ -412,6 +412,16 @@ pub trait Lab: Sync + Send {
     fn trivial_programs(&self, _parameters: &Parameters) -> Vec<crate::code::TrivialProgram> {
         Vec::new()
     }
+    /// The text that defines this lab, if an assignment brought it. It travels with every run of the lab.
+    #[doc(hidden)]
+    fn definition(&self) -> Option<&'static str> {
+        None
+    }
+    /// The lab that `text` defines, or what is wrong with the text. `None` if this lab takes no definition.
+    #[doc(hidden)]
+    fn with_definition(&self, _text: &str) -> Option<Result<&'static dyn Lab, String>> {
+        None
+    }
     /// See [`Protocol::load_limits`].
     #[doc(hidden)]
     fn load_limits(&self, _parameters: &Parameters) -> crate::search_support::LoadLimits {

@@ -59,7 +59,7 @@ impl StepMarks {
             *self = Self::default();
             return None;
         };
-        let in_draft = |at: SourceLine| lines.to_draft(at.line).filter(|_| at.file == 0);
+        let in_draft = |at: SourceLine| lines.to_draft(at.line);
         let annotate = |(_, step): (u32, &LineStep)| {
             let assigned = step.values.iter().find(|it| it.is_assigned).map(|it| it.preview.to_string());
             let result = assigned.or(step.outcome.map(|outcome| outcome.to_string()));
@@ -110,7 +110,7 @@ pub(super) fn status_text(state: &State, shows_running_program: bool) -> String 
 /// Passes a question about a line of the editor's text to the debugger.
 pub(super) fn ask(state: &State, request: LineRequest, lines: LineMap, actions: &mut Vec<UiAction>) {
     let (LineRequest::Runs(line) | LineRequest::Values(line)) = request;
-    let Some(line) = lines.to_program(line).map(SourceLine::in_main_file) else {
+    let Some(line) = lines.to_program(line).map(SourceLine::new) else {
         return actions.push(UiAction::Say("Your changes have not run yet. Press “Run it” first".to_owned()));
     };
     match request {

@@ -12,7 +12,7 @@ const MAX_QUOTED_LINES: usize = 12;
 
 /// The running program's code on `line`, continued until the brackets that it opens are closed.
 pub(super) fn source_text(state: &State, line: SourceLine) -> String {
-    let index = line.line.checked_sub(1).filter(|_| line.file == 0);
+    let index = line.line.checked_sub(1);
     let (Some(index), Some(program)) = (index, state.program_text()) else { return String::new() };
     join_continued_lines(program.lines().skip(index as usize))
 }

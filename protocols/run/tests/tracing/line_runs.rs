@@ -58,16 +58,16 @@ fn the_list_is_bounded() {
             self.i = i
 ";
     let playback = play_program(program, &[], &WRITES[..1]);
-    let found = answer(&playback, line_runs(SourceLine::in_main_file(4), None, None)).unwrap();
+    let found = answer(&playback, line_runs(SourceLine::new(4), None, None)).unwrap();
     assert_eq!((found.runs.len(), found.omitted), (1_000, 100));
-    let late = answer(&playback, line_runs(SourceLine::in_main_file(4), None, Some("i == 1050"))).unwrap();
+    let late = answer(&playback, line_runs(SourceLine::new(4), None, Some("i == 1050"))).unwrap();
     assert_eq!(late.runs.len(), 1);
 }
 
 #[test]
 fn a_true_condition_keeps_every_run_of_every_line_with_the_values_of_its_step() {
     let playback = play(&[WRITES[0], "20ms cas c1 0 0 5", "300ms read c1 4"]);
-    for line in (1..=RELAY.lines().count() as u32).map(SourceLine::in_main_file) {
+    for line in (1..=RELAY.lines().count() as u32).map(SourceLine::new) {
         let find = |condition| line_runs(line, Some(N1), condition).finish(&playback).clone().unwrap().runs;
         let runs = find(None);
         assert_eq!(runs, find(Some("self is not None")), "{line:?}");
@@ -87,7 +87,7 @@ fn a_condition_is_tried_in_each_iteration_of_a_loop_on_one_line() {
         while i < 3: i += 1
 ";
     let playback = play_program(program, &[], &WRITES[..1]);
-    let found = answer(&playback, line_runs(SourceLine::in_main_file(4), None, Some("i == 2"))).unwrap();
+    let found = answer(&playback, line_runs(SourceLine::new(4), None, Some("i == 2"))).unwrap();
     assert_eq!(found.runs.len(), 1);
 }
 
@@ -112,7 +112,7 @@ class Node:
         set_timer('tick', 3)
 ";
     let playback = play_program(program, &["workload=broadcast"], &["400ms crash n1", "900ms restart n1"]);
-    let (line, mut expected) = (SourceLine::in_main_file(4), Vec::new());
+    let (line, mut expected) = (SourceLine::new(4), Vec::new());
     for event in (0..playback.shown_event_count().0).map(sim::EventId) {
         let Some(stepper) = run::debug::Stepper::new(&playback, event) else { continue };
         let runs = (0..).zip(&stepper.execution().steps).filter(|(_, step)| step.at == line);

@@ -62,7 +62,7 @@ fn a_skipped_line_names_the_condition_that_skipped_it() {
     }
     assert_eq!(stepper.why_skipped(line("store")), None);
     assert_eq!(stepper.why_skipped(line("keep copy")), Some(SkipReason::NotCalled("message".into())));
-    assert_eq!(stepper.why_skipped(SourceLine::in_main_file(1)), Some(SkipReason::NoCode));
+    assert_eq!(stepper.why_skipped(SourceLine::new(1)), Some(SkipReason::NoCode));
 }
 
 #[test]

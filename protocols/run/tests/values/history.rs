@@ -32,7 +32,7 @@ fn history_of(playback: &Playback, root: Root, at: &str) -> History {
 }
 
 fn line_of(code: &str) -> SourceLine {
-    SourceLine::in_main_file(ALIASES.lines().position(|it| it.trim() == code).unwrap() as u32 + 1)
+    SourceLine::new(ALIASES.lines().position(|it| it.trim() == code).unwrap() as u32 + 1)
 }
 
 fn assert_histories_agree(playback: &Playback, root: Root, paths: &[&str]) {
@@ -153,7 +153,7 @@ class Node:
     let playback = play(run_of_program(program, 10, &[]));
     for (at, line) in [("log commit_index", 3), ("log entries", 4), ("term", 8)] {
         let first = history_of(&playback, Root::State(N1), at).changes.remove(0);
-        assert_eq!(first.cause, Cause::Line(SourceLine::in_main_file(line)), "{at}");
+        assert_eq!(first.cause, Cause::Line(SourceLine::new(line)), "{at}");
     }
 }
 

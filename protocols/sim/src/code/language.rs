@@ -27,6 +27,9 @@ impl Language {
     /// of both languages are skipped. In an unfinished program, other keywords decide, and failing that, the style of comment.
     pub fn detect(source: &str) -> Option<Self> {
         let source = &*without_markdown_fence(source);
+        if super::files::has_headers(source) {
+            return Some(Self::Python);
+        }
         let (mut by_keyword, mut by_comment) = (None, None);
         let (mut rest, mut starts_line) = (source.trim_start_matches('\u{feff}').trim_start(), true);
         while !rest.is_empty() {

@@ -3,18 +3,16 @@
 use super::Tree;
 use std::sync::Arc;
 
-/// A line of a program.
+/// A line of a program's whole text. [`locate`](crate::code::files::locate) gives its file and its number there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SourceLine {
-    /// The index of the file. The main file is 0.
-    pub file: u16,
     /// The line's number, from 1.
     pub line: u32,
 }
 
 impl SourceLine {
-    pub fn in_main_file(line: u32) -> Self {
-        Self { file: 0, line }
+    pub fn new(line: u32) -> Self {
+        Self { line }
     }
 }
 

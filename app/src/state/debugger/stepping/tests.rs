@@ -63,7 +63,7 @@ fn act(state: &mut State, action: CodeAction) {
 
 /// The runs of `line` on n2 that satisfy `condition`, or the error.
 fn runs(state: &mut State, line: u32, condition: &str) -> Result<Vec<run::debug::LineRun>, String> {
-    act(state, CodeAction::AskLineRuns(SourceLine::in_main_file(line)));
+    act(state, CodeAction::AskLineRuns(SourceLine::new(line)));
     act(state, CodeAction::FilterLineRuns { node: Some(N2), condition: condition.to_owned() });
     let answer = state.debugger.questions.line.as_ref().unwrap().answer();
     answer.as_ref().map(|found| found.runs.clone()).map_err(ToString::to_string)
@@ -143,7 +143,7 @@ fn a_lines_runs_are_filtered_and_a_skipped_line_names_its_condition() {
     assert_eq!(runs(&mut state, 13, "bigger == 2").unwrap().len(), 2);
     assert!(runs(&mut state, 13, "bigger ==").is_err());
     go_to_first_run(&mut state, 10);
-    act(&mut state, CodeAction::AskLineRuns(SourceLine::in_main_file(12)));
+    act(&mut state, CodeAction::AskLineRuns(SourceLine::new(12)));
     let event = state.stepped_handler().unwrap().event;
     let reason = state.debugger.questions.line.as_ref().unwrap().why_skipped_in(event);
     assert!(matches!(reason, Some(SkipReason::Condition(test)) if test.at.line == 11 && !test.outcome));

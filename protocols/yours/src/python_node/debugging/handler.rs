@@ -142,7 +142,7 @@ impl Traced<'_> {
 
     pub fn condition(self, step: u32, outcome: bool) -> Condition {
         let test = &self.trace.steps[step as usize];
-        let at = SourceLine::in_main_file(test.line);
+        let at = SourceLine::new(test.line);
         Condition { step: self.first_step + step, at, outcome, values: line_values(test) }
     }
 

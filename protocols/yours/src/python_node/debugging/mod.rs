@@ -114,7 +114,7 @@ impl Debuggee for PythonDebuggee {
         for Traced { trace, first_call, .. } in self.traced() {
             execution.is_truncated |= trace.is_truncated;
             execution.steps.extend(trace.steps.iter().map(|step| LineStep {
-                at: SourceLine::in_main_file(step.line),
+                at: SourceLine::new(step.line),
                 function: trace.calls[step.call as usize].function.clone(),
                 depth: step.depth,
                 call: first_call + step.call,
@@ -142,7 +142,7 @@ impl Debuggee for PythonDebuggee {
             let step = &traced.trace.steps[frame.step as usize];
             Frame {
                 function: traced.trace.calls[step.call as usize].function.clone(),
-                at: SourceLine::in_main_file(step.line),
+                at: SourceLine::new(step.line),
                 step: traced.first_step + frame.step,
                 locals: frame.locals.into_iter().map(|local| (local.name, to_tree(local.value))).collect(),
             }
@@ -151,9 +151,6 @@ impl Debuggee for PythonDebuggee {
     }
 
     fn why_skipped(&self, line: SourceLine) -> Option<SkipReason> {
-        if line.file != 0 {
-            return Some(SkipReason::NoCode);
-        }
         let reasons: Vec<_> = self.traced().map(|it| it.why_skipped(line.line)).collect::<Option<_>>()?;
         reasons.into_iter().min_by_key(|reason| matches!(reason, SkipReason::NotCalled(_)))
     }
@@ -248,8 +245,7 @@ impl Debuggee for PythonDebuggee {
                 _ => changes::on_disk(handler, paths),
             };
             for (last, change) in last.iter_mut().zip(changes) {
-                *last =
-                    change.map(|(step, line)| (first_step + step, SourceLine::in_main_file(line))).or(*last);
+                *last = change.map(|(step, line)| (first_step + step, SourceLine::new(line))).or(*last);
             }
         }
         last

@@ -182,7 +182,7 @@ impl PythonDebuggee {
             machine.detach()
         };
         let (_, line) = Trace::last_changes(&[place], &replay).pop()??;
-        Some(SourceLine::in_main_file(line))
+        Some(SourceLine::new(line))
     }
 }
 
@@ -233,7 +233,7 @@ impl Traced<'_> {
             |it: &trace::Condition| (self.condition(it.step, it.outcome), self.operands(&it.inputs));
         Provenance::Line {
             step: self.first_step + step,
-            line: SourceLine::in_main_file(self.trace.steps[step as usize].line),
+            line: SourceLine::new(self.trace.steps[step as usize].line),
             inputs,
             conditions: conditions.iter().map(convert).collect(),
         }

@@ -69,7 +69,7 @@ impl NodeWatchpoint {
         let is_start = matches!(input, Input::Start { .. });
         let is_hit = match &self.target {
             Target::Place(_) | Target::Task { .. } => is_start || has_changed(node),
-            Target::Line { line, .. } => line.file == 0 && program.compiled.may_have_run(line.line, &reached),
+            Target::Line { line, .. } => program.compiled.may_have_run(line.line, &reached),
             Target::Timer(name) => {
                 result.effects.iter().any(|(_, effect)| timer_set_by(effect) == Some(name))
             }
