@@ -52,6 +52,14 @@ pub struct ProgramError {
     pub text: String,
 }
 
+impl ProgramError {
+    /// The error as it is displayed, with the name of the file if `program` has several.
+    #[doc(hidden)]
+    pub fn describe_in(&self, program: &str) -> String {
+        format!("{}: {}", files::locate(program, self.line), self.text)
+    }
+}
+
 impl ProgramSource {
     /// Creates a program from its source, normalising line endings to `\n`.
     pub fn new(text: &str) -> Self {

@@ -2,7 +2,7 @@
 //! network.
 
 use crate::budget::{BudgetBalance, ResourceBudget};
-use crate::code::ProgramError;
+use crate::code::{ProgramError, files};
 use crate::command::GoalOutcome;
 use crate::coverage::Coverage;
 use crate::ids::{ActorId, EventId, OperationId, SyncId};
@@ -395,8 +395,14 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Aborts the node after this handler because of an error in the learner's program.
     pub fn abort_with_program_error(&mut self, error: ProgramError) {
+        self.abort_at(files::Location { file: None, line: error.line }, error);
+    }
+
+    /// Like [`Self::abort_with_program_error`], for a program that may have several files. `location` is where the error's line is.
+    #[doc(hidden)]
+    pub fn abort_at(&mut self, location: files::Location<'_>, error: ProgramError) {
         if self.abort_reason.is_none() {
-            let reason = error.to_string().into();
+            let reason = format!("{location}: {}", error.text).into();
             self.abort_reason = Some(AbortReason { reason, mistake: Some(Arc::new(error)) });
         }
     }
