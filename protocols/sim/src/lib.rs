@@ -119,6 +119,8 @@ pub mod disk;
 mod english;
 pub mod facts;
 pub mod figure;
+#[doc(hidden)]
+pub mod groups;
 pub mod ids;
 pub(crate) mod kernel;
 pub mod kit;

@@ -4,6 +4,7 @@
 //! `cut east | west` becomes a partition between lists of actors. The kernel uses sites only for latency.
 
 use crate::command::syntax::{ActorSelector, Command, LinkSelector, MessageSelector};
+use crate::groups::{GroupPart, Groups};
 use crate::ids::ActorId;
 use crate::time::Span;
 use crate::timeline_data::ExecutedCommand;
@@ -14,9 +15,23 @@ use std::sync::Arc;
 pub struct Sites {
     members_by_site: Vec<(Arc<str>, Vec<ActorId>)>,
     added_latency_by_site_pair: Vec<([Arc<str>; 2], Span)>,
+    groups: Groups,
 }
 
 impl Sites {
+    /// Adds the cluster's groups, which are independent of its sites.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_groups(self, groups: Groups) -> Self {
+        Self { groups, ..self }
+    }
+
+    /// The cluster's groups.
+    #[doc(hidden)]
+    pub fn groups(&self) -> &Groups {
+        &self.groups
+    }
+
     /// Returns true if no site is defined.
     pub fn is_empty(&self) -> bool {
         self.members_by_site.is_empty()
@@ -66,7 +81,7 @@ impl Sites {
         }
         self.members_by_site.push((Arc::clone(name), members));
         self.members_by_site.retain(|(_, there)| !there.is_empty());
-        let Self { members_by_site, added_latency_by_site_pair } = self;
+        let Self { members_by_site, added_latency_by_site_pair, .. } = self;
         added_latency_by_site_pair
             .retain(|(ends, _)| ends.iter().all(|end| members_by_site.iter().any(|(name, _)| name == end)));
         true
@@ -141,8 +156,25 @@ impl SiteCommandExpander<'_> {
                 self.sites.members_of(name).iter().copied().map(ActorSelector::Actor).collect()
             }
             ActorSelector::Actor(_) => vec![selector.clone()],
-            ActorSelector::Role(_) | ActorSelector::RoleAt(..) => vec![self.resolve_selector(selector)],
+            ActorSelector::Role(role) => {
+                self.expand_group(role).unwrap_or_else(|| vec![self.resolve_selector(selector)])
+            }
+            ActorSelector::RoleAt(..) => vec![self.resolve_selector(selector)],
         }
+    }
+
+    /// Expands `@g1.all` and `@g1.followers`.
+    fn expand_group(&self, role: &str) -> Option<Vec<ActorSelector>> {
+        let (name, part) = GroupPart::parse(role)?;
+        let excluded = match part {
+            GroupPart::All => None,
+            GroupPart::Followers => {
+                Some((self.resolve_role)(&ActorSelector::Role(format!("{name}.leader").into()))?)
+            }
+            GroupPart::Leader | GroupPart::Follower => return None,
+        };
+        let members = self.sites.groups.named(name)?.members.iter().copied();
+        Some(members.filter(|node| Some(*node) != excluded).map(ActorSelector::Actor).collect())
     }
 
     fn resolve_selector(&self, selector: &ActorSelector) -> ActorSelector {

@@ -5,6 +5,7 @@ use super::{
     MessageSelector,
 };
 use crate::english::{join_as_prose_list, ordinal, pluralize};
+use crate::groups::GroupPart;
 use crate::ids::ActorId;
 use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
@@ -153,7 +154,10 @@ impl CommandDescriber {
 
     fn describe_selector(&self, selector: &ActorSelector) -> String {
         match selector {
-            ActorSelector::Role(role) => format!("the {}", self.0.title(NameKind::Role, role)),
+            ActorSelector::Role(role) => match GroupPart::parse(role) {
+                Some((group, part)) => part.describe(group),
+                None => format!("the {}", self.0.title(NameKind::Role, role)),
+            },
             ActorSelector::RoleAt(role, site) => {
                 format!("the {} at site {site}", self.0.title(NameKind::Role, role))
             }

@@ -4,6 +4,7 @@
 use super::error::excerpt;
 use super::{ActorSelector, Command, CommandError, TimedCommand};
 use crate::code::ProgramTimers;
+use crate::groups::{GroupPart, Groups};
 use crate::ids::ActorId;
 use crate::lab::info::{ActorCounts, CommandSpec};
 use crate::names::{DisplayNames, NameKind};
@@ -82,6 +83,8 @@ fn build_command_validator<'a, P: Protocol>(
             P::check_verb_under(&P::settings(parameters), verb, words)
         },
         site_names,
+        groups: |parameters| P::sites(&P::settings(parameters)).groups().clone(),
+        are_groups_editable: |parameters| P::code(parameters).is_some() && P::variant(parameters).is_none(),
     }
 }
 
@@ -102,6 +105,9 @@ struct CommandValidator<'a> {
     /// The names of the sites (locations, such as data centres) that the run defines. `None` when validating saved commands,
     /// which may name sites that no longer exist.
     site_names: Option<&'a [&'a str]>,
+    groups: fn(&Parameters) -> Groups,
+    /// Whether the learner's program declares the groups, so that a saved command may name one that no longer exists.
+    are_groups_editable: fn(&Parameters) -> bool,
 }
 
 impl CommandValidator<'_> {
@@ -150,6 +156,11 @@ impl CommandValidator<'_> {
                 who.iter().try_for_each(|who| self.check_actor_exists(*who))
             }
             Command::Apart { sites, .. } => sites.iter().try_for_each(|site| self.check_site(site)),
+            Command::Drop(_)
+            | Command::DropNext { .. }
+            | Command::Delay { .. }
+            | Command::Deliver(_)
+            | Command::Duplicate(_) => self.check_message_ends(command),
             _ => self.check_selectors(command),
         }
     }
@@ -183,7 +194,19 @@ impl CommandValidator<'_> {
     fn check_selector(&self, selector: &ActorSelector) -> Result<(), CommandError> {
         match selector {
             ActorSelector::Actor(id) => self.check_actor_exists(*id),
-            ActorSelector::Role(role) => self.check_known_name(NameKind::Role, role, self.role_ids),
+            ActorSelector::Role(role) if let Some((group, part)) = role.split_once('.') => {
+                self.check_group_selector(group, part)
+            }
+            ActorSelector::Role(role) => {
+                self.check_known_name(NameKind::Role, role, self.role_ids).map_err(|error| {
+                    self.group_hint(role).map_or(error, |known| CommandError::NoSuch {
+                        what: "role",
+                        name: excerpt(role),
+                        known,
+                        near: None,
+                    })
+                })
+            }
             ActorSelector::Site(name) => self.check_site(name),
             ActorSelector::RoleAt(role, site) => self
                 .check_known_name(NameKind::Role, role, self.role_ids)
@@ -191,11 +214,49 @@ impl CommandValidator<'_> {
         }
     }
 
+    fn check_group_selector(&self, group: &str, part: &str) -> Result<(), CommandError> {
+        let parts = GroupPart::WORDS.map(|(word, _)| word);
+        if !parts.contains(&part) {
+            let (known, near) = (format!("a group has {}", parts.join(", ")), closest_spelling(part, parts));
+            return Err(CommandError::NoSuch { what: "role", name: excerpt(part), known, near });
+        }
+        let groups = (self.groups)(self.parameters);
+        let is_excused = self.site_names.is_none() && (self.are_groups_editable)(self.parameters);
+        if is_excused || groups.named(group).is_some() {
+            return Ok(());
+        }
+        let names: Vec<&str> = groups.iter().map(|it| &*it.name).collect();
+        let (known, near) =
+            (describe_what_lab_offers(&names), closest_spelling(group, names.iter().copied()));
+        Err(CommandError::NoSuch { what: "group", name: excerpt(group), known, near })
+    }
+
+    /// Says how to select a group's nodes, if `name` is a group's.
+    fn group_hint(&self, name: &str) -> Option<String> {
+        let is_group = (self.groups)(self.parameters).named(name).is_some();
+        is_group.then(|| format!("{name} is a group, so write @{name}.all or @{name}.leader"))
+    }
+
+    /// A message has one sender and one receiver, so its selector cannot name several members of a group.
+    fn check_message_ends(&self, command: &Command) -> Result<(), CommandError> {
+        for who in command.actors() {
+            if let ActorSelector::Role(role) = &who
+                && let Some((group, _)) = GroupPart::parse(role).filter(|(_, part)| part.is_plural())
+            {
+                let known =
+                    format!("a message is between two nodes, so use @{group}.leader or @{group}.follower");
+                return Err(CommandError::NoSuch { what: "node", name: who.to_string(), known, near: None });
+            }
+        }
+        self.check_selectors(command)
+    }
+
     fn check_site(&self, name: &str) -> Result<(), CommandError> {
         let known = match self.site_names {
             _ if self.role_ids.contains(&name) => format!("{name} is a role, so write @{name}"),
             None => return Ok(()),
             Some(sites) if sites.contains(&name) => return Ok(()),
+            Some(_) if let Some(hint) = self.group_hint(name) => hint,
             Some(_) if self.role_ids.contains(&self.display_names.id_for_alias(NameKind::Role, name)) => {
                 format!("{name} is a role, so write @{name}")
             }
@@ -285,6 +346,9 @@ impl CommandValidator<'_> {
         }
         // Roles in the arguments are resolved at run time, so validate with n1 as a placeholder.
         let resolved = super::resolve_roles_in_args(args, &|target| match target {
+            ActorSelector::Role(role) if let Some((_, part)) = GroupPart::parse(role) => {
+                (!part.is_plural() && self.check_selector(target).is_ok()).then_some(ActorId::node(1))
+            }
             ActorSelector::Role(role) | ActorSelector::RoleAt(role, _) => {
                 self.role_ids.contains(&&**role).then_some(ActorId::node(1))
             }

@@ -47,11 +47,11 @@ pub(super) struct WordCursor<'a> {
 }
 
 impl ActorSelector {
-    /// Parses an actor or a role: `n1`, `c2`, `@leader`.
+    /// Parses an actor or a role: `n1`, `c2`, `@leader`, `@g1.leader`.
     pub(super) fn parse_actor_or_role(word: &str) -> Option<ActorSelector> {
         match word.strip_prefix('@') {
             None => word.parse().ok().map(ActorSelector::Actor),
-            Some(role) if is_valid_name(role) && !role.contains('-') => {
+            Some(role) if role.splitn(2, '.').all(is_valid_name) && !role.contains('-') => {
                 Some(ActorSelector::Role(role.into()))
             }
             Some(_) => None,

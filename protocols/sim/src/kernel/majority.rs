@@ -5,7 +5,8 @@ use crate::ids::ActorId;
 use crate::view::ActorStatus;
 
 impl Kernel {
-    /// Returns the connected majority, as [`crate::Monitor::on_majority`] defines it, or nothing if there is none.
+    /// Returns the connected majority, as [`crate::Monitor::on_majority`] defines it, or nothing if there is none. In a cluster
+    /// with replicated groups, it must contain a majority of each.
     pub(crate) fn connected_majority(&self) -> Vec<ActorId> {
         let is_well = |index: ActorIndex| {
             let actor = self.actor(index);
@@ -20,6 +21,13 @@ impl Kernel {
         let nodes = 0..self.node_count();
         let group_of =
             |first| nodes.clone().filter(|node| is_well(*node) && connected(first, *node)).collect();
+        let replica_groups = self.sites.groups();
+        let is_large_enough = |side: &[ActorIndex]| match replica_groups.replicated().next() {
+            Some(_) => {
+                replica_groups.have_majorities(|node| side.iter().any(|it| self.actor_id(*it) == node))
+            }
+            None => side.len() * 2 > nodes.len(),
+        };
         let is_majority = |group: &Vec<ActorIndex>| {
             // A node that reaches only part of the group, or in one direction, can disrupt it forever.
             let fits = |node| match group.contains(&node) {
@@ -29,7 +37,7 @@ impl Kernel {
                         || group.iter().all(|member| separated(node, *member))
                 }
             };
-            group.len() * 2 > nodes.len() && nodes.clone().all(fits)
+            is_large_enough(group) && nodes.clone().all(fits)
         };
         let majority = nodes.clone().map(group_of).find(is_majority);
         let Some(group) = majority.filter(|_| self.links.pending_message_drops.is_empty()) else {

@@ -14,6 +14,7 @@ use crate::compare::FieldComparison;
 use crate::context::Context;
 use crate::coverage::Coverage;
 use crate::disk::Disk;
+use crate::groups::{GroupPart, NodeGroup};
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::kernel::state::{IssuedLabCommand, PendingSync, QueuedActorInput};
 use crate::kernel::step::KernelStep;
@@ -23,11 +24,11 @@ use crate::parameter::Parameters;
 use crate::protocol::{
     Cluster, Event, Message, Monitor, MonitorEvent, MonitorReport, Protocol, RecoveryInfo, Timer,
 };
-use crate::random::mix_u64;
+use crate::random::{KeyedRng, RandomPurpose, mix_u64};
 use crate::rules::RuleFiring;
 use crate::subject::{MessageContents, subjects_of};
 use crate::time::{RunPosition, Span, Time};
-use crate::timeline_data::{TimelineActorState, TimelineLane};
+use crate::timeline_data::{RoleCategory, TimelineActorState, TimelineLane};
 use crate::trace::{EventKind, TraceRecorder, Violation};
 use crate::view::{AbortReason, ActorStatus, ClusterView};
 use crate::whiteboard::{TraceSoFar, Whiteboard};
@@ -57,7 +58,10 @@ impl<P: Protocol> World<P> {
         let faults = P::faults(&setup.parameters);
         let stage =
             chaos::ChaosTargets { population, roles: P::roles(), lies: P::lies_drawn(&setup.parameters) };
-        let plan = chaos::plan_faults(setup.seed, setup.chaos, &faults, &stage, setup.end);
+        let mut plan = chaos::plan_faults(setup.seed, setup.chaos, &faults, &stage, setup.end);
+        let sites = P::sites(&settings);
+        let mut rng = KeyedRng::new(setup.seed, RandomPurpose::RandomFaultInjection, 0, 0, 1);
+        sites.groups().spread_leader_faults(&mut plan, &mut rng);
         let mut kernel = Kernel::new(
             setup.seed,
             population,
@@ -68,7 +72,7 @@ impl<P: Protocol> World<P> {
             plan.into(),
         );
         kernel.init_clock_inaccuracies(|who, draw| P::crystal(&settings, who, draw));
-        kernel.init_sites(P::sites(&settings));
+        kernel.init_sites(sites);
         let count = kernel.actor_indices().len();
         let invariants = P::variant(&setup.parameters).map_or(P::invariants(), |lab| lab.invariants);
         Self {
@@ -117,15 +121,45 @@ impl<P: Protocol> World<P> {
         let role = |name: &str| P::roles().iter().copied().find(|role| *role == name);
         match selector {
             ActorSelector::Actor(id) => Some(*id),
-            ActorSelector::Role(name) => P::who(role(name)?, &self.cluster()),
-            ActorSelector::RoleAt(name, site) => {
-                let there = self.kernel.sites.members_of(site);
-                let mut cluster = self.cluster();
-                cluster.actors.retain(|(id, ..)| there.contains(id));
-                P::who(role(name)?, &cluster).filter(|id| there.contains(id))
+            ActorSelector::Role(name) if name.contains('.') || role(name).is_some() => {
+                self.resolve_role(name)
             }
-            ActorSelector::Site(_) => None,
+            ActorSelector::RoleAt(name, site) => {
+                self.who_among(role(name)?, self.kernel.sites.members_of(site))
+            }
+            ActorSelector::Role(_) | ActorSelector::Site(_) => None,
         }
+    }
+
+    /// Resolves a role such as `leader` or `g1.leader`. In a cluster with groups, a plain role is taken from the first group in
+    /// which some node has it.
+    fn resolve_role(&self, role: &str) -> Option<ActorId> {
+        let groups = self.kernel.sites.groups();
+        match GroupPart::parse(role) {
+            Some((name, part)) => self.resolve_in_group(groups.named(name)?, part),
+            None if groups.is_empty() => P::who(role, &self.cluster()),
+            None => groups.replicated().find_map(|group| self.who_among(role, &group.members)),
+        }
+    }
+
+    fn resolve_in_group(&self, group: &NodeGroup, part: GroupPart) -> Option<ActorId> {
+        let is_follower = |node: &ActorId| {
+            self.kernel.actor_index_of(*node).is_some_and(|slot| {
+                self.kernel.is_running(slot)
+                    && self.kernel.actor(slot).role.is_none_or(|role| role.rank != RoleCategory::Leader)
+            })
+        };
+        match part {
+            GroupPart::Leader => self.who_among("leader", &group.members),
+            GroupPart::Follower => group.members.iter().copied().find(is_follower),
+            GroupPart::Followers | GroupPart::All => None,
+        }
+    }
+
+    fn who_among(&self, role: &str, candidates: &[ActorId]) -> Option<ActorId> {
+        let mut cluster = self.cluster();
+        cluster.actors.retain(|(id, ..)| candidates.contains(id));
+        P::who(role, &cluster).filter(|id| candidates.contains(id))
     }
 
     /// Rewrites a command as commands that name actors by ID. A site (a region or data centre) stands for all its members, and a
@@ -393,7 +427,7 @@ impl<P: Protocol> World<P> {
             Some(aborted) => {
                 let id = self.kernel.actor_id(slot);
                 let sentence = match &aborted.mistake {
-                    Some(error) => format!("{id} aborts at line {}: {}", error.line, error.text),
+                    Some(_) => format!("{id} aborts at {}", aborted.reason),
                     None => format!("{id} aborts: {}", aborted.reason),
                 };
                 self.kernel.record_kernel_fact(slot, event, "aborted", sentence, recorder);
@@ -719,12 +753,16 @@ impl<P: Protocol> Running for World<P> {
         self.monitor.refusal(self.kernel.now(), command).is_some()
     }
 
+    fn bytes_sent(&self, actor: ActorId) -> u64 {
+        self.kernel.actor_index_of(actor).map_or(0, |slot| self.kernel.actor(slot).bytes_sent)
+    }
+
     fn standings(&self) -> &[InvariantStatus] {
         &self.invariant_statuses
     }
 
     fn who(&self, role: &str) -> Option<ActorId> {
-        P::who(role, &self.cluster())
+        self.resolve_role(role)
     }
 
     fn scan(&self) -> Vec<(&'static str, String)> {

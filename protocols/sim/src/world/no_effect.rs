@@ -2,6 +2,7 @@
 
 use super::World;
 use crate::command::{ActorSelector, Command, built_in_program_refusal};
+use crate::groups::GroupPart;
 use crate::kernel::partitions::MAX_PARTITIONS;
 use crate::kernel::{ActorIndex, Kernel};
 use crate::names::{DisplayNames, NameKind};
@@ -14,6 +15,11 @@ impl<P: Protocol> World<P> {
     pub(super) fn explain_no_effect(&self, command: &Command, expanded_commands: &[Command]) -> String {
         let is_nobody = |who: &&ActorSelector| match who {
             ActorSelector::Site(name) => self.kernel.sites.members_of(name).is_empty(),
+            ActorSelector::Role(role) => match GroupPart::parse(role) {
+                Some((name, GroupPart::All)) => self.kernel.sites.groups().named(name).is_none(),
+                Some((name, GroupPart::Followers)) => self.resolve_role(&format!("{name}.leader")).is_none(),
+                _ => self.resolve_actor(who).is_none(),
+            },
             who => self.resolve_actor(who).is_none(),
         };
         if let Some(who) = command.clone().selectors_mut().into_iter().map(|who| &*who).find(is_nobody) {
@@ -72,6 +78,14 @@ fn explain_unmatched_selector(
     let down = || kernel.actor_indices().find(|slot| kernel.actor(*slot).status == ActorStatus::Down);
     match selector {
         ActorSelector::Site(name) => format!("there was no site called {name} at that time"),
+        ActorSelector::Role(role) if let Some((name, part)) = GroupPart::parse(role) => match part {
+            _ if kernel.sites.groups().named(name).is_none() => format!("there was no group called {name}"),
+            _ if matches!(command, Command::Restart(_)) => {
+                format!("a crashed node has no role, so use its ID, or “restart @{name}.all”")
+            }
+            GroupPart::Follower => format!("{name} had no running follower at that time"),
+            _ => format!("{name} had no leader at that time"),
+        },
         ActorSelector::Role(_) | ActorSelector::RoleAt(..) if matches!(command, Command::Restart(_)) => {
             match down() {
                 Some(slot) => {

@@ -5,6 +5,7 @@ use crate::clock::InherentClockError;
 use crate::command::{
     ActorSelector, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector, MessageSelector,
 };
+use crate::groups::Groups;
 use crate::ids::ActorId;
 use crate::kernel::in_flight::DeliveryStage;
 use crate::kernel::links::PendingMessageDrops;
@@ -26,16 +27,7 @@ pub(super) fn build_view<P: Protocol>(world: &World<P>) -> ClusterView {
     let kernel = &world.kernel;
     let mut actors: Vec<ActorView> =
         kernel.actor_indices().map(|slot| build_actor_view(world, slot)).collect();
-    let newest = actors
-        .iter()
-        .filter_map(|a| a.role)
-        .filter(|r| r.rank == RoleCategory::Leader)
-        .map(|r| r.version)
-        .max();
-    for actor in &mut actors {
-        actor.stale =
-            actor.role.is_some_and(|role| role.rank == RoleCategory::Leader && Some(role.version) < newest);
-    }
+    mark_stale_leaders(&mut actors, kernel.sites.groups());
     ClusterView {
         moment: kernel.run_position(),
         events: kernel.event_count(),
@@ -50,6 +42,19 @@ pub(super) fn build_view<P: Protocol>(world: &World<P>) -> ClusterView {
         ),
         strips: P::strips(&world.cluster()),
         links: links_to_draw(kernel),
+    }
+}
+
+/// Marks each leader that has a peer who leads in a newer term.
+fn mark_stale_leaders(actors: &mut [ActorView], groups: &Groups) {
+    let term_led = |actor: &ActorView| {
+        actor.role.filter(|role| role.rank == RoleCategory::Leader).map(|role| role.version)
+    };
+    let leaders: Vec<(ActorId, u64)> = actors.iter().filter_map(|it| Some((it.id, term_led(it)?))).collect();
+    for actor in actors {
+        actor.stale = term_led(actor).is_some_and(|term| {
+            leaders.iter().any(|(other, newer)| *newer > term && groups.are_peers(actor.id, *other))
+        });
     }
 }
 
