@@ -6,6 +6,8 @@
 #[doc(hidden)]
 pub mod atomic_write;
 mod error;
+#[doc(hidden)]
+pub mod program_folder;
 mod table;
 mod terminal;
 mod text;

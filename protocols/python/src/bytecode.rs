@@ -232,8 +232,10 @@ pub struct Signature {
 pub struct Code {
     /// The number of parameters, if a call with that many positional arguments needs nothing but a new frame.
     pub plain_parameters: Option<u32>,
-    /// Whether the code is from the learner's file.
+    /// Whether the code is from one of the learner's files.
     pub is_user: bool,
+    /// Where the part for that file starts in the cache of globals.
+    pub first_cached_global: u32,
     pub ops: Vec<Op>,
     /// The number of instructions in the program's earlier code objects.
     pub first_instruction: usize,
@@ -259,6 +261,16 @@ pub struct Code {
     /// The variables that inner functions capture.
     pub cells: Vec<Slot>,
     pub captures: Vec<Capture>,
+}
+
+impl Code {
+    /// Renumbers the lines, for a file that starts after `lines_before` lines of the program's text. Line 0 means no line.
+    pub fn shift_lines(&mut self, lines_before: u32) {
+        let StepTable { lines, marks, .. } = &mut self.steps;
+        let in_steps = lines.iter_mut().chain(marks.iter_mut().map(|(_, line)| line));
+        let all = self.lines.iter_mut().chain(in_steps).chain([&mut self.first_line]);
+        all.filter(|line| **line > 0).for_each(|line| *line += lines_before);
+    }
 }
 
 /// Tells a debugger where the steps of the learner's code begin. Its lines are CPython's, which differ from [`Code::lines`] inside a

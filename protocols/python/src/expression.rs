@@ -46,7 +46,7 @@ struct Linked {
 /// Why an expression has no value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EvaluationError {
-    /// It changed an object that a variable or the module can reach.
+    /// It changed an object that a variable or a module can reach.
     Mutates,
     Failed(Error),
 }
@@ -78,7 +78,7 @@ impl Expression {
     }
 
     /// Evaluates the expression on a copy of `machine`, and returns the copy and the value in it. A name is looked up in
-    /// `variables`, and then in `module`. An iterator or a dictionary's view is returned as a list.
+    /// `variables`, then in `module`, and then in the program's files. An iterator or a dictionary's view is returned as a list.
     pub fn evaluate(
         &mut self,
         machine: &Machine,
@@ -98,11 +98,12 @@ impl Expression {
             copy.heap.arena.insert(Object::Str(Text::new(name.clone())));
         }
         copy.heap.meter = Meter::new(limits);
-        let globals = machine.heap.lookup_text(machine.modules, module);
-        let globals = globals.map_or(Value::Unset, |module| machine.heap.attributes(module));
+        let modules = [module].into_iter().chain(machine.program.0.files.iter().map(|file| &*file.module));
+        let modules = modules.filter_map(|name| machine.heap.lookup_text(machine.modules, name));
+        let globals: Vec<Value> = modules.map(|module| machine.heap.attributes(module)).collect();
         let find = |name: &str| {
             let given = variables.iter().find(|(other, _)| *other == name).map(|(_, value)| *value);
-            given.or_else(|| machine.heap.lookup_text(globals, name))
+            given.or_else(|| globals.iter().find_map(|&dict| machine.heap.lookup_text(dict, name)))
         };
         let outcome = copy.run(host, &|vm| {
             let scope = vm.heap.new_dict();
@@ -117,7 +118,7 @@ impl Expression {
             vm.run_expression(linked.code, scope)
         });
         self.steps = copy.usage().steps;
-        let roots = variables.iter().map(|(_, value)| *value).chain([globals]);
+        let roots = variables.iter().map(|(_, value)| *value).chain(globals.iter().copied());
         if has_changed(&machine.heap, &copy.heap, roots) {
             return Err(EvaluationError::Mutates);
         }

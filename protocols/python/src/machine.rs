@@ -8,7 +8,6 @@ use crate::limits::{DEFAULT_RECURSION_LIMIT, Limits, MAX_INT_DIGITS, Meter, Usag
 use crate::names::{Key, name};
 use crate::program::Program;
 use crate::trace::Attached;
-use crate::types;
 use crate::vm::{Scratch, Vm};
 use std::collections::BTreeSet;
 
@@ -142,26 +141,54 @@ impl Machine {
         copy
     }
 
-    /// Runs every module, and the learner's file as the module `name`. What they leave reachable stays valid in every clone.
+    /// Runs every module, and the learner's main file as the module `name`. What they leave reachable stays valid in every clone.
     pub fn run_top_level(&mut self, host: &mut dyn Host, name: &str) -> Result<(), Error> {
         let globals = self.run(host, &|vm| vm.run_program(name))?;
-        let constants = types::ALL.len() + self.program.0.names.texts.len();
+        let constants = self.program.0.constant_count();
         let mut roots: Vec<_> = (0..constants as u32).map(|index| Handle(index).into()).collect();
         roots.extend([self.builtins, self.modules, globals]);
         let bytes = self.heap.arena.collect(&roots);
         self.heap.add_member_caches();
         self.heap.arena.make_permanent();
-        if let (Value::Object(builtins), Value::Object(globals)) = (self.builtins, globals) {
-            let resolve = |index| {
-                let name = Key::new(self.program.0.names.text_at(Handle(index))?);
-                [globals, builtins].into_iter().find_map(|dict| self.heap.lookup_key(dict.into(), name))
-            };
-            let values = (0..constants as u32).map(|index| resolve(index).unwrap_or(Value::Unset)).collect();
-            self.heap.arena.cache_globals([builtins, globals], values);
-        }
+        self.cache_globals();
         self.counted_bytes = self.usage().allocated_bytes;
         // Each clone may copy what the top level made, so that is limited too.
         self.check_live_bytes(bytes.saturating_sub(LIBRARY_BYTES))
+    }
+
+    /// Looks up every name for each of the learner's files, so that its functions need not.
+    fn cache_globals(&mut self) {
+        let (program, heap) = (&*self.program.0, &*self.heap);
+        let mut scopes = vec![Value::Unset; program.files.len()];
+        for handle in heap.arena.handles() {
+            let (code, globals) = match heap.arena.get(handle) {
+                Object::Function(function) => (function.code, function.globals),
+                Object::Generator(generator) => (generator.code, generator.globals),
+                _ => continue,
+            };
+            if program.code(code).is_user {
+                let earlier = std::mem::replace(&mut scopes[program.file_of(code)], globals);
+                // A file that was run twice has functions with different globals.
+                if earlier.is_set() && earlier != globals {
+                    return;
+                }
+            }
+        }
+        let count = program.constant_count();
+        let mut values = vec![Value::Unset; count * scopes.len()];
+        for index in 0..count {
+            let Some(name) = program.names.text_at(Handle(index as u32)).map(Key::new) else { continue };
+            let builtin = heap.lookup_key(self.builtins, name);
+            for (file, &scope) in scopes.iter().enumerate().filter(|(_, scope)| scope.is_set()) {
+                values[file * count + index] =
+                    heap.lookup_key(scope, name).or(builtin).unwrap_or(Value::Unset);
+            }
+        }
+        let sources = scopes.into_iter().chain([self.builtins]).filter_map(|dict| match dict {
+            Value::Object(handle) => Some(handle),
+            _ => None,
+        });
+        self.heap.arena.cache_globals(sources.collect(), values);
     }
 
     pub fn begin_event(&mut self, limits: Limits) {

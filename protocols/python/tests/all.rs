@@ -6,6 +6,7 @@ mod conformance;
 mod embedding;
 mod errors;
 mod expressions;
+mod files;
 mod fuzz;
 mod runaway;
 mod shortcuts;

@@ -31,8 +31,8 @@ pub const FUNCTIONS: &[Native] = &[
     native("_wall_clock_ms()", |vm, _| Ok(Value::Int(vm.host.wall_clock_ms()))),
     native("_location()", |vm, _| {
         let at = vm.location();
-        let function = vm.heap.new_str(at.function)?;
-        Ok(vm.heap.new_tuple(vec![function, Value::Int(at.line.into())]))
+        let (function, line) = (vm.heap.new_str(at.function)?, vm.program.line_in_file(at.line));
+        Ok(vm.heap.new_tuple(vec![function, Value::Int(line.into())]))
     }),
     native("_unsupported(feature)", |vm, args| unsupported(&vm.expect_str(args[0])?)),
     native("_shortcut(function, name, data?)", super::shortcuts::attach),

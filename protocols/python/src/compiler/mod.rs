@@ -28,6 +28,15 @@ pub struct Import {
     pub is_unconditional: bool,
 }
 
+/// How much has been compiled. The limits apply to all of the learner's files together.
+#[derive(Clone, Copy, Default)]
+pub struct Size {
+    /// The number of nodes visited and instructions emitted.
+    work: usize,
+    /// The total size of the names and literals that were processed.
+    generated_bytes: usize,
+}
+
 struct Compiler<'a> {
     tree: &'a Tree,
     names: &'a mut Interner,
@@ -40,9 +49,8 @@ struct Compiler<'a> {
     /// The line that the next instruction gets in the step table.
     step_line: u32,
     depth: u32,
-    /// The number of nodes visited and instructions emitted.
+    /// The two parts of a [`Size`].
     work: usize,
-    /// The total size of the names and literals that were processed.
     generated_bytes: usize,
     /// Set by `from __future__ import annotations`.
     quotes_annotations: bool,
@@ -54,6 +62,17 @@ pub fn compile(
     is_user: bool,
     names: &mut Interner,
     codes: &mut Vec<Code>,
+) -> Parsed<(CodeId, Vec<Import>)> {
+    compile_further(tree, is_user, names, codes, &mut Size::default())
+}
+
+/// Like [`compile`], for a module that shares the limits with earlier ones. It adds its own size to theirs.
+pub fn compile_further(
+    tree: &Tree,
+    is_user: bool,
+    names: &mut Interner,
+    codes: &mut Vec<Code>,
+    size: &mut Size,
 ) -> Parsed<(CodeId, Vec<Import>)> {
     let first_id = codes.len();
     let code = Code { name: "<module>".to_owned(), is_user, ..Code::default() };
@@ -67,14 +86,15 @@ pub fn compile(
         at: Position { line: 1, column: 1 },
         step_line: 1,
         depth: 0,
-        work: 0,
-        generated_bytes: 0,
+        work: size.work,
+        generated_bytes: size.generated_bytes,
         quotes_annotations: false,
     };
     compiler.store_docstring(&tree.body);
     compiler.block(&tree.body)?;
     compiler.return_none();
     compiler.resolve_variables()?;
+    *size = Size { work: compiler.work, generated_bytes: compiler.generated_bytes };
     for mut scope in compiler.scopes {
         fusion::fuse(&mut scope.code, compiler.names);
         codes.push(scope.code);

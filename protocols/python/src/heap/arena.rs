@@ -32,12 +32,12 @@ pub struct Arena {
     pub globals: Option<Arc<GlobalCache>>,
 }
 
-/// What each interned name means in the learner's module, as the top level left it. Few programs assign to a global later.
+/// What each interned name means in each of the learner's files, as the top level left it. Few programs assign to a global later.
 #[derive(Debug)]
 pub struct GlobalCache {
-    /// The dictionaries of the built-ins and of the module.
-    sources: [Handle; 2],
-    /// Indexed by the name's handle. An undefined name is unset.
+    /// The dictionaries of the built-ins and of the files.
+    sources: Vec<Handle>,
+    /// A part for each file, indexed by the name's handle. An undefined name is unset.
     pub values: Vec<Value>,
 }
 
@@ -168,8 +168,8 @@ impl Arena {
         (self.free, self.permanent, self.overhead_bytes) = (None, Some(Arc::new(chunks.collect())), 0);
     }
 
-    /// Caches the `values` that two dictionaries hold. Both must have just become permanent, so that a write has to copy its chunk.
-    pub fn cache_globals(&mut self, sources: [Handle; 2], values: Vec<Value>) {
+    /// Caches the `values` that some dictionaries hold. All must have just become permanent, so that a write has to copy its chunk.
+    pub fn cache_globals(&mut self, sources: Vec<Handle>, values: Vec<Value>) {
         self.globals = Some(Arc::new(GlobalCache { sources, values }));
     }
 

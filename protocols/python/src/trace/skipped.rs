@@ -16,12 +16,13 @@ enum Goal {
 }
 
 impl Program {
-    /// The functions of the learner's file, without its top level and the bodies of its classes.
+    /// The functions of the learner's files, without their top levels and the bodies of their classes.
     fn functions(&self) -> impl Iterator<Item = (CodeId, &Code)> {
         let is_class =
             |code: &Code| code.ops.iter().any(|op| matches!(op, Op::Other(OtherOp::ClassVariable(..))));
         let codes = (0..self.0.prelude[0].0).map(|id| (CodeId(id), self.0.code(CodeId(id))));
-        codes.filter(move |(id, code)| *id != self.0.main && code.name != ANNOTATOR_NAME && !is_class(code))
+        let is_top_level = move |id: CodeId| self.0.files.iter().any(|file| file.code == id);
+        codes.filter(move |(id, code)| !is_top_level(*id) && code.name != ANNOTATOR_NAME && !is_class(code))
     }
 
     /// Whether an event that set these flags of [`crate::Machine::swap_reached`] can have had a step on `line`.
@@ -96,7 +97,9 @@ impl Trace {
         let name = match code.ops[at].unfused().0 {
             Op::Other(OtherOp::MakeFunction(id, _)) => return id == function && callee.name.starts_with('<'),
             Op::LoadMethod(name) | Op::LoadAttribute(name) => {
-                return is_method && own == Some(self.text(name));
+                // Another file's function is an attribute of its module.
+                let is_attribute = is_method || outer.is_none() && self.program.0.files.len() > 1;
+                return is_attribute && own == Some(self.text(name));
             }
             Op::LoadGlobal(name) | Op::Other(OtherOp::Global(Access::Load, name)) => name,
             Op::LoadLocal(slot) | Op::LoadCell(slot) => code.locals[slot as usize],

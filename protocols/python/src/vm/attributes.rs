@@ -197,6 +197,9 @@ impl Vm<'_> {
     #[cold]
     fn refuse_if_lacking(&mut self, object: Value, name: Name) -> Outcome<()> {
         self.charge(8)?;
+        if self.file_of_module(object).is_some() {
+            return Ok(());
+        }
         let (name, class) = (self.heap.name_text(name), self.heap.class_of(object));
         let owners = library::owners_lacking(name);
         let ancestors = || {
@@ -228,6 +231,7 @@ impl Vm<'_> {
         let owner = match self.heap.get(object) {
             Object::Class(class) => format!("type object '{}'", class.name),
             Object::Deque(_) => "'collections.deque' object".to_owned(),
+            _ if let Some(file) = self.file_of_module(object) => format!("module '{}'", file.module),
             _ => format!("'{}' object", self.heap.type_name(object)),
         };
         raise(types::ATTRIBUTE_ERROR, format!("{owner} has no attribute '{}'", self.heap.name_text(name)))

@@ -5,11 +5,12 @@ use crate::bytecode::CodeId;
 use crate::fault::{Outcome, raise, unsupported};
 use crate::heap::{Function, Object, Value};
 use crate::names::{Name, name};
+use crate::program::CompiledFile;
 use crate::{library, types};
 
 impl Vm<'_> {
-    /// Modules run ahead of the learner's file, so that their classes are the same objects in every clone of the machine.
-    /// Returns the globals of the learner's file.
+    /// Library modules run ahead of the learner's files, so that their classes are the same objects in every clone of the machine.
+    /// Returns the globals of the main file.
     pub fn run_program(&mut self, main_name: &str) -> Outcome {
         for &part in &self.program.prelude {
             self.run_in(part, self.machine.builtins)?;
@@ -17,10 +18,16 @@ impl Vm<'_> {
         for &(name, _) in &self.program.modules {
             self.import(name)?;
         }
+        // The library has done all its importing, so only the learner's code sees a file in place of one of its modules.
+        for &(name, _) in &self.program.modules {
+            if self.program.file_named(self.program.names.text(name)).is_some() {
+                self.heap.remove(self.machine.modules, name);
+            }
+        }
         // Serial numbers decide the order of a set of instances, which must not change when the library does.
         self.heap.instances_made = 0;
         let name = self.heap.new_str(main_name)?;
-        self.run_module(self.attribute_name(name)?, self.program.main).map(|(_, globals)| globals)
+        self.run_module(self.attribute_name(name)?, self.program.files[0].code).map(|(_, globals)| globals)
     }
 
     pub fn run_in(&mut self, code: CodeId, globals: Value) -> Outcome {
@@ -53,17 +60,44 @@ impl Vm<'_> {
         {
             return Ok(module);
         }
-        match self.program.module(self.heap.name_text(name)) {
-            Some(code) => self.run_module(name, code).map(|(module, _)| module),
-            None => unsupported(&format!("the module '{}'", self.heap.name_text(name))),
+        let (program, text) = (self.program, self.heap.name_text(name));
+        match (program.file_named(text).filter(|_| self.frame.code.is_user), program.module(text)) {
+            (Some(file), _) => self.import_file(name, file.code),
+            (None, Some(code)) => self.run_module(name, code).map(|(module, _)| module),
+            (None, None) => Err(program.missing_module(text).into()),
         }
+    }
+
+    /// Runs one of the learner's files. If that fails, the next `import` tries again.
+    #[cold]
+    fn import_file(&mut self, name: Name, code: CodeId) -> Outcome {
+        // If a handler is the first to import the file, the cache does not have its globals.
+        self.heap.arena.globals = None;
+        let outcome = self.run_module(name, code);
+        if outcome.is_err() {
+            self.heap.remove(self.machine.modules, name);
+        }
+        outcome.map(|(module, _)| module)
+    }
+
+    /// The learner's file that `value` is the module of.
+    pub(super) fn file_of_module(&self, value: Value) -> Option<&CompiledFile> {
+        let is_module = self.heap.class_of(value) == types::MODULE;
+        is_module.then(|| self.program.file_named(self.text_attribute(value, "__name__")))?
     }
 
     pub(super) fn import_from(&mut self, module: Value, name: Name) -> Outcome {
         self.optional_attribute(module, name)?.map_or_else(
             || {
-                let (name, module) = (self.heap.name_text(name), self.text_attribute(module, "__name__"));
-                raise(types::IMPORT_ERROR, format!("cannot import name '{name}' from '{module}'"))
+                let is_running = |file: &CompiledFile| self.user_frames().any(|frame| frame.id == file.code);
+                let text = self.text_attribute(module, "__name__");
+                let source = if self.file_of_module(module).is_some_and(is_running) {
+                    format!("partially initialized module '{text}' (most likely due to a circular import)")
+                } else {
+                    format!("'{text}'")
+                };
+                let name = self.heap.name_text(name);
+                raise(types::IMPORT_ERROR, format!("cannot import name '{name}' from {source}"))
             },
             Ok,
         )

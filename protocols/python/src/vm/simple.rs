@@ -169,7 +169,9 @@ impl Vm<'_> {
                     if self.frame.code.is_user
                         && let Some(cache) = &heap.arena.globals =>
                 {
-                    push!(or_stop!(or_stop!(cache.values.get(name.handle.index())).if_set()));
+                    let index =
+                        name.handle.index().wrapping_add(self.frame.code.first_cached_global as usize);
+                    push!(or_stop!(or_stop!(cache.values.get(index)).if_set()));
                 }
                 Op::LoadGlobal(name) => {
                     push!(or_stop!(global(heap, self.frame.globals, self.machine.builtins, name)));

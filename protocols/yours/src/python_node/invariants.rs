@@ -2,9 +2,7 @@
 
 use super::host::{DetachedHost, node_name};
 use super::program::error_at;
-use super::{
-    MAX_ERROR_CHARS, PYTHON_STEPS_PER_STEP, PythonNode, PythonProgram, program_error, python_limits, scan,
-};
+use super::{MAX_ERROR_CHARS, PYTHON_STEPS_PER_STEP, PythonNode, PythonProgram, python_limits, scan};
 use crate::lang::PerEventLimits;
 use crate::own_invariants::Failure;
 use python::{Error, Machine, Value, View};
@@ -112,7 +110,7 @@ impl PythonChecker {
         limits.max_live_bytes *= self.copies.len() as u64 + 1;
         self.machine.begin_event(limits);
         let first_line = program.invariants.functions.first().map_or(1, |(.., line)| *line);
-        let failed = |error: Error| Failure::Error(program_error(&error, first_line));
+        let failed = |error: Error| Failure::Error(program.error(&error, first_line));
         let mut attributes = node.attributes();
         self.machine.charge_steps(attributes.len() as u64).map_err(failed)?;
         attributes.retain(|(name, _)| program.invariants.may_read(name));
@@ -145,7 +143,7 @@ impl PythonChecker {
                 Err(error) if error.type_name == "AssertionError" => {
                     return Err(violated(error.line, &error.message));
                 }
-                Err(error) => return Err(Failure::Error(program_error(&error, *line))),
+                Err(error) => return Err(Failure::Error(program.error(&error, *line))),
             }
         }
         let roots: Vec<Value> = self.copies.iter().map(|(_, copy)| *copy).collect();

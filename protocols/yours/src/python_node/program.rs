@@ -2,14 +2,16 @@
 
 use super::host::DetachedHost;
 use super::invariants::Invariants;
+use super::traceback::program_error_in;
 use super::{PYTHON_MODULE, program_error, python_limits, scan};
 use crate::host::{CLIENT_NAMES, NODE_NAMES};
 use crate::limits::EVENT_LIMITS_AT_RUN_START;
 use python::{Machine, Module, Value, View};
 use sim::code::ProgramError;
+use sim::code::files::{self, FileSpan};
 use std::sync::LazyLock;
 
-/// The `__name__` of the learner's file. It is not `__main__`, so a block of local tests does not run.
+/// The `__name__` of a single-file program. It is not `__main__`, so a block of local tests does not run.
 pub(super) const MODULE_NAME: &str = "node";
 pub(super) const TEXTBOOK_MODULE: Module<'static> =
     Module { name: "textbook", source: include_str!("textbook.py") };
@@ -20,6 +22,8 @@ const HANDLERS: [(&str, &str); 4] =
 
 /// A valid Python program.
 pub(crate) struct PythonProgram {
+    /// The text of all its files.
+    pub source: String,
     pub compiled: python::Program,
     /// Whether the top level ran each instruction.
     pub reached_at_top_level: Vec<bool>,
@@ -53,13 +57,24 @@ pub(super) struct EntryPoints {
 
 impl PythonProgram {
     pub fn load(source: &str) -> Result<Self, ProgramError> {
+        // An error without a line of its own belongs at the start of the main file.
+        Self::build(source)
+            .map_err(|error| ProgramError { line: error.line.max(first_line(source)), ..error })
+    }
+
+    fn build(source: &str) -> Result<Self, ProgramError> {
         let compiled = compile(source)?;
         let (mut machine, reached_at_top_level) = run_top_level(&compiled, source)?;
         let node_names = NODE_NAMES.iter().map_while(|name| machine.new_str(name).ok()).collect();
         let source_key = machine.new_str("src").map_err(|error| program_error(&error, 1))?;
         let is_class = |value: &Value| matches!(machine.view(*value), View::Class { .. });
-        let class = machine.global(MODULE_NAME, "Node").filter(is_class).ok_or_else(|| {
-            error_at(1, "a Python program needs a “class Node” with handlers such as “def request(self, r):”")
+        let class = machine.global(module_at(source, 1), "Node").filter(is_class);
+        let class = class.ok_or_else(|| match files::has_headers(source) {
+            true => error_at(1, "the main file must define or import a “class Node”"),
+            false => error_at(
+                1,
+                "a Python program needs a “class Node” with handlers such as “def request(self, r):”",
+            ),
         })?;
         let global = |name| machine.global("potholes", name).unwrap_or(Value::None);
         let entry_points = EntryPoints {
@@ -78,6 +93,7 @@ impl PythonProgram {
         let methods = HANDLERS.iter().filter_map(|(name, _)| machine.attribute(class, name));
         let methods = methods.filter(|method| machine.type_name(*method) == "function").collect();
         let program = Self {
+            source: source.to_owned(),
             compiled,
             reached_at_top_level,
             machine,
@@ -103,9 +119,24 @@ impl PythonProgram {
     /// The line on which a handler begins, for errors that have no line of their own.
     pub fn line_of_handler(&self, handler: &str) -> u32 {
         match self.machine.attribute(self.class, handler).map(|it| self.machine.view(it)) {
-            Some(View::Function { line, .. }) => line.max(1),
-            _ => 1,
+            Some(View::Function { line, .. }) if line > 0 => line,
+            _ => first_line(&self.source),
         }
+    }
+
+    /// The `__name__` of the main file.
+    pub(super) fn main_module(&self) -> &str {
+        module_at(&self.source, 1)
+    }
+
+    /// Looks for a global variable in the main file, and then in the others.
+    pub(super) fn global(&self, name: &str) -> Option<Value> {
+        files::spans(&self.source).iter().find_map(|file| self.machine.global(module_of(file), name))
+    }
+
+    /// Converts an error to one line of text. `default_line` is used if none of the learner's code was running.
+    pub(super) fn error(&self, error: &python::Error, default_line: u32) -> ProgramError {
+        program_error_in(&self.source, error, default_line)
     }
 
     pub fn has_invariants(&self) -> bool {
@@ -120,7 +151,7 @@ impl PythonProgram {
             let usage = format!("“def {name}(self, {parameter}):”");
             let misplaced = || {
                 let renamed = ["on_", "handle_"].iter().find_map(|prefix| method(&format!("{prefix}{name}")));
-                renamed.or_else(|| self.machine.global(MODULE_NAME, name))
+                renamed.or_else(|| self.machine.global(self.main_module(), name))
             };
             match (method(name).map(view), misplaced().map(view)) {
                 // A decorator's wrapper has another name, and may take `*args`.
@@ -172,7 +203,32 @@ fn parse_modules() -> Result<python::Environment, python::Error> {
 fn compile(source: &str) -> Result<python::Program, ProgramError> {
     static MODULES: LazyLock<Result<python::Environment, python::Error>> = LazyLock::new(parse_modules);
     let modules = MODULES.as_ref().map_err(|error| program_error(error, 1))?;
-    python::Program::compile_in(source, modules).map_err(|error| program_error(&error, 1))
+    let compiled = if files::has_headers(source) {
+        let files = files::spans(source);
+        // A link can hold any text, so the names have not been checked yet.
+        files::check_names(files.iter().map(|file| file.name))
+            .map_err(|error| error_at(1, &error.to_string()))?;
+        let files =
+            files.iter().map(|file| (Module { name: file.module(), source: file.text }, file.lines_before));
+        python::Program::compile_files(&Vec::from_iter(files), modules)
+    } else {
+        python::Program::compile_in(source, modules)
+    };
+    compiled.map_err(|error| program_error(&error, 1))
+}
+
+/// The first line of the main file, which follows any header.
+fn first_line(source: &str) -> u32 {
+    1 + u32::from(files::has_headers(source))
+}
+
+fn module_of<'a>(file: &FileSpan<'a>) -> &'a str {
+    if file.lines_before == 0 { MODULE_NAME } else { file.module() }
+}
+
+/// The `__name__` of the file that has this line of `source`. Line 1 stands for the main file.
+pub(super) fn module_at(source: &str, line: u32) -> &str {
+    files::spans(source).iter().rfind(|file| file.lines_before <= line).map_or(MODULE_NAME, module_of)
 }
 
 /// Returns the resulting machine, and whether each instruction ran.
@@ -181,7 +237,9 @@ fn run_top_level(compiled: &python::Program, source: &str) -> Result<(Machine, V
     let mut host = DetachedHost::at_top_level();
     let mut reached = vec![false; compiled.instruction_count()];
     machine.swap_reached(&mut reached);
-    machine.run_top_level(&mut host, MODULE_NAME).map_err(|error| program_error(&error, 1))?;
+    machine
+        .run_top_level(&mut host, module_at(source, 1))
+        .map_err(|error| program_error_in(source, &error, 1))?;
     machine.swap_reached(&mut reached);
     if host.has_drawn_random_number() {
         let text = "the top level runs only once, so every node would get the same random number. Choose it in start()";

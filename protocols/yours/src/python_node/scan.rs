@@ -1,6 +1,6 @@
 //! Answers questions about a Python program from its text.
 
-use sim::code::{Language, TokenKind};
+use sim::code::{Language, TokenKind, files};
 use std::collections::BTreeSet;
 
 /// A logical line, without comments and white space. Brackets can extend it over several lines of the file.
@@ -93,9 +93,20 @@ pub(super) fn find_missing_await(source: &str) -> Option<(u32, &str)> {
         }
         is_decorated = statement.tokens[0] == "@";
     }
+    let files = files::spans(source);
+    let file_of = |line: u32| files::locate_in(&files, line).file;
+    let mut in_scope = BTreeSet::new();
+    for statement in &statements {
+        let imported = statement.tokens.iter().skip(3).filter(|_| statement.tokens[0] == "from");
+        let names = imported.copied().chain(statement.defined_function().map(|(name, _)| name));
+        in_scope.extend(names.map(|name| (file_of(statement.line), name)));
+    }
     statements.iter().find_map(|statement| {
-        let call = statement.called_function()?;
-        (asynchronous.contains(&call) && !ordinary.contains(&call)).then_some((statement.line, call.0))
+        let call @ (name, is_method) = statement.called_function()?;
+        // Another file's `async def send` says nothing about the built-in `send` in this one.
+        let is_visible = is_method || name == "sleep" || in_scope.contains(&(file_of(statement.line), name));
+        (is_visible && asynchronous.contains(&call) && !ordinary.contains(&call))
+            .then_some((statement.line, name))
     })
 }
 
@@ -111,8 +122,9 @@ pub(super) fn reachable_words<'a>(source: &'a str, roots: &[&'a str]) -> BTreeSe
             function_indent = Some(statement.indent);
             functions.push((name, Vec::new()));
         }
-        // A docstring is prose, and an import uses nothing.
-        if statement.tokens.len() == 1 || matches!(statement.tokens[0], "import" | "from") {
+        // A docstring is prose, and an import uses nothing. A renamed function cannot be followed, so it counts as used.
+        let is_plain_import = statement.tokens[0] == "from" && !statement.tokens.contains(&"as");
+        if statement.tokens.len() == 1 || statement.tokens[0] == "import" || is_plain_import {
             continue;
         }
         // Declaring a field, as in `log: list[Entry]`, does not read it.

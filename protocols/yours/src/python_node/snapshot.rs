@@ -38,12 +38,10 @@ pub(super) fn attributes(node: &PythonNode, placeholder: Placeholder) -> lang::V
 }
 
 impl super::PythonProgram {
-    /// Converts a global variable, or else an attribute of `class Node`.
+    /// Converts a global variable of any file, or else an attribute of `class Node`.
     pub fn constant(&self, name: &str) -> Option<lang::Value> {
         let machine = &self.machine;
-        let value = machine
-            .global(super::program::MODULE_NAME, name)
-            .or_else(|| machine.attribute(self.class, name))?;
+        let value = self.global(name).or_else(|| machine.attribute(self.class, name))?;
         let (values_left, placeholder) = (MAX_VALUES_OF_CONSTANT, Placeholder::TypeName);
         Some(Walk { machine, ancestors: Vec::new(), values_left, placeholder }.convert(value))
     }

@@ -2,7 +2,7 @@
 
 use super::MAX_ERROR_CHARS;
 use python::Error;
-use sim::code::ProgramError;
+use sim::code::{ProgramError, files};
 
 const MAX_CALLERS_SHOWN: usize = 4;
 
@@ -29,8 +29,11 @@ impl Traceback {
         })
     }
 
-    fn to_one_line(&self) -> String {
-        let callers = self.callers.iter().map(|(function, line)| format!("from {function} at line {line}"));
+    fn to_one_line(&self, source: &str) -> String {
+        let callers = self
+            .callers
+            .iter()
+            .map(|(function, line)| format!("from {function} at {}", files::locate(source, *line)));
         format!("{} (in {}, called {})", self.message, self.function, Vec::from_iter(callers).join(", "))
     }
 }
@@ -45,6 +48,11 @@ fn message(error: &Error) -> String {
 
 /// Converts an error, with its traceback, to one line of text. `default_line` is used if none of the learner's code was running.
 pub(super) fn program_error(error: &Error, default_line: u32) -> ProgramError {
-    let text = Traceback::of(error).map_or_else(|| message(error), |traceback| traceback.to_one_line());
+    program_error_in("", error, default_line)
+}
+
+/// Like [`program_error`], but names each caller's file if the program `source` has several.
+pub(super) fn program_error_in(source: &str, error: &Error, default_line: u32) -> ProgramError {
+    let text = Traceback::of(error).map_or_else(|| message(error), |traceback| traceback.to_one_line(source));
     ProgramError { line: if error.line == 0 { default_line } else { error.line }, column: error.column, text }
 }

@@ -1,7 +1,7 @@
 //! Evaluates the debugger's watches and conditions on a copy of a node's machine.
 
 use super::host::{new_node_list, node_name, read_setting};
-use super::program::MODULE_NAME;
+use super::program::module_at;
 use super::{MAX_ERROR_CHARS, PYTHON_STEPS_PER_STEP, PythonNode, python_limits, tree};
 use crate::Actor;
 use crate::limits::EVENT_LIMITS_AT_RUN_START;
@@ -19,6 +19,8 @@ const MAX_TYPO_EDITS: usize = 2;
 pub(crate) struct PythonWatch {
     expression: Expression,
     settings: Settings,
+    /// The module in which a global name is looked up first.
+    module: String,
     /// The latest exception and its description. A misspelt name raises the same one after every event.
     last_exception: Option<(Error, String)>,
 }
@@ -27,16 +29,18 @@ impl PythonWatch {
     /// Returns `None` unless the nodes run Python.
     pub fn compile(source: &str, settings: &Settings) -> Option<CompiledExpression> {
         settings.program.python()?;
-        Some(parse(source).map(|expression| Box::new(Self::new(expression, settings)) as _))
+        Some(parse(source).map(|expression| Box::new(Self::new(expression, settings, 1)) as _))
     }
 
-    /// Compiles an expression for [`Self::holds`].
-    pub fn condition(source: &str, settings: &Settings) -> Result<Self, EvaluationError> {
-        Ok(Self::new(parse(source)?.into_condition(), settings))
+    /// Compiles an expression for [`Self::holds`], as a condition on a line of the program.
+    pub fn condition(source: &str, settings: &Settings, line: u32) -> Result<Self, EvaluationError> {
+        Ok(Self::new(parse(source)?.into_condition(), settings, line))
     }
 
-    fn new(expression: Expression, settings: &Settings) -> Self {
-        Self { expression, settings: settings.clone(), last_exception: None }
+    fn new(expression: Expression, settings: &Settings, line: u32) -> Self {
+        let source = settings.program.python().map_or("", |program| program.source.as_str());
+        let module = module_at(source, line).to_owned();
+        Self { expression, settings: settings.clone(), module, last_exception: None }
     }
 
     /// Whether the condition is true on the node `me`, given a frame's local variables.
@@ -57,7 +61,7 @@ impl PythonWatch {
     ) -> Result<(Machine, Value), EvaluationError> {
         let mut host = WatchHost { me, settings: &self.settings, has_effect: false };
         let limits = python_limits(EVENT_LIMITS_AT_RUN_START);
-        match self.expression.evaluate(machine, MODULE_NAME, variables, &mut host, limits) {
+        match self.expression.evaluate(machine, &self.module, variables, &mut host, limits) {
             _ if host.has_effect => Err(EvaluationError::Mutates),
             Ok(result) => Ok(result),
             Err(python::EvaluationError::Mutates) => Err(EvaluationError::Mutates),
@@ -67,7 +71,7 @@ impl PythonWatch {
             Err(python::EvaluationError::Failed(error)) => {
                 self.last_exception.take_if(|(last, _)| *last != error);
                 let (_, text) = self.last_exception.get_or_insert_with(|| {
-                    let text = describe(&error, machine, variables);
+                    let text = describe(&error, machine, &self.module, variables);
                     (error, text)
                 });
                 Err(EvaluationError::Raised(text.clone()))
@@ -101,7 +105,7 @@ fn parse(source: &str) -> Result<Expression, EvaluationError> {
 }
 
 /// The last line of an exception's traceback, with a suggestion if a name seems to be misspelt.
-fn describe(error: &Error, machine: &Machine, variables: &[(&str, Value)]) -> String {
+fn describe(error: &Error, machine: &Machine, module: &str, variables: &[(&str, Value)]) -> String {
     let summary = shorten::to_fit(&error.summary(), MAX_ERROR_CHARS);
     let node = variables.iter().find(|(name, _)| *name == "self").map(|(_, node)| machine.view(*node));
     let attributes = if let Some(View::Instance { fields, .. }) = node { fields } else { Vec::new() };
@@ -109,7 +113,7 @@ fn describe(error: &Error, machine: &Machine, variables: &[(&str, Value)]) -> St
     let known: Vec<(&str, &str)> = match error.type_name.as_str() {
         "AttributeError" => attributes.collect(),
         "NameError" => {
-            let names = variables.iter().copied().chain(machine.globals(MODULE_NAME));
+            let names = variables.iter().copied().chain(machine.globals(module));
             attributes.chain(names.map(|(name, _)| ("", name))).collect()
         }
         _ => return summary,

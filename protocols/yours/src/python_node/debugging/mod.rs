@@ -189,7 +189,7 @@ impl Debuggee for PythonDebuggee {
         line: SourceLine,
         condition: Option<&str>,
     ) -> Result<Box<dyn Watchpoint>, EvaluationError> {
-        let compile = |source| PythonWatch::condition(source, &self.settings).map(Box::new);
+        let compile = |source| PythonWatch::condition(source, &self.settings, line.line).map(Box::new);
         let condition = condition.map(compile).transpose()?;
         Ok(NodeWatchpoint::boxed(Target::Line { line, condition, copies: Copies::default() }))
     }

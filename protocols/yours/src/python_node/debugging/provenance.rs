@@ -7,7 +7,6 @@ use super::parts::{Link, follow, key_of};
 use super::watchpoint::{NodeWatchpoint, Target, timer_set_by};
 use crate::node::Input;
 use crate::python_node::host::DetachedHost;
-use crate::python_node::program::MODULE_NAME;
 use crate::python_node::{PythonNode, python_limits, tree};
 use python::trace::{self, HostCall, Origin, Place, Subject, Trace};
 use python::{Machine, Value};
@@ -170,7 +169,7 @@ impl PythonDebuggee {
         }
     }
 
-    /// The line at which the top level of the file last changed `place`.
+    /// The line at which the top level of a file last changed `place`.
     fn top_level_line(&self, place: Place) -> Option<SourceLine> {
         let program = self.settings.program.python()?;
         let replay = |probe| {
@@ -178,7 +177,7 @@ impl PythonDebuggee {
             let mut machine = Machine::new(&program.compiled, limits);
             machine.attach(probe);
             // It succeeded when the program was loaded.
-            let _ = machine.run_top_level(&mut DetachedHost::at_top_level(), MODULE_NAME);
+            let _ = machine.run_top_level(&mut DetachedHost::at_top_level(), program.main_module());
             machine.detach()
         };
         let (_, line) = Trace::last_changes(&[place], &replay).pop()??;
