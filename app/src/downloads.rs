@@ -125,7 +125,8 @@ fn parse_rule_card_cached(
     lab: &dyn Lab,
     cache: &mut Vec<(&'static str, &'static RuleCard)>,
 ) -> &'static RuleCard {
-    let id = lab.about().id;
+    // An assignment's lab has the card of `yours`.
+    let id = if lab.definition().is_some() { "yours" } else { lab.about().id };
     if let Some((_, card)) = cache.iter().find(|(known, _)| *known == id) {
         return card;
     }

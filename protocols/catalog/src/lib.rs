@@ -11,6 +11,8 @@ use std::sync::OnceLock;
 
 use sim::rules::{LabSource, SourceFile};
 use sim::{Lab, LabList};
+#[doc(hidden)]
+pub use yours::algorithms::{OWN_LAB_ID, own::OwnLabError};
 
 /// The built-in labs, in the order in which menus show them.
 pub const LABS: &LabList = &BUILT_IN_LABS;
@@ -80,6 +82,17 @@ fn algorithms() -> impl Iterator<Item = &'static dyn Lab> {
 /// Returns the lab with this ID, such as `raft`.
 pub fn lab(id: &str) -> Option<&'static dyn Lab> {
     labs().iter().copied().find(|lab| lab.about().id == id)
+}
+
+/// Returns the lab that an assignment defines with its `lab` and `workload` blocks. No list has such a lab.
+///
+/// This compiles the workload, so code that the web app uses must call it through `run::on_demand`.
+///
+/// # Errors
+/// Gives the first mistake in either text.
+#[doc(hidden)]
+pub fn own_lab(definition: &str, workload: &str) -> Result<&'static dyn Lab, OwnLabError> {
+    Ok(yours::algorithms::own::load(definition, workload)?)
 }
 
 /// Returns the Rust source files of the built-in lab with this ID, or `None` for any other lab.

@@ -180,7 +180,9 @@ pub fn is_relevant(run: &Run, guarantee: &str) -> bool {
         return true;
     }
     let Ok((index, _)) = parameters.find("workload") else {
-        return guarantee != crate::guarantees::OWN_INVARIANTS;
+        let ignores_elections = parameters.get("election_safety") == Some(sim::ParameterValue::Switch(false));
+        let is_unasked = ignores_elections && guarantee == "one leader a term";
+        return !is_unasked && guarantee != crate::guarantees::OWN_INVARIANTS;
     };
     let mut usual = sim::Parameters::defaults(lab.parameters());
     parameters.value_at(index).into_iter().for_each(|workload| usual.set_value(index, workload));

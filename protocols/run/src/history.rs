@@ -59,6 +59,16 @@ pub fn find_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::
     trace.story.operations.get(usize::try_from(id.0).ok()?)
 }
 
+/// Whether `operation` is an administrative request, such as one that moves a shard, and so no part of the checked history. A lab that
+/// is defined by text records those under this key.
+pub(crate) fn is_administrative(operation: &timeline_data::OperationRecord) -> bool {
+    &*operation.key == "admin request"
+}
+
+fn find_checked_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::OperationRecord> {
+    find_operation(trace, id).filter(|operation| !is_administrative(operation))
+}
+
 /// The number of operation invocations and completions that occur within the first `event_count` events.
 pub(crate) fn history_event_count(trace: &Trace, event_count: EventId) -> usize {
     trace.history.partition_point(|(event, _)| *event < event_count)
@@ -75,7 +85,7 @@ pub fn feed_step_to_checkers(
 ) -> Result<(), check::RejectedEventError> {
     let Some((event, step)) = trace.history.get(step_index) else { return Ok(()) };
     let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = *step;
-    let Some(operation) = find_operation(trace, id) else { return Ok(()) };
+    let Some(operation) = find_checked_operation(trace, id) else { return Ok(()) };
     if checkers.needs_event_timestamps() {
         checkers.record_timestamp(step_index as u64, trace.event(*event).map_or(0, |record| record.at.0));
     }
@@ -153,7 +163,7 @@ pub fn export_history_until(
     let mut processes = ProcessIdAllocator::for_trace(trace);
     for (at, (_, step)) in trace.history.iter().take_while(|(event, _)| *event < event_count).enumerate() {
         let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = *step;
-        let Some(operation) = find_operation(trace, id) else { continue };
+        let Some(operation) = find_checked_operation(trace, id) else { continue };
         let lane = usize::from(operation.client.number());
         for unknown in lanes.len()..=lane {
             lanes.push(Arc::from(format!("c{unknown}")));

@@ -59,6 +59,12 @@ impl Run {
         self.lab.about().id
     }
 
+    /// Whether both runs simulate the same lab; see [`is_same_lab`].
+    #[doc(hidden)]
+    pub fn has_same_lab(&self, other: &Self) -> bool {
+        is_same_lab(self.lab, other.lab)
+    }
+
     /// Whether the nodes run an external program, which makes each event far more expensive.
     pub fn has_external_program(&self) -> bool {
         self.parameters.code().is_some_and(sim::ProgramSource::is_external)
@@ -95,6 +101,12 @@ impl Run {
     }
 }
 
+/// Whether two labs are the same. Their IDs do not settle that, because all the labs that assignments define share one.
+#[doc(hidden)]
+pub fn is_same_lab(one: &dyn Lab, other: &dyn Lab) -> bool {
+    one.about().id == other.about().id && one.definition() == other.definition()
+}
+
 /// Returns the commands that are not disabled, in execution order.
 pub(crate) fn enabled_commands(commands: &[TimedCommand]) -> Vec<TimedCommand> {
     let mut enabled: Vec<TimedCommand> = commands.iter().filter(|c| !c.disabled).cloned().collect();
@@ -105,7 +117,7 @@ pub(crate) fn enabled_commands(commands: &[TimedCommand]) -> Vec<TimedCommand> {
 impl PartialEq for Run {
     fn eq(&self, other: &Self) -> bool {
         let Self { lab, parameters, seed, chaos, end, commands } = self;
-        lab.about().id == other.lab.about().id
+        is_same_lab(*lab, other.lab)
             && *parameters == other.parameters
             && (*seed, *chaos, *end) == (other.seed, other.chaos, other.end)
             && *commands == other.commands

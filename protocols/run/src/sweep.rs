@@ -200,6 +200,10 @@ pub fn execute_run_for_sweep(run: &Run) -> SeedResult {
 
 /// Returns the command line that reproduces a run.
 pub fn replay_command_line(run: &Run) -> String {
+    let replay_link = || format!("potholes replay {}", run.to_link(RunPosition::START, None));
+    if run.lab().definition().is_some() {
+        return replay_link();
+    }
     let names = run.lab().names();
     let mut line =
         format!("potholes run {} --seed {} --for {}", run.lab_id(), run.seed, RunPosition::at(run.end));
@@ -210,9 +214,7 @@ pub fn replay_command_line(run: &Run) -> String {
         line.push_str(&external_program_cli_flags(run, code));
     } else if let Some(code) = run.parameters.code() {
         // A program without a file can be passed only in a link.
-        let Some(file) = code.file_name() else {
-            return format!("potholes replay {}", run.to_link(RunPosition::START, None));
-        };
+        let Some(file) = code.file_name() else { return replay_link() };
         line.push_str(&format!(" --code {}", shell_quote(file)));
     }
     if run.chaos != sim::chaos::ChaosLevel::None {

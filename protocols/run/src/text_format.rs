@@ -3,6 +3,7 @@
 //! ```text
 //! potholes 1                      the format version; must come first
 //! lab raft 2                      the lab and its revision
+//! > history: lists                the lab's definition, if an assignment brought it
 //! set nodes=3                     the initial value of a parameter
 //! seed 7
 //! chaos none
@@ -212,6 +213,8 @@ const TRUNCATION_WARNING: &str = "this run may be truncated: a saved run ends wi
 /// Parser state: the statements read so far.
 struct RunTextParser {
     run: Option<Run>,
+    /// The text of all `>` lines.
+    lab_definition: String,
     lab_revision_warning: Option<String>,
     has_seed_line: bool,
     has_chaos_line: bool,
@@ -234,7 +237,10 @@ impl RunTextParser {
     fn parse_lab_line(&mut self, rest: &str, labs: &LabList) -> Result<(), ParseRunErrorKind> {
         reject_duplicate_statement(self.run.is_none(), "lab")?;
         let (id, revision) = split_first_word(rest);
-        let lab = find_lab(id, labs)?;
+        let lab = match self.lab_definition.as_str() {
+            "" => find_lab(id, labs)?,
+            definition => define_lab(id, definition, labs)?,
+        };
         let here = lab.about().revision;
         let mut run = Run::new(lab);
         if !revision.is_empty() {
@@ -407,6 +413,25 @@ pub fn find_lab(id: &str, labs: &LabList) -> Result<&'static dyn Lab, ParseRunEr
     found.copied().ok_or_else(|| ParseRunErrorKind::UnknownLab(truncate_for_error(id), names()))
 }
 
+/// Returns the lab that `definition` describes, which one of `labs` must be able to read.
+fn define_lab(id: &str, definition: &str, labs: &LabList) -> Result<&'static dyn Lab, ParseRunErrorKind> {
+    let reason = match labs.iter().find_map(|lab| lab.with_definition(definition)) {
+        Some(Ok(lab)) if lab.about().id == id => return Ok(lab),
+        Some(Err(error)) if labs.iter().all(|lab| lab.about().id != id) => error,
+        _ => {
+            find_lab(id, labs)?;
+            format!("“{id}” takes no definition. Remove the lines that start with >")
+        }
+    };
+    Err(CommandError::Verb { verb: "lab".into(), reason }.into())
+}
+
+/// The text of a line that belongs to the lab's definition.
+fn definition_line(line: &str) -> Option<&str> {
+    let text = line.trim_start().strip_prefix('>')?;
+    Some(text.strip_prefix(' ').unwrap_or(text))
+}
+
 impl Run {
     /// Parses the text of a run of one of `labs`.
     ///
@@ -449,6 +474,9 @@ impl Run {
             text.push_str(&words);
             text.push('\n');
         };
+        for definition in self.lab().definition().unwrap_or_default().lines() {
+            line(format!("> {definition}"));
+        }
         for set in self.parameters.non_default_assignments() {
             line(format!("set {set}"));
         }
@@ -483,6 +511,7 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut parser = RunTextParser {
         run: None,
+        lab_definition: text.lines().filter_map(definition_line).flat_map(|line| [line, "\n"]).collect(),
         lab_revision_warning: None,
         has_seed_line: false,
         has_chaos_line: false,
@@ -509,7 +538,8 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
             continue;
         }
         let words = words.trim();
-        if words.is_empty() || words.starts_with('#') || has_header && lab.is_some_and(|(at, _)| at == line) {
+        let is_of_lab = lab.is_some_and(|(at, _)| at == line) || definition_line(words).is_some();
+        if words.is_empty() || words.starts_with('#') || has_header && is_of_lab {
             continue;
         }
         if has_header {

@@ -1,9 +1,11 @@
 //! The lab's clients. They send each of the workload's requests to a single node, and never retry.
 
 use super::algorithms::client::Generator;
+use super::algorithms::history::ADMIN_KEY;
 use super::fact::{Fact, SharedRequest};
 use super::maelstrom::{self, TimedClient};
 use super::message::Message;
+use super::node::INTERPRETER_STEPS_PER_COST_UNIT;
 use super::settings::Settings;
 use super::value_conversion::summarize_json_for_trace;
 use super::{Context, Timer, UserProgramProtocol};
@@ -126,10 +128,13 @@ impl WorkloadClient {
     /// Asks a textbook algorithm's workload for the next request.
     fn choose_scripted(&mut self, context: &mut Context<'_>) -> Result<Option<PlannedRequest>, String> {
         let moment = (context.monotonic_time(), context.new_rng());
-        let (settings, response) = (context.settings(), self.last_reply.as_ref().map(|reply| &*reply.body));
+        let (settings, response) =
+            (context.event_settings(), self.last_reply.as_ref().map(|reply| &*reply.body));
         let Some(algorithm) = settings.algorithm() else { return Ok(None) };
-        if let [verb, words @ ..] = &self.scripted.next_words(algorithm, context.me(), response, moment)?[..]
-        {
+        let (words, steps) =
+            self.scripted.next_words((settings, algorithm), context.me(), response, moment)?;
+        context.report_real_cpu_cost(steps / INTERPRETER_STEPS_PER_COST_UNIT);
+        if let [verb, words @ ..] = &words[..] {
             return Self::read_under(settings, verb, words).map(Some);
         }
         context.set_timer(Timer::ClientNextRequest, context.settings().think.max(Span::millis(10)));
@@ -150,7 +155,8 @@ impl WorkloadClient {
         let (node, request) = (parsed.target.unwrap_or(algorithm.contact(context.me())), parsed.request);
         let input: Vec<Value> = request.input.iter().map(json_to_value).collect();
         let label = format!("{verb} {}", words.join(" ")).trim_end().to_owned();
-        let id = context.invoke_operation(request.function, &request.key, input, label);
+        let key = if parsed.is_admin { ADMIN_KEY } else { request.key.as_str() };
+        let id = context.invoke_operation(request.function, key, input, label);
         (self.scripted.last_request, self.last_reply) = (Some((request.body.clone(), node)), None);
         self.label = request_label(&request).into();
         self.pending_request = Some(Arc::new(request));
@@ -376,10 +382,11 @@ impl Requests for WorkloadClient {
         let Some(number) = message.in_reply_to() else { return };
         let Some(open) = client.take_request_for_response(number, context) else { return };
         let Some(question) = client.memory.pending_request.take() else { return };
-        let scripted = context.settings().algorithm().and_then(|it| it.interpret_response(&message.body));
+        let algorithm = context.event_settings().algorithm();
+        let scripted = algorithm.and_then(|it| it.interpret_response(question.function, &message.body));
         let body = Json::Object(Arc::unwrap_or_clone(message.body));
         let answer = match scripted {
-            Some(outcome) => Ok(outcome),
+            Some(outcome) => outcome,
             None => match &mut client.memory.timed {
                 Some(timed) => timed.on_response(node, &question, &body, context),
                 None => client.memory.generator.handle_response_with_stable_errors(&question, &body),
@@ -393,7 +400,11 @@ impl Requests for WorkloadClient {
             Ok(RequestOutcome::Ok(output)) => {
                 let (text, answer) =
                     (Arc::clone(&client.memory.label), response_label(&question, &output).into());
-                let values: Vec<Value> = output.iter().map(json_to_value).collect();
+                let to_value = |result: &Json| match algorithm {
+                    Some(it) if it.is_unwritten_list(question.function, result) => Value::Nil,
+                    _ => json_to_value(result),
+                };
+                let values: Vec<Value> = output.iter().map(to_value).collect();
                 context.report_fact(Fact::Answered { text, answer, node, question, output: output.into() });
                 (OperationOutcome::Ok, values)
             }

@@ -196,6 +196,10 @@ impl Protocol for UserProgramProtocol {
         if settings.algorithm().is_some_and(|it| it.assumptions().has_fifo_links) {
             (network.nodes.stream, network.clients.stream) = (true, true);
         }
+        if settings.algorithm().is_some_and(|it| it.assumptions().has_local_clients) {
+            network.clients.latency = sim::network::LatencyModel::Fixed(Span::millis(1));
+            network.clients.stream = true;
+        }
         network.nodes.stream |= settings.has_connections();
         network
     }

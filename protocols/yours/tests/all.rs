@@ -12,6 +12,7 @@ mod hints;
 mod language;
 mod limits;
 mod own_invariants;
+mod own_lab;
 mod programs;
 mod python;
 mod reports;

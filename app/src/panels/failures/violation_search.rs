@@ -59,7 +59,7 @@ pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec
 }
 
 fn is_search_of_open_lab(playback: &Playback, search: &ViolationSearch) -> bool {
-    search.lab().about().id == playback.lab().about().id
+    run::run::is_same_lab(search.lab(), playback.lab())
 }
 
 /// Returns a copy of the open run whose initial settings and potholes (planted bugs) are those in effect at the playback

@@ -310,7 +310,7 @@ impl PlotDataCache {
 
 /// Whether two runs have the same inputs up to `upto`, and therefore the same events.
 fn have_same_inputs_until(one: &Run, other: &Run, upto: RunPosition) -> bool {
-    let same = one.lab_id() == other.lab_id()
+    let same = one.has_same_lab(other)
         && one.parameters == other.parameters
         && (one.seed, one.chaos, one.end) == (other.seed, other.chaos, other.end);
     same && (one.commands == other.commands || {

@@ -28,11 +28,16 @@ pub(super) fn reads_unwritten_value(operations: &[OperationRecord], proof: &[sim
 /// If the proof ends with a stale read, returns the earlier, completed operation whose value that read should have seen.
 pub(super) fn find_missed_operation<'a>(proof: &[&'a OperationRecord]) -> Option<&'a OperationRecord> {
     let read = *proof.iter().max_by_key(|operation| operation.completed_by)?;
-    let seen = value_read(read)?;
     let same_key = || proof.iter().copied().filter(|operation| operation.key == read.key);
+    let is_list = same_key().any(|operation| operation.function == "append");
+    let value_read = |operation: &'a OperationRecord| match &operation.output[..] {
+        [list @ Value::List(_)] if is_list => value_read(operation).and(Some(list)),
+        _ => value_read(operation),
+    };
+    let seen = value_read(read)?;
     let only_grows = same_key().all(|operation| is_read(operation) || is_append(operation));
     let only_replaces = same_key().all(|operation| is_read(operation) || value_written(operation).is_some());
-    let is_missed = |earlier: &OperationRecord| {
+    let is_missed = |earlier: &'a OperationRecord| {
         if only_grows && is_append(earlier) {
             return earlier.input.last().is_some_and(|element| lacks_element(seen, element));
         }
@@ -47,7 +52,7 @@ pub(super) fn find_missed_operation<'a>(proof: &[&'a OperationRecord]) -> Option
             None => only_grows && is_text_or_list_prefix(seen, shown),
         }
     };
-    same_key().filter(|earlier| precedes(earlier, read)).find(|earlier| is_missed(earlier))
+    same_key().filter(|earlier| precedes(earlier, read)).find(|&earlier| is_missed(earlier))
 }
 
 /// Whether `first` succeeded before `second` began.

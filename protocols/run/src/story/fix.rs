@@ -119,8 +119,9 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
     let turn_off =
         |pothole: &'static Pothole| Some(reset(run.parameters.find(pothole.id).ok()?.0, Some(pothole)));
     let mut changes: Vec<Change> = potholes.into_iter().filter_map(turn_off).collect();
-    // In a lab with a choice of workloads, the settings choose the program's task, not its algorithm.
-    if lab.code(&run.parameters).is_some() && run.parameters.get("workload").is_some() {
+    // In a lab with a choice of workloads, or an assignment's, the settings choose the program's task, not its algorithm.
+    let has_workloads = lab.code(&run.parameters).is_some() && run.parameters.get("workload").is_some();
+    if has_workloads || lab.definition().is_some() {
         return changes;
     }
     let is_relevant = |index: &usize| {

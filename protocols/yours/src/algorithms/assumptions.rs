@@ -13,6 +13,8 @@ pub(crate) struct Assumptions {
     /// Whether the guarantees hold whatever the clocks do, although chaos leaves the clocks alone.
     pub has_arbitrary_clocks: bool,
     pub has_fifo_links: bool,
+    /// Whether each client runs on its node's machine, so that the network cannot disturb their messages.
+    pub has_local_clients: bool,
     pub is_crash_stop: bool,
     pub max_down: Option<u16>,
     /// How long the cluster must be undisturbed before a crash.
@@ -45,6 +47,10 @@ impl Assumptions {
         if self.has_fifo_links {
             let reorders = matches!(command, Some(Command::Delay { .. } | Command::Deliver(_)));
             clauses.push(("each link delivers its messages in order".to_owned(), reorders));
+        }
+        if self.has_local_clients {
+            let clause = "a client's messages are never lost, delayed or duplicated";
+            clauses.push((clause.to_owned(), command.is_some_and(disturbs_client)));
         }
         if self.is_crash_stop {
             clauses.push((
@@ -81,4 +87,20 @@ impl Assumptions {
             self.clauses(Some(command), down, calm_for).into_iter().find(|(_, breaks)| *breaks)?;
         Some(format!("the algorithm assumes that {clause}. Set {SWITCH}=off to try it anyway"))
     }
+}
+
+/// Whether `command` singles out a client's message, or could repeat a request.
+fn disturbs_client(command: &Command) -> bool {
+    let (Command::Drop(which)
+    | Command::DropNext { which, .. }
+    | Command::Delay { which, .. }
+    | Command::Duplicate(which)) = command
+    else {
+        return false;
+    };
+    let is_client =
+        |who: &Option<ActorSelector>| matches!(who, Some(ActorSelector::Actor(id)) if id.is_client());
+    is_client(&which.from)
+        || is_client(&which.to)
+        || which.from.is_none() && matches!(command, Command::Duplicate(_))
 }

@@ -1,7 +1,9 @@
-//! Reads an algorithm's definition: a header of `key: value` lines, followed by a rule card.
+//! Reads an algorithm's definition: a header of `key: value` lines, followed by a rule card unless an assignment brings it.
 
 use super::assumptions::{self, Assumptions};
-use super::{Algorithm, FAMILY, Files};
+use super::history::History;
+use super::{Algorithm, FAMILY, Files, OWN_LAB_ID};
+use crate::invariants::Invariant::OneLeaderPerTerm;
 use crate::names::DISPLAY_NAMES;
 use crate::settings::Settings;
 use sim::client::parse_node;
@@ -11,10 +13,10 @@ use sim::names::{DisplayNames, Name, NameKind};
 use sim::parameter::ParameterKind;
 use sim::prelude::*;
 use sim::rules::RuleCard;
-use sim::{Parameter, ProgramSource};
+use sim::{Lab, Parameter, ProgramSource};
 
 /// The settings of the `yours` lab that every algorithm shows.
-pub(super) const SHARED_SETTINGS: [&str; 10] = [
+const SHARED_SETTINGS: [&str; 10] = [
     "nodes",
     "clients",
     "latency_min",
@@ -26,6 +28,13 @@ pub(super) const SHARED_SETTINGS: [&str; 10] = [
     "request_mix",
     "vary_nodes",
 ];
+/// Those that an assignment's lab shows as well.
+const TASK_SETTINGS: [&str; 3] = ["sync_min", "sync_max", ELECTION_SAFETY];
+pub(super) const ELECTION_SAFETY: &str = "election_safety";
+/// The faults of an assignment's lab that lists none.
+const USUAL_FAULTS: &str = "crash, partition, one-way-partition, loss, duplication, reordering, delay, pause";
+/// The limit of the `yours` lab.
+const MAX_NODES: i64 = 25;
 /// The guarantees of the `yours` lab that every algorithm has. The first two keep their indices, and the algorithm's own follow.
 pub(super) const SHARED_GUARANTEES: [&str; 3] = ["no mistake", "answers fit", OWN_INVARIANTS];
 pub(super) const OWN_INVARIANTS: &str = "own-invariants";
@@ -57,6 +66,10 @@ const ICONS: [(&str, ActorIcon); 10] = [
 ];
 
 type Text = &'static str;
+/// What is wrong with a definition, and on which line.
+type Mistake = (Option<u32>, String);
+/// A further check of a header, after a line with this key has been read.
+type LineCheck = fn(&str, &Header) -> Result<(), String>;
 
 #[derive(Default)]
 pub(super) struct Header {
@@ -72,12 +85,14 @@ pub(super) struct Header {
     /// Whether each node talks only to the next.
     pub is_ring: bool,
     pub layout: ClusterLayout,
-    /// Whether the requests are those of a Maelstrom workload, whose history the consistency checkers can read.
-    pub has_standard_history: bool,
+    /// What the requests mean, if the consistency checkers can read their history.
+    pub history: Option<History>,
     /// The most clients that a search may use, if that is more than the default.
     pub max_clients: Option<u16>,
     node_range: Option<(i64, i64)>,
-    settings: Vec<Parameter>,
+    /// The IDs of the settings of the `yours` lab that this one shows.
+    pub shared_settings: Vec<Text>,
+    pub settings: Vec<Parameter>,
     invariants: Vec<Invariant>,
     names: Vec<Name>,
 }
@@ -85,6 +100,8 @@ pub(super) struct Header {
 pub(super) struct Guarantee {
     pub id: Text,
     pub is_liveness: bool,
+    /// Whether the consistency checkers decide it, instead of the workload.
+    pub is_of_history: bool,
     /// The `SETTING=VALUE` that it needs.
     pub condition: Option<Text>,
 }
@@ -99,6 +116,9 @@ pub(super) struct RequestForm {
     pub spec: CommandSpec,
     /// The names of the arguments. If the last ends in `...`, it takes all remaining words.
     pub fields: Vec<Text>,
+    pub example: Vec<Text>,
+    /// Whether the request stays out of the history.
+    pub is_admin: bool,
 }
 
 pub(super) fn parse(files: Files) -> Result<Algorithm, String> {
@@ -109,51 +129,120 @@ pub(super) fn parse(files: Files) -> Result<Algorithm, String> {
     let card = RuleCard::parse(card_text).map_err(|error| error.to_string())?;
     let (id, source) = (card.lab_id.clone().leak(), card.cited_document.clone().leak());
     let mut about = LabDescription { id, source, family: FAMILY, revision: 1, ..LabDescription::EMPTY };
-    let mut base =
-        Parameters::defaults(Settings::PARAMETERS).with_name_aliases(DisplayNames::new(DISPLAY_NAMES));
-    assign(&mut base, "workload=echo services=off read_all_nodes=off language=python")?;
-    let mut header = Header::default();
-    for (number, line) in (1..).zip(head.lines()).filter(|(_, line)| !line.trim().is_empty()) {
-        header.read_line(line, &mut about, &mut base).map_err(|error| format!("line {number}: {error}"))?;
-    }
+    let mut header = Header { shared_settings: SHARED_SETTINGS.into(), ..Header::default() };
+    let base = header.read(head, &mut about, |_, _| Ok(())).map_err(|(line, error)| match line {
+        Some(line) => format!("line {line}: {error}"),
+        None => error,
+    })?;
     if [about.title, about.subtitle, about.summary].contains(&"") || header.guarantees.is_empty() {
         return Err("the header needs a title, a subtitle, a summary and at least one guarantee".to_owned());
     }
-    about.model = Settings::read(&base).workload.workload().checker_model_name();
-    let parameters: &[Parameter] = header.parameters(&base, &card)?.leak();
-    for condition in header.guarantees.iter().filter_map(|it| it.condition) {
-        assign(&mut Parameters::defaults(parameters), condition)?;
-    }
-    let shared =
-        crate::UserProgramProtocol::invariants().iter().filter(|it| SHARED_GUARANTEES.contains(&it.name));
-    let own_ids = header.invariants.iter().map(|it| it.name);
-    Ok(Algorithm {
-        about: Box::leak(Box::new(about)),
-        files,
-        card_text,
-        card,
-        program: ProgramSource::new(files.program),
-        workload: ProgramSource::new(files.workload),
-        base,
-        parameters,
-        potholes: Vec::from_iter(header.bugs.iter().map(|bug| bug.pothole)).leak(),
-        invariants: Vec::from_iter(shared.chain(&header.invariants).copied()).leak(),
-        only_claimed: Vec::from_iter(own_ids.chain([OWN_INVARIANTS])).leak(),
-        verbs: Vec::from_iter(header.requests.iter().map(|form| form.spec)).leak(),
-        names: header.all_names().leak(),
-        header,
-    })
+    Ok(Algorithm { card_text, ..header.into_algorithm(files, about, base, Some(card))? })
+}
+
+/// Reads the definition of an assignment's lab, which is a bare header. `whole_text` also has the workload.
+pub(super) fn parse_own(whole_text: Text, files: Files, check: LineCheck) -> Result<Algorithm, Mistake> {
+    let mut about = LabDescription {
+        id: OWN_LAB_ID,
+        title: "An assignment's lab",
+        subtitle: "your program, with the assignment's workload",
+        summary: "The nodes run your program. The assignment decides what the clients send, and which guarantees must hold.",
+        family: "yours",
+        revision: 1,
+        ..LabDescription::EMPTY
+    };
+    let shared_settings = [&SHARED_SETTINGS[..], &TASK_SETTINGS[..]].concat();
+    let mut header = Header { shared_settings, ..Header::default() };
+    let without_line = |error: String| (None, error);
+    header.assumptions.faults = faults(USUAL_FAULTS).map_err(without_line)?;
+    let base = header.read(files.definition, &mut about, check)?;
+    let algorithm = header.into_algorithm(files, about, base, None).map_err(without_line)?;
+    // That card's rules are the handlers of any program.
+    Ok(Algorithm { card_text: crate::LAB.card(), own_text: Some(whole_text), ..algorithm })
 }
 
 impl Header {
+    /// Reads all lines. Returns the values of the `yours` lab's parameters.
+    fn read(
+        &mut self,
+        text: Text,
+        about: &mut LabDescription,
+        check: LineCheck,
+    ) -> Result<Parameters, Mistake> {
+        let mut base =
+            Parameters::defaults(Settings::PARAMETERS).with_name_aliases(DisplayNames::new(DISPLAY_NAMES));
+        assign(&mut base, "workload=echo services=off read_all_nodes=off language=python")
+            .map_err(|error| (None, error))?;
+        let lines = (1u32..).zip(text.lines().map(str::trim));
+        // The history decides how guarantees and requests are read.
+        let (first, rest): (Vec<_>, Vec<_>) = lines
+            .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
+            .partition(|(_, line)| line.starts_with("history:"));
+        for (number, line) in first.into_iter().chain(rest) {
+            let on_line = |error: String| (Some(number), error);
+            let (key, value) =
+                line.split_once(':').ok_or_else(|| on_line("expected “key: value”".to_owned()))?;
+            self.read_line(key, value.trim(), about, &mut base).map_err(on_line)?;
+            check(key, self).map_err(on_line)?;
+        }
+        if let Some(history) = self.history.filter(|_| self.requests.iter().all(|form| form.is_admin)) {
+            for &request in history.usual_requests() {
+                self.read_request(request, false)
+                    .and_then(|()| check("request", self))
+                    .map_err(|error| (None, error))?;
+            }
+            self.requests.rotate_right(history.usual_requests().len());
+        }
+        about.model = self.history.map_or("", History::model);
+        Ok(base)
+    }
+
+    fn into_algorithm(
+        self,
+        files: Files,
+        about: LabDescription,
+        base: Parameters,
+        card: Option<RuleCard>,
+    ) -> Result<Algorithm, String> {
+        let parameters: &[Parameter] = self.parameters(&base, card.as_ref())?.leak();
+        for condition in self.guarantees.iter().filter_map(|it| it.condition) {
+            assign(&mut Parameters::defaults(parameters), condition)?;
+        }
+        let all = crate::UserProgramProtocol::invariants();
+        let shared = all.iter().filter(|it| SHARED_GUARANTEES.contains(&it.name));
+        let elections = all.iter().filter(|it| self.has_election_guarantee(it.name));
+        let own = Vec::from_iter(self.invariants.iter().chain(elections).copied());
+        Ok(Algorithm {
+            about: Box::leak(Box::new(about)),
+            files,
+            own_text: None,
+            card_text: "",
+            card: card.unwrap_or_default(),
+            program: ProgramSource::new(files.program),
+            workload: ProgramSource::new(files.workload),
+            base,
+            parameters,
+            potholes: Vec::from_iter(self.bugs.iter().map(|bug| bug.pothole)).leak(),
+            invariants: Vec::from_iter(shared.chain(&own).copied()).leak(),
+            only_claimed: Vec::from_iter(own.iter().map(|it| it.name).chain([OWN_INVARIANTS])).leak(),
+            verbs: Vec::from_iter(self.requests.iter().map(|form| form.spec)).leak(),
+            names: self.all_names().leak(),
+            header: self,
+        })
+    }
+
+    /// Whether `id` is that of election safety, and the lab has the setting that asks for it.
+    fn has_election_guarantee(&self, id: &str) -> bool {
+        id == OneLeaderPerTerm.name() && self.shared_settings.contains(&ELECTION_SAFETY)
+    }
+
     fn read_line(
         &mut self,
-        line: Text,
+        key: &str,
+        value: Text,
         about: &mut LabDescription,
         base: &mut Parameters,
     ) -> Result<(), String> {
-        let (key, value) = line.split_once(':').ok_or("expected “key: value”")?;
-        let value = value.trim();
         match key {
             "title" => about.title = value,
             "subtitle" => about.subtitle = value,
@@ -161,12 +250,23 @@ impl Header {
             "lesson" => about.lesson = value,
             // Whoever supplies the files has already followed this line.
             "workload" => {}
+            "history" if value == "lists" => self.history = Some(History::Lists),
             "history" => {
-                self.has_standard_history = true;
-                assign(base, &format!("workload={value}"))?;
+                base.set("workload", value).map_err(|_| {
+                    format!(
+                        "“{value}” should be lists, or a Maelstrom workload such as lin-kv or txn-list-append"
+                    )
+                })?;
+                self.history = Some(History::Maelstrom(Settings::read(base).workload.workload()));
             }
             "set" => assign(base, value)?,
-            "nodes" => self.node_range = Some(range(value)?),
+            "nodes" => {
+                let (min, max) = range(value)?;
+                if min < 1 || max > MAX_NODES {
+                    return Err(format!("a cluster has 1 to {MAX_NODES} nodes"));
+                }
+                self.node_range = Some((min, max));
+            }
             "max_clients" => self.max_clients = Some(parsed(value)?),
             "contacts" => self.contacts = nodes(value)?,
             "kind" => {
@@ -184,10 +284,7 @@ impl Header {
                 };
                 self.layout = ClusterLayout::Columns(value.split('|').map(column).collect::<Result<_, _>>()?);
             }
-            "faults" => {
-                let faults = value.split(',').map(|name| look_up(&FAULTS, name.trim()));
-                self.assumptions.faults = faults.collect::<Result<_, _>>()?;
-            }
+            "faults" => self.assumptions.faults = faults(value)?,
             "clocks" => self.assumptions.has_arbitrary_clocks = look_up(&[("unsynchronised", true)], value)?,
             "assume" => value.split(',').try_for_each(|text| self.read_assumption(text.trim()))?,
             "try" => {
@@ -195,7 +292,7 @@ impl Header {
                 self.scripts
                     .push(commands.collect::<Result<Vec<_>, _>>().map_err(|error| error.to_string())?);
             }
-            "request" => self.read_request(value)?,
+            "request" | "admin" => self.read_request(value, key == "admin")?,
             "safety" | "liveness" => self.read_guarantee(value, key == "liveness")?,
             "setting" => self.read_setting(value)?,
             "pothole" => {
@@ -215,35 +312,37 @@ impl Header {
         let assumptions = &mut self.assumptions;
         match text.split_once(' ').unwrap_or((text, "")) {
             ("fifo", "") => assumptions.has_fifo_links = true,
+            ("local-clients", "") => assumptions.has_local_clients = true,
             ("crash-stop", "") => assumptions.is_crash_stop = true,
             ("max-down", count) => assumptions.max_down = Some(parsed(count)?),
             ("crash-gap", span) => assumptions.crash_gap = Some(parsed(span)?),
             ("reliable", members) => assumptions.reliable_nodes = nodes(members)?,
             _ => {
                 return Err(format!(
-                    "“{text}” should be fifo, crash-stop, max-down 1, crash-gap 2s or reliable n1"
+                    "“{text}” should be fifo, local-clients, crash-stop, max-down 1, crash-gap 2s or reliable n1"
                 ));
             }
         }
         Ok(())
     }
 
-    fn read_request(&mut self, value: Text) -> Result<(), String> {
+    fn read_request(&mut self, value: Text, is_admin: bool) -> Result<(), String> {
         let [form, sentence, doc] = columns(value, "type field=example … | sentence | description")?;
         let (name, arguments) = form.split_once(' ').unwrap_or((form, ""));
-        let (mut usage, mut fields) = (format!("{name} c1"), Vec::new());
+        let (mut example, mut fields) = (Vec::new(), Vec::new());
         for word in arguments.split_whitespace() {
             let pair = word.split_once('=');
             fields.extend(pair.map(|(field, _)| field));
-            usage = format!("{usage} {}", pair.map_or(word, |(_, example)| example));
+            example.push(pair.map_or(word, |(_, example)| example));
         }
+        let usage = format!("{name} c1 {}", example.join(" ")).trim_end().to_owned();
         if !matches!(sim::command::parse_command(&usage), Ok(sim::command::Command::Verb { .. })) {
             return Err(format!(
                 "“{name}” cannot be the name of a request, because it is not a free command word"
             ));
         }
         let spec = CommandSpec::request(name, format!("{usage} [to n2]").leak(), doc);
-        self.requests.push(RequestForm { spec, fields });
+        self.requests.push(RequestForm { spec, fields, example, is_admin });
         self.names.push(Name::command(name, capitalized(&name.replace('_', " ")).leak(), sentence));
         Ok(())
     }
@@ -251,8 +350,9 @@ impl Header {
     fn read_guarantee(&mut self, value: Text, is_liveness: bool) -> Result<(), String> {
         let first = value.split('|').next().unwrap_or_default().trim();
         let (id, condition) = first.split_once(" if ").map_or((first, None), |(id, set)| (id, Some(set)));
-        self.guarantees.push(Guarantee { id, is_liveness, condition });
-        if first != value || !self.has_standard_history {
+        let is_of_history = first == value && self.history.is_some();
+        self.guarantees.push(Guarantee { id, is_liveness, is_of_history, condition });
+        if !is_of_history {
             let [_, title, violation, doc] = columns(value, "id | title | name of a violation | definition")?;
             self.invariants.push(Invariant { name: id, mode: InvariantMode::Always, doc });
             self.names.push(Name::guarantee(id, title, violation));
@@ -280,9 +380,9 @@ impl Header {
     }
 
     /// The shared settings with this algorithm's defaults, then its own settings, then its potholes.
-    fn parameters(&self, base: &Parameters, card: &RuleCard) -> Result<Vec<Parameter>, String> {
+    fn parameters(&self, base: &Parameters, card: Option<&RuleCard>) -> Result<Vec<Parameter>, String> {
         let mut all = Vec::new();
-        for spec in base.specs().iter().filter(|spec| SHARED_SETTINGS.contains(&spec.id)) {
+        for spec in base.specs().iter().filter(|spec| self.shared_settings.contains(&spec.id)) {
             let mut spec =
                 Parameter { default: base.get(spec.id).unwrap_or(spec.default), earlier: &[], ..*spec };
             let count = base.get_integer(spec.id);
@@ -301,12 +401,15 @@ impl Header {
         let switch =
             |doc: String| Parameter::switch(assumptions::SWITCH, true, doc.leak()).changeable_during_run();
         all.extend(self.settings.iter().copied().chain(self.assumptions.describe().map(switch)));
-        for Bug { pothole: Pothole { id, breaks, .. }, .. } in &self.bugs {
-            let doc = (card.pothole_explanation(id))
-                .filter(|_| card.rules.iter().any(|rule| rule.is_changed_by_pothole(id)))
-                .ok_or_else(|| {
-                    format!("the card needs a line “! {id}: …” in a rule, and “- {id}: …” under Potholes")
-                })?;
+        for Bug { pothole: Pothole { id, title, breaks, .. }, .. } in &self.bugs {
+            let doc = match card {
+                None => *title,
+                Some(card) => (card.pothole_explanation(id))
+                    .filter(|_| card.rules.iter().any(|rule| rule.is_changed_by_pothole(id)))
+                    .ok_or_else(|| {
+                        format!("the card needs a line “! {id}: …” in a rule, and “- {id}: …” under Potholes")
+                    })?,
+            };
             if let Some(unknown) = breaks.iter().find(|name| self.guarantees.iter().all(|it| it.id != **name))
             {
                 return Err(format!("{id} breaks “{unknown}”, which is not one of the guarantees"));
@@ -327,8 +430,10 @@ impl Header {
 
     fn all_names(&self) -> Vec<Name> {
         let shared = DISPLAY_NAMES.iter().filter(|name| match name.kind() {
-            NameKind::Setting => SHARED_SETTINGS[2..].contains(&name.id()),
-            NameKind::Guarantee => SHARED_GUARANTEES.contains(&name.id()),
+            NameKind::Setting => self.shared_settings[2..].contains(&name.id()),
+            NameKind::Guarantee => {
+                SHARED_GUARANTEES.contains(&name.id()) || self.has_election_guarantee(name.id())
+            }
             NameKind::Choice | NameKind::LabCommand => false,
             _ => true,
         });
@@ -364,6 +469,10 @@ fn parsed<T: std::str::FromStr>(text: &str) -> Result<T, String> {
 fn range<T: std::str::FromStr>(text: &str) -> Result<(T, T), String> {
     let (min, max) = text.split_once("..").ok_or("expected a range, such as 3..9")?;
     Ok((parsed(min)?, parsed(max)?))
+}
+
+fn faults(text: &str) -> Result<Vec<FaultClass>, String> {
+    text.split(',').filter(|_| text != "none").map(|name| look_up(&FAULTS, name.trim())).collect()
 }
 
 fn nodes(text: &str) -> Result<Vec<ActorId>, String> {

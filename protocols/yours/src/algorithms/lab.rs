@@ -1,8 +1,9 @@
 //! Presents an algorithm as a lab. Its definition supplies the metadata, and the `yours` lab does the rest.
 
-use super::definition::{Guarantee, OWN_INVARIANTS, SHARED_GUARANTEES};
-use super::{Algorithm, Configured, assumptions};
+use super::definition::{ELECTION_SAFETY, Guarantee, OWN_INVARIANTS, SHARED_GUARANTEES};
+use super::{Algorithm, Configured, assumptions, own};
 use crate::LAB;
+use crate::invariants::Invariant::OneLeaderPerTerm;
 use crate::program::Program;
 use crate::settings::Settings;
 use sim::code::{ProgramError, TrivialProgram};
@@ -59,6 +60,14 @@ impl Lab for Algorithm {
         self.card_text
     }
 
+    fn definition(&self) -> Option<&'static str> {
+        self.own_text
+    }
+
+    fn with_definition(&self, text: &str) -> Option<Result<&'static dyn Lab, String>> {
+        Some(own::load_whole(text).map(|lab| lab as &'static dyn Lab).map_err(|error| error.to_string()))
+    }
+
     fn cast(&self, parameters: &Parameters) -> Roster {
         let mut roster = self.header.roster.clone();
         let Some(configured) = Configured::of(parameters) else { return roster };
@@ -76,7 +85,9 @@ impl Lab for Algorithm {
     fn setting_warnings(&self, parameters: &Parameters) -> Vec<String> {
         let settings = Settings::of(parameters);
         let drawing = settings.program.get().ok().and_then(|program| program.drawing.as_ref()?.warning());
-        let unchecked = self.unchecked_guarantees().map(|id| {
+        // Only the learner's program can have the invariants of an assignment's lab.
+        let program = parameters.code().filter(|_| self.own_text.is_some());
+        let unchecked = self.unchecked_guarantees(program).map(|id| {
             format!("The guarantee “{id}” may never be checked, because the workload does not contain that ID. Check its spelling.")
         });
         drawing.into_iter().chain(unchecked).collect()
@@ -116,7 +127,9 @@ impl Lab for Algorithm {
         let own = self.header.guarantees.iter().filter(|it| self.offers(it, parameters)).map(|it| it.id);
         let shared = SHARED_GUARANTEES.into_iter().filter(|id| *id != OWN_INVARIANTS || has_invariants);
         let faults = self.header.assumptions.tolerated_faults();
-        own.chain(shared).map(|id| GuaranteeClaim::always(id, &faults)).collect()
+        let elections = (self.own_text.is_some() && parameters.get_switch(ELECTION_SAFETY))
+            .then(|| OneLeaderPerTerm.name());
+        own.chain(elections).chain(shared).map(|id| GuaranteeClaim::always(id, &faults)).collect()
     }
 
     fn code(&self, _: &Parameters) -> Option<&'static str> {

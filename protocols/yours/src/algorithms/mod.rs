@@ -1,13 +1,15 @@
 //! The textbook algorithms: labs that are defined by three text files instead of by Rust code.
 //!
 //! Each [`Algorithm`] is a [`sim::Lab`] with its own settings, potholes, requests and guarantees, but all of them run this crate's
-//! protocol. `web/manual/algorithms.md` describes the files.
+//! protocol. `web/manual/algorithms.md` describes the files. An assignment can define such a lab too ([`own`]).
 
 pub(crate) mod assumptions;
 pub(crate) mod client;
 mod definition;
+pub(crate) mod history;
 mod lab;
 pub(crate) mod monitor;
+pub mod own;
 mod registry;
 
 use crate::program::Program;
@@ -23,6 +25,9 @@ use std::sync::{OnceLock, PoisonError, RwLock};
 
 /// The [family](LabDescription::family) of every algorithm.
 pub const FAMILY: &str = "textbook";
+
+/// The ID of every lab that an assignment defines.
+pub const OWN_LAB_ID: &str = "own";
 
 /// Two IDs of guarantees that differ by at most this many edits are taken to mean the same one.
 const MAX_TYPO_EDITS: usize = 2;
@@ -43,6 +48,8 @@ pub struct Files {
 pub struct Algorithm {
     about: &'static LabDescription,
     files: Files,
+    /// The text that travels with each run, if an assignment defines this lab.
+    own_text: Option<&'static str>,
     card_text: &'static str,
     card: RuleCard,
     program: ProgramSource,
@@ -76,9 +83,13 @@ impl Algorithm {
     /// # Errors
     /// Says what is wrong with the definition.
     pub fn load(files: Files) -> Result<&'static Self, String> {
-        let algorithm: &'static Self = Box::leak(Box::new(definition::parse(files)?));
+        Ok(definition::parse(files)?.register())
+    }
+
+    fn register(self) -> &'static Self {
+        let algorithm: &'static Self = Box::leak(Box::new(self));
         LOADED.write().unwrap_or_else(PoisonError::into_inner).push(algorithm);
-        Ok(algorithm)
+        algorithm
     }
 
     /// Compiles the program and the workload.
@@ -100,14 +111,14 @@ impl Algorithm {
         loaded.iter().copied().find(|algorithm| std::ptr::eq(algorithm.parameters, parameters.specs()))
     }
 
-    /// The declared guarantees that no history checker knows and neither the workload nor the program names, so that nothing can violate them.
-    fn unchecked_guarantees(&self) -> impl Iterator<Item = &'static str> {
-        let Files { program, workload, .. } = self.files;
-        let has_standard_history = self.header.has_standard_history;
+    /// The declared guarantees that no history checker knows and neither the workload nor `program` names, so that nothing can violate them.
+    fn unchecked_guarantees(&self, program: Option<&ProgramSource>) -> impl Iterator<Item = &'static str> {
+        let (program, workload) = (program.unwrap_or(&self.program).clone(), self.files.workload);
+        let has_standard_history = self.header.history.is_some();
         let is_named = move |id: &str| {
             has_standard_history && id.parse::<check::names::Guarantee>().is_ok()
                 || [format!("\"{id}\""), format!("'{id}'")].iter().any(|literal| workload.contains(literal))
-                || program.contains(&format!("def {}(", id.replace('-', "_")))
+                || program.text().contains(&format!("def {}(", id.replace('-', "_")))
         };
         self.header.guarantees.iter().map(|guarantee| guarantee.id).filter(move |id| !is_named(id))
     }
@@ -117,7 +128,7 @@ impl Algorithm {
     fn check_undeclared(&self, id: &str) -> Result<(), String> {
         let declared = self.header.guarantees.iter().map(|guarantee| guarantee.id);
         let is_typo = |declared: &&str| strsim::osa_distance(declared, id) <= MAX_TYPO_EDITS;
-        match declared.into_iter().find(is_typo).or_else(|| self.unchecked_guarantees().next()) {
+        match declared.into_iter().find(is_typo).or_else(|| self.unchecked_guarantees(None).next()) {
             Some(meant) => Err(format!(
                 "the workload reports a violation of “{}”, but the definition declares “{meant}”. Use the same ID in both",
                 shorten::to_fit(id, 60)
@@ -131,7 +142,8 @@ impl Algorithm {
     }
 
     fn script(&self) -> Result<WorkloadScript, String> {
-        self.workload.parse_cached(WorkloadScript::load).as_ref().clone()
+        let loaded = self.workload.parse_cached(WorkloadScript::load).as_ref().clone();
+        loaded.map_err(|error| if error.line == 0 { error.text } else { format!("the workload, {error}") })
     }
 }
 
@@ -156,7 +168,7 @@ impl Configured {
     /// Translates the algorithm's parameters to those of the `yours` lab.
     pub fn base_parameters(&self) -> Parameters {
         let mut base = self.algorithm.base.clone();
-        for id in definition::SHARED_SETTINGS {
+        for &id in &self.algorithm.header.shared_settings {
             if let (Ok((index, _)), Some(value)) = (base.find(id), self.parameters.get(id)) {
                 base.set_value(index, value);
             }
@@ -178,8 +190,10 @@ impl Configured {
     /// The rule that a pothole changes, and what a node does when the pothole strikes.
     pub fn strike(&self, pothole: &str) -> Option<(&'static str, &'static str)> {
         let algorithm = self.algorithm;
-        let rule = algorithm.card.rules.iter().find(|rule| rule.is_changed_by_pothole(pothole))?;
-        Some((&rule.id, algorithm.header.bugs.iter().find(|bug| bug.pothole.id == pothole)?.strike))
+        let bug = algorithm.header.bugs.iter().find(|bug| bug.pothole.id == pothole)?;
+        let rule = algorithm.card.rules.iter().find(|rule| rule.is_changed_by_pothole(pothole));
+        // An assignment's lab has no card.
+        Some((rule.map_or(bug.pothole.id, |rule| rule.id.as_str()), bug.strike))
     }
 
     /// The ID of the card's rule for a type of message or the name of a timer.

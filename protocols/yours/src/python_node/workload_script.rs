@@ -7,6 +7,7 @@ use crate::algorithms::Configured;
 use crate::budgets::InvariantBudget;
 use python::{Error, Host, Location, Machine, Module, Value};
 use serde_json::Value as Json;
+use sim::code::ProgramError;
 use sim::prelude::*;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
@@ -25,15 +26,21 @@ impl WorkloadScript {
     pub const NEXT: EntryPoint = ("_next", "Client");
     pub const OBSERVE: EntryPoint = ("_observe", "Checker");
 
-    pub fn load(source: &str) -> Result<Self, String> {
+    /// Compiles a workload and runs its top level. An error that concerns the whole file has the line 0.
+    pub fn load(source: &str) -> Result<Self, ProgramError> {
         let modules = [TEXTBOOK_MODULE, Module { name: "workload", source: include_str!("workload.py") }];
-        let compiled = python::Program::compile(source, &modules).map_err(|error| describe(&error))?;
+        let compiled =
+            python::Program::compile(source, &modules).map_err(|error| program_error(&error, 1))?;
         let mut machine = Machine::new(&compiled, python_limits(InvariantBudget::limits(Time::ZERO)));
         machine
             .run_top_level(&mut DetachedHost::at_top_level(), MODULE_NAME)
-            .map_err(|error| describe(&error))?;
+            .map_err(|error| program_error(&error, 1))?;
         let script = Self(Box::new(machine));
-        script.find(Self::NEXT).and(script.find(Self::OBSERVE))?;
+        script.find(Self::NEXT).and(script.find(Self::OBSERVE)).map_err(|text| ProgramError {
+            line: 0,
+            column: 0,
+            text,
+        })?;
         Ok(script)
     }
 

@@ -11,7 +11,7 @@ use super::module::ParsedModule;
 
 /// The methods of `sim::Lab` that get a placeholder. Menus and search call the other methods for every lab, so those stay.
 /// Every method that computes a lab's settings must be listed, because the settings of `yours` include its compiled program.
-const DEFERRED_METHODS: [&str; 23] = [
+const DEFERRED_METHODS: [&str; 24] = [
     "arrangement",
     "by_hand",
     "cast",
@@ -34,6 +34,7 @@ const DEFERRED_METHODS: [&str; 23] = [
     "start",
     "trivial_programs",
     "unsupported_request",
+    "with_definition",
     "write_quorums",
 ];
 /// The method through which `run::on_demand` calls other code that the first lesson does not need.

@@ -59,10 +59,15 @@ pub(super) fn probe(execution: &RunExecution, has_reads: bool, rng: &mut KeyedRn
     let (run, operations) = (execution.run(), &execution.trace().story.operations);
     let request = |client| {
         let age = rng.log_uniform(1, operations.len().max(1) as u64) as usize;
-        let key = &operations.iter().nth_back(age - 1)?.key;
+        let recent = operations.iter().nth_back(age - 1)?;
+        let key = &recent.key;
+        let is_list = !key.is_empty() && matches!(recent.function, "get" | "append");
         let words = Vec::from_iter((!key.is_empty()).then(|| key.clone()));
-        let read = Command::Verb { verb: "read".into(), who: ActorSelector::Actor(client), words };
-        let can_read = has_reads && run.lab().check(&read, &run.parameters).is_ok();
+        let verb = if is_list { "get" } else { "read" };
+        let read = Command::Verb { verb: verb.into(), who: ActorSelector::Actor(client), words };
+        let can_read = (has_reads || is_list)
+            && !crate::history::is_administrative(recent)
+            && run.lab().check(&read, &run.parameters).is_ok();
         Some(if can_read { read } else { fire(client, THINK_TIMER) })
     };
     let idle = clients(run).into_iter().filter(|client| waiting_since(execution, *client).is_none());
