@@ -6,6 +6,7 @@
 //! caused the loss.
 
 use crate::sorting::SharedSort;
+use sim::groups::Groups;
 use sim::ids::{ActorId, EventId, MessageId, OperationId};
 use sim::kit::{join_as_prose_list, with_indefinite_article};
 use sim::names::{DisplayNames, NameKind};
@@ -333,7 +334,12 @@ impl<'a> TraceExplainer<'a> {
     /// Explains why `actor` still acts as leader at `last_event` although a newer leader exists. The steps describe the new
     /// leader, any lost message that kept `actor` from learning of it, and lastly `actor`'s own election. Empty if there is no
     /// newer leader or `actor` has learned of it.
-    pub fn explain_stale_leader(&self, actor: ActorId, last_event: EventId) -> Vec<ExplanationStep> {
+    pub fn explain_stale_leader(
+        &self,
+        actor: ActorId,
+        groups: &Groups,
+        last_event: EventId,
+    ) -> Vec<ExplanationStep> {
         let (story, at) =
             (&self.trace.story, self.trace.event(last_event).map_or(Time::ZERO, |record| record.at));
         let leads = |state: TimelineActorState| match state {
@@ -345,7 +351,8 @@ impl<'a> TraceExplainer<'a> {
         else {
             return Vec::new();
         };
-        let bands = story.lanes.iter().flat_map(|lane| lane.bands.iter().map(|band| (lane.actor, band)));
+        let lanes = story.lanes.iter().filter(|lane| groups.are_peers(actor, lane.actor));
+        let bands = lanes.flat_map(|lane| lane.bands.iter().map(|band| (lane.actor, band)));
         let newer = bands
             .filter(|(_, band)| {
                 band.event <= last_event && leads(band.state).is_some_and(|newer| newer > version)

@@ -24,27 +24,40 @@ pub(super) type Values = Arc<[Option<Tree>]>;
 pub(super) struct Alignment {
     /// The slots that each column's list occupies.
     pub slots: Vec<Range<usize>>,
-    /// Whether two lists have different entries in each slot. A list that does not reach the slot does not count.
+    /// Whether two lists of one group have different entries in each slot. A list that does not reach the slot does not count.
     pub conflicts: Vec<bool>,
+    /// For each slot, the columns of the groups that have a conflict there.
+    pub conflicting_columns: Vec<Vec<usize>>,
     pub first_difference: Option<usize>,
 }
 
 impl Alignment {
-    pub fn of(lists: &[Option<Tree>]) -> Self {
+    /// `groups` has the indices of the lists that are compared with each other.
+    pub fn of(lists: &[Option<Tree>], groups: &[Vec<usize>]) -> Self {
         let lists: Vec<_> = lists.iter().map(entries).collect();
-        let slots: Vec<_> =
-            starts(&lists).into_iter().zip(&lists).map(|(start, list)| start..start + list.len()).collect();
-        let has_conflict = |slot: usize| {
-            let mut present =
-                lists.iter().zip(&slots).filter_map(|(list, it)| list.get(slot.checked_sub(it.start)?));
-            present.next().is_some_and(|first| present.any(|other| !is_same(first, other)))
+        let mut slots = vec![Range::<usize>::default(); lists.len()];
+        for members in groups {
+            for (index, start) in
+                members.iter().zip(starts(&Vec::from_iter(members.iter().map(|it| lists[*it]))))
+            {
+                slots[*index] = start..start + lists[*index].len();
+            }
+        }
+        let conflicting_in = |slot: usize| {
+            let has_conflict = |members: &&Vec<usize>| {
+                let mut present =
+                    members.iter().filter_map(|it| lists[*it].get(slot.checked_sub(slots[*it].start)?));
+                present.next().is_some_and(|first| present.any(|other| !is_same(first, other)))
+            };
+            Vec::from_iter(groups.iter().filter(has_conflict).flatten().copied())
         };
-        let conflicts: Vec<_> =
-            (0..slots.iter().map(|it| it.end).max().unwrap_or(0)).map(has_conflict).collect();
+        let conflicting_columns: Vec<_> =
+            (0..slots.iter().map(|it| it.end).max().unwrap_or(0)).map(conflicting_in).collect();
+        let conflicts: Vec<_> = conflicting_columns.iter().map(|columns| !columns.is_empty()).collect();
         // A compacted log often starts with a placeholder for its snapshot, which must not hide a real difference.
         let is_placeholder = |slot: usize| slot > 0 && slots.iter().any(|it| it.start == slot);
         let first_difference = (0..conflicts.len()).find(|slot| conflicts[*slot] && !is_placeholder(*slot));
-        Self { slots, conflicts, first_difference }
+        Self { slots, conflicts, conflicting_columns, first_difference }
     }
 
     pub fn slot_count(&self) -> usize {

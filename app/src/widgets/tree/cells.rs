@@ -105,7 +105,8 @@ impl Painting<'_> {
             if index != slot && slot == window.start.max(slots.start) {
                 label = format!("[{index}] {label}");
             }
-            let marks = Marks { differs: log.alignment.conflicts[slot], ..row.marks(self.table)[index] };
+            let differs = log.alignment.conflicting_columns[slot].contains(&column);
+            let marks = Marks { differs, ..row.marks(self.table)[index] };
             let was_selected = self.is_selected(column, &path);
             // A gap sets the outline of the selection off from the fill.
             let face = if was_selected { cell.shrink(3.0) } else { cell.shrink2(vec2(1.5, 1.0)) };

@@ -25,28 +25,52 @@ pub(super) fn marks_at(columns: &[Column], paths: &[Option<Path>]) -> Vec<Marks>
             (value.is_some() || !is_field).then_some(value)
         })
         .collect();
-    let (mut candidate, mut lead) = (None, 0);
-    for value in values.iter().flatten() {
-        if lead == 0 {
-            candidate = *value;
-        }
-        lead += if is_equal(candidate, *value) { 1 } else { -1 };
+    let mut differs = vec![false; values.len()];
+    for members in column_groups(columns) {
+        let compared = Vec::from_iter(members.into_iter().filter_map(|index| Some((index, values[index]?))));
+        odd_ones_out(&compared).into_iter().for_each(|index| differs[index] = true);
     }
-    let agrees: Vec<_> = values.iter().map(|value| value.map(|value| is_equal(candidate, value))).collect();
-    let count = |wanted| agrees.iter().filter(|it| **it == Some(wanted)).count();
-    let has_majority = count(true) > count(false);
     let marks = columns.iter().zip(paths).enumerate().map(|(index, (column, path))| {
-        let (value, agrees) = (values[index].flatten(), agrees[index]);
+        let value = values[index].flatten();
         let is_unlike = |other: &Option<Tree>| {
             other.as_ref().zip(path.as_ref()).is_some_and(|(other, path)| !is_equal(other.get(path), value))
         };
         Marks {
-            differs: agrees.is_some_and(|agrees| !agrees || !has_majority),
+            differs: differs[index],
             is_changed: column.value.is_some() && is_unlike(&column.before),
             is_unsynced: is_unlike(&column.durable),
         }
     });
     marks.collect()
+}
+
+/// The indices of the columns in each group.
+pub(super) fn column_groups(columns: &[Column]) -> Vec<Vec<usize>> {
+    let mut groups: Vec<Vec<usize>> = Vec::new();
+    for (index, column) in columns.iter().enumerate() {
+        match groups.iter_mut().find(|members| columns[members[0]].group == column.group) {
+            Some(members) => members.push(index),
+            None => groups.push(vec![index]),
+        }
+    }
+    groups
+}
+
+/// The columns whose value is not the one that most have. If no value has a majority, those are all of them.
+fn odd_ones_out(values: &[(usize, Option<&Tree>)]) -> Vec<usize> {
+    let (mut candidate, mut lead) = (None, 0);
+    for (_, value) in values {
+        if lead == 0 {
+            candidate = *value;
+        }
+        lead += if is_equal(candidate, *value) { 1 } else { -1 };
+    }
+    let mut odd =
+        Vec::from_iter(values.iter().filter(|(_, value)| !is_equal(candidate, *value)).map(|it| it.0));
+    if odd.len() * 2 >= values.len() {
+        odd = values.iter().map(|it| it.0).collect();
+    }
+    odd
 }
 
 /// Compares each entry of the list at `path` with its earlier value and with its durable one.

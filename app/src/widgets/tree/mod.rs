@@ -45,6 +45,8 @@ pub(crate) struct Column {
     pub before: Option<Tree>,
     /// What a crash would leave of the value. Parts that differ from it are marked as unsynced.
     pub durable: Option<Tree>,
+    /// A column is compared only with those of the same group.
+    pub group: usize,
 }
 
 /// Trees side by side, with one row for each path.

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use sim::debug::{Key, Path, Tree};
 
 use super::align::{Alignment, Values, aligned_parts, in_common_order};
-use super::compare::{Marks, entries, entry_marks, marks_at};
+use super::compare::{Marks, column_groups, entries, entry_marks, marks_at};
 use super::labels::Labels;
 use super::{Table, text};
 
@@ -218,7 +218,8 @@ impl Builder<'_> {
             }
         }
         if has_cells {
-            let log = Arc::new(Log { alignment: Alignment::of(values), labels: Labels::of(values) });
+            let alignment = Alignment::of(values, &column_groups(self.table.columns));
+            let log = Arc::new(Log { alignment, labels: Labels::of(values) });
             self.rows.push(row(Kind::Indices(log.clone())));
             for (column, value) in values.iter().enumerate() {
                 if value.is_some() || self.table.columns[column].value.is_none() {

@@ -54,6 +54,17 @@ fn press(window: &mut Window, keys: &[egui::Key]) -> String {
 }
 
 #[test]
+fn only_the_columns_of_one_group_are_compared() {
+    let with = |title, group, term| Column { group, ..node(title, &[("term", Tree::Int(term))]) };
+    let window = window(vec![with("n1", 0, 1), with("n2", 0, 1), with("n3", 0, 2), with("n4", 1, 7)]);
+    for label in ["n1: term = 1", "n3: term = 2, differs", "n4: term = 7"] {
+        window.get_by_label(label);
+    }
+    let logs = [1, 2, 3].map(|term| Some(Tree::List([Tree::Int(term)].into_iter().collect())));
+    assert_eq!(align::Alignment::of(&logs, &[vec![0, 1], vec![2]]).conflicting_columns, [[0, 1]]);
+}
+
+#[test]
 fn the_odd_value_and_what_changed_are_marked() {
     let with = |title, term, vote| node(title, &[("term", Tree::Int(term)), ("vote", Tree::Int(vote))]);
     let changed = Column { before: with("", 1, 1).value, durable: with("", 2, 0).value, ..with("n1", 2, 1) };
@@ -96,7 +107,8 @@ fn long_logs_open_at_their_first_difference_and_a_click_shows_the_entry() {
 /// Aligns lists with one entry for each letter. Returns their first slots and the first difference.
 fn align(lists: &[&str]) -> (Vec<usize>, Option<usize>) {
     let list = |text: &&str| Some(Tree::List(text.bytes().map(|it| entry(1, it.into())).collect()));
-    let alignment = align::Alignment::of(&Vec::from_iter(lists.iter().map(list)));
+    let alignment =
+        align::Alignment::of(&Vec::from_iter(lists.iter().map(list)), &[Vec::from_iter(0..lists.len())]);
     (alignment.slots.iter().map(|it| it.start).collect(), alignment.first_difference)
 }
 

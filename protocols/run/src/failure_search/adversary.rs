@@ -57,6 +57,8 @@ pub(super) struct Adversary {
 /// The state of a policy that forces failovers. Other policies leave it empty.
 #[derive(Default)]
 struct Failover {
+    /// The members of the group whose leaders are deposed, if the cluster has groups.
+    group: Option<Vec<ActorId>>,
     /// The event in which the latest leader was elected.
     latest_election: Option<sim::EventId>,
     /// Whether the next fault is a forced failover.
@@ -82,6 +84,7 @@ impl Adversary {
             _ => None,
         };
         let reconnect = run.commands.iter().rev().filter(|timed| timed.at.at <= now).find_map(undo).flatten();
+        let failover = Failover { group: roles::draw_group(run, &mut rng), ..Failover::default() };
         let is_fresh = execution.event_count().0 == 0;
         let latest_event = execution
             .event_count()
@@ -96,7 +99,7 @@ impl Adversary {
             );
         }
         let mut adversary = Self {
-            failover: Failover::default(),
+            failover,
             begins_with_revival: !is_fresh && classes.contains(&FaultClass::Delay) && rng.one_in(5),
             first_target: latest_actor.filter(|_| rng.random_below(10) < 6),
             policy: Policy::new(plan, &classes),
@@ -119,7 +122,8 @@ impl Adversary {
         if self.policy.style != Style::Failovers {
             return;
         }
-        let Some(&(leader, period)) = roles::leaders(execution).first() else { return };
+        let leaders = roles::leaders(execution, self.failover.group.as_deref());
+        let Some(&(leader, period)) = leaders.first() else { return };
         if self.failover.latest_election.replace(period.event) != Some(period.event) {
             // A leader that has just been reinstated gets time to act on what it remembers.
             let (min_ms, max_ms) = match self.failover.previous_leader == Some(leader) && !self.rng.one_in(4)
@@ -134,7 +138,7 @@ impl Adversary {
 
     /// Deposes the latest leader, with some requests in flight, and waits for the next one.
     fn force_failover(&mut self, execution: &mut RunExecution) -> Reaction {
-        let leaders = roles::leaders(execution);
+        let leaders = roles::leaders(execution, self.failover.group.as_deref());
         let Some((&(leader, _), earlier)) = leaders.split_first() else { return Reaction::Nothing };
         self.failover.previous_leader = earlier.first().map(|(node, _)| *node);
         let successor = self

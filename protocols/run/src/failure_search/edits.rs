@@ -388,6 +388,8 @@ pub(super) fn reset_or_decrement_parameter(
         (_, ParameterValue::Choice(_)) if run.lab().code(&run.parameters).is_some() => return None,
         // These describe an external program: which services it uses, and how long it may take to recover.
         _ if run.has_external_program() && matches!(spec.id, "services" | "settle") => return None,
+        // With fewer nodes, the groups would have other members.
+        _ if spec.id == NODE_COUNT_PARAMETER && !super::roles::groups(run).is_empty() => return None,
         (0, _) if run.parameters.code().is_some() && !is_safe_to_reset(spec, value) => return None,
         (0, _) if value != spec.default => {
             plain.parameters.set(spec.id, &spec.format_value(spec.default)).ok()?;
@@ -431,7 +433,8 @@ pub(super) fn node_count(run: &Run) -> Option<u32> {
 
 /// Removes a node and the commands that name it, renumbers the later nodes, and adds `seed_offset` to the run's seed.
 pub(super) fn without_node(run: &Run, node: u32, seed_offset: u64) -> Option<Run> {
-    let count = node_count(run).filter(|count| *count > 1 && node <= *count)?;
+    let count = node_count(run)
+        .filter(|count| *count > 1 && node <= *count && super::roles::groups(run).is_empty())?;
     let mut fewer = run.with_seed((run.seed + seed_offset) % crate::run::SEED_UPPER_BOUND);
     fewer.parameters.set(NODE_COUNT_PARAMETER, &(count - 1).to_string()).ok()?;
     fewer.commands.retain_mut(|timed| renumber_nodes(&mut timed.command, node));

@@ -71,7 +71,7 @@ impl Exploration {
             plan,
             stage: Stage::ReplayingToBranchPoint,
             actors: None,
-            sampler: StateSampler::new(origin.tenures.clone()),
+            sampler: StateSampler::new(&origin.run, origin.tenures.clone()),
             visits: Vec::new(),
             commands: Vec::new(),
             inherited_events: 0,

@@ -1,7 +1,7 @@
 //! The faults that the adversary can inject, and their commands. Every move is within the lab's fault model. In particular, no node's
 //! timer is fired early, which would break a correct lease.
 
-use super::{Draw, messages};
+use super::{Draw, messages, roles};
 use crate::report::RunExecution;
 use sim::chaos::{ChaosTargets, plan_one_fault};
 use sim::command::{ActorSelector, Command, LinkQualityOverrides, LinkSelector, TimedCommand};
@@ -174,7 +174,10 @@ impl Aim<'_> {
                 );
                 let targets = ChaosTargets { population, roles: run.lab().roles(), lies: &[] };
                 let rng = super::rng_for(self.rng.random_u64(), "fault", 0);
-                return plan_one_fault(self.rng.pick(&classes), &targets, next_millisecond(at.at), rng);
+                let mut fault =
+                    plan_one_fault(self.rng.pick(&classes), &targets, next_millisecond(at.at), rng);
+                roles::groups(run).spread_leader_faults(&mut fault, self.rng);
+                return fault;
             }
         };
         commands.into_iter().map(|command| TimedCommand::new(at, command)).collect()

@@ -6,10 +6,11 @@
 //! names serve only to tell fields apart.
 
 use crate::report::RunExecution;
+use crate::run::Run;
 use serde::{Deserialize, Serialize};
 use sim::compare::FieldComparison;
 use sim::digest::hash_of;
-use sim::ids::EventId;
+use sim::ids::{ActorId, EventId};
 use sim::ordered::SortedSet;
 use sim::random::{finalize_hash, mix_u64};
 use sim::search_support::{FieldSketch, StateSketch};
@@ -97,14 +98,24 @@ struct NodeSample {
 #[derive(Default)]
 pub(super) struct StateSampler {
     seen_comparisons: SortedSet<u32>,
+    /// The nodes that are compared, in the order of `samples`.
+    nodes: Vec<ActorId>,
     samples: [NodeSample; MAX_NODES],
     /// Oldest first.
     pub tenures: Vec<Tenure>,
 }
 
 impl StateSampler {
-    pub fn new(tenures: Vec<Tenure>) -> Self {
-        Self { tenures, ..Self::default() }
+    pub fn new(run: &Run, tenures: Vec<Tenure>) -> Self {
+        let groups = super::roles::groups(run);
+        let mut nodes = Vec::from_iter(groups.replicated().flat_map(|group| group.members.iter().copied()));
+        // The groups that hold the data usually come last, after a controller.
+        nodes.drain(..nodes.len().saturating_sub(MAX_NODES));
+        nodes.sort_unstable();
+        if nodes.is_empty() {
+            nodes = sim::roster::node_ids(1, MAX_NODES as u16);
+        }
+        Self { nodes, tenures, ..Self::default() }
     }
 
     /// Call this after each event.
@@ -112,11 +123,9 @@ impl StateSampler {
         let event = EventId(execution.event_count().0.saturating_sub(1));
         match execution.trace().event(event).map(|record| (record.actor, record.kind)) {
             Some((Some(actor), _)) if actor.is_node() => {
-                self.samples
-                    .iter_mut()
-                    .skip(usize::from(actor.number()) - 1)
-                    .take(1)
-                    .for_each(|it| it.is_current = false);
+                if let Some(index) = self.nodes.iter().position(|node| *node == actor) {
+                    self.samples[index].is_current = false;
+                }
             }
             Some((None, EventKind::Lost(_)) | (Some(_), _)) => {}
             _ => self.invalidate(),
@@ -131,7 +140,7 @@ impl StateSampler {
     pub fn sample(&mut self, execution: &RunExecution) -> Vec<Comparison> {
         let world = execution.simulation();
         let lanes = Vec::from_iter(
-            execution.trace().story.lanes.iter().filter(|lane| lane.actor.is_node()).take(MAX_NODES),
+            execution.trace().story.lanes.iter().filter(|lane| self.nodes.contains(&lane.actor)),
         );
         let changed = self.samples.each_ref().map(|it| !it.is_current);
         let mut comparisons = Vec::new();

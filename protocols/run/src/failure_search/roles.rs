@@ -1,8 +1,11 @@
 //! Reads the nodes' past and present roles from a run's timeline.
 
 use crate::report::RunExecution;
+use crate::run::Run;
+use sim::groups::Groups;
 use sim::ids::ActorId;
 use sim::ordered::SortedMap;
+use sim::random::KeyedRng;
 use sim::timeline_data::{ActorStatePeriod, RoleCategory, TimelineActorState};
 
 /// The states of `node`, latest first. A pause does not interrupt a state.
@@ -25,10 +28,27 @@ pub(super) fn periods(execution: &RunExecution, node: ActorId) -> Vec<ActorState
     periods
 }
 
-/// Every node that has been a leader, with the period in which it last became one. The latest comes first.
-pub(super) fn leaders(execution: &RunExecution) -> Vec<(ActorId, ActorStatePeriod)> {
+pub(super) fn groups(run: &Run) -> Groups {
+    run.lab().sites(&run.parameters).groups().clone()
+}
+
+/// The members of a random replicated group. It draws nothing if there is none.
+pub(super) fn draw_group(run: &Run, rng: &mut KeyedRng) -> Option<Vec<ActorId>> {
+    let groups = groups(run);
+    let count = Some(groups.replicated().count() as u64).filter(|count| *count > 0)?;
+    let group = groups.replicated().nth(rng.random_below(count) as usize);
+    group.map(|group| group.members.clone())
+}
+
+/// Every node that has been a leader, in `group` if one is given, with the period in which it last became one. The latest comes
+/// first.
+pub(super) fn leaders(
+    execution: &RunExecution,
+    group: Option<&[ActorId]>,
+) -> Vec<(ActorId, ActorStatePeriod)> {
     let is_leading = |band: &ActorStatePeriod| matches!(band.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader);
     let nodes = execution.trace().story.lanes.iter().map(|lane| lane.actor).filter(|actor| actor.is_node());
+    let nodes = nodes.filter(|node| group.is_none_or(|group| group.contains(node)));
     let mut leaders = Vec::from_iter(
         nodes.filter_map(|node| Some((node, periods_in_reverse(execution, node).find(is_leading)?))),
     );

@@ -40,8 +40,9 @@ impl Variation {
         };
         let nodes = default_of("nodes").and_then(|_| usual_node_counts(run));
         let fixed = WORKLOAD_SETTINGS.into_iter().filter(|id| default_of(id).is_none()).map(str::to_owned);
-        // Commands name nodes, and a real program may be written for one size.
-        let is_resizable = run.commands.is_empty() && !run.has_external_program();
+        // Commands and groups name nodes, and a real program may be written for one size.
+        let is_resizable =
+            run.commands.is_empty() && !run.has_external_program() && super::roles::groups(run).is_empty();
         Self { nodes: nodes.filter(|_| is_resizable), fixed: fixed.collect() }
     }
 

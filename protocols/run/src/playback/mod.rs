@@ -643,8 +643,10 @@ impl Playback {
     /// steps explain why it has not found out yet.
     pub fn explain_role(&self, actor: ActorId, since: EventId) -> Vec<ExplanationStep> {
         let last = self.shown_event_count().0.checked_sub(1).map(EventId);
-        let still =
-            last.map_or_else(Vec::new, |last| self.trace_explainer().explain_stale_leader(actor, last));
+        let sites = self.lab().sites(self.parameters());
+        let still = last.map_or_else(Vec::new, |last| {
+            self.trace_explainer().explain_stale_leader(actor, sites.groups(), last)
+        });
         if !still.is_empty() {
             return self.attach_decision_notes(still);
         }

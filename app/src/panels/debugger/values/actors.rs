@@ -20,6 +20,11 @@ pub(super) fn show(ui: &mut Ui, state: &State) {
     let is_listed = |it: &&ActorValues| it.actor.is_client() == (values.tab == ValuesTab::Clients);
     let actors: Vec<_> = snapshot.actors.iter().filter(is_listed).collect();
     let mut columns: Vec<_> = actors.iter().map(|actor| column(state, snapshot, actor, is_disk)).collect();
+    let sites = state.lab().sites(state.playback.parameters());
+    for (column, own) in columns.iter_mut().zip(&actors).filter(|(_, it)| it.actor.is_node()) {
+        column.group =
+            actors.iter().position(|it| sites.groups().are_peers(own.actor, it.actor)).unwrap_or(0);
+    }
     let wrapper = wrap_unless_named(&mut columns, if is_disk { "disk" } else { "state" });
     let watches = if values.tab == ValuesTab::State { &values.watches[..] } else { &[] };
     for (column, actor) in columns.iter_mut().zip(&actors).filter(|_| !watches.is_empty()) {
@@ -70,11 +75,18 @@ fn column(state: &State, snapshot: &Snapshot, now: &ActorValues, is_disk: bool) 
     let (title, note) = (state.actor_display_name(now.actor), if now.state.is_none() { "down" } else { "" });
     if is_disk {
         let before = before.map(|before| before.disk.clone());
-        Column { title, note, value: Some(now.disk.clone()), before, durable: Some(now.durable.clone()) }
+        Column {
+            title,
+            note,
+            value: Some(now.disk.clone()),
+            before,
+            durable: Some(now.durable.clone()),
+            group: 0,
+        }
     } else {
         // Every field of a node that has just started is new.
         let before = before.map(|before| before.state.clone().unwrap_or(Tree::Null));
-        Column { title, note, value: now.state.clone(), before, durable: None }
+        Column { title, note, value: now.state.clone(), before, durable: None, group: 0 }
     }
 }
 

@@ -99,14 +99,17 @@ fn failovers(playback: &Playback, since: Time, until: Time) -> (Vec<Told>, Vec<T
         }
     }
     changes.order_by(|(band, ..)| band.event);
-    let (mut leader, mut candidacies, mut victories) =
-        (None, Vec::<(_, ActorId, _, _, _)>::new(), Vec::new());
+    let sites = playback.lab().sites(playback.parameters());
+    let (mut leader_by_group, mut candidacies, mut victories) =
+        (BTreeMap::new(), Vec::<(_, ActorId, _, _, _)>::new(), Vec::new());
     for (band, actor, role) in changes {
         let (title, at) =
             (playback.lab().names().title(NameKind::Role, role.label).to_lowercase(), band.from);
-        match (role.rank, leader) {
+        let group = sites.groups().of(actor).map(|group| &*group.name);
+        match (role.rank, leader_by_group.get(&group).copied()) {
             (RoleCategory::Leader, _) => {
-                let again = if leader.replace(actor) == Some(actor) { " again" } else { "" };
+                let again = if leader_by_group.insert(group, actor) == Some(actor) { " again" } else { "" };
+                let title = group.map_or_else(|| title.clone(), |group| format!("{title} of {group}"));
                 victories.extend(
                     (since < at)
                         .then(|| (band.event, format!("at {at}, {actor} becomes the {title}{again}"))),

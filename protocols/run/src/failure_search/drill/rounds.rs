@@ -111,7 +111,8 @@ impl Rounds {
 
     /// Takes one node out, sends requests to both sides, and brings the node back.
     pub fn outage(&mut self, execution: &RunExecution) -> Vec<Step> {
-        let leader = roles::leaders(execution).first().map(|(node, _)| *node);
+        let group = roles::draw_group(execution.run(), &mut self.rng);
+        let leader = roles::leaders(execution, group.as_deref()).first().map(|(node, _)| *node);
         let victim = leader.filter(|_| self.rng.one_in(3)).unwrap_or_else(|| self.rng.node(self.node_count));
         let kind = (!self.outages.is_empty()).then(|| self.rng.pick(&self.outages));
         let ending = kind.map_or_else(Vec::new, |kind| self.begin_outage(kind, victim));
