@@ -248,6 +248,11 @@ pub trait Running: Send {
     fn refuses(&self, _command: &Command) -> bool {
         false
     }
+    /// The size of all the messages that `actor` has sent to nodes so far, whether or not they arrived.
+    #[doc(hidden)]
+    fn bytes_sent(&self, _actor: ActorId) -> u64 {
+        0
+    }
     /// The status of each invariant so far, in the order of [`Lab::invariants`].
     fn standings(&self) -> &[InvariantStatus];
     /// Returns the actor that currently has this role, if any, in order to resolve a selector such as `@leader`.

@@ -3,7 +3,7 @@
 
 use super::Playback;
 use crate::run::Run;
-use sim::ids::EventId;
+use sim::ids::{ActorId, EventId};
 use sim::time::{RunPosition, Time};
 
 impl Playback {
@@ -30,6 +30,18 @@ impl Playback {
         let mut fork = Playback::new(self.run.clone());
         fork.jump_to(self.shown_moment);
         fork
+    }
+
+    /// The size of all the messages that `actor` has sent to nodes, up to the moment shown.
+    #[doc(hidden)]
+    pub fn bytes_sent(&self, actor: ActorId) -> u64 {
+        self.shown_simulation().bytes_sent(actor)
+    }
+
+    /// The value of a state or a disk at the moment shown, if it has one.
+    #[doc(hidden)]
+    pub fn read_value(&self, root: sim::debug::Root) -> Option<sim::debug::Tree> {
+        sim::debug::read(self.shown_simulation(), root, &[], None)
     }
 
     /// Returns the time and event at which the named guarantee or invariant was violated, up to the moment shown.

@@ -164,6 +164,7 @@ impl Kernel {
                 abort_reason: None,
                 role: None,
                 history_process_id: at as u64,
+                bytes_sent: 0,
             })
             .collect();
         let count = actors.len();

@@ -153,6 +153,8 @@ pub(crate) struct ActorState {
     /// The Jepsen-style process ID under which a client's operations appear in the history. The client gets a new one after an
     /// operation whose outcome is unknown.
     pub history_process_id: u64,
+    /// The size of all the messages that it has sent to nodes, across restarts.
+    pub bytes_sent: u64,
 }
 
 /// Where a temporary fault is held, so that it can be found when it expires.

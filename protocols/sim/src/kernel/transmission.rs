@@ -48,6 +48,9 @@ impl Kernel {
         out: &OutgoingMessage,
         trace: &mut TraceRecorder<'_>,
     ) -> (u32, Option<u32>) {
+        if out.to < self.node_count {
+            self.actor_mut(out.from).bytes_sent += u64::from(out.size_bytes);
+        }
         let mut flight = InFlightMessage {
             id: MessageId(u64::MAX),
             from: out.from,
