@@ -11,11 +11,11 @@ pub(crate) const ASSIGNMENT_HEADER_KEYS: &[&str] = &[
     "goal", "waiting", "survives", "solution", "points", "partial", "exercise", "due", "late", "vary",
     "variants", "student", "answer", "hints", "debrief", "topic", "minutes", "par", "lesson", "clue",
     "source", "scenario", "require", "seeds", "trap", "cause", "rival", "evidence", "remedy", "hide",
-    "opens", "only", "feedback", "charts",
+    "opens", "only", "feedback", "charts", "test",
 ];
 /// A file is an assignment if its header has at least one of these keys.
 pub const ASSIGNMENT_REQUIREMENT_KEYS: &[&str] =
-    &["goal", "breaks", "keeps", "survives", "exercise", "scenario"];
+    &["goal", "breaks", "keeps", "survives", "exercise", "scenario", "test"];
 
 /// A parsed `lab:` line, such as `raft 2 seed=7 nodes=3`.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -58,6 +58,11 @@ impl LabRunSpec {
         let labs: Vec<&str> = catalog::labs().iter().map(|lab| lab.about().id).collect();
         let lab =
             catalog::lab(&self.lab_id).ok_or_else(|| unknown_word_message("lab", &self.lab_id, &labs))?;
+        self.to_run_of(lab)
+    }
+
+    /// Creates a run of `lab` with this seed and these settings.
+    pub(crate) fn to_run_of(&self, lab: &'static dyn sim::Lab) -> Result<Run, String> {
         let mut run = Run::new(lab);
         if let Some(revision) = self.revision {
             let about = lab.about();

@@ -84,7 +84,7 @@ pub fn trivial_program_warnings(assignment: &Assignment) -> Vec<String> {
         let mut run = given.run.clone();
         // The comment keeps a copy of the built-in program from being refused as such.
         run.parameters.set_code(Some(ProgramSource::new(&format!("{}\n// mine", program.source.text()))));
-        Grader::new(assignment, &run, RunPosition::START).grade_to_completion().done == Some(true)
+        Grader::new(assignment, &run, RunPosition::START).passes()
     });
     let passing =
         passing.map(|program| format!("a trivial program that {} passes. {}", program.what, program.advice));

@@ -13,6 +13,7 @@ mod dodging;
 mod exercises;
 mod fuzz;
 mod lessons;
+mod named_tests;
 mod notes;
 mod staged_challenges;
 mod teaching;

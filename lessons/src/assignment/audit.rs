@@ -6,6 +6,7 @@ use super::observations::{LogLine, Observations};
 use super::programs::LineError;
 use super::scenarios::with_settings;
 use super::scheme::{MilestoneTest, finish};
+use super::test_runner::TestRunner;
 use super::variants::{expand, header_entries, personalize};
 use sim::RunPosition;
 
@@ -180,10 +181,21 @@ pub fn check_variant(text: &str, student: &str) -> Result<(), LineError> {
     })
 }
 
-/// Warns about partial credit that takes no work, or that the teacher's own solution would not earn.
+/// Warns about partial credit and tests that take no work, and about partial credit that the teacher's own solution would not earn.
 pub fn milestone_warnings(assignment: &Assignment) -> Vec<String> {
-    let mut warnings = Vec::new();
-    for milestone in assignment.scheme().milestones {
+    let (mut warnings, scheme) = (Vec::new(), assignment.scheme());
+    for test in scheme.tests.iter().filter(|test| test.points > 0.0) {
+        if test
+            .run
+            .parameters
+            .code()
+            .is_some_and(|starter| TestRunner::new(test, starter).finish().is_passed())
+        {
+            warnings
+                .push(format!("the starter program already earns the points of the test “{}”", test.name));
+        }
+    }
+    for milestone in scheme.milestones {
         let MilestoneTest::Holds(condition) = &milestone.test else { continue };
         let part = assignment.with_only_goal(condition);
         if part.check_not_already_solved().is_err() {
@@ -197,9 +209,11 @@ pub fn milestone_warnings(assignment: &Assignment) -> Vec<String> {
 }
 
 /// Replays the commands, program and answers that solve the variant of `author` in the variant of `copier`, under the copier's own
-/// ID and seed, and submits at the best moment. Returns `None` if the teacher's `text` has no solution to copy.
+/// ID and seed, and submits at the best moment. Returns `None` if the teacher's `text` has no solution to copy, or has named
+/// tests, which a correct program passes for anyone.
 pub fn try_copy(text: &str, author: &str, copier: &str) -> Option<CopyOutcome> {
-    let (original, target) = (variant(text, author).ok()?, variant(text, copier).ok()?);
+    let original = variant(text, author).ok().filter(|original| !original.has_named_tests())?;
+    let target = variant(text, copier).ok()?;
     let scheme = target.scheme();
     let answers: Vec<String> = original.scheme().exercises().iter().map(|(_, it)| it.solution()).collect();
     let exercises = scheme.mark_exercises(&answers);
@@ -227,6 +241,6 @@ pub fn try_copy(text: &str, author: &str, copier: &str) -> Option<CopyOutcome> {
     }
     run.sort_commands();
     let shown = target.goal_reached_at(&run).unwrap_or(RunPosition::end_of(run.end));
-    let (grade, for_run, _) = target.score_run(&scheme, &run, shown, &finish);
-    outcome(grade.done == Some(true), for_run)
+    let score = target.score_run(&scheme, &run, shown, &finish);
+    outcome(score.run.done == Some(true), score.run_credit * scheme.total())
 }

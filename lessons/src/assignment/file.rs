@@ -19,17 +19,21 @@
 //! hints: function                   the last hint about a failing program that the window gives: question, function or lines
 //! solution: 2s crash n1             the teacher's solution: one command per line, or a link. Students never receive it
 //! ---
-//! ```program                        the starter program, in labs that run user programs
+//! ```program main.py                a file of the starter program, in labs that run user programs. One file needs no name
 //! ```
-//! ```solution                       the teacher's program
+//! ```supplied log.py                a module that students cannot change
+//! ```
+//! ```solution main.py               a file of the teacher's program
+//! ```
+//! ```lab                            with `lab: own`, the definition of the lab; a `workload` block has its clients and checker
 //! ```
 //! The task description.
 //! ````
 //!
-//! Other modules read the remaining lines: `scheme` those about marks, and `practice`, `feedback`, `scenarios` and `incident` those of
-//! their own names. The `variants` module fills in each student's values.
+//! Other modules read the remaining lines: `scheme` those about marks, and `named_tests`, `practice`, `feedback`, `scenarios` and
+//! `incident` those of their own names. `variants` fills in each student's values, and `includes` the blocks that name a file.
 
-use super::programs::StarterAndSolutionBlocks;
+use super::programs::{Blocks, LineError, Role};
 use super::scenarios::with_settings;
 use super::scheme::Scheme;
 use super::{Assignment, AssignmentStartingRun, ReferenceSolution, resolve_id_or_alias};
@@ -48,7 +52,7 @@ use std::ops::Range;
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: &[&str] = &[
     "at", "solution", "vary", "partial", "exercise", "answer", "clue", "scenario", "require", "only", "trap",
-    "rival", "remedy", "debrief", "feedback",
+    "rival", "remedy", "debrief", "feedback", "test",
 ];
 /// The header keys whose lines students never receive.
 const TEACHER_ONLY_KEYS: [&str; 2] = ["solution", "trap"];
@@ -58,9 +62,6 @@ const STUDENT_EDITABLE_RUN_PARTS: &[&str] = &["seed", "settings", "mistakes", "p
 /// The simulator's built-in commands that an assignment's `faults:` header does not accept as types of fault. A `set` command
 /// that enables a planted bug can still count towards the fault limit.
 const NON_FAULT_COMMANDS: [&str; 7] = ["mend", "restart", "resume", "release", "set", "heal", "site"];
-/// The maximum number of runs that an assignment's `survives:` header may require. It is limited because each run is simulated
-/// for every student.
-const MAX_REQUIRED_SURVIVAL_RUNS: u64 = 1_000;
 
 impl Assignment {
     /// Parses an assignment. `source_name` is the file name used in error messages.
@@ -91,32 +92,22 @@ impl Assignment {
             return Err(at(lines.len(), "the header is not closed. End it with a “---” line".to_owned()));
         };
         let end = begin + 1 + length;
-        let mut header = Vec::new();
-        let mut seen = SortedSet::new();
-        for (line, text) in (begin + 2..).zip(&lines[begin + 1..end]).filter(|(_, text)| !text.is_empty()) {
-            let Some((key, value)) = text.split_once(':') else {
-                return Err(at(line, "expected “key: value” or “---”".to_owned()));
-            };
-            let key = key.trim().to_lowercase();
-            if !ASSIGNMENT_HEADER_KEYS.contains(&key.as_str()) {
-                return Err(at(line, unknown_word_message("header key", &key, ASSIGNMENT_HEADER_KEYS)));
-            }
-            if !REPEATABLE_HEADER_KEYS.contains(&key.as_str()) && !seen.insert(key.clone()) {
-                return Err(at(line, format!("“{key}” appears twice. Remove one of the lines")));
-            }
-            header.push((line, key, value.trim()));
-        }
         let to_error = |(line, reason)| at(line, reason);
-        let programs = StarterAndSolutionBlocks::parse(&lines, end + 1).map_err(to_error)?;
-        let is_solved = programs.solution.is_some() || header.iter().any(|(_, key, _)| key == "solution");
-        let block = programs.solution.as_ref().map_or(0..0, |program| program.source_line_range.clone());
+        if let Some(index) =
+            (begin + 1..end).find(|index| !lines[*index].is_empty() && !lines[*index].contains(':'))
+        {
+            return Err(at(index + 1, "expected “key: value” or “---”".to_owned()));
+        }
+        let header = super::variants::header_entries(&expanded);
+        check_keys(&header).map_err(to_error)?;
+        let blocks = Blocks::parse(&lines, end + 1).map_err(to_error)?;
+        let solving = blocks.solution().map_err(to_error)?;
+        let is_solved = solving.is_some() || header.iter().any(|(_, key, _)| key == "solution");
         let has_trap = header.iter().any(|(_, key, _)| key == "trap");
         let visible =
-            if is_solved || has_trap { without_solution(&text, begin..end, block) } else { text.clone() };
+            if is_solved || has_trap { without_solution(&text, begin..end, &blocks) } else { text.clone() };
         let mut assignment = Assignment { text: visible, ..Assignment::default() };
-        let code = programs.starter.as_ref().map(|program| program.code.clone());
-        let mut given =
-            assignment.parse_starting_run(&header, code).map_err(|(line, reason)| at(line, reason))?;
+        let mut given = assignment.parse_starting_run(&header, &blocks).map_err(to_error)?;
         for (line, key, value) in &header {
             assignment.parse_requirement(key, value, &mut given).map_err(|reason| at(*line, reason))?;
         }
@@ -126,17 +117,18 @@ impl Assignment {
         if !assignment.has_run_task() && !header.iter().any(|(_, key, _)| key == "exercise") {
             return Err(at(
                 end + 1,
-                "the assignment has no requirement. Add “goal:”, “breaks:”, “keeps:”, “survives:”, “scenario:” or “exercise:”"
+                "the assignment has no requirement. Add “goal:”, “breaks:”, “keeps:”, “survives:”, “test:”, “scenario:” or “exercise:”"
                     .to_owned(),
             ));
         }
-        if assignment.survives > 0 && !given.change.iter().any(|word| word == "program") {
+        if let Some((line, ..)) = header.iter().find(|(_, key, _)| key == "test") {
+            assignment.check_can_have_tests(&given.run).map_err(|reason| at(*line, reason))?;
+        }
+        if assignment.tests_program() && !given.change.iter().any(|word| word == "program") {
             given.change.push("program".to_owned());
         }
-        if assignment.survives > 0 && given.run.parameters.code().is_none() {
-            // Otherwise students would start from the lab's built-in solution.
-            let blank = given.run.lab().trivial_programs(&given.run.parameters).into_iter().next();
-            given.run.parameters.set_code(blank.map(|program| program.source));
+        if assignment.tests_program() && given.run.parameters.code().is_none() {
+            given.run.parameters.set_code(blank_program(&given.run));
         }
         if assignment.has_scenarios() {
             if assignment.has_goal() {
@@ -144,14 +136,9 @@ impl Assignment {
             }
             assignment.solution = first_solution_design(&header, &given.run).map_err(to_error)?;
         } else if is_solved {
-            let solving = programs
-                .solution
-                .as_ref()
-                .map(|program| (program.source_line_range.start + 1, program.code.clone()));
             assignment.solution = Some(parse_solution(&header, &given, solving).map_err(to_error)?);
         }
-        let task_line =
-            |(index, line): (usize, _)| if programs.is_line_in_any_program(index) { "" } else { line };
+        let task_line = |(index, line): (usize, _)| if blocks.contain(index) { "" } else { line };
         let task: Vec<&str> = lines.iter().copied().enumerate().map(task_line).collect();
         assignment.task = parse_task_description(&task, end + 1).map_err(to_error)?;
         assignment.given = Some(given);
@@ -165,12 +152,24 @@ impl Assignment {
         Ok(assignment)
     }
 
-    /// Builds the run that the student starts from, given the header's (line number, key, value) entries and the starter program.
+    fn check_can_have_tests(&self, start: &Run) -> Result<(), String> {
+        if start.lab().code(&start.parameters).is_none() {
+            Err(format!("“test:” needs a lab that runs user programs, and “{}” does not", start.lab_id()))
+        } else if self.has_goal() || self.has_scenarios() {
+            Err("tests replace “goal:”, “breaks:”, “keeps:”, “survives:” and “scenario:”. Remove those lines, or indent \
+                 “survives:” under a test"
+                .to_owned())
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Builds the run that the student starts from, given the header's (line number, key, value) entries and the body's blocks.
     /// An error is a line number and a message.
     fn parse_starting_run(
         &self,
         header: &[(usize, String, &str)],
-        code: Option<ProgramSource>,
+        blocks: &Blocks,
     ) -> Result<AssignmentStartingRun, (usize, String)> {
         let find = |key: &str| header.iter().find(|(_, known, _)| known == key);
         let Some((line, _, value)) = find("lab") else {
@@ -179,9 +178,9 @@ impl Assignment {
                 "the header has no “lab:” line. Add one, such as “lab: raft seed=7”".to_owned(),
             ));
         };
-        let mut run = LabRunSpec::parse(value)
-            .and_then(|lab_spec| lab_spec.to_run())
-            .map_err(|reason| (*line, reason))?;
+        let spec = LabRunSpec::parse(value).map_err(|reason| (*line, reason))?;
+        let run = own_lab(&spec, *line, blocks)?.map_or_else(|| spec.to_run(), |lab| spec.to_run_of(lab));
+        let (mut run, code) = (run.map_err(|reason| (*line, reason))?, blocks.starter()?);
         if code.is_some() && run.lab().code(&run.parameters).is_none() {
             return Err((
                 *line,
@@ -192,8 +191,9 @@ impl Assignment {
             ));
         }
         if let Some(code) = code {
-            let to_error =
-                |wrong: sim::ProgramError| (*line, format!("the starter program has an error: {wrong}"));
+            let to_error = |wrong: sim::ProgramError| {
+                (*line, format!("the starter program has an error: {}", wrong.describe_in(code.text())))
+            };
             run.lab().read_code(code.text()).map_err(to_error)?;
             run.parameters.set_code(Some(code));
         }
@@ -303,16 +303,7 @@ impl Assignment {
                 self.goal = Some(goal);
             }
             "survives" => {
-                let wrong = || {
-                    format!(
-                        "“survives: {value}” must be a number of runs from 1 to {MAX_REQUIRED_SURVIVAL_RUNS}"
-                    )
-                };
-                self.survives = value
-                    .parse()
-                    .ok()
-                    .filter(|runs| (1..=MAX_REQUIRED_SURVIVAL_RUNS).contains(runs))
-                    .ok_or_else(wrong)?;
+                self.survives = super::named_tests::parse_survives(value)?;
                 if run.lab().code(&run.parameters).is_none() {
                     return Err(format!(
                         "“survives:” needs a lab that runs user programs, and “{}” does not",
@@ -324,6 +315,63 @@ impl Assignment {
         }
         Ok(())
     }
+}
+
+/// Checks that the header's keys exist, and that only the repeatable ones are repeated.
+fn check_keys(header: &[(usize, String, &str)]) -> Result<(), LineError> {
+    let has = |wanted: &str| header.iter().any(|(_, key, _)| key == wanted);
+    let (has_tests, mut seen) = (has("test") && !has("scenario"), SortedSet::new());
+    for (line, key, _) in header {
+        let reason = if has_tests && matches!(key.as_str(), "set" | "search" | "require" | "seeds") {
+            format!("“{key}:” belongs to a test. Indent it, below that test's “test:” line")
+        } else if !ASSIGNMENT_HEADER_KEYS.contains(&key.as_str()) {
+            unknown_word_message("header key", key, ASSIGNMENT_HEADER_KEYS)
+        } else if !REPEATABLE_HEADER_KEYS.contains(&key.as_str()) && !seen.insert(key.clone()) {
+            format!("“{key}” appears twice. Remove one of the lines")
+        } else {
+            continue;
+        };
+        return Err((*line, reason));
+    }
+    Ok(())
+}
+
+/// The lab that the assignment's own blocks define, if its `lab:` line, which is at `line`, asks for that.
+fn own_lab(
+    spec: &LabRunSpec,
+    line: usize,
+    blocks: &Blocks,
+) -> Result<Option<&'static dyn sim::Lab>, LineError> {
+    let is_own = spec.lab_id == catalog::OWN_LAB_ID;
+    match (blocks.of(Role::Lab).next(), blocks.of(Role::Workload).next()) {
+        (Some(definition), Some(workload)) if is_own => {
+            let lab = run::on_demand::call(|| catalog::own_lab(&definition.text, &workload.text));
+            lab.map(Some).map_err(|error| {
+                let (block, word) =
+                    if error.is_in_workload { (workload, "workload") } else { (definition, "lab") };
+                // The block may have come from another file, so its own line number is the more useful one.
+                let place = error.line.map(|line| format!("line {line} of ")).unwrap_or_default();
+                (
+                    block.line() + error.line.unwrap_or(0) as usize,
+                    format!("in {place}the {word} block: {}", error.message),
+                )
+            })
+        }
+        _ if is_own => Err((line, "“lab: own” needs a ```lab block and a ```workload block".to_owned())),
+        (Some(block), _) | (_, Some(block)) => {
+            Err((block.line(), "this block defines a lab, so the header must say “lab: own”".to_owned()))
+        }
+        (None, None) => Ok(None),
+    }
+}
+
+/// What students start from if the assignment has no starter program. It must not be the lab's built-in solution.
+fn blank_program(start: &Run) -> Option<ProgramSource> {
+    let (lab, parameters) = (start.lab(), &start.parameters);
+    if start.lab_id() == catalog::OWN_LAB_ID {
+        return lab.code(parameters).map(ProgramSource::new);
+    }
+    lab.trivial_programs(parameters).into_iter().next().map(|program| program.source)
 }
 
 fn is_list_separator(c: char) -> bool {
@@ -383,9 +431,9 @@ fn parse_solution(
                 ),
             ));
         }
-        run.lab()
-            .read_code(code.text())
-            .map_err(|wrong| (line, format!("the solution has an error: {wrong}")))?;
+        run.lab().read_code(code.text()).map_err(|wrong| {
+            (line, format!("the solution has an error: {}", wrong.describe_in(code.text())))
+        })?;
         run.parameters.set_code(Some(code));
         solution.line = if solution.line == 0 { line } else { solution.line };
     }
@@ -393,15 +441,15 @@ fn parse_solution(
     Ok(solution)
 }
 
-/// Returns the assignment text without the teacher's solution: the `solution:` and `trap:` lines in `header_lines` and all lines in `solution_lines`, the
-/// solution program. Both are ranges of line indexes.
-fn without_solution(text: &str, header_lines: Range<usize>, solution_lines: Range<usize>) -> String {
+/// Returns the assignment text without the teacher's solution: its blocks, and the `solution:` and `trap:` lines at the indexes
+/// `header_lines`.
+fn without_solution(text: &str, header_lines: Range<usize>, blocks: &Blocks) -> String {
     let solves = |line: &str| {
         line.split_once(':')
             .is_some_and(|(key, _)| TEACHER_ONLY_KEYS.contains(&key.trim().to_lowercase().as_str()))
     };
     let kept = (0..).zip(text.lines()).filter(|(at, line)| {
-        let is_solution = solution_lines.contains(at) || header_lines.contains(at) && solves(line);
+        let is_solution = blocks.is_in_solution(*at) || header_lines.contains(at) && solves(line);
         !is_solution
     });
     kept.flat_map(|(_, line)| [line, "\n"]).collect()

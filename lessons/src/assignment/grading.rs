@@ -2,6 +2,8 @@
 
 use super::design_test::DesignTest;
 use super::failed_test::FailedTest;
+use super::named_tests::NamedTest;
+use super::test_runner::{TestOutcome, TestResult, TestRunner};
 use super::{Assignment, ReferenceSolution};
 use crate::condition::ConditionEventWindow;
 use run::failure_search::{CoverageReport, ExecutionUntilViolation, FailureSearch, SearchBudget, SearchGoal};
@@ -52,6 +54,11 @@ pub struct Grader {
     pub(super) survived_runs: u64,
     /// What the tests of the program have exercised.
     coverage: Coverage,
+    tests: Vec<NamedTest>,
+    /// The results of the first of `tests`.
+    test_results: Vec<TestResult>,
+    /// Results that the caller already has.
+    known_test_results: Vec<TestResult>,
 }
 
 /// One of the checks that grading performs in sequence.
@@ -66,6 +73,8 @@ enum GradingCheck {
     SurvivesSearch,
     /// Check that the settings meet the requirements of every scenario.
     PassesScenarios,
+    /// Run the named test at this index.
+    PassesTest(usize),
 }
 
 enum GradingCheckInProgress {
@@ -73,6 +82,7 @@ enum GradingCheckInProgress {
     ViolationsInSubmittedRun(Box<ExecutionUntilViolation>),
     Search(Box<FailureSearch>),
     Scenarios(Box<DesignTest>),
+    Test(Box<TestRunner>),
 }
 
 /// A replay of a run that checks the assignment's goal and guarantees. It plays to the position where the student submitted the
@@ -97,7 +107,10 @@ impl Grader {
     /// Starts grading the run `submitted`, which was submitted at the moment `submitted_at`.
     pub fn new(assignment: &Assignment, submitted: &Run, submitted_at: RunPosition) -> Self {
         let design = assignment.design_of(submitted);
-        let checked = assignment.check_submission_rules(design.as_ref().unwrap_or(submitted));
+        let judged = design.clone().or_else(|| assignment.run_for_named_tests(submitted));
+        let checked = assignment.check_submission_rules(judged.as_ref().unwrap_or(submitted));
+        let tests = if assignment.has_named_tests() { assignment.tests() } else { Vec::new() };
+        let mut test_results = Vec::new();
         let (faults, commands, remarks) =
             (checked.fault_count, checked.student_command_indices.len(), checked.ignored_change_notes);
         let mut grade = Grade { done: None, why: checked.broken_rules, faults, commands, remarks };
@@ -123,6 +136,10 @@ impl Grader {
                 pending_checks.push_back(GradingCheck::SubmittedRunHasNoViolation);
             }
             pending_checks.extend((assignment.survives > 0).then_some(GradingCheck::SurvivesSearch));
+            pending_checks.extend((0..tests.len()).map(GradingCheck::PassesTest));
+        } else {
+            let refusal = TestOutcome::invalid_program(grade.why.join("; "));
+            test_results.extend(tests.iter().map(|test| TestResult::new(test, 0, refusal.clone())));
         }
         let submitted_at = submitted_at.min(RunPosition::end_of(checked.normalized_run.end));
         Self {
@@ -136,7 +153,36 @@ impl Grader {
             failed_test: None,
             survived_runs: 0,
             coverage: Coverage::default(),
+            tests,
+            test_results,
+            known_test_results: Vec::new(),
         }
+    }
+
+    /// Takes these results instead of running their tests. They must be those of the same program.
+    #[doc(hidden)]
+    pub fn reuse_test_results(&mut self, results: &[TestResult]) {
+        self.known_test_results = results.to_vec();
+    }
+
+    /// The results of the named tests so far, in the assignment's order.
+    #[doc(hidden)]
+    pub fn test_results(&self) -> &[TestResult] {
+        &self.test_results
+    }
+
+    /// A result for every named test, even if grading was stopped early.
+    pub(super) fn all_test_results(&self) -> Vec<TestResult> {
+        let stopped = TestOutcome::Undecided("grading stopped before this test had finished".to_owned());
+        let unfinished = self.tests.iter().skip(self.test_results.len());
+        let unfinished = unfinished.map(|test| TestResult::new(test, 0, stopped.clone()));
+        self.test_results.iter().cloned().chain(unfinished).collect()
+    }
+
+    /// Whether the submission passes. This stops at the first named test that does not.
+    pub(crate) fn passes(mut self) -> bool {
+        while self.grade.why.is_empty() && !self.advance(100_000) {}
+        self.grade.done == Some(true)
     }
 
     /// Leaves out the search for a failure, because the caller has seen the program survive that same search.
@@ -180,6 +226,10 @@ impl Grader {
                     self.running_check = Some(GradingCheckInProgress::Scenarios(test));
                 }
             }
+            Some(GradingCheckInProgress::Test(mut runner)) => match runner.advance(event_budget) {
+                Some(result) => self.record_test_result(result),
+                None => self.running_check = Some(GradingCheckInProgress::Test(runner)),
+            },
             None => {}
         }
         if self.running_check.is_some() {
@@ -195,6 +245,10 @@ impl Grader {
             Some(GradingCheck::PassesScenarios) => {
                 let test = DesignTest::new(&self.assignment.scheme().scenarios, self.run.clone());
                 self.running_check = Some(GradingCheckInProgress::Scenarios(Box::new(test)));
+                false
+            }
+            Some(GradingCheck::PassesTest(index)) => {
+                self.start_test(index);
                 false
             }
             Some(GradingCheck::SurvivesSearch) => {
@@ -253,6 +307,35 @@ impl Grader {
     #[doc(hidden)]
     pub fn take_failed_test(&mut self) -> Option<Box<FailedTest>> {
         self.failed_test.take()
+    }
+
+    fn start_test(&mut self, index: usize) {
+        let test = &self.tests[index];
+        let known = self.known_test_results.iter().find(|result| result.name == test.name);
+        match (known.cloned(), self.run.parameters.code()) {
+            (Some(result), _) => self.record_test_result(result),
+            (None, Some(program)) => {
+                self.running_check =
+                    Some(GradingCheckInProgress::Test(Box::new(TestRunner::new(test, program))));
+            }
+            (None, None) => {
+                let outcome = TestOutcome::invalid_program("the run has no program of your own".to_owned());
+                self.record_test_result(TestResult::new(test, 0, outcome));
+            }
+        }
+    }
+
+    /// A failure does not end grading, because each test has its own points.
+    fn record_test_result(&mut self, result: TestResult) {
+        let name = &result.name;
+        match &result.outcome {
+            TestOutcome::Passed => {}
+            TestOutcome::Failed(it) => self.grade.why.push(format!("the test “{name}” fails: {}", it.reason)),
+            TestOutcome::Undecided(reason) => {
+                self.record_undecided(&format!("in the test “{name}”, {reason}"))
+            }
+        }
+        self.test_results.push(result);
     }
 
     fn record_failed_test(&mut self, test: FailedTest) {
@@ -418,6 +501,7 @@ impl Assignment {
     pub fn appears_to_meet_requirements(&self, playback: &Playback) -> bool {
         let broken = |name: &&str| playback.violation_time_and_event(name).is_some();
         !self.has_scenarios()
+            && !self.has_named_tests()
             && self
                 .goal
                 .as_ref()
@@ -465,7 +549,7 @@ impl Assignment {
     /// Returns a message for the teacher if the unchanged run passes.
     pub fn check_not_already_solved(&self) -> Result<(), String> {
         let Some(given) = self.given.as_ref().filter(|_| self.has_run_task()) else { return Ok(()) };
-        let done = |moment| Grader::new(self, &given.run, moment).grade_to_completion().done == Some(true);
+        let done = |moment| Grader::new(self, &given.run, moment).passes();
         let reached = self.goal_reached_at(&given.run);
         if !done(RunPosition::START) && !reached.is_some_and(done) {
             return Ok(());

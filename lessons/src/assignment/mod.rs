@@ -18,9 +18,13 @@ mod grading;
 #[doc(hidden)]
 pub mod incident;
 #[doc(hidden)]
+pub mod includes;
+#[doc(hidden)]
 pub mod leaks;
 #[doc(hidden)]
 pub mod link;
+#[doc(hidden)]
+pub mod named_tests;
 #[doc(hidden)]
 pub mod observations;
 #[doc(hidden)]
@@ -35,6 +39,9 @@ pub mod scenarios;
 #[doc(hidden)]
 pub mod scheme;
 pub mod similarity;
+mod supplied;
+#[doc(hidden)]
+pub mod test_runner;
 #[doc(hidden)]
 pub mod variants;
 
@@ -159,6 +166,9 @@ impl Assignment {
                 "Your program passes {} tests, which inject faults and check every guarantee",
                 self.survives
             ));
+        }
+        if self.has_named_tests() {
+            asks.push("Your program passes every test".to_owned());
         }
         match (self.faults, self.allowed_faults_text()) {
             (Some(0), _) => asks.push("Use no faults".to_owned()),

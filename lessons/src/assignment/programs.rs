@@ -1,65 +1,197 @@
-//! Finds the starter program and the teacher's solution in an assignment's body, so that the solution never reaches students.
+//! Finds the blocks of an assignment's body that hold programs and its own lab, so that the solution never reaches students.
 
+use super::{Assignment, variants};
 use crate::markdown::{self, FencedBlock};
 use sim::ProgramSource;
+use sim::code::files::{self, DEFAULT_MAIN_FILE, ProgramFile};
 use std::ops::Range;
-
-/// A program in a fenced block.
-pub(super) struct ProgramCodeBlock {
-    pub code: ProgramSource,
-    /// The indexes of its lines, including both fences.
-    pub source_line_range: Range<usize>,
-}
-
-/// The code blocks in an assignment's body that hold the students' starter program and the teacher's solution. Either may be
-/// absent, and they may appear anywhere in the body.
-#[derive(Default)]
-pub(super) struct StarterAndSolutionBlocks {
-    pub starter: Option<ProgramCodeBlock>,
-    pub solution: Option<ProgramCodeBlock>,
-}
 
 /// A line number, from 1, and what is wrong there.
 pub(super) type LineError = (usize, String);
 
-impl StarterAndSolutionBlocks {
-    /// Finds the starter program and the solution in an assignment's body, which starts at `lines[first_line_index]`. Fails if
-    /// either block is unclosed or repeated, or if students would be able to see a solution.
+/// What a block holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Role {
+    /// A file of the starter program.
+    Program,
+    /// A module that students use but cannot change.
+    Supplied,
+    /// A file of the teacher's program.
+    Solution,
+    /// The definition of the assignment's own lab.
+    Lab,
+    /// That lab's clients and checker.
+    Workload,
+}
+
+impl Role {
+    const ALL: [Self; 5] = [Self::Program, Self::Supplied, Self::Solution, Self::Lab, Self::Workload];
+
+    fn word(self) -> &'static str {
+        match self {
+            Self::Program => "program",
+            Self::Supplied => "supplied",
+            Self::Solution => "solution",
+            Self::Lab => "lab",
+            Self::Workload => "workload",
+        }
+    }
+}
+
+/// What follows the opening fence of a block that is not a part of the task's description: `supplied log.py from lib/log.py`.
+pub(super) struct Label<'a> {
+    pub role: Role,
+    /// The label up to `from`.
+    pub text: &'a str,
+    name: Option<&'a str>,
+    /// Where the block's text is, until [`super::includes`] has filled it in.
+    pub from: Option<&'a str>,
+}
+
+impl<'a> Label<'a> {
+    pub fn parse(fence_line: &'a str) -> Option<Self> {
+        let whole = fence_line.trim().trim_start_matches(['`', '~']).trim();
+        let (text, from) = match whole.split_once(" from ") {
+            Some((text, path)) if path.contains(['.', '/', '~']) => (text.trim(), Some(path.trim())),
+            _ => (whole, None),
+        };
+        let (first, rest) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
+        let (role, lower) =
+            (Role::ALL.into_iter().find(|it| first.eq_ignore_ascii_case(it.word())), text.to_lowercase());
+        let name = Some(rest.trim()).filter(|name| role.is_some() && name.ends_with(".py"));
+        // A label that mentions a solution in any way counts as one: `Solution`, `rust solution`, `program solution.py`.
+        let is_solution =
+            name.map_or(lower.contains("solution"), |name| name.to_lowercase().starts_with("solution"));
+        let role = match role {
+            _ if is_solution => Role::Solution,
+            Some(role) => role,
+            None if lower.starts_with("program") || lower.ends_with(" program") => Role::Program,
+            None => return None,
+        };
+        Some(Self { role, text, name, from })
+    }
+}
+
+/// A labelled block.
+pub(super) struct Block {
+    role: Role,
+    name: Option<String>,
+    pub text: String,
+    /// The indexes of its lines, including both fences.
+    lines: Range<usize>,
+}
+
+impl Block {
+    /// The line number of its opening fence.
+    pub fn line(&self) -> usize {
+        self.lines.start + 1
+    }
+}
+
+/// The labelled blocks of an assignment's body, in order. They may appear anywhere in it.
+pub(super) struct Blocks(Vec<Block>);
+
+impl Blocks {
+    /// Finds the blocks in the body that starts at `lines[first_line_index]`. Fails if one is unclosed or repeated, or if students
+    /// would be able to see a solution.
     pub fn parse(lines: &[&str], first_line_index: usize) -> Result<Self, LineError> {
-        let blocks = markdown::fenced_blocks(lines, first_line_index);
-        let mut programs = Self::default();
-        for block in &blocks {
-            // A label that mentions a solution in any way counts as one: `Solution`, `rust solution`, `solution.rhai`.
-            let (slot, name) = if block.info_string.contains("solution") {
-                (&mut programs.solution, "solution")
-            } else if block.info_string.starts_with("program") || block.info_string.ends_with(" program") {
-                (&mut programs.starter, "program")
+        let fenced = markdown::fenced_blocks(lines, first_line_index);
+        let mut blocks = Self(Vec::new());
+        for block in &fenced {
+            let range = block.line_range.clone();
+            let Some(Label { role, name, from, .. }) = Label::parse(lines[range.start]) else { continue };
+            let word = role.word();
+            let name = name.filter(|_| !matches!(role, Role::Lab | Role::Workload)).map(str::to_owned);
+            let reason = if !block.is_closed {
+                format!("the {word} block is not closed. End it with the same fence")
+            } else if let Some(path) = from {
+                format!(
+                    "this block refers to “{path}”, which cannot be read from here. Use the link that `potholes lesson link` \
+                     prints for this file, or paste the text into the block"
+                )
+            } else if role == Role::Supplied && name.is_none() {
+                "a supplied block needs the name of its module, as in ```supplied log.py".to_owned()
+            } else if blocks.of(role).any(|other| other.name == name) {
+                match (&name, role) {
+                    (Some(name), _) => format!("this is a second {word} block called “{name}”. Remove one"),
+                    (None, Role::Lab | Role::Workload) => {
+                        format!("this is a second {word} block. Remove one")
+                    }
+                    (None, _) => format!(
+                        "this is a second {word} block. Give each file a name, as in ```{word} log.py"
+                    ),
+                }
+            } else if blocks.of(role).count() == files::MAX_FILES {
+                files::FilesError::TooMany.to_string()
             } else {
+                let text = lines[range.start + 1..range.end - 1].join("\n") + "\n";
+                blocks.0.push(Block { role, name, text, lines: range });
                 continue;
             };
-            let line = block.line_range.start + 1;
-            if !block.is_closed {
-                return Err((line, format!("the {name} block is not closed. End it with the same fence")));
-            }
-            if slot.is_some() {
-                return Err((
-                    line,
-                    format!("this is a second {name} block; an assignment can have only one"),
-                ));
-            }
-            let code = lines[block.line_range.start + 1..block.line_range.end - 1].join("\n") + "\n";
-            *slot = Some(ProgramCodeBlock {
-                code: ProgramSource::new(&code),
-                source_line_range: block.line_range.clone(),
-            });
+            return Err((range.start + 1, reason));
         }
-        programs.check_solution_is_hidden(lines, first_line_index, &blocks)?;
-        Ok(programs)
+        blocks.check_solution_is_hidden(lines, first_line_index, &fenced)?;
+        Ok(blocks)
     }
 
-    /// Whether a line belongs to one of the programs.
-    pub fn is_line_in_any_program(&self, index: usize) -> bool {
-        self.starter.iter().chain(&self.solution).any(|program| program.source_line_range.contains(&index))
+    pub fn of(&self, role: Role) -> impl Iterator<Item = &Block> {
+        self.0.iter().filter(move |block| block.role == role)
+    }
+
+    /// Whether the line at `index` belongs to one of the blocks.
+    pub fn contain(&self, index: usize) -> bool {
+        self.0.iter().any(|block| block.lines.contains(&index))
+    }
+
+    pub fn is_in_solution(&self, index: usize) -> bool {
+        self.of(Role::Solution).any(|block| block.lines.contains(&index))
+    }
+
+    /// The students' own files, and then the supplied ones.
+    fn starter_files(&self) -> Vec<ProgramFile> {
+        let file = |block: &Block| ProgramFile {
+            name: block.name.as_deref().unwrap_or(DEFAULT_MAIN_FILE).to_owned(),
+            text: block.text.clone(),
+            is_supplied: block.role == Role::Supplied,
+        };
+        self.of(Role::Program).chain(self.of(Role::Supplied)).map(file).collect()
+    }
+
+    /// The program that students start from, if the assignment has one.
+    pub fn starter(&self) -> Result<Option<ProgramSource>, LineError> {
+        match (self.of(Role::Program).next(), self.of(Role::Supplied).next()) {
+            (Some(main), _) => join(&self.starter_files(), main.line()).map(Some),
+            (None, Some(supplied)) => Err((
+                supplied.line(),
+                "a supplied module needs a starter program. Add a ```program block".to_owned(),
+            )),
+            (None, None) => Ok(None),
+        }
+    }
+
+    /// The starter program with the solution's files in place of its own, and the line of the first of those.
+    pub fn solution(&self) -> Result<Option<(usize, ProgramSource)>, LineError> {
+        let Some(first) = self.of(Role::Solution).next() else { return Ok(None) };
+        let mut all = self.starter_files();
+        let is_single_file = all.len() <= 1 && self.of(Role::Solution).count() == 1;
+        for block in self.of(Role::Solution) {
+            let main = all.first().map_or(DEFAULT_MAIN_FILE, |main| main.name.as_str());
+            let file = ProgramFile::new(
+                block.name.as_deref().filter(|_| !is_single_file).unwrap_or(main),
+                &block.text,
+            );
+            match all.iter_mut().find(|other| other.name == file.name) {
+                Some(other) if other.is_supplied => {
+                    return Err((
+                        block.line(),
+                        format!("“{}” is supplied, so a solution cannot replace it", file.name),
+                    ));
+                }
+                Some(other) => *other = file,
+                None => all.push(file),
+            }
+        }
+        Ok(Some((first.line(), join(&all, first.line())?)))
     }
 
     /// Checks that no solution is left in the text that students receive. Fails on text under a "Solution" heading, or on a
@@ -74,14 +206,15 @@ impl StarterAndSolutionBlocks {
             let block = blocks.get(blocks.partition_point(|block| block.line_range.end <= index));
             block.is_some_and(|block| block.line_range.contains(&index))
         };
-        let in_solution =
-            |index| self.solution.as_ref().is_some_and(|program| program.source_line_range.contains(&index));
+        let in_solution = |index| self.is_in_solution(index);
         // A heading is harmless if only the solution block follows it.
         let last_visible =
             (first_line_index..lines.len()).rfind(|index| !in_solution(*index) && !lines[*index].is_empty());
         for index in (first_line_index..lines.len()).filter(|index| !in_solution(*index)) {
             let line = lines[index].to_lowercase();
-            let is_stray_fence = line.contains("solution") && (line.contains("```") || line.contains("~~~"));
+            let is_stray_fence = line.contains("solution")
+                && (line.contains("```") || line.contains("~~~"))
+                && !self.0.iter().any(|block| block.lines.start == index);
             let reveals = |rest: &str| !rest.is_empty() || Some(index) != last_visible;
             if is_stray_fence
                 || !in_other_block(index) && text_after_solution_heading(&line).is_some_and(reveals)
@@ -92,6 +225,35 @@ impl StarterAndSolutionBlocks {
             }
         }
         Ok(())
+    }
+}
+
+fn join(all: &[ProgramFile], line: usize) -> Result<ProgramSource, LineError> {
+    files::join(all).map(|text| ProgramSource::new(&text)).map_err(|error| (line, error.to_string()))
+}
+
+/// The name that an assignment's `text` gives its main file, if any.
+pub(super) fn main_file_name(text: &str) -> Option<String> {
+    let lines: Vec<&str> = text.lines().collect();
+    let blocks = markdown::fenced_blocks(&lines, 0);
+    let mut labels = blocks.iter().filter_map(|block| Label::parse(lines[block.line_range.start]));
+    let name = labels.find(|label| label.role == Role::Program)?.name?;
+    files::check_names([name]).is_ok().then(|| name.to_owned())
+}
+
+impl Assignment {
+    /// The task's description as Markdown: the file's body, without its programs and its lab.
+    #[doc(hidden)]
+    pub fn handout(&self) -> String {
+        let text = variants::expand(&self.text).unwrap_or_default();
+        let lines: Vec<&str> = text.lines().map(str::trim_end).collect();
+        let start = variants::header_range(&lines).end + 1;
+        let mut blocks = markdown::fenced_blocks(&lines, start);
+        blocks.retain(|block| Label::parse(lines[block.line_range.start]).is_some());
+        let kept =
+            (start..lines.len()).filter(|index| !blocks.iter().any(|it| it.line_range.contains(index)));
+        let body: String = kept.flat_map(|index| [lines[index], "\n"]).collect();
+        format!("{}\n", body.trim_matches('\n'))
     }
 }
 

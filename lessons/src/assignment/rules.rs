@@ -123,6 +123,9 @@ impl Assignment {
         if let Some(design) = self.design_of(learner_run) {
             return design;
         }
+        if let Some(run) = self.run_for_named_tests(learner_run) {
+            return run;
+        }
         let only_program =
             self.survives > 0 && self.goal.is_none() && self.breaks.is_empty() && self.keeps.is_empty();
         let replaced = only_program && !self.check_submission_rules(learner_run).broken_rules.is_empty();
@@ -144,7 +147,13 @@ impl Assignment {
         self.check_submission_rules(run).student_command_indices.len()
     }
 
-    /// Returns `None` if `learner_run` is from another lab.
+    /// The starting run with the program of `run`, which is all that named tests judge. `None` if the assignment has none, or
+    /// `run` is from another lab.
+    pub(super) fn run_for_named_tests(&self, run: &Run) -> Option<Run> {
+        self.has_named_tests().then(|| self.starting_run_with_learner_program(run))?
+    }
+
+    /// Returns `None` if `learner_run` is from another lab. The definition of an assignment's own lab never comes from that run.
     #[doc(hidden)]
     pub fn starting_run_with_learner_program(&self, learner_run: &Run) -> Option<Run> {
         let mut run =
@@ -231,12 +240,13 @@ impl SubmissionRuleReport {
             ignored_change_notes,
             ..
         } = self;
-        if normalized_run.lab_id() != starting.run.lab_id() {
-            broken_rules.push(format!(
-                "the run uses the lab “{}” instead of “{}”",
-                normalized_run.lab_id(),
-                starting.run.lab_id()
-            ));
+        if !normalized_run.has_same_lab(&starting.run) {
+            let (used, required) = (normalized_run.lab_id(), starting.run.lab_id());
+            broken_rules.push(if used == required {
+                "the run's lab or workload differs from the assignment's".to_owned()
+            } else {
+                format!("the run uses the lab “{used}” instead of “{required}”")
+            });
             return;
         }
         let names = normalized_run.lab().names();
@@ -278,6 +288,11 @@ impl SubmissionRuleReport {
             );
         }
         if may("program") {
+            let (starter, program) = (starting.run.parameters.code(), normalized_run.parameters.code());
+            match program.map(|program| super::supplied::restore(starter, program)).transpose() {
+                Ok(program) => normalized_run.parameters.set_code(program),
+                Err(error) => broken_rules.push(error.to_string()),
+            }
             adopt_changed_defaults(&mut normalized_run.parameters, starting);
         }
         for (id, is, was) in differing_settings(&normalized_run.parameters, &starting.run.parameters) {

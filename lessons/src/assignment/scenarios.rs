@@ -220,7 +220,7 @@ pub(super) fn run_with_script(start: &Run, script: &str) -> Result<Run, String> 
 }
 
 impl Requirement {
-    fn parse(value: &str, start: &Run) -> Result<Self, String> {
+    pub(super) fn parse(value: &str, start: &Run) -> Result<Self, String> {
         let (test, text) =
             value.split_once('|').map_or((value, ""), |(test, text)| (test.trim(), text.trim()));
         let (lab, names) = (start.lab(), start.lab().names());
@@ -305,7 +305,7 @@ impl Assignment {
     #[doc(hidden)]
     pub fn design_of(&self, run: &Run) -> Option<Run> {
         let given =
-            self.given.as_ref().filter(|given| given.run.lab_id() == run.lab_id() && self.has_scenarios())?;
+            self.given.as_ref().filter(|given| given.run.has_same_lab(run) && self.has_scenarios())?;
         let mut design = given.run.clone();
         design.parameters = run.parameters.clone();
         Some(design)

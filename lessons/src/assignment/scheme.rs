@@ -3,9 +3,11 @@
 use super::deadline::{Penalty, parse_timestamp};
 use super::feedback::Feedback;
 use super::incident::Incident;
+use super::named_tests::{self, NamedTest};
 use super::practice::Practice;
 use super::programs::LineError;
 use super::scenarios::Scenarios;
+use super::test_runner::TestResult;
 use super::variants::{self, Variants};
 use super::{Assignment, Grade, Grader};
 use crate::condition::Condition;
@@ -41,6 +43,8 @@ pub struct Scheme {
     pub feedback: Feedback,
     pub scenarios: Scenarios,
     pub incident: Incident,
+    /// The named tests, whose points are those of the run.
+    pub tests: Vec<NamedTest>,
     exercises: Vec<(f64, Spec)>,
     pub(super) milestones: Vec<Milestone>,
 }
@@ -67,6 +71,9 @@ pub struct Score {
     pub exercises: ExerciseMarks,
     /// What the tests covered, if a program has passed them.
     pub coverage: Option<CoverageReport>,
+    /// The result of each named test.
+    #[serde(default)]
+    pub tests: Vec<TestResult>,
 }
 
 impl Score {
@@ -125,7 +132,8 @@ impl Scheme {
     pub(super) fn parse(text: &str, assignment: &Assignment) -> Result<Self, LineError> {
         let mut scheme = Self { variants: Variants::parse(text)?, ..Self::default() };
         let (mut last, mut header_end) = (1, 1);
-        for (line, key, value) in variants::header_entries(&variants::expand(text)?) {
+        let text = variants::expand(text)?;
+        for (line, key, value) in variants::header_entries(&text) {
             let located = |reason| (line, reason);
             scheme.read(&key, value, assignment).map_err(located)?;
             if let Some(given) = &assignment.given {
@@ -147,6 +155,12 @@ impl Scheme {
             .validate()
             .and(scheme.incident.validate(has_scenarios))
             .map_err(|reason| (header_end, reason))?;
+        if let Some(given) = &assignment.given {
+            scheme.tests = named_tests::parse_all(&text, &given.run)?;
+        }
+        scheme
+            .add_up_tests()
+            .map_err(|reason| (scheme.tests.first().map_or(last, |it| it.line).max(last), reason))?;
         let left = scheme.run_points() - scheme.milestones.iter().map(|it| it.points).sum::<f64>();
         let reason = if scheme.points.is_none() && scheme.has_parts() {
             "“partial:” and “exercise:” need a “points:” line with the assignment's total"
@@ -158,6 +172,25 @@ impl Scheme {
             return Ok(scheme);
         };
         Err((last, reason.to_owned()))
+    }
+
+    /// Makes the total the sum of the tests and the exercises, if there are tests.
+    fn add_up_tests(&mut self) -> Result<(), String> {
+        if self.tests.is_empty() {
+            return Ok(());
+        }
+        let for_tests: f64 = self.tests.iter().map(|test| test.points).sum();
+        let sum = for_tests + self.exercises.iter().map(|(points, _)| points).sum::<f64>();
+        if for_tests < TOLERANCE {
+            Err("no test is worth any points. Give some of them a number above 0".to_owned())
+        } else if self.points.replace(sum).is_some_and(|total| (total - sum).abs() > TOLERANCE) {
+            Err(format!(
+                "the tests and exercises add up to {}. Correct “points:”, or remove it",
+                describe_points(sum)
+            ))
+        } else {
+            Ok(())
+        }
     }
 
     fn read(&mut self, key: &str, value: &str, assignment: &Assignment) -> Result<(), String> {
@@ -177,6 +210,9 @@ impl Scheme {
             }
             "partial" if assignment.has_scenarios() => {
                 return Err("an assignment with scenarios has no partial credit".to_owned());
+            }
+            "partial" if assignment.has_named_tests() => {
+                return Err("each test has its own points, so remove “partial:”".to_owned());
             }
             "partial" => {
                 let points = parse_points(first)?;
@@ -222,7 +258,7 @@ impl Scheme {
 
     /// Whether a submission can earn points without a run that passes.
     pub fn has_parts(&self) -> bool {
-        !self.exercises.is_empty() || !self.milestones.is_empty()
+        !self.exercises.is_empty() || !self.milestones.is_empty() || !self.tests.is_empty()
     }
 
     /// Whether both schemes give every student the same values and exercises.
@@ -278,7 +314,12 @@ impl Scheme {
     /// Describes the points and the deadline for students, one sentence each.
     pub fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        if self.points.is_some() && self.run_points() > TOLERANCE {
+        if !self.tests.is_empty() {
+            lines.push(format!(
+                "Each test earns its own points, {} in all",
+                describe_points(self.run_points())
+            ));
+        } else if self.points.is_some() && self.run_points() > TOLERANCE {
             lines.push(format!(
                 "A run that meets every requirement earns {}",
                 describe_points(self.run_points())
@@ -322,7 +363,7 @@ impl Assignment {
     /// Whether the assignment asks for a run or a program, and not only for answers to exercises.
     #[doc(hidden)]
     pub fn has_run_task(&self) -> bool {
-        self.has_goal() || self.has_scenarios()
+        self.has_goal() || self.has_scenarios() || self.has_named_tests()
     }
 
     /// Whether the assignment sets a goal for the learner's own run or program.
@@ -335,12 +376,9 @@ impl Assignment {
     #[doc(hidden)]
     pub fn score(&self, run: &Run, shown: RunPosition, finish: &dyn Fn(&mut Grader)) -> Score {
         let scheme = self.scheme();
-        let (run, points, coverage) = self.score_run(&scheme, run, shown, finish);
         Score {
-            run,
-            run_credit: points / scheme.total(),
             exercises: scheme.mark_exercises(&scheme.answers),
-            coverage,
+            ..self.score_run(&scheme, run, shown, finish)
         }
     }
 
@@ -350,9 +388,10 @@ impl Assignment {
         run: &Run,
         shown: RunPosition,
         finish: &dyn Fn(&mut Grader),
-    ) -> (Grade, f64, Option<CoverageReport>) {
+    ) -> Score {
+        let score = |run, points: f64| Score { run, run_credit: points / scheme.total(), ..Score::default() };
         if !self.has_run_task() {
-            return (Grade { done: Some(true), ..Grade::default() }, 0.0, None);
+            return score(Grade { done: Some(true), ..Grade::default() }, 0.0);
         }
         let grade_as = |assignment: &Assignment| {
             let mut grader = Grader::new(assignment, run, shown);
@@ -361,9 +400,13 @@ impl Assignment {
         };
         let grader = grade_as(self);
         let mut grade = grader.grade().clone();
-        if grade.done != Some(false) {
+        if !scheme.tests.is_empty() {
+            let tests = grader.all_test_results();
+            let earned = tests.iter().map(TestResult::earned).sum();
+            return Score { tests, ..score(grade, earned) };
+        } else if grade.done != Some(false) {
             let earned = grade.done.map_or(0.0, |_| scheme.run_points());
-            return (grade, earned, grader.coverage_report());
+            return Score { coverage: grader.coverage_report(), ..score(grade, earned) };
         }
         let mut earned = 0.0;
         for Milestone { points, test, text } in &scheme.milestones {
@@ -383,7 +426,7 @@ impl Assignment {
                 }
             }
         }
-        (grade, earned, None)
+        score(grade, earned)
     }
 
     /// The same starting run and limits, with `goal` as the only requirement.

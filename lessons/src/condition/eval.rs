@@ -1,7 +1,8 @@
 //! Evaluates conditions at a playback's current position.
 
-use super::{Comparison, Expression, spelling};
+use super::{Comparison, Expression, sizes, spelling};
 use run::Playback;
+use sim::debug::Root;
 use sim::names::{DisplayNames, NameKind};
 use sim::timeline_data::{MessageOutcome, OperationOutcome, OperationRecord, RoleCategory};
 use sim::view::{ActorStatus, ActorView, LogCellState};
@@ -123,6 +124,13 @@ pub(super) fn evaluate_expression(
             parameter_value(playback, &words[1])
         }
         Expression::BareWords(words) => ConditionValue::Text(words.join(" ")),
+        Expression::Call(name, arguments) if matches!(name.as_str(), "successes" | "failures") => {
+            let (since, arguments) = match arguments.split_last() {
+                Some((Expression::Span(since), others)) => (Time(since.0), others),
+                _ => (Time::ZERO, &arguments[..]),
+            };
+            prepare_call(name, arguments, playback, scope).count_operations(name == "successes", since)
+        }
         Expression::Call(name, arguments) => prepare_call(name, arguments, playback, scope).evaluate(name),
     }
 }
@@ -248,6 +256,11 @@ pub(super) const FUNCTION_NAMES: &[&str] = &[
     "count",
     "survived",
     "messages_per_request",
+    "successes",
+    "failures",
+    "disk_bytes",
+    "state_bytes",
+    "bytes_sent",
 ];
 
 pub(super) fn collect_unknown_functions(node: &Expression, unknown: &mut Vec<String>) {
@@ -344,6 +357,11 @@ impl FunctionCall<'_> {
             "did" => self.last_matching_command_time(),
             "survived" => saturating_number_value(self.playback.violation_free_search_run_count()),
             "messages_per_request" => self.messages_per_request(),
+            "disk_bytes" => self.largest_value(Root::Disk),
+            "state_bytes" => self.largest_value(Root::State),
+            "bytes_sent" => {
+                saturating_number_value(self.named_nodes().map(|node| self.playback.bytes_sent(node)).sum())
+            }
             "sent" | "received" | "lost" => self.last_matching_message_time(function_name),
             _ => self.evaluate_client_operation_function(function_name),
         }
@@ -382,6 +400,17 @@ impl FunctionCall<'_> {
             }
         }
         actors
+    }
+
+    /// The nodes that the first argument names, each once.
+    fn named_nodes(&self) -> impl Iterator<Item = ActorId> {
+        let named = self.actors_named_by_argument(0);
+        std::collections::BTreeSet::from_iter(named.into_iter().filter(|actor| actor.is_node())).into_iter()
+    }
+
+    fn largest_value(&self, root: fn(ActorId) -> Root) -> ConditionValue {
+        let sizes = self.named_nodes().map(|node| sizes::size_of_value(self.playback, root(node)));
+        sizes.max().map_or(ConditionValue::Missing, saturating_number_value)
     }
 
     fn any_named_actor_satisfies(&self, predicate: impl Fn(&ActorView) -> bool) -> ConditionValue {
@@ -558,25 +587,36 @@ impl FunctionCall<'_> {
         )
     }
 
+    /// The operations of the clients in the argument at `index` that match all the later arguments.
+    fn matching_operations(&self, index: usize) -> impl Iterator<Item = &OperationRecord> {
+        let clients = self.actors_named_by_argument(index);
+        let words: Vec<Vec<String>> = (index + 1..self.evaluated_arguments.len())
+            .map(|at| self.argument_text_with_aliases(at))
+            .collect();
+        self.playback.timeline().operations.iter().filter(move |operation| {
+            let matches = |word: &String| operation_has_field_value(operation, word);
+            clients.contains(&operation.client) && words.iter().all(|wordings| wordings.iter().any(matches))
+        })
+    }
+
+    /// Counts the matching operations that began at `since` or later, and have ended with success or without it.
+    fn count_operations(&self, is_success: bool, since: Time) -> ConditionValue {
+        let counted = self.matching_operations(0).filter(|operation| {
+            operation.invoked >= since
+                && operation.completed_by.is_some_and(|event| self.is_event_visible_to_condition(event))
+                && (operation.outcome == OperationOutcome::Ok) == is_success
+        });
+        saturating_number_value(counted.count() as u64)
+    }
+
     /// Evaluates `asked`, `pending`, `answered`, `failed`, `gave_up` or `answered_by`, and returns the latest time at which that
     /// happened to a matching client operation. The first argument names the client, except that `answered_by` takes the node
     /// first and the client second.
     fn evaluate_client_operation_function(&self, function_name: &str) -> ConditionValue {
         let first = usize::from(function_name == "answered_by");
-        let clients = self.actors_named_by_argument(first);
         let by = if first == 1 { self.actors_named_by_argument(0) } else { Vec::new() };
-        let words: Vec<Vec<String>> = (first + 1..self.evaluated_arguments.len())
-            .map(|at| self.argument_text_with_aliases(at))
-            .collect();
         let mut last: Option<Time> = None;
-        for operation in &self.playback.timeline().operations {
-            if !clients.contains(&operation.client)
-                || !words
-                    .iter()
-                    .all(|wordings| wordings.iter().any(|word| operation_has_field_value(operation, word)))
-            {
-                continue;
-            }
+        for operation in self.matching_operations(first) {
             let done = operation
                 .completed_by
                 .filter(|event| self.is_event_visible_to_condition(*event))

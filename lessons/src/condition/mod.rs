@@ -13,6 +13,8 @@
 //! |-|-|
 //! | current state | `now`, `up(n1)`, `down(n1)`, `paused(n1)`, `leads(n1)`, `role(n1)`, `version(n1)`, `reaches(n1)`, `cut(n1, n2)`, `field(n1, id)`, `entry(n1, 4)` (a cell in the lab's view, by column number or name), `in_log(n1, tea)`, `committed(n1, tea)`, `param(id)`, `holds(linearizable)`, `broken(linearizable)` |
 //! | operations | `asked(c1, tea)`, `pending(c1, tea)`, `answered(c1, tea)`, `failed(c1, tea)`, `gave_up(c1, tea)`, `answered_by(n1, c1, tea)`: each further word must match the operation's function, key, input or output |
+//! | counts of operations | `successes(c1, tea)`, `failures(*, get, 5s)`: a final time leaves out those that began earlier |
+//! | sizes | `disk_bytes(n1 n2)`, `state_bytes(*)` (the largest), `bytes_sent(*)` (the total) |
 //! | messages | `sent(n1, n3, append)`, `received(n1, n3, append)`, `lost(n1, n3, append)` |
 //! | commands | `did(cut)`, `did(crash, n1)`: a command that starts with these words |
 //! | facts | `fact(leader, n3, 2)`: a fact that the lab recorded, by name, node and values; `*` matches anything |
@@ -23,6 +25,7 @@
 
 mod eval;
 mod parse;
+mod sizes;
 mod spelling;
 pub(crate) mod validation;
 pub(crate) mod vocabulary;
@@ -76,6 +79,29 @@ impl Expression {
     }
 }
 
+/// Writes the expression much as its author did.
+impl fmt::Display for Expression {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::And(a, b) => write!(f, "({a} and {b})"),
+            Self::Or(a, b) => write!(f, "({a} or {b})"),
+            Self::Not(inner) => write!(f, "not {inner}"),
+            Self::Compare(how, a, b) => write!(f, "{a} {} {b}", how.symbol()),
+            Self::Add(a, b) => write!(f, "{a} + {b}"),
+            Self::Subtract(a, b) if matches!(**b, Self::Add(..) | Self::Subtract(..)) => {
+                write!(f, "{a} - ({b})")
+            }
+            Self::Subtract(a, b) => write!(f, "{a} - {b}"),
+            Self::Number(number) => write!(f, "{number}"),
+            Self::Span(span) => f.write_str(&span.to_command_syntax()),
+            Self::BareWords(words) => f.write_str(&words.join(" ")),
+            Self::Call(name, arguments) => {
+                write!(f, "{name}({})", Vec::from_iter(arguments.iter().map(Self::to_string)).join(", "))
+            }
+        }
+    }
+}
+
 /// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Comparison {
@@ -85,6 +111,19 @@ pub(crate) enum Comparison {
     AtMost,
     Greater,
     AtLeast,
+}
+
+impl Comparison {
+    fn symbol(self) -> &'static str {
+        match self {
+            Self::Equal => "=",
+            Self::NotEqual => "!=",
+            Self::Less => "<",
+            Self::AtMost => "<=",
+            Self::Greater => ">",
+            Self::AtLeast => ">=",
+        }
+    }
 }
 
 impl Condition {
@@ -139,6 +178,38 @@ impl Condition {
             let value = || eval::evaluate_expression(count, playback, ConditionEventWindow::default());
             function == "count" && matches!(value(), ConditionValue::Number(count) if count > *limit)
         })
+    }
+
+    /// The values that the false parts of the condition compare, in a clause such as “disk_bytes(n2) is 9120”. Returns `None` if
+    /// they compare nothing.
+    pub(crate) fn describe_measurements(&self, playback: &Playback) -> Option<String> {
+        let value =
+            |it: &Expression| eval::evaluate_expression(it, playback, ConditionEventWindow::default());
+        let mut pending = self.conjuncts();
+        pending.retain(|part| !value(part).is_truthy());
+        pending.reverse();
+        let mut clauses = Vec::new();
+        while let Some(part) = pending.pop() {
+            match part {
+                Expression::And(a, b) | Expression::Or(a, b) => pending.extend([&**b, &**a]),
+                Expression::Not(inner) => pending.push(inner),
+                Expression::Compare(_, a, b) => {
+                    let is_constant = |it: &Expression| {
+                        matches!(it, Expression::Number(_) | Expression::Span(_) | Expression::BareWords(_))
+                    };
+                    let measured = [&**a, &**b].into_iter().filter(|it| !is_constant(it));
+                    clauses.extend(measured.map(|it| match value(it) {
+                        ConditionValue::Missing | ConditionValue::Happened(None) => {
+                            format!("{it} has no value")
+                        }
+                        value => format!("{it} is {value}"),
+                    }));
+                }
+                _ => {}
+            }
+        }
+        clauses.dedup();
+        (!clauses.is_empty()).then(|| clauses.join(", and "))
     }
 
     /// The parts that `and` joins.

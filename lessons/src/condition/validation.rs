@@ -48,7 +48,10 @@ fn function_signature(name: &str) -> (&'static [FunctionArgumentType], usize, Fu
     match name {
         "up" | "down" | "paused" | "leads" => (&[Actors], 1, FunctionReturnType::Boolean),
         "role" => (&[Actors], 1, FunctionReturnType::Text),
-        "version" | "reaches" => (&[Actors], 1, FunctionReturnType::Number),
+        "version" | "reaches" | "disk_bytes" | "state_bytes" | "bytes_sent" => {
+            (&[Actors], 1, FunctionReturnType::Number)
+        }
+        "successes" | "failures" => (&[Actors, AnyType], 1, FunctionReturnType::Number),
         "cut" => (&[Actors, Actors], 2, FunctionReturnType::Boolean),
         "field" => (&[Actors, ActorField], 2, FunctionReturnType::AnyType),
         "entry" => (&[Actors, AnyType], 2, FunctionReturnType::AnyType),

@@ -1,0 +1,274 @@
+//! The header lines that define a programming assignment's named tests. The lines that belong to a test are indented.
+//!
+//! ```text
+//! test: lost-replies | 2 | An append whose reply is lost is applied once.
+//!   set: clients=2 seed=5                               settings, on top of the `lab:` line
+//!   for: 10s                                            the length of a run
+//!   at: 1s crash n1                                     a command of the script (repeatable)
+//!   chaos: low                                          random faults, in addition to the script
+//!   seeds: 3                                            the number of runs of the script
+//!   require: disk_bytes(*) <= 4000 | Disks stay small   what must hold at the end of each of those runs (repeatable)
+//!   search: 200k                                        the events that a search for a violation may simulate
+//!   survives: 10                                        or the number of that search's own tests
+//! ```
+
+use super::Assignment;
+use super::programs::LineError;
+use super::scenarios::{Requirement, with_settings};
+use super::variants::{self, HeaderLine};
+use run::Run;
+use run::failure_search::SearchBudget;
+use run::text_format::{parse_chaos_level, parse_run_length, parse_seed, parse_timed_command};
+use sim::chaos::ChaosLevel;
+use sim::kit::pluralize;
+use sim::{ProgramSource, Span};
+
+/// The keys of a test's own lines.
+const KEYS: &[&str] = &["set", "for", "at", "chaos", "seeds", "require", "search", "survives"];
+const MAX_TESTS: usize = 50;
+const MAX_NAME_CHARS: usize = 40;
+const MAX_SEEDS: u64 = 100;
+const MAX_SEARCH_EVENTS: u64 = 20_000_000;
+/// The limit on `survives:`. Each of those tests is simulated for every student.
+const MAX_SURVIVED_TESTS: u64 = 1_000;
+
+/// One test of a program. It passes if the program raises no error, every guarantee holds, and so does every requirement.
+#[derive(Clone, Debug)]
+pub struct NamedTest {
+    /// Letters, digits, hyphens and underscores, so it can be a file's name too.
+    pub name: String,
+    pub points: f64,
+    /// What the test checks, in the teacher's words.
+    pub sentence: String,
+    /// The number of its first line in the file, from 1.
+    pub line: usize,
+    /// The first run of the script, with the starter program.
+    pub(super) run: Run,
+    /// The number of runs of the script.
+    pub(super) seeds: u64,
+    pub(super) requirements: Vec<Requirement>,
+    pub(super) search: Option<SearchBudget>,
+    /// The random faults that the search starts from.
+    pub(super) search_chaos: ChaosLevel,
+}
+
+impl NamedTest {
+    /// The first run of the test's script, with `program`.
+    pub fn run_with(&self, program: &ProgramSource) -> Run {
+        let restored = super::supplied::restore(self.run.parameters.code(), program);
+        let mut run = self.run.clone();
+        run.parameters.set_code(Some(restored.unwrap_or_else(|_| program.clone())));
+        run
+    }
+
+    /// Describes how the test runs and what it requires, one sentence each.
+    pub fn describe(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        if self.seeds > 0 {
+            let chaos = if self.run.chaos == ChaosLevel::None { "" } else { " with random faults" };
+            lines.push(format!("{} of {}{chaos}", pluralize(self.seeds, "run"), Span(self.run.end.0)));
+            let names = self.run.lab().names();
+            lines.extend(self.run.commands.iter().map(|timed| {
+                format!("At {}: {}", Span(timed.at.at.0), names.format_with_aliases(&timed.command))
+            }));
+        }
+        lines.extend(self.requirements.iter().map(|it| format!("Required at the end: {}", it.text)));
+        lines.extend(self.search.map(|budget| match budget {
+            SearchBudget::Tests(tests) => {
+                format!("A search for a violation, in {}", pluralize(tests, "round"))
+            }
+            SearchBudget::Events(events) => {
+                format!("A search for a violation, in {}", pluralize(events, "event"))
+            }
+            SearchBudget::Unlimited => "A search for a violation".to_owned(),
+        }));
+        lines
+    }
+
+    /// Reads a `test:` line and its own `lines`. `start` is the assignment's starting run.
+    fn parse(first: &HeaderLine<'_>, lines: &[HeaderLine<'_>], start: &Run) -> Result<Self, LineError> {
+        let mut test = Self::from_first_line(first, start).map_err(|reason| (first.number, reason))?;
+        let has = |key: &str| lines.iter().any(|line| line.key == key);
+        for (index, line) in lines.iter().enumerate() {
+            let is_repeat = !matches!(&*line.key, "set" | "at" | "require")
+                && lines[..index].iter().any(|earlier| earlier.key == line.key);
+            if is_repeat {
+                return Err((line.number, format!("this test has two “{}:” lines. Remove one", line.key)));
+            }
+            test.read_setup(&line.key, line.value).map_err(|reason| (line.number, reason))?;
+        }
+        let end = test.run.end;
+        test.run.commands.retain(|timed| timed.at.at <= end);
+        // Commands and conditions are checked against the settings, wherever those are given.
+        for line in lines {
+            test.read_script(&line.key, line.value).map_err(|reason| (line.number, reason))?;
+        }
+        test.run.resolve_command_aliases();
+        test.run.sort_commands();
+        let has_script = has("at") || has("chaos") || has("require");
+        if !has("seeds") {
+            test.seeds = u64::from(has_script || test.search.is_none());
+        } else if test.seeds == 0 && (has_script || test.search.is_none()) {
+            let reason = "only a test that is just a search can have “seeds: 0”. Remove that line";
+            return Err((first.number, reason.to_owned()));
+        }
+        Ok(test)
+    }
+
+    fn from_first_line(line: &HeaderLine<'_>, start: &Run) -> Result<Self, String> {
+        let parts: Vec<&str> = line.value.splitn(3, '|').map(str::trim).collect();
+        let usage = "“test:” needs a name, points and a sentence, as in “test: restart | 2 | Writes survive a restart.”";
+        let [name, points, sentence] = parts[..] else { return Err(usage.to_owned()) };
+        if sentence.is_empty() {
+            return Err(usage.to_owned());
+        }
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+        if !name.starts_with(|c: char| c.is_ascii_alphanumeric())
+            || !name.chars().all(is_allowed)
+            || name.len() > MAX_NAME_CHARS
+        {
+            return Err(format!(
+                "“{name:.60}” cannot be a test's name. Use up to {MAX_NAME_CHARS} letters, digits, hyphens and underscores, \
+                 as in “lost-replies”"
+            ));
+        }
+        let points = points.parse().ok().filter(|points| (0.0..=1e6).contains(points));
+        let points =
+            points.ok_or_else(|| format!("“{:.60}” is not a number of points. {usage}", parts[1]))?;
+        Ok(Self {
+            name: name.to_owned(),
+            points,
+            sentence: sentence.to_owned(),
+            line: line.number,
+            run: start.clone(),
+            seeds: 1,
+            requirements: Vec::new(),
+            search: None,
+            search_chaos: start.chaos,
+        })
+    }
+
+    fn read_setup(&mut self, key: &str, value: &str) -> Result<(), String> {
+        match key {
+            "set" => {
+                for assignment in value.split_whitespace() {
+                    match assignment.strip_prefix("seed=") {
+                        Some(seed) => self.run.seed = parse_seed(seed).map_err(|error| error.to_string())?,
+                        None => self.run.parameters = with_settings(&self.run.parameters, assignment)?,
+                    }
+                }
+            }
+            "for" => self.run.end = parse_run_length(value).map_err(|error| error.to_string())?,
+            "chaos" => {
+                let wrong = || format!("“{value}” is not a chaos level. Use none, low, medium or high");
+                self.run.chaos = parse_chaos_level(value).ok_or_else(wrong)?;
+            }
+            "seeds" => {
+                let seeds = value.parse().ok().filter(|seeds| *seeds <= MAX_SEEDS);
+                self.seeds =
+                    seeds.ok_or_else(|| format!("“seeds: {value}” must be a number up to {MAX_SEEDS}"))?;
+            }
+            "search" | "survives" if self.search.is_some() => {
+                return Err("a test has one search. Remove either “search:” or “survives:”".to_owned());
+            }
+            "search" => self.search = Some(SearchBudget::Events(parse_event_count(value)?)),
+            "survives" => self.search = Some(SearchBudget::Tests(parse_survives(value)?)),
+            "at" | "require" => {}
+            _ => {
+                let unknown = crate::unknown_word_message("key", key, KEYS);
+                return Err(format!("an indented line belongs to the test above it: {unknown}"));
+            }
+        }
+        Ok(())
+    }
+
+    fn read_script(&mut self, key: &str, value: &str) -> Result<(), String> {
+        let run = &mut self.run;
+        if key == "require" {
+            self.requirements.push(Requirement::parse(value, run)?);
+        } else if key == "at" {
+            let timed = parse_timed_command(value).map_err(|error| error.to_string())?;
+            if timed.at.at > run.end {
+                return Err(format!("the command's time, {}, is after the end of the run", timed.at));
+            }
+            run.lab()
+                .check_in(&timed.command, &run.parameters, &run.commands)
+                .map_err(|it| it.to_string())?;
+            run.commands.push(timed);
+        }
+        Ok(())
+    }
+}
+
+/// Parses a number such as `5000`, `200k` or `2M`.
+fn parse_event_count(text: &str) -> Result<u64, String> {
+    let scaled =
+        |(suffix, unit): (&str, u64)| text.strip_suffix(suffix)?.parse::<u64>().ok()?.checked_mul(unit);
+    let events = [("k", 1_000), ("M", 1_000_000), ("", 1)].into_iter().find_map(scaled);
+    events.filter(|events| (1..=MAX_SEARCH_EVENTS).contains(events)).ok_or_else(|| {
+        format!(
+            "“search: {text}” must be a number of events up to {}M, such as 200k",
+            MAX_SEARCH_EVENTS / 1_000_000
+        )
+    })
+}
+
+/// Parses the value of a `survives:` line.
+pub(super) fn parse_survives(value: &str) -> Result<u64, String> {
+    let tests = value.parse().ok().filter(|tests| (1..=MAX_SURVIVED_TESTS).contains(tests));
+    tests
+        .ok_or_else(|| format!("“survives: {value}” must be a number of runs from 1 to {MAX_SURVIVED_TESTS}"))
+}
+
+/// Reads the tests in `text`, whose variables have been filled in. `start` is the assignment's starting run.
+pub(super) fn parse_all(text: &str, start: &Run) -> Result<Vec<NamedTest>, LineError> {
+    let header = variants::header_lines(text);
+    let mut tests = Vec::<NamedTest>::new();
+    for lines in header.chunk_by(|_, next| next.is_in_test) {
+        let Some((first, own)) = lines.split_first().filter(|(first, _)| first.key == "test") else {
+            continue;
+        };
+        if tests.len() == MAX_TESTS {
+            return Err((first.number, format!("an assignment can have at most {MAX_TESTS} tests")));
+        }
+        let test = NamedTest::parse(first, own, start)?;
+        if tests.iter().any(|other| other.name.eq_ignore_ascii_case(&test.name)) {
+            return Err((first.number, format!("two tests are called “{}”. Rename one of them", test.name)));
+        }
+        tests.push(test);
+    }
+    Ok(tests)
+}
+
+impl Assignment {
+    /// The assignment's tests. A `survives:` line outside any test counts as one test.
+    #[doc(hidden)]
+    pub fn tests(&self) -> Vec<NamedTest> {
+        let scheme = self.scheme();
+        let Some(given) = self.given.as_ref().filter(|_| self.survives > 0) else { return scheme.tests };
+        vec![NamedTest {
+            name: "survives".to_owned(),
+            points: scheme.run_points(),
+            sentence: "The program violates no guarantee, whatever faults are injected.".to_owned(),
+            line: 1,
+            run: given.run.clone(),
+            // As in grading, a starting run that has to meet a goal is not a test.
+            seeds: u64::from(self.breaks.is_empty() && self.goal.is_none()),
+            requirements: Vec::new(),
+            search: Some(SearchBudget::Tests(self.survives)),
+            search_chaos: given.run.chaos,
+        }]
+    }
+
+    /// Whether the header has `test:` lines.
+    #[doc(hidden)]
+    pub fn has_named_tests(&self) -> bool {
+        variants::header_entries(&self.text).iter().any(|(_, key, _)| key == "test")
+    }
+
+    /// Whether the assignment tests a program, with named tests or `survives:`.
+    #[doc(hidden)]
+    pub fn tests_program(&self) -> bool {
+        self.survives > 0 || self.has_named_tests()
+    }
+}

@@ -1,0 +1,26 @@
+//! The size of a node's state or disk.
+
+use run::Playback;
+use sim::debug::{Key, Root, Tree};
+
+/// The size of the value at `root` as compact JSON, in bytes, or 0 if there is none.
+pub(super) fn size_of_value(playback: &Playback, root: Root) -> u64 {
+    playback.read_value(root).map_or(0, |tree| json_bytes(&tree))
+}
+
+/// An object counts as a list of its attributes, so that their names make no difference.
+fn json_bytes(tree: &Tree) -> u64 {
+    let container = |parts: usize, contents: u64| 1 + parts.max(1) as u64 + contents;
+    match tree {
+        Tree::List(items) | Tree::Set(items) => container(items.len(), items.iter().map(json_bytes).sum()),
+        Tree::Map(entries) | Tree::Record { fields: entries, .. } => {
+            let entry = |(key, value): &(Key, Tree)| match key {
+                Key::Entry(key) => key.len() as u64 + 1 + json_bytes(value),
+                Key::Field(_) | Key::Index(_) => json_bytes(value),
+            };
+            container(entries.len(), entries.iter().map(entry).sum())
+        }
+        Tree::Text(text) => text.len() as u64 + 2,
+        scalar => scalar.to_string().len() as u64,
+    }
+}

@@ -1,0 +1,325 @@
+//! Assignments with named tests, several files and a lab of their own.
+
+use lessons::Assignment;
+use lessons::assignment::scheme::{Score, finish};
+use lessons::assignment::test_runner::{FailureReason, TestOutcome, TestResult, TestRunner};
+use lessons::assignment::{Grader, audit, includes, link};
+use lessons::condition::{Condition, ConditionEventWindow, ConditionValue};
+use run::Playback;
+use sim::code::files::{self, ProgramFile};
+use sim::{ProgramSource, RunPosition, Time};
+
+/// The manual's example.
+fn store_text() -> String {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../web/manual/named-tests.md");
+    let page = std::fs::read_to_string(path).unwrap();
+    page.split_once("~~~tested\n").unwrap().1.split_once("~~~\n").unwrap().0.to_owned()
+}
+
+fn parse(text: &str) -> Assignment {
+    Assignment::parse("x.md", text).unwrap_or_else(|error| panic!("{error}"))
+}
+
+fn solution_of(assignment: &Assignment) -> ProgramSource {
+    assignment.solution.as_ref().unwrap().run.parameters.code().unwrap().clone()
+}
+
+fn edited_solution(assignment: &Assignment, from: &str, to: &str) -> ProgramSource {
+    let solution = solution_of(assignment);
+    assert!(solution.text().contains(from), "{from}");
+    ProgramSource::new(&solution.text().replace(from, to))
+}
+
+fn runner(assignment: &Assignment, name: &str, program: &ProgramSource) -> TestRunner {
+    TestRunner::new(assignment.tests().iter().find(|test| test.name == name).unwrap(), program)
+}
+
+fn reason(assignment: &Assignment, name: &str, program: &ProgramSource) -> FailureReason {
+    let result = runner(assignment, name, program).finish();
+    result.failure().unwrap_or_else(|| panic!("{result:?}")).reason.clone()
+}
+
+fn score(assignment: &Assignment, program: &ProgramSource) -> Score {
+    let mut run = assignment.given.as_ref().unwrap().run.clone();
+    run.parameters.set_code(Some(program.clone()));
+    assignment.score(&run, RunPosition::START, &finish)
+}
+
+fn passed(score: &Score) -> Vec<&str> {
+    score.tests.iter().filter(|test| test.is_passed()).map(|test| test.name.as_str()).collect()
+}
+
+#[test]
+fn each_test_earns_its_own_points() {
+    let store = parse(&store_text());
+    assert_eq!((audit::check_solvable(&store), store.scheme().total()), (Ok(()), 10.0));
+    let starter = score(&store, store.given.as_ref().unwrap().run.parameters.code().unwrap());
+    assert_eq!((starter.run.done, starter.run_credit), (Some(false), 0.3), "{:?}", starter.run);
+    assert_eq!((passed(&starter), starter.run.why.len()), (vec!["basic", "small-disk"], 2));
+    assert_eq!(audit::milestone_warnings(&store).len(), 2);
+    let hoarder = edited_solution(&store, "flush()", "disk_append('log', r['type']); flush()");
+    assert_eq!(passed(&score(&store, &hoarder)), ["basic", "restart", "any-faults"]);
+}
+
+#[test]
+fn a_solution_that_fails_a_test_is_reported() {
+    let strict = parse(&store_text().replace("<= 200", "<= 5"));
+    let (_, reason) = audit::check_solvable(&strict).unwrap_err();
+    assert!(reason.contains("“small-disk”") && reason.contains("disk_bytes(n1) is "), "{reason}");
+}
+
+#[test]
+fn a_failure_opens_at_its_violation_however_the_work_is_sliced() {
+    let store = parse(&store_text());
+    let forgetful = edited_solution(&store, "disk.get(\"data\", {})", "{}");
+    for name in ["restart", "any-faults"] {
+        let whole = runner(&store, name, &forgetful).finish();
+        let mut sliced = runner(&store, name, &forgetful);
+        assert_eq!(std::iter::repeat_with(|| sliced.advance(7)).find_map(|it| it).as_ref(), Some(&whole));
+        let failure = whole.failure().unwrap();
+        assert!(
+            matches!(&failure.reason, FailureReason::Violation { guarantee, .. } if guarantee == "linearizable"),
+            "{failure:?}"
+        );
+        let mut playback = Playback::open(failure.open().unwrap());
+        while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
+        assert!(playback.has_violation(), "{name}");
+    }
+}
+
+#[test]
+fn errors_and_unmet_requirements_have_their_own_reasons() {
+    let store = parse(&store_text());
+    let invalid = reason(&store, "basic", &edited_solution(&store, "flush()", "flush(]"));
+    assert!(
+        matches!(&invalid, FailureReason::InvalidProgram { message } if message.contains("line 11 of main.py")),
+        "{invalid}"
+    );
+    let raised = runner(&store, "basic", &edited_solution(&store, "flush()", "1 // 0")).finish();
+    assert!(raised.message().unwrap().contains("ZeroDivisionError") && raised.events < 500, "{raised:?}");
+    let greedy = parse(&store_text().replace("successes(*) >= 20", "up(n1) and failures(*, write) > 0"));
+    assert_eq!(
+        reason(&greedy, "basic", &solution_of(&store)),
+        FailureReason::Requirement {
+            text: "At least 20 requests succeed".into(),
+            measured: Some("failures(*, write) is 0".into())
+        }
+    );
+}
+
+#[test]
+fn the_caller_can_run_the_search() {
+    let store = parse(&store_text());
+    let mut delegating = runner(&store, "any-faults", &solution_of(&store));
+    assert_eq!(delegating.advance(1), None);
+    assert_eq!(delegating.take_search().unwrap().budget_used(), Some((0, 5_000)));
+    assert!(matches!(delegating.finish_search(None, true, 5_000).outcome, TestOutcome::Undecided(_)));
+}
+
+#[test]
+fn grading_takes_only_the_students_own_files() {
+    let store = parse(&store_text());
+    let (solution, given) = (solution_of(&store), &store.given.as_ref().unwrap().run);
+    let main = files::split(solution.text()).remove(0);
+    let tampered = files::join(&[main.clone(), ProgramFile::supplied("commands.py", "1 // 0\n")]).unwrap();
+    for text in [&main.text, &tampered] {
+        assert_eq!(store.with_supplied_files(&ProgramSource::new(text)), Ok(solution.clone()));
+    }
+    let mut run = given.with_seed(9);
+    run.parameters.assign("think=10s").unwrap();
+    run.parameters.set_code(Some(ProgramSource::new(&tampered)));
+    assert_eq!(store.score(&run, RunPosition::START, &finish).run_credit, 1.0);
+    run.parameters.set_code(None);
+    let built_in = store.score(&run, RunPosition::START, &finish);
+    assert_eq!((built_in.run.done, built_in.run_credit, built_in.tests.len()), (Some(false), 0.0, 4));
+    let stopped = store.score(given, RunPosition::START, &|_| {});
+    assert_eq!((stopped.run.done, stopped.tests.len()), (None, 4));
+}
+
+#[test]
+fn known_results_are_not_computed_again() {
+    let store = parse(&store_text());
+    let result = |name: &str| TestResult {
+        name: name.to_owned(),
+        sentence: String::new(),
+        points: 1.0,
+        events: 1,
+        outcome: TestOutcome::Passed,
+    };
+    let known = ["basic", "restart", "small-disk", "any-faults"].map(result);
+    let mut grader = Grader::new(&store, &store.given.as_ref().unwrap().run, RunPosition::START);
+    grader.reuse_test_results(&known);
+    finish(&mut grader);
+    assert_eq!((grader.test_results(), grader.grade().done), (&known[..], Some(true)));
+}
+
+#[test]
+fn a_students_copy_has_everything_but_the_solution() {
+    let store = parse(&format!("{}```solution extra.py\nSECRET = 1\n```\n", store_text()));
+    assert_eq!(files::split(solution_of(&store).text()).len(), 3);
+    let packed = lessons::link_encoding::encode_text_for_url(&store.text);
+    let copy = link::read(&format!("#assignment={packed}")).unwrap().unwrap();
+    assert!(copy.solution.is_none() && !copy.text.contains("SECRET") && !copy.text.contains("flush"));
+    assert_eq!((&copy.given, copy.tests().len()), (&store.given, 4));
+    let names = Vec::from_iter(copy.starter_files().into_iter().map(|file| (file.name, file.is_supplied)));
+    assert_eq!(names, [("main.py".to_owned(), false), ("commands.py".to_owned(), true)]);
+    assert_eq!(
+        copy.handout(),
+        "Make the store durable. `execute` changes the data and returns the response.\n"
+    );
+}
+
+#[test]
+fn an_older_assignment_has_one_test() {
+    let echo =
+        parse("---\ntitle: T\nlab: yours workload=echo nodes=1\nfor: 2s\nsurvives: 1\npoints: 5\n---\n");
+    assert!(echo.tests_program() && !echo.has_named_tests() && echo.tests()[0].points == 5.0);
+    let passes = |body: &str| {
+        let program = ProgramSource::new(&format!("fn request(r) {{ reply(r, #{{ echo: {body} }}); }}"));
+        runner(&echo, "survives", &program).finish().is_passed()
+    };
+    assert!(passes("r.echo") && !passes("0"));
+}
+
+#[test]
+fn each_mistake_is_reported_on_its_line() {
+    for (from, to, line, hint) in [
+        ("basic | 1 |", "basic |", 5, "a name, points and a sentence"),
+        ("basic |", "../basic |", 5, "cannot be a test's name"),
+        ("basic | 1", "basic | NaN", 5, "not a number of points"),
+        ("test: restart", "test: Basic", 7, "two tests are called"),
+        ("  at: 1s crash n1", "  at: 1s crash n9", 8, "n9"),
+        ("  at: 1s crash n1", "  for: 1s", 9, "after the end"),
+        ("  seeds: 3", "  seed: 3", 10, "“seeds”"),
+        ("  seeds: 3", "seeds: 3", 10, "Indent it"),
+        ("  seeds: 3", "  seeds: 0", 7, "just a search"),
+        ("  seeds: 3", "  set: node=3", 10, "node=3"),
+        ("disk_bytes(n1)", "disk_byte(n1)", 13, "“disk_bytes”"),
+        ("search: 5k", "search: 5s", 15, "number of events"),
+        ("search: 5k", "search: 5k\n  survives: 2", 16, "one search"),
+        ("for: 3s", "survives: 3", 5, "tests replace"),
+        ("for: 3s", "points: 9", 5, "add up to 10 points"),
+        ("supplied commands.py", "supplied", 30, "needs the name"),
+        ("solution main.py", "solution commands.py", 42, "is supplied"),
+        ("supplied commands.py", "supplied a.py from a.py", 30, "cannot be read from here"),
+        ("supplied commands.py", "workload", 30, "lab: own"),
+    ] {
+        let error = Assignment::parse("x.md", &store_text().replace(from, to));
+        let error = error.err().unwrap_or_else(|| panic!("{to} is accepted"));
+        assert!(error.line == line && error.reason.contains(hint), "{to}: {error}");
+    }
+}
+
+#[test]
+fn blocks_are_filled_from_files_inside_the_folder() {
+    let text = |label: &str| format!("Text.\n<!--\n```lab from none.txt\n```\n-->\n```{label}\n```\nMore.");
+    let mut read = |path: &str| match path {
+        "lib/a.py" => Ok("\u{feff}'''\r\n```\r\n'''\r\n".to_owned()),
+        "big.py" => Ok("x".repeat(200_000)),
+        _ => Err("no such file".to_owned()),
+    };
+    let expanded = includes::expand("x.md", &text("supplied a.py from lib/a.py"), &mut read).unwrap();
+    assert!(expanded.ends_with("-->\n````supplied a.py\n'''\n```\n'''\n````\nMore."), "{expanded}");
+    assert_eq!(includes::expand("x.md", &expanded, &mut read).unwrap(), expanded);
+    let students = includes::expand_for_students("x.md", &text("solution from s.py"), &mut read).unwrap();
+    assert!(students.ends_with("-->\nMore."), "{students}");
+    let lesson = includes::expand("x.md", &text("program from build-raft-election~starter"), &mut read);
+    assert!(lesson.unwrap().contains("class Node"));
+    for (path, hint) in [
+        ("s.py", "no such file"),
+        ("../a.py", "inside"),
+        ("/lib/a.py", "inside"),
+        ("C:\\a.py", "inside"),
+        ("big.py", "larger"),
+        ("no~such", "no built-in lesson"),
+        ("lib/a.py\nx = 1", "must be empty"),
+    ] {
+        let error = includes::expand("x.md", &text(&format!("solution from {path}")), &mut read).unwrap_err();
+        assert!(error.line == 6 && error.reason.contains(hint), "{path}: {error}");
+    }
+}
+
+#[test]
+fn sizes_and_requests_are_measured() {
+    let program = "class Node:\n    def start(self, disk):\n        self.a_long_name = [10, 'ab']\n        \
+        if me() == 'n1':\n            write('k', {'x': [1, 2]})\n            send('n2', {'type': 'hi', 'pad': 'x' * 1000})\n    \
+        def message(self, m):\n        pass\n    def request(self, r):\n        reply(r, {'echo': r['echo']})\n";
+    let text = format!(
+        "---\ntitle: T\nlab: yours workload=echo nodes=2 clients=2 load=off\nfor: 9s\nat: 100ms echo c1 a to n1\n\
+         at: 1s echo c1 b to n1\nat: 1500ms crash n2\nat: 2s echo c2 c to n2\ngoal: down(n1)\n---\n```program\n{program}```\n"
+    );
+    let mut playback = Playback::new(parse(&text).given.unwrap().run);
+    playback.advance_to(Time::millis(9_000));
+    let number = |text: &str| {
+        let expression = Condition::parse(text).unwrap();
+        expression.validate_as_value_expression(Some(playback.run())).unwrap();
+        match expression.evaluate(&playback, ConditionEventWindow::default()) {
+            ConditionValue::Number(number) => number,
+            other => panic!("{text} is {other:?}"),
+        }
+    };
+    let (disk, state) = (r#"{"k":{"x":[1,2]}}"#.len() as i64, r#"[[10,"ab"]]"#.len() as i64);
+    assert_eq!(
+        ["disk_bytes(*)", "disk_bytes(n2)", "state_bytes(n1 n2)", "state_bytes(n2)"].map(number),
+        [disk, 2, state, 0]
+    );
+    assert!((1_000..1_200).contains(&number("bytes_sent(n1 n1 n2)")) && number("bytes_sent(n2)") == 0);
+    let counts =
+        ["successes(*)", "successes(c1, echo, 1s)", "successes(c2)", "failures(*)", "failures(*, 3s)"];
+    assert_eq!(counts.map(number), [2, 1, 0, 1, 0]);
+}
+
+const LISTS: &str = r#"---
+title: Lists
+lab: own
+for: 2s
+test: appends | 1 | An append is applied once.
+  require: successes(*, append) >= 3 | Appends succeed
+---
+```lab
+set: nodes=1 clients=1 think=50ms
+history: lists
+safety: linearizable
+```
+```workload
+from workload import *
+
+class Client:
+    def __init__(self, name):
+        self.count = 0
+
+    def next(self, last):
+        self.count += 1
+        return f"append x {self.count}" if self.count % 2 else "get x"
+
+class Checker(BaseChecker):
+    pass
+```
+```solution
+class Node:
+    def start(self, disk):
+        self.values = []
+
+    def request(self, r):
+        if r["type"] == "append":
+            self.values += [r["value"]]
+        reply(r, {"values": self.values} if r["type"] == "get" else {})
+```
+"#;
+
+#[test]
+fn an_assignments_own_lab_judges_the_program() {
+    let lists = parse(LISTS);
+    assert_eq!(audit::check_solvable(&lists), Ok(()));
+    let twice = edited_solution(&lists, "[r[\"value\"]]", "[r[\"value\"]] * 2");
+    let result = runner(&parse(&lists.text), "appends", &twice).finish();
+    assert!(result.failure().unwrap().open().unwrap().run.has_same_lab(&lists.given.as_ref().unwrap().run));
+    // The program passes with a workload that never reads, but a submitted run cannot bring its own.
+    let lenient = parse(&LISTS.replace("self.count % 2", "True"));
+    assert_eq!(score(&lenient, &twice).run_credit, 1.0);
+    let mut run = lenient.given.unwrap().run;
+    run.parameters.set_code(Some(twice));
+    assert_eq!(lists.score(&run, RunPosition::START, &finish).run_credit, 0.0);
+    let error = Assignment::parse("x.md", &LISTS.replace("history:", "histroy:")).unwrap_err();
+    assert!(error.line == 10 && error.reason.contains("line 2 of the lab block"), "{error}");
+}
