@@ -35,6 +35,8 @@ use crate::files::hosted::{self, ServerResponse};
 #[cfg(not(target_arch = "wasm32"))]
 use crate::files::local_lessons::{self, FileWatcher};
 use crate::files::persistence::{self, StatePersister};
+#[cfg(not(target_arch = "wasm32"))]
+use crate::files::program_folder::{self, WatchedProgram};
 use crate::panels::code::ProgramPanel;
 use crate::panels::code::reference::LanguageReferencePage;
 use crate::panels::command_palette::CommandPalette;
@@ -171,6 +173,8 @@ pub struct App {
     /// is being watched.
     #[cfg(not(target_arch = "wasm32"))]
     file_watcher: Option<FileWatcher>,
+    #[cfg(not(target_arch = "wasm32"))]
+    watched_program: Option<WatchedProgram>,
 }
 
 /// The longest press that counts as a click, in seconds; the same as egui's default. At run time the app extends this limit by
@@ -227,9 +231,14 @@ impl App {
         }
     }
 
-    /// Opens a lesson or assignment from disk, and reloads it whenever the file is saved.
+    /// Opens a lesson or assignment from disk, and reloads it whenever the file is saved. If `path` is a Python program or its
+    /// folder, it is the program that is reloaded.
     #[cfg(not(target_arch = "wasm32"))]
     pub fn open_lesson_and_watch_file(&mut self, content: UserLessonContent, path: std::path::PathBuf) {
+        if program_folder::is_program(&path) {
+            self.watched_program = Some(WatchedProgram::open(&mut self.state, content, path));
+            return;
+        }
         self.file_watcher = Some(FileWatcher::new(path));
         self.state.open_user_lesson_content(content);
     }
@@ -237,6 +246,10 @@ impl App {
     /// Polls the open file and reloads it if it has changed.
     #[cfg(not(target_arch = "wasm32"))]
     fn reload_watched_file(&mut self, context: &Context) {
+        if let Some(program) = &mut self.watched_program {
+            program.poll(&mut self.state, context.input(|input| input.time));
+            context.request_repaint_after(Duration::from_secs_f64(program_folder::POLL_INTERVAL_SECONDS));
+        }
         let Some(watched) = &mut self.file_watcher else { return };
         match watched.reload_if_changed(context.input(|input| input.time)) {
             Some(Ok(content)) => self.state.reload_user_content(content),
@@ -257,6 +270,8 @@ impl App {
             is_correction_check_due: false,
             #[cfg(not(target_arch = "wasm32"))]
             file_watcher: None,
+            #[cfg(not(target_arch = "wasm32"))]
+            watched_program: None,
         }
     }
 
@@ -356,12 +371,14 @@ impl App {
                 ServerResponse::Said(text) => self.state.toasts.show_message(text),
             }
         }
+        let mut opened = Vec::new();
         for file in dropped::take_dropped_files(context) {
             match file.bytes {
-                Ok(bytes) => self.state.open_file(&file.name, &bytes),
+                Ok(bytes) => opened.push((file.name, bytes)),
                 Err(error) => self.state.toasts.show_message(format!("{}: {error}", file.name)),
             }
         }
+        self.state.open_files(&opened);
     }
 
     fn advance_playback_and_timers(&mut self, context: &Context) {

@@ -23,7 +23,7 @@ function withGroups(nodes) {
     const role = GROUP_ROLES[node.role];
     const previous = nodes[index - 1];
     if (role && previous?.role !== node.role) {
-      const name = role === 'tablist' ? 'Panels' : previous?.name ?? 'Options';
+      const name = role === 'tablist' ? (node.name.includes('.py') ? 'Files' : 'Panels') : previous?.name ?? 'Options';
       group = { id: `group-${node.id}`, role, name, on: null, enabled: true, place: node.place, members: [] };
       all.push(group);
     }
@@ -60,7 +60,11 @@ export class Mirror {
       if (next) program.focus(next);
       this.hasTabbed = false;
     });
-    addEventListener('keydown', (event) => { this.hasTabbed = event.key === 'Tab'; }, true);
+    addEventListener('keydown', (event) => {
+      this.hasTabbed = event.key === 'Tab';
+      // In the editor, F12 goes to a definition instead of opening the browser's tools.
+      if (event.key === 'F12' && this.focus && this.focus === this.editorId && event.target !== this.editor) event.preventDefault();
+    }, true);
     addEventListener('pointerdown', () => { this.hasTabbed = false; }, true);
   }
 
@@ -80,14 +84,16 @@ export class Mirror {
     this.focus = focus;
     if (!node) return;
     const isControl = (other) => other.clickable && other.focusable && other.enabled && other.role !== '';
+    const isOtherFile = this.editorId !== node.id;
     this.editorId = node.id;
+    editor.readOnly = !node.enabled;
     this.beforeEditor = nodes.slice(0, index).findLast(isControl)?.id;
     // The editor may be the last control, and Tab must still leave it.
     this.afterEditor = [...nodes.slice(index + 1), ...nodes.slice(0, index)].find(isControl)?.id;
     editor.setAttribute('aria-label', node.name);
     Object.assign(editor.style, box(node.place));
     // While the user types, the app's copy lags behind.
-    if (document.activeElement !== editor && editor.value !== node.value) editor.value = node.value;
+    if ((isOtherFile || document.activeElement !== editor) && editor.value !== node.value) editor.value = node.value;
     if (hasEntered && this.hasTabbed) editor.focus();
   }
 

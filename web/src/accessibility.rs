@@ -38,7 +38,7 @@ pub struct AccessibleNode {
     pub value: String,
     /// Whether it is pressed or checked. `None` if it cannot be toggled.
     pub is_toggled_on: Option<bool>,
-    /// Whether the element accepts input, as opposed to being disabled.
+    /// Whether the element accepts input, as opposed to being disabled or read-only.
     pub enabled: bool,
     /// Whether a screen reader can click this element.
     pub clickable: bool,
@@ -158,7 +158,7 @@ fn to_accessible_node(
         description: node.description().unwrap_or_default().to_owned(),
         value: if value.is_empty() { numeric() } else { value },
         is_toggled_on: node.toggled().map(|toggled| toggled == Toggled::True),
-        enabled: !node.is_disabled(),
+        enabled: !node.is_disabled() && !node.is_read_only(),
         clickable: node.supports_action(accesskit::Action::Click),
         focusable: node.supports_action(accesskit::Action::Focus),
         bounds: CssRect {

@@ -11,6 +11,7 @@ use sim::{ActorId, RunPosition};
 use super::window::{self, LaunchTarget};
 use super::{EXIT_OK, lessons};
 use crate::action::{self, Selection, UiAction};
+use crate::files::program_folder::{self, WatchedProgram};
 use crate::raster::{self, ScreenshotOptions};
 use crate::screenshot;
 use crate::shell::App;
@@ -179,9 +180,13 @@ fn build_lesson_or_link_state(args: &ScreenshotArgs) -> Result<State, CliError> 
             LaunchTarget::Run(link) => {
                 State::from_link(&link, ::run::playback::DEFAULT_MAX_EVENTS).map_err(CliError::Other)?
             }
-            LaunchTarget::Own(own, _) => {
+            LaunchTarget::Own(own, path) => {
                 let mut state = State::at_welcome_screen(SavedState::default());
-                state.open_user_lesson_content(*own);
+                if program_folder::is_program(&path) {
+                    WatchedProgram::open(&mut state, *own, path);
+                } else {
+                    state.open_user_lesson_content(*own);
+                }
                 state.pause_playback();
                 state
             }

@@ -7,7 +7,7 @@ use eframe::egui::ViewportBuilder;
 use eframe::icon_data::from_png_bytes;
 
 use super::{EXIT_OK, run_spec};
-use crate::files::local_lessons;
+use crate::files::{local_lessons, program_folder};
 use crate::shell::App;
 use crate::state::learning::user_lessons::UserLessonContent;
 use crate::state::pages::history::ImportedHistorySession;
@@ -30,7 +30,7 @@ pub enum LaunchTarget {
     /// An operation history that was imported from a file.
     History(Box<ImportedHistorySession>),
     /// A user-written lesson, course or assignment, and the path it was loaded from. The app reloads it whenever it changes on
-    /// disk.
+    /// disk. The path can also be a Python program or its folder, which comes with its assignment or with no lessons.
     Own(Box<UserLessonContent>, PathBuf),
 }
 
@@ -77,6 +77,11 @@ fn open_run_with_program(
 /// no other known format is read as an operation history.
 pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, CliError> {
     let path = Path::new(file_or_link);
+    if program_folder::is_program(path) {
+        console::program_folder::load_program(path)?;
+        let assignment = program_folder::load_assignment(path).map_err(CliError::Other)?;
+        return Ok(LaunchTarget::Own(Box::new(assignment), path.to_owned()));
+    }
     if path.exists()
         && let Some(own) = local_lessons::load_lesson_content(path).map_err(CliError::Other)?
     {

@@ -4,6 +4,7 @@
 //! |-|-|
 //! | `dropped` | those that are dropped on the window or chosen in a file picker |
 //! | `local_lessons` | an author's lessons on disk, which are reloaded when they change |
+//! | `program_folder` | a learner's program on disk, which is rerun when it changes |
 //! | `hosted` | those beside the web page, and the submissions that go back to its server |
 //! | `export` | pictures and logs of a run |
 //! | `saving` | any file that the user saves or downloads |
@@ -18,6 +19,8 @@ pub(crate) mod hosted;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) mod local_lessons;
 pub(crate) mod persistence;
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) mod program_folder;
 mod saving;
 pub(crate) mod web_app;
 

@@ -2,31 +2,41 @@
 
 mod buttons;
 pub(super) mod coverage;
+mod definition;
 mod line_map;
 mod lines;
+mod open_file;
 pub(crate) mod reference;
 mod stepping;
+mod tabs;
 mod typeahead;
+mod zip;
 
 use eframe::egui::text::LayoutJob;
-use eframe::egui::text_edit::TextEditState;
-use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
+use eframe::egui::{Align, Context, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
+use sim::code::files;
 use sim::code::{Language, ProgramError};
+use sim::kit::capitalized;
 
 use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::icons::Icon;
 use crate::panels::debugger::origin::ReceivedResponse;
+use crate::panels::debugger::wording::short_location;
 use crate::state::State;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::widgets::code::EditorRequest;
 use crate::widgets::{self, CodeEditor};
 use buttons::{
-    show_debug_button, show_header_links, show_program_menu, show_program_run_buttons, show_title_row,
+    show_debug_button, show_header_links, show_program_menu, show_program_run_buttons, show_python_menu,
+    show_title_row,
 };
 use coverage::UntestedLines;
 use line_map::LineMap;
 use lines::ExecutedLineHighlights;
+use open_file::{OpenFile, file_at_line};
 use stepping::StepMarks;
+use tabs::FileTabs;
 use typeahead::DeferredKeyBuffer;
 
 /// The minimum height of the program panel, in points, at which it has a title row. In a shorter panel, the row's controls move
@@ -34,6 +44,7 @@ use typeahead::DeferredKeyBuffer;
 const MIN_HEIGHT_FOR_TITLE: f32 = 260.0;
 /// The width that the program's buttons need beside the step buttons, in points. With less, some move into the program menu.
 const MIN_WIDTH_FOR_ALL_BUTTONS: f32 = 330.0;
+const GO_BACK_LABEL: &str = "Back from the definition";
 
 /// The program text that is being edited, with its syntax error and what it was loaded for.
 struct EditorBuffer {
@@ -43,6 +54,7 @@ struct EditorBuffer {
     draft_storage_key: Option<String>,
     /// The saved draft as of the previous frame, which reveals a change from outside the editor.
     known_draft: Option<String>,
+    /// The text of all the files, as [`files::join`] writes it.
     text: String,
     syntax_error: Option<ProgramError>,
 }
@@ -54,18 +66,26 @@ enum EditorButtonAction {
     TestProgram,
     DiscardChanges,
     SaveToFile,
+    SaveAsZip,
+    Find,
+    NewFile,
+    RestoreFile,
+    GoToDefinition,
+    GoBack,
 }
 
 /// The state of the program panel.
 #[derive(Default)]
 pub struct ProgramPanel {
     buffer: Option<EditorBuffer>,
+    open_file: OpenFile,
+    tabs: FileTabs,
     /// The editor's text, if it was edited in this frame.
     text_edited_this_frame: Option<String>,
     executed_lines: ExecutedLineHighlights,
     step_marks: StepMarks,
     untested_lines: UntestedLines,
-    /// The line to scroll to in the next frame.
+    /// The line of the whole program to scroll to in the next frame.
     line_to_scroll_to: Option<u32>,
     /// The source line of the program error that has stopped a node, if any. The editor scrolls to the line only when this value
     /// changes.
@@ -73,10 +93,6 @@ pub struct ProgramPanel {
     /// The first line that a hint has named, once the editor has scrolled to it.
     first_suspect_line: Option<u32>,
     deferred_keys: DeferredKeyBuffer,
-}
-
-fn editor_id() -> Id {
-    Id::unique("program")
 }
 
 impl ProgramPanel {
@@ -137,6 +153,7 @@ impl ProgramPanel {
             return;
         }
         let mut buffer = self.take_current_editor_buffer(ui.ctx(), state, running);
+        self.open_file.update(ui.ctx(), &buffer.text);
         let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
         let is_tall = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         let has_title = is_tall && !state.is_debugging();
@@ -169,11 +186,23 @@ impl ProgramPanel {
                             request = Some(EditorButtonAction::DiscardChanges);
                         }
                     }
+                    if is_narrow && self.open_file.can_go_back() && ui.button(GO_BACK_LABEL).clicked() {
+                        request = Some(EditorButtonAction::GoBack);
+                    }
+                    if language == Language::Python {
+                        request = show_python_menu(ui, self.tabs.deleted_file()).or(request);
+                    }
                     request = show_program_menu(ui, state, &buffer, actions).or(request);
                     if !has_title {
                         show_header_links(ui, state, language, is_phone_layout, actions);
                     }
                 });
+                if !is_narrow
+                    && self.open_file.can_go_back()
+                    && widgets::icon_button(ui, Icon::ArrowLeft, GO_BACK_LABEL, "Shift+F12").clicked()
+                {
+                    request = Some(EditorButtonAction::GoBack);
+                }
                 if !is_narrow
                     && buffer.is_modified()
                     && widgets::text_link(ui, "Discard my changes").clicked()
@@ -183,40 +212,86 @@ impl ProgramPanel {
             });
         });
         ui.add_space(spacing::TIGHT_GAP);
-        if ui.memory(|memory| memory.has_focus(editor_id()))
-            && ui.input_mut(|input| input.consume_key(Modifiers::COMMAND, Key::Enter))
-        {
+        let has_focus = self.open_file.has_focus(ui.ctx());
+        let is_pressed =
+            |modifiers, key| has_focus && ui.input_mut(|input| input.consume_key(modifiers, key));
+        if is_pressed(Modifiers::COMMAND, Key::Enter) {
             request = Some(EditorButtonAction::RunProgram);
         }
-        self.show_editor_and_status_line(ui, state, &mut buffer, is_tall, actions);
+        let neighbour = [Key::PageUp, Key::PageDown].into_iter().find(|key| is_pressed(Modifiers::ALT, *key));
+        let from_editor = self.show_editor_and_status_line(ui, state, &mut buffer, is_tall, actions);
+        if let Some(key) = neighbour {
+            self.open_file.open_neighbour(ui.ctx(), key == Key::PageDown);
+        }
+        if let Some(request) = request.or(from_editor) {
+            self.carry_out(ui.ctx(), state, &mut buffer, request, actions);
+        }
+        self.buffer = Some(buffer);
+    }
+
+    fn carry_out(
+        &mut self,
+        context: &Context,
+        state: &State,
+        buffer: &mut EditorBuffer,
+        request: EditorButtonAction,
+        actions: &mut Vec<UiAction>,
+    ) {
+        context.request_repaint();
         match request {
-            Some(EditorButtonAction::RunProgram) if buffer.can_run() => {
+            EditorButtonAction::RunProgram if buffer.can_run() => {
                 actions.push(UiAction::Edit(RunEdit::Code(buffer.text.clone())))
             }
-            Some(EditorButtonAction::TestProgram) if buffer.syntax_error.is_none() => {
+            EditorButtonAction::TestProgram if buffer.syntax_error.is_none() => {
                 actions
                     .extend(buffer.is_modified().then(|| UiAction::Edit(RunEdit::Code(buffer.text.clone()))));
                 actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
                 actions.push(UiAction::Search(ViolationSearchAction::StartSearch));
             }
-            Some(EditorButtonAction::DiscardChanges) => {
-                (buffer.text, buffer.syntax_error) = (running.to_owned(), None);
-                self.text_edited_this_frame = Some(buffer.text.clone());
+            EditorButtonAction::DiscardChanges => {
+                let running = buffer.running_program_at_load.clone();
+                self.set_text(context, state, buffer, running);
             }
-            Some(EditorButtonAction::SaveToFile) => {
+            EditorButtonAction::SaveToFile => {
+                let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
                 actions.push(UiAction::Save(
                     format!("program.{}", language.extension()),
                     buffer.text.clone().into_bytes(),
                 ));
             }
-            Some(EditorButtonAction::TestProgram) => {
+            EditorButtonAction::TestProgram => {
                 actions.push(UiAction::Say(
                     "Nothing was tested. Fix the error below the program first".to_owned(),
                 ));
             }
-            Some(EditorButtonAction::RunProgram) | None => {}
+            EditorButtonAction::RunProgram => {}
+            EditorButtonAction::SaveAsZip => {
+                actions
+                    .push(UiAction::Save("program.zip".to_owned(), zip::pack(&files::spans(&buffer.text))));
+            }
+            EditorButtonAction::Find => widgets::code::find::open(context, self.open_file.editor_id(), None),
+            EditorButtonAction::NewFile => self.tabs.ask_for_new_file(),
+            EditorButtonAction::RestoreFile => {
+                match self.tabs.restore_deleted_file(context, &buffer.text, &mut self.open_file) {
+                    Ok(text) => self.set_text(context, state, buffer, text),
+                    Err(error) => actions.push(UiAction::Say(format!("Nothing was restored: {error}"))),
+                }
+            }
+            EditorButtonAction::GoToDefinition => {
+                let outcome = run::on_demand::call(|| self.open_file.go_to_definition(context, &buffer.text));
+                actions.extend(outcome.err().map(UiAction::Say));
+            }
+            EditorButtonAction::GoBack => self.open_file.go_back(context),
         }
-        self.buffer = Some(buffer);
+    }
+
+    /// Replaces the text of the whole program with the user's edit.
+    fn set_text(&mut self, context: &Context, state: &State, buffer: &mut EditorBuffer, text: String) {
+        buffer.text = text;
+        buffer.syntax_error = state.lab().read_code(&buffer.text).err();
+        self.text_edited_this_frame = Some(buffer.text.clone());
+        self.open_file.update(context, &buffer.text);
+        context.request_repaint();
     }
 
     /// Takes the editor's buffer out of `self`. If the running program or the exercise has changed, or the draft was replaced,
@@ -239,7 +314,8 @@ impl ProgramPanel {
             }
             // Undo must not bring back another exercise's program.
             Some(buffer) if buffer.draft_storage_key != draft_storage_key => {
-                TextEditState::default().store(context, editor_id());
+                self.open_file.reset(context);
+                self.tabs = FileTabs::default();
                 self.line_to_scroll_to = Some(1);
             }
             _ => {}
@@ -256,7 +332,7 @@ impl ProgramPanel {
     }
 
     /// Shows the program editor with a status line below it. The status line shows the current error, or else where and when the
-    /// highlighted lines ran, or else a usage hint if `show_hint` is set.
+    /// highlighted lines ran, or else a usage hint if `show_hint` is set. Returns what the user has asked for in the editor.
     fn show_editor_and_status_line(
         &mut self,
         ui: &mut Ui,
@@ -264,7 +340,7 @@ impl ProgramPanel {
         buffer: &mut EditorBuffer,
         show_hint: bool,
         actions: &mut Vec<UiAction>,
-    ) {
+    ) -> Option<EditorButtonAction> {
         let can_step = state.is_debugging() && state.can_trace_lines();
         let line_map = LineMap::new(&buffer.running_program_at_load, &buffer.text);
         let new_step = self.step_marks.update(ui, state, line_map);
@@ -278,6 +354,11 @@ impl ProgramPanel {
         let new_suspect = first_suspect
             .filter(|_| std::mem::replace(&mut self.first_suspect_line, first_suspect) != first_suspect);
         let first_untested = self.untested_lines.update(ui, state, is_running);
+        // A replay must not take the learner out of the file that they are typing in.
+        let first_line = first_line.filter(|line| {
+            !self.open_file.has_focus(ui.ctx())
+                || file_at_line(&buffer.text, *line) == self.open_file.span(&buffer.text).name
+        });
         let reveal = self
             .line_to_scroll_to
             .take()
@@ -286,7 +367,17 @@ impl ProgramPanel {
             .or(stopped_at.filter(|_| has_stopped))
             .or(new_suspect)
             .or(first_line);
+        if let Some(line) = reveal {
+            self.open_file.open(ui.ctx(), file_at_line(&buffer.text, line));
+        }
+        let reveal = reveal.or(self.open_file.finish_jump(ui.ctx(), &buffer.text));
         let error = buffer.syntax_error.clone().or(stopped);
+        let error_line = error.as_ref().map(|error| error.line);
+        if let Some(text) = self.tabs.show(ui, state, &buffer.text, &mut self.open_file, error_line, actions)
+        {
+            self.set_text(ui.ctx(), state, buffer, text);
+        }
+        let file = self.open_file.span(&buffer.text);
         let traceback = state.program_traceback().filter(|_| is_running && buffer.syntax_error.is_none());
         let callers = traceback.map_or(&[][..], |traceback| &traceback.callers);
         let has_untested = error.is_none() && !can_step && !self.untested_lines.line_numbers().is_empty();
@@ -296,10 +387,12 @@ impl ProgramPanel {
             (None, _) if response_here.is_some() => String::new(),
             (None, _) if can_step => stepping::status_text(state, is_running),
             (None, _) if !suspects.is_empty() => {
-                format!("Suspect lines: {}", sim::kit::join_as_prose_list(&suspects))
+                let places = suspects.iter().map(|line| short_location(state.locate_line(*line)));
+                format!("Suspect lines: {}", sim::kit::join_as_prose_list(places))
             }
             (None, Some(caption)) => caption.to_owned(),
             (None, None) if has_untested => "The grey lines never ran in the tests.".to_owned(),
+            (None, None) if show_hint && file.is_supplied => format!("{}.", read_only_message(file.name)),
             (None, None) if show_hint => editor_hint_text(state, is_running),
             (None, None) => String::new(),
         };
@@ -327,9 +420,10 @@ impl ProgramPanel {
             .max(0.0);
         let (text, foot) = whole.split_top_bottom_at_y(whole.bottom() - height);
 
-        let editor = CodeEditor::new(editor_id(), "Your program")
+        let editor = CodeEditor::new(self.open_file.editor_id(), "Your program")
+            .file(&file)
             .default_language(state.program_language())
-            .error_line(error.as_ref().map(|error| error.line))
+            .error_line(error_line)
             .highlighted_lines(self.executed_lines.line_numbers())
             .suspect_lines(&suspects)
             .untested_lines(self.untested_lines.line_numbers())
@@ -337,15 +431,18 @@ impl ProgramPanel {
             .annotations(can_step.then_some(&self.step_marks.annotations), self.step_marks.current_line)
             .scroll_to_line(reveal);
         let mut text_ui = ui.new_child(UiBuilder::new().id_salt("text").max_rect(text));
-        let (response, request) = editor.show_with_requests(&mut text_ui, &mut buffer.text);
-        if let Some(request) = request {
-            stepping::ask(state, request, line_map, actions);
-        }
+        let mut file_text = file.text.to_owned();
+        let (response, request) = editor.show_with_requests(&mut text_ui, &mut file_text);
         self.deferred_keys.set_editor_rect(response.rect);
-        if response.changed() {
-            buffer.syntax_error = state.lab().read_code(&buffer.text).err();
-            self.text_edited_this_frame = Some(buffer.text.clone());
+        if std::mem::take(&mut self.open_file.wants_focus) {
+            response.request_focus();
             ui.ctx().request_repaint();
+        }
+        if response.changed() {
+            match replace_file(&buffer.text, &file, file_text) {
+                Ok(text) => self.set_text(ui.ctx(), state, buffer, text),
+                Err(message) => actions.push(UiAction::Say(message)),
+            }
         }
 
         let foot = foot.with_min_y((foot.top() + spacing::TIGHT_GAP).min(foot.bottom()));
@@ -353,7 +450,8 @@ impl ProgramPanel {
         ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(ui, |ui| {
             if let Some(error) = &error {
                 ui.horizontal(|ui| {
-                    widgets::verdict_heading(ui, Verdict::Violated, &format!("Line {}", error.line));
+                    let place = files::locate(&buffer.text, error.line).to_string();
+                    widgets::verdict_heading(ui, Verdict::Violated, &capitalized(&place));
                     if widgets::text_link(ui, "Go to the line").clicked() {
                         self.line_to_scroll_to = Some(error.line);
                     }
@@ -371,14 +469,23 @@ impl ProgramPanel {
                 }
             }
             if has_untested {
-                self.line_to_scroll_to = self.untested_lines.show_link_to_next(ui);
+                self.line_to_scroll_to = self.untested_lines.show_link_to_next(ui, state);
             }
             for (function, line) in callers {
-                if widgets::text_link(ui, &format!("Called from {function} at line {line}")).clicked() {
+                let place = state.locate_line(*line);
+                if widgets::text_link(ui, &format!("Called from {function} at {place}")).clicked() {
                     self.line_to_scroll_to = Some(*line);
                 }
             }
         });
+        match request? {
+            EditorRequest::Line(request) => {
+                stepping::ask(state, request, line_map, actions);
+                None
+            }
+            EditorRequest::GoToDefinition => Some(EditorButtonAction::GoToDefinition),
+            EditorRequest::GoBack => Some(EditorButtonAction::GoBack),
+        }
     }
 }
 
@@ -390,6 +497,23 @@ impl EditorBuffer {
     fn can_run(&self) -> bool {
         self.is_modified() && self.syntax_error.is_none()
     }
+}
+
+fn read_only_message(file: &str) -> String {
+    format!("The assignment supplies {file}, so you cannot change it")
+}
+
+/// Returns `program` with `text` in place of `file`. The error is a message for the user.
+fn replace_file(program: &str, file: &files::FileSpan<'_>, text: String) -> Result<String, String> {
+    if file.is_supplied {
+        return Err(read_only_message(file.name));
+    }
+    let changed = tabs::change_files(program, |files| {
+        if let Some(edited) = files.iter_mut().find(|it| it.name == file.name) {
+            edited.text = text;
+        }
+    });
+    changed.map_err(|error| format!("That edit was not made: {error}"))
 }
 
 pub(super) fn earlier_draft_label(state: &State, draft: &str) -> String {

@@ -122,7 +122,7 @@ impl State {
         let is_run = run::text_format::has_run_header(&text);
         let opened = if [".py", ".rhai"].iter().any(|ending| name.to_lowercase().ends_with(ending)) && !is_run
         {
-            self.open_program_file(bytes).map_err(|error| format!("{name}: {error}"))
+            self.open_program_files(&[(name, bytes)])
         } else if is_run {
             self.open_link_or_run_text(&text).map_err(|error| format!("{name}: {error}"))
         } else {

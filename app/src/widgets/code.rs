@@ -3,7 +3,7 @@
 mod annotations;
 mod commands;
 mod completion;
-mod cursor;
+pub(crate) mod cursor;
 pub(crate) mod find;
 mod indent;
 
@@ -16,6 +16,7 @@ use eframe::egui::{
     Response, ScrollArea, Shape, Stroke, StrokeKind, TextBuffer, TextEdit, Ui, UiBuilder, accesskit, pos2,
     text_edit::TextEditOutput, vec2,
 };
+use sim::code::files::FileSpan;
 use sim::code::{Language, TokenKind};
 
 use crate::theme::{self, Palette, TextSize, spacing};
@@ -27,6 +28,16 @@ use indent::AutoIndentBuffer;
 /// Marking a match takes time in proportion to its position in the text.
 const MAX_MARKED_MATCHES: usize = 200;
 const TEXT_MARGIN: Margin = Margin { left: 4, right: 24, top: 6, bottom: 24 };
+
+/// What the user has asked for that the editor cannot do itself.
+#[derive(Clone, Copy)]
+pub(crate) enum EditorRequest {
+    Line(LineRequest),
+    /// Go to the definition of the name at the cursor.
+    GoToDefinition,
+    /// Return from a definition.
+    GoBack,
+}
 
 /// An editor for Python or Rhai, with syntax highlighting and automatic indentation. It fills the available space.
 pub struct CodeEditor<'a> {
@@ -43,6 +54,11 @@ pub struct CodeEditor<'a> {
     /// The lines that have run, in order, while the debugger is open.
     annotations: Option<&'a [Annotation]>,
     current_line: Option<u32>,
+    /// The number of the program's lines that precede the text. Marks and requests count the lines of the whole program.
+    lines_before: u32,
+    is_read_only: bool,
+    /// The language, if the text is only a part of the program.
+    language: Option<Language>,
 }
 
 /// Shows a code editor that is twelve lines high. `error_line` is the line that has an error, counting from 1.
@@ -73,12 +89,30 @@ impl<'a> CodeEditor<'a> {
             can_list_runs: false,
             annotations: None,
             current_line: None,
+            lines_before: 0,
+            is_read_only: false,
+            language: None,
         }
     }
 
     /// Sets the language to assume while the text gives no clue.
     pub(crate) fn default_language(self, default_language: Language) -> Self {
         Self { default_language, ..self }
+    }
+
+    /// Says which file of the program the text is. A supplied file refuses typing, and the caller must discard any other change.
+    pub(crate) fn file(self, file: &FileSpan<'_>) -> Self {
+        let language = (file.lines_before > 0).then_some(Language::Python);
+        Self { lines_before: file.lines_before, is_read_only: file.is_supplied, language, ..self }
+    }
+
+    fn language_of(&self, text: &str) -> Language {
+        self.language.or_else(|| Language::detect(text)).unwrap_or(self.default_language)
+    }
+
+    /// Translates a line of the whole program, unless it precedes the text.
+    fn line_in_text(&self, line: u32) -> Option<u32> {
+        line.checked_sub(self.lines_before).filter(|line| *line > 0)
     }
 
     /// Marks the line that has an error. Lines count from 1.
@@ -125,15 +159,17 @@ impl<'a> CodeEditor<'a> {
         self.show_with_requests(ui, text).0
     }
 
-    /// Like [`Self::show`], and also returns what the user has asked about a line.
+    /// Like [`Self::show`], and also returns what the user has asked for.
     pub(crate) fn show_with_requests(
         mut self,
         ui: &mut Ui,
         text: &mut String,
-    ) -> (Response, Option<LineRequest>) {
+    ) -> (Response, Option<EditorRequest>) {
         let palette = theme::palette(ui);
         let found = find::show(ui, self.id, text);
-        self.scroll_to_line = found.current_line.filter(|_| found.has_moved).or(self.scroll_to_line);
+        // An error in a file's header is shown on the file's first line.
+        let requested = self.scroll_to_line.map(|line| self.line_in_text(line).unwrap_or(1));
+        self.scroll_to_line = found.current_line.filter(|_| found.has_moved).or(requested);
         let selected = cursor::selection(ui.ctx(), self.id, text);
         let outer = ui.available_rect_before_wrap();
         ui.advance_cursor_after_rect(outer);
@@ -159,18 +195,22 @@ impl<'a> CodeEditor<'a> {
             .inner;
 
         let mut shapes = Vec::new();
+        let jump_line = cursor::jump_line(ui.ctx(), self.id, text);
         for (row, line) in output.galley.rows.iter().zip(1..) {
             let rows = row.rect().translate(output.galley_pos.to_vec2()).y_range();
             if !rows.intersects(outer.y_range()) {
                 continue;
             }
-            let mark = self.error_or_highlight_colours(line, palette);
+            let program_line = self.lines_before + line;
+            let jump_mark =
+                (jump_line == Some(line)).then(|| (palette.text, palette.act.gamma_multiply(0.08)));
+            let mark = self.error_or_highlight_colours(program_line, palette).or(jump_mark);
             if let Some((ink, ground)) = mark {
                 let band = Rect::from_x_y_ranges(outer.x_range(), rows);
                 shapes.push(Shape::rect_filled(band, 0, ground));
                 shapes.push(Shape::rect_filled(band.with_max_x(band.left() + 4.0), 0, ink));
             }
-            let has_run = self.annotation_of(line).is_some();
+            let has_run = self.annotation_of(program_line).is_some();
             let margin = Rect::from_x_y_ranges(outer.left()..=viewport.left(), rows);
             if has_run && mark.is_none() {
                 shapes.push(Shape::rect_filled(margin, 0, palette.act.gamma_multiply(0.1)));
@@ -180,7 +220,7 @@ impl<'a> CodeEditor<'a> {
                 let is_named = self.annotations.is_some();
                 let number = annotations::line_number(ui, self.id, margin.intersect(outer), line, is_named);
                 ink = if number.hovered() { palette.act } else { ink };
-                request = number.clicked().then_some(LineRequest::Runs(line)).or(request);
+                request = number.clicked().then_some(LineRequest::Runs(program_line)).or(request);
             }
             let number =
                 painter.layout_job(LayoutJob::single_section(line.to_string(), monospace_format(ink)));
@@ -216,12 +256,27 @@ impl<'a> CodeEditor<'a> {
             cursor::select(ui.ctx(), self.id, text, selected);
         }
         let shortcut = response.has_focus().then(|| EditCommand::take_shortcut(ui)).flatten();
-        let language = Language::detect(text).unwrap_or(self.default_language);
-        let command = EditCommand::pick_from_menu(&response, self.can_list_runs).or(shortcut);
-        if command == Some(EditCommand::ListRuns) && self.can_list_runs {
-            let above = text.get(..current.start).unwrap_or_default().matches('\n').count();
-            request = Some(LineRequest::Runs(above as u32 + 1));
-        }
+        let language = self.language_of(text);
+        let is_offered = |command| match command {
+            EditCommand::ListRuns => self.can_list_runs,
+            EditCommand::GoToDefinition => language == Language::Python,
+            EditCommand::Cut | EditCommand::ToggleComment => !self.is_read_only,
+            _ => true,
+        };
+        let is_command_click = response.clicked() && ui.input(|input| input.modifiers.command);
+        let command = EditCommand::pick_from_menu(&response, is_offered)
+            .or(shortcut)
+            .or(is_command_click.then_some(EditCommand::GoToDefinition))
+            .filter(|command| is_offered(*command));
+        let request = match command {
+            Some(EditCommand::ListRuns) => {
+                let above = text.get(..current.start).unwrap_or_default().matches('\n').count();
+                Some(EditorRequest::Line(LineRequest::Runs(self.lines_before + above as u32 + 1)))
+            }
+            Some(EditCommand::GoToDefinition) => Some(EditorRequest::GoToDefinition),
+            Some(EditCommand::GoBack) => Some(EditorRequest::GoBack),
+            _ => request.map(EditorRequest::Line),
+        };
         if command.is_some_and(|command| command.apply(ui.ctx(), self.id, text, language))
             || found.has_changed_text
         {
@@ -275,10 +330,9 @@ impl<'a> CodeEditor<'a> {
         char_width: f32,
     ) -> TextEditOutput {
         let palette = theme::palette(ui);
-        let language_of = |text: &str| Language::detect(text).unwrap_or(self.default_language);
         let mut layouter = |ui: &Ui, text: &dyn TextBuffer, _: f32| -> Arc<Galley> {
             ui.fonts_mut(|fonts| {
-                fonts.layout_job(highlight(text.as_str(), language_of(text.as_str()), palette))
+                fonts.layout_job(highlight(text.as_str(), self.language_of(text.as_str()), palette))
             })
         };
         let columns = text.lines().map(|line| line.chars().count() + 3 * line.matches('\t').count()).max();
@@ -287,11 +341,22 @@ impl<'a> CodeEditor<'a> {
         let is_preedit = |event: &Event| matches!(event, Event::Ime(ImeEvent::Preedit { .. }));
         let completions = CompletionList::begin(ui, self.id);
         let is_composing = ui.input(|input| input.events.iter().any(is_preedit));
-        let mut buffer =
-            AutoIndentBuffer::new(text, self.default_language, is_composing, completions.selected);
+        let read_only_copy = self.is_read_only.then(|| text.clone());
+        let mut read_only_text = read_only_copy.as_deref();
+        let language = self.language.unwrap_or(self.default_language);
+        let mut buffer = AutoIndentBuffer::new(text, language, is_composing, completions.selected);
+        let edited: &mut dyn TextBuffer = match &mut read_only_text {
+            Some(text) => text,
+            None => &mut buffer,
+        };
         // Escape is handled below. egui would drop the focus first, and with it the text typed earlier in the frame.
-        let keys = EventFilter { tab: true, horizontal_arrows: true, vertical_arrows: true, escape: true };
-        let mut output = TextEdit::multiline(&mut buffer)
+        let keys = EventFilter {
+            tab: !self.is_read_only,
+            horizontal_arrows: true,
+            vertical_arrows: true,
+            escape: true,
+        };
+        let mut output = TextEdit::multiline(edited)
             .id(self.id)
             .font(theme::mono_font(TextSize::Secondary))
             .frame(Frame::new().inner_margin(TEXT_MARGIN))
@@ -307,7 +372,12 @@ impl<'a> CodeEditor<'a> {
             output.state.clone().store(ui.ctx(), self.id);
         }
         super::field::move_cursor_to_tap(ui, &mut output);
-        if language_of(text) == Language::Python {
+        // egui paints no cursor in read-only text, but commands such as “Go to definition” act at the cursor.
+        if let Some(cursor) = output.cursor_range.filter(|_| self.is_read_only) {
+            let rect = output.galley.pos_from_cursor(cursor.primary).translate(output.galley_pos.to_vec2());
+            ui.painter().vline(rect.left(), rect.y_range(), Stroke::new(spacing::LINE_WIDTH, palette.soft));
+        }
+        if self.language_of(text) == Language::Python && !self.is_read_only {
             completions.end(ui, self.id, text, &mut output);
         } else {
             ui.data_mut(|data| data.remove::<CompletionList>(self.id));

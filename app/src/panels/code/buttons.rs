@@ -2,8 +2,9 @@
 
 use eframe::egui::{Align, Layout, Ui};
 use sim::code::Language;
+use sim::code::files::{self, ProgramFile};
 
-use super::{EditorBuffer, EditorButtonAction, earlier_draft_label, editor_id};
+use super::{EditorBuffer, EditorButtonAction, earlier_draft_label};
 use crate::action::{DebugAction, DebugCommand, RunEdit, UiAction};
 use crate::command::Command;
 use crate::icons::Icon;
@@ -79,6 +80,16 @@ pub(super) fn show_program_run_buttons(
     tests.then_some(EditorButtonAction::TestProgram).or(runs.then_some(EditorButtonAction::RunProgram))
 }
 
+/// Shows the menu's entries that only a Python program has. `deleted` is the file that can be restored.
+pub(super) fn show_python_menu(ui: &mut Ui, deleted: Option<&ProgramFile>) -> Option<EditorButtonAction> {
+    let adds = ui.button("New file").clicked();
+    let restores = deleted.is_some_and(|file| ui.button(format!("Restore {}", file.name)).clicked());
+    let goes = ui.add(eframe::egui::Button::new("Go to definition").shortcut_text("F12")).clicked();
+    adds.then_some(EditorButtonAction::NewFile)
+        .or(restores.then_some(EditorButtonAction::RestoreFile))
+        .or(goes.then_some(EditorButtonAction::GoToDefinition))
+}
+
 pub(super) fn show_program_menu(
     ui: &mut Ui,
     state: &State,
@@ -107,10 +118,12 @@ pub(super) fn show_program_menu(
             actions.push(UiAction::Edit(RunEdit::Code(draft.to_owned())));
         }
     }
-    if ui.button("Find and replace").clicked() {
-        widgets::code::find::open(ui.ctx(), editor_id(), None);
-    }
+    let finds = ui.button("Find and replace").clicked();
     let save =
         ui.button("Save to a file").on_hover_text("To open a .py or .rhai file, drop it on the window");
-    save.clicked().then_some(EditorButtonAction::SaveToFile)
+    let zips = files::has_headers(&buffer.text) && ui.button("Save the files as a zip").clicked();
+    finds
+        .then_some(EditorButtonAction::Find)
+        .or(save.clicked().then_some(EditorButtonAction::SaveToFile))
+        .or(zips.then_some(EditorButtonAction::SaveAsZip))
 }

@@ -56,10 +56,10 @@ impl UntestedLines {
     }
 
     /// Shows a link that visits each block of untested lines in turn. Returns the block's first line when the link is clicked.
-    pub fn show_link_to_next(&mut self, ui: &mut Ui) -> Option<u32> {
+    pub fn show_link_to_next(&mut self, ui: &mut Ui, state: &State) -> Option<u32> {
         let mut starts = self.line_numbers.chunk_by(|line, next| line + 1 == *next).map(|block| block[0]);
         let next = starts.find(|line| Some(*line) > self.visited).or(self.line_numbers.first().copied())?;
-        widgets::text_link(ui, &format!("Go to untested line {next}"))
+        widgets::text_link(ui, &format!("Go to untested {}", state.locate_line(next)))
             .clicked()
             .then(|| *self.visited.insert(next))
     }

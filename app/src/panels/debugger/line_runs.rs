@@ -4,7 +4,7 @@ use eframe::egui::{Key, Label, Popup, ProgressBar, ScrollArea, Ui, accesskit};
 use run::debug::{LineRun, LineRuns, Position, SkipReason, SourceLine};
 use sim::ActorId;
 
-use super::wording::{describe_event, format_values, source_text};
+use super::wording::{describe_event, format_values, line_title, source_text};
 use crate::action::{CodeAction, DebugAction};
 use crate::state::State;
 use crate::state::debugger::questions::line_runs::LineQuestion;
@@ -40,7 +40,7 @@ impl LineRunsPane {
     fn show_answer(&mut self, ui: &mut Ui, state: &State, question: &LineQuestion) {
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
         ui.horizontal_top(|ui| {
-            widgets::heading(ui, 3, theme::heading_text(format!("Line {}", question.line.line)));
+            widgets::heading(ui, 3, theme::heading_text(line_title(state, question.line)));
             let code = source_text(state, question.line);
             ui.add(
                 Label::new(widgets::highlight(&code, state.program_language(), theme::palette(ui))).wrap(),
@@ -117,13 +117,8 @@ fn show_skip_reason(ui: &mut Ui, state: &State, handler: &Handler, reason: &Skip
     ui.label(theme::body_text(format!("It did not run on {event}, because {because}")));
     let Some((index, step)) = step.and_then(|index| Some((index, handler.step_at(index)?))) else { return };
     let is_current = !handler.has_finished && handler.step == index;
-    if widgets::wrapped_code_row(
-        ui,
-        &format!("Line {}", step.at.line),
-        &source_text(state, step.at),
-        is_current,
-    )
-    .clicked()
+    if widgets::wrapped_code_row(ui, &line_title(state, step.at), &source_text(state, step.at), is_current)
+        .clicked()
     {
         state.queued_actions.push(DebugAction::GoTo(handler.position_of(index)));
     }

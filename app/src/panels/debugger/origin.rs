@@ -7,7 +7,7 @@ use run::debug::{Condition, Hop, Input, Key, Location, Position, Root, Source, S
 use sim::trace::EventKind;
 use sim::{ActorId, MessageId, OperationId};
 
-use super::wording::{describe_event, source_text};
+use super::wording::{describe_event, line_title, short_location, source_text};
 use crate::action::{CodeAction, DebugAction};
 use crate::icons::{self, Icon};
 use crate::state::State;
@@ -139,7 +139,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
     origin.into_iter().flat_map(|it| &it.hops).for_each(|hop| show_hop(ui, state, hop));
     match origin.map_or(&Source::Unknown, |it| &it.source) {
         Source::Line { node, at, position, line, inputs, conditions } => {
-            let place = format!("From line {}, on {node} at {at}", line.line);
+            let place = format!("From {}, on {node} at {at}", state.locate_line(line.line));
             source_row = Some(show_line(ui, state, &place, "", *position));
             let code =
                 widgets::highlight(&source_text(state, *line), state.program_language(), theme::palette(ui));
@@ -156,7 +156,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
                 show_caption(ui, "That line ran because");
             }
             let show_caller = |ui: &mut Ui, &(line, step): &(SourceLine, u32)| {
-                let place = format!("Called from line {}", line.line);
+                let place = format!("Called from {}", state.locate_line(line.line));
                 let position = Position { step: Some(step), ..*position };
                 show_line(ui, state, &place, &source_text(state, line), position);
             };
@@ -166,7 +166,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
                 while let Some(caller) = callers.next_if(|(_, step)| *step >= test.step) {
                     show_caller(ui, caller);
                 }
-                let place = format!("Line {} {}", test.at.line, describe_outcome(state, test));
+                let place = format!("{} {}", line_title(state, test.at), describe_outcome(state, test));
                 let position = Position { step: Some(test.step), ..*position };
                 show_line(ui, state, &place, &source_text(state, test.at), position);
                 // Neighbouring conditions often test the same values.
@@ -187,7 +187,8 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
         Source::TopLevel(line) => {
             show_caption(ui, "The top level of the file set it, before any event.");
             if let Some(line) = line {
-                ui.label(theme::mono_text(format!("{}  {}", line.line, source_text(state, *line))));
+                let place = short_location(state.locate_line(line.line));
+                ui.label(theme::mono_text(format!("{place}  {}", source_text(state, *line))));
             }
         }
         Source::Unknown => show_caption(ui, "No line that set this value was found. Try one of its parts."),
@@ -269,7 +270,7 @@ fn show_earlier_stops(ui: &mut Ui, state: &State, stops: &[Stop]) {
                 ui.end_row();
             }
             let link = widgets::text_link(ui, &name).accessible_name(format!("Back to {}", stop.name));
-            if link.on_hover_text(describe_earlier_stop(stop)).clicked() {
+            if link.on_hover_text(describe_earlier_stop(state, stop)).clicked() {
                 state.queued_actions.push(CodeAction::ReturnTo(index));
             }
             icons::show_icon(ui, Icon::ChevronRight, spacing::SMALL_ICON_SIZE, theme::palette(ui).faint);
@@ -277,14 +278,14 @@ fn show_earlier_stops(ui: &mut Ui, state: &State, stops: &[Stop]) {
     });
 }
 
-fn describe_earlier_stop(stop: &Stop) -> String {
+fn describe_earlier_stop(state: &State, stop: &Stop) -> String {
     let mut text = format!("Go back to {}", stop.name);
     let Some(origin) = &stop.origin else { return text };
     if let Some(value) = &origin.value {
         text += &format!(" = {}", tree::preview(value, MAX_PREVIEW_CHARS));
     }
     if let Source::Line { node, at, line, .. } = &origin.source {
-        text += &format!(", from line {} on {node} at {at}", line.line);
+        text += &format!(", from {} on {node} at {at}", state.locate_line(line.line));
     }
     text
 }

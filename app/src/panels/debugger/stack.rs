@@ -4,7 +4,7 @@ use eframe::egui::{ScrollArea, Ui};
 use run::debug::Subject;
 
 use super::origin::{ReceivedResponse, name_of_part};
-use super::wording::describe_event;
+use super::wording::{describe_event, line_title};
 use crate::action::{CodeAction, DebugAction, LineMotion};
 use crate::state::State;
 use crate::state::debugger::stepping::Handler;
@@ -47,7 +47,7 @@ fn show_calls(ui: &mut Ui, state: &State, handler: &Handler) {
         }
     });
     for (index, frame) in handler.frames.iter().enumerate().rev() {
-        let place = format!("Line {}", frame.at.line);
+        let place = line_title(state, frame.at);
         if widgets::code_row(ui, &place, &frame.function, 1, index == handler.selected_frame).clicked() {
             state.queued_actions.push(CodeAction::SelectFrame(index));
         }
@@ -57,9 +57,10 @@ fn show_calls(ui: &mut Ui, state: &State, handler: &Handler) {
 fn show_locals(ui: &mut Ui, state: &State, handler: &Handler) {
     let Some(frame) = handler.frames.get(handler.selected_frame) else { return };
     let moment = if handler.selected_frame + 1 == handler.frames.len() { "before" } else { "during" };
+    let line = state.locate_line(frame.at.line);
     let caption = match frame.locals.is_empty() {
-        true => format!("There are no local variables {moment} line {}.", frame.at.line),
-        false => format!("Variables {moment} line {}. Click one to see where it came from.", frame.at.line),
+        true => format!("There are no local variables {moment} {line}."),
+        false => format!("Variables {moment} {line}. Click one to see where it came from."),
     };
     ui.label(theme::secondary_text(ui, caption));
     ui.add_space(spacing::TIGHT_GAP);

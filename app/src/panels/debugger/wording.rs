@@ -2,6 +2,7 @@
 
 use run::debug::{LineValue, SourceLine};
 use sim::EventId;
+use sim::code::files::Location;
 use sim::code::{Language, TokenKind};
 
 use crate::state::State;
@@ -9,6 +10,21 @@ use crate::state::debugger::stepping::Handler;
 
 /// The number of lines of a statement that are quoted.
 const MAX_QUOTED_LINES: usize = 12;
+
+/// Names a line at the start of a sentence, as in "Line 12" or "Line 12 of raft.py".
+pub(super) fn line_title(state: &State, line: SourceLine) -> String {
+    sim::kit::capitalized(&state.locate_line(line.line).to_string())
+}
+
+/// Names a line in a list of lines, as in "12" or "raft.py:12".
+pub(in crate::panels) fn short_location(Location { file, line }: Location<'_>) -> String {
+    file.map_or_else(|| line.to_string(), |file| format!("{file}:{line}"))
+}
+
+/// Names a line in a narrow column, as in "line 12" or "raft.py:12".
+pub(super) fn line_label(location: Location<'_>) -> String {
+    if location.file.is_some() { short_location(location) } else { location.to_string() }
+}
 
 /// The running program's code on `line`, continued until the brackets that it opens are closed.
 pub(super) fn source_text(state: &State, line: SourceLine) -> String {
@@ -51,12 +67,12 @@ pub(super) fn describe_event(state: &State, event: EventId) -> String {
 /// Says where the debugger has stopped, as in "n1 at 0.516 s, line 250".
 pub(in crate::panels) fn describe_stop(state: &State, handler: &Handler) -> String {
     let (event, execution) = (describe_event(state, handler.event), handler.stepper.execution());
-    let line = handler.current_line().map_or(0, |at| at.line);
+    let line = state.locate_line(handler.current_line().map_or(0, |at| at.line));
     let is_last = handler.step as usize + 1 == execution.steps.len();
     match (is_last && execution.is_truncated, handler.has_finished) {
-        (true, _) => format!("{event} ran too many lines to record, and the record ends at line {line}"),
-        (false, true) => format!("{event}, after line {line}"),
-        (false, false) => format!("{event}, line {line}"),
+        (true, _) => format!("{event} ran too many lines to record, and the record ends at {line}"),
+        (false, true) => format!("{event}, after {line}"),
+        (false, false) => format!("{event}, {line}"),
     }
 }
 

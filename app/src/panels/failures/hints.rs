@@ -6,6 +6,7 @@ use run::story::hints::{HintStage, Hints};
 use super::story::plain;
 use crate::action::InternalAction;
 use crate::action::{SidePanelTab, UiAction};
+use crate::panels::debugger::wording::short_location;
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
@@ -18,10 +19,10 @@ pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
     if let Some(given) = state.hints() {
         ui.label(theme::heading_text("Hints"));
         match given.ready() {
-            Some(hints) => show_stages(ui, hints, given.stage, actions),
+            Some(hints) => show_stages(ui, state, hints, given.stage, actions),
             None => {
                 if let Some(hints) = given.builder.hints_up_to(HintStage::Question) {
-                    show_stages(ui, hints, HintStage::Question, actions);
+                    show_stages(ui, state, hints, HintStage::Question, actions);
                 }
                 ui.label(theme::muted_text(ui, "Rerunning your program to find where it first goes wrong…"));
                 ui.add(ProgressBar::new(given.builder.share_done()).desired_width(ui.available_width()));
@@ -40,7 +41,7 @@ pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
     }
 }
 
-fn show_stages(ui: &mut Ui, hints: &Hints, stage: HintStage, actions: &mut Vec<UiAction>) {
+fn show_stages(ui: &mut Ui, state: &State, hints: &Hints, stage: HintStage, actions: &mut Vec<UiAction>) {
     announce(ui, plain(&hints.question));
     if stage >= HintStage::Function {
         announce(ui, plain(&hints.describe_function()));
@@ -49,7 +50,8 @@ fn show_stages(ui: &mut Ui, hints: &Hints, stage: HintStage, actions: &mut Vec<U
         return;
     }
     for suspect in &hints.lines {
-        ui.add(Label::new(theme::mono_text(format!("{}  {}", suspect.line, suspect.text))).wrap());
+        let place = short_location(state.locate_line(suspect.line));
+        ui.add(Label::new(theme::mono_text(format!("{place}  {}", suspect.text))).wrap());
         ui.label(theme::secondary_text(ui, plain(&suspect.evidence)));
         ui.add_space(spacing::TIGHT_GAP);
     }

@@ -3,6 +3,7 @@
 use eframe::egui::{Label, Ui};
 use run::Playback;
 use run::story::{Step, StoryBuilder};
+use sim::code::files::Location;
 use sim::{RunPosition, Span};
 
 use crate::action::{CodeAction, ComparisonAction, InternalAction, UiAction};
@@ -76,7 +77,12 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
                 }
             });
         }
+        let mut named_file = None;
         for (line, text) in step.code.iter().filter(|_| current == Some(index)) {
+            let Location { file, line } = state.locate_line(*line);
+            if let Some(file) = file.filter(|file| named_file.replace(*file) != Some(*file)) {
+                ui.label(theme::secondary_text(ui, format!("In {file}")));
+            }
             ui.horizontal_top(|ui| {
                 ui.label(theme::mono_text(format!("{line:>4}")).color(theme::palette(ui).soft));
                 ui.add(Label::new(theme::mono_text(text)).wrap());

@@ -2,6 +2,7 @@
 //! is opened again.
 
 use run::Run;
+use sim::code::files::{self, Location};
 use sim::code::{Language, ProgramError, ProgramSource};
 use sim::{Lab, RunPosition, Time};
 
@@ -46,6 +47,11 @@ impl State {
         let parameters = &self.playback.run().parameters;
         let built_in = self.lab().code(parameters)?;
         Some(parameters.code().map_or(built_in, ProgramSource::text))
+    }
+
+    /// Translates a line of the running program into the file and line that the learner knows.
+    pub(crate) fn locate_line(&self, line: u32) -> Location<'_> {
+        files::locate(self.program_text().unwrap_or_default(), line)
     }
 
     /// Whether the nodes run a program that the user may edit. A lesson may introduce the editor in a later step.

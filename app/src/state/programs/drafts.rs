@@ -8,17 +8,14 @@
 //! in view. Any other program, such as a solution or one from a link, is shown in its place. Editing that one backs the draft up.
 
 use lessons::{StepPhase, editions};
-use sim::code::{Language, ProgramSource};
+use sim::code::{Language, ProgramSource, files};
 
-use crate::action::SidePanelTab;
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::state::programs::challenge::step_exercise_id;
 use crate::state::storage::copies::CopyKind;
 use crate::state::storage::saved_state::SavedUserProgram;
 
-/// The largest program file that can be opened, in bytes. No larger program fits in a run.
-const MAX_PROGRAM_FILE_BYTES: usize = sim::code::MAX_PROGRAM_BYTES;
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
 const DRAFT_BACKUP_THRESHOLD_BYTES: usize = 100;
 
@@ -36,6 +33,12 @@ fn is_mostly_rewritten(old: &str, new: &str) -> bool {
     let ends = old[prefix..].iter().rev().zip(new[prefix..].iter().rev());
     let removed = old.len() - prefix - ends.take_while(|(a, b)| a == b).count();
     removed >= DRAFT_BACKUP_THRESHOLD_BYTES.max(old.len() / 2)
+}
+
+/// Whether the program `new` lacks one of the files of `old`, or has it mostly rewritten.
+fn loses_a_file(old: &str, new: &str) -> bool {
+    let (old, new) = (files::spans(old), files::spans(new));
+    new.len() < old.len() || old.iter().zip(&new).any(|(old, new)| is_mostly_rewritten(old.text, new.text))
 }
 
 /// The key of a lesson step's draft. Each edition of a built-in lesson has its own drafts, and Rhai's have the released keys.
@@ -69,11 +72,12 @@ impl State {
                 &open.current_step().id,
                 editions::language_of(open.lesson()),
             )),
-            (None, None) => Some(format!(
-                "{DRAFT_KEY_PREFIX}lab {} in {}",
-                self.lab().about().id,
-                self.program_language().name()
-            )),
+            (None, None) => {
+                // The labs that assignments define share one ID.
+                let about = self.lab().about();
+                let lab = if catalog::lab(about.id).is_some() { about.id } else { about.title };
+                Some(format!("{DRAFT_KEY_PREFIX}lab {lab} in {}", self.program_language().name()))
+            }
             _ => self.exercise_id().map(|exercise| format!("{DRAFT_KEY_PREFIX}{exercise}")),
         }
     }
@@ -109,14 +113,14 @@ impl State {
         let saved = self.saved.programs.entry(key.clone()).or_default();
         let edition = saved.edition.saturating_add(1);
         let old = std::mem::replace(saved, SavedUserProgram { run: text.to_owned(), edition });
-        let is_replaced = !is_continued && !old.run.is_empty() || is_mostly_rewritten(&old.run, text);
+        let is_replaced = !is_continued && !old.run.is_empty() || loses_a_file(&old.run, text);
         if is_replaced {
             self.saved.keep_copy(CopyKind::Backup, &key, &old.run);
         }
     }
 
     /// Returns the backups of the current draft, newest first. A backup is made when another program takes the draft's place, a
-    /// single edit replaces most of the text, or two windows edit the draft.
+    /// single edit deletes a file or replaces most of it, or two windows edit the draft.
     pub fn draft_backups(&self) -> Vec<&str> {
         self.editor_draft_storage_key().map_or_else(Vec::new, |key| self.saved.backups_of(&key))
     }
@@ -228,31 +232,6 @@ impl State {
         let unfinished =
             || self.program_from_previous_step().filter(|text| self.lab().read_code(text).is_err());
         self.saved_program_draft().or_else(unfinished).filter(|_| is_starter)
-    }
-
-    /// Opens a program file in the editor and runs it.
-    ///
-    /// # Errors
-    /// If the file is too large or is not text. Nothing has changed then.
-    pub(in crate::state) fn open_program_file(&mut self, bytes: &[u8]) -> Result<(), String> {
-        if bytes.len() > MAX_PROGRAM_FILE_BYTES {
-            return Err(format!(
-                "the program is larger than the limit of {} kB",
-                MAX_PROGRAM_FILE_BYTES / 1024
-            ));
-        }
-        let text = lessons::text_decoding::decode_text_file(bytes)?;
-        if self.program_text().is_none() {
-            let takes_programs =
-                |lab: &&&dyn sim::Lab| lab.code(&sim::Parameters::defaults(lab.parameters())).is_some();
-            self.open_lab(
-                *catalog::labs().iter().find(takes_programs).ok_or("none of the labs can run a program")?,
-            );
-        }
-        self.run_program(&text);
-        (self.home, self.page) = (None, None);
-        self.show_tab(SidePanelTab::CodeEditor);
-        Ok(())
     }
 }
 
@@ -377,17 +356,18 @@ mod tests {
     }
 
     #[test]
-    fn a_program_file_opens_in_the_editor_however_it_was_saved() {
-        let program = "fn request(r) {\n    reply(r);\n}\n";
-        let mut state = State::at_welcome_screen(SavedState::default());
-        state.open_file("Mine.RHAI", format!("\u{feff}{}", program.replace('\n', "\r\n")).as_bytes());
-        assert_eq!((state.program_text(), state.saved.layout.tab), (Some(program), SidePanelTab::CodeEditor));
-        let program = "class Node:\n\tdef request(self, r):\n\t\treply(r)\n";
-        state.open_file("Node.PY", format!("\u{feff}{}", program.replace('\n', "\r\n")).as_bytes());
-        assert_eq!((state.program_text(), state.lab().read_code(program)), (Some(program), Ok(())));
-        for refused in [b"\x89PNG".to_vec(), vec![b' '; MAX_PROGRAM_FILE_BYTES + 1]] {
-            assert!(state.open_program_file(&refused).is_err());
-            assert_eq!(state.program_text(), Some(program));
+    fn a_draft_that_loses_one_of_its_files_is_backed_up() {
+        let main = format!("# ==> main.py <==\n{}", "m".repeat(1_000));
+        let draft = format!("{main}\n# ==> a.py <==\n{}", "a".repeat(200));
+        for (edited, is_lost) in [
+            (draft.replace("a.py", "b.py"), false),
+            (format!("{main}\n# ==> a.py <==\n"), true),
+            (main, true),
+        ] {
+            let mut state = at(ELECTION);
+            state.save_program_draft(&draft);
+            state.save_program_draft(&edited);
+            assert_eq!(state.draft_backups() == [&draft], is_lost);
         }
     }
 }

@@ -5,3 +5,4 @@ pub(super) mod code;
 pub(super) mod drafts;
 pub(super) mod external_program;
 pub(crate) mod language;
+mod opening;

@@ -25,7 +25,7 @@ pub(crate) struct Annotation {
     pub result: Option<String>,
 }
 
-/// A question about a line of the editor's text.
+/// A question about a line of the program in the editor.
 #[derive(Clone, Copy)]
 pub(crate) enum LineRequest {
     /// When did it run?
@@ -49,14 +49,16 @@ impl CodeEditor<'_> {
     ) -> Option<LineRequest> {
         let mut request = None;
         for annotation in self.annotations? {
-            let row = annotation.line.checked_sub(1).and_then(|index| output.galley.rows.get(index as usize));
+            let Some(line) = self.line_in_text(annotation.line) else { continue };
+            let row = output.galley.rows.get(line as usize - 1);
             let Some(text) = row.map(|row| row.rect().translate(output.galley_pos.to_vec2())) else {
                 continue;
             };
             let left = (text.right() + spacing::STANDARD_GAP).max(viewport.left());
             let room = Rect::from_x_y_ranges(left..=viewport.right() - spacing::STANDARD_GAP, text.y_range());
             let is_current = self.current_line == Some(annotation.line);
-            if viewport.y_range().intersects(text.y_range()) && annotation.show(ui, self.id, room, is_current)
+            if viewport.y_range().intersects(text.y_range())
+                && annotation.show(ui, self.id, line, room, is_current)
             {
                 request = Some(LineRequest::Values(annotation.line));
             }
@@ -67,7 +69,7 @@ impl CodeEditor<'_> {
 
 impl Annotation {
     /// Shows the values in `room`, the visible space after the line's text. Returns whether they were clicked.
-    fn show(&self, ui: &Ui, editor: Id, room: Rect, is_current: bool) -> bool {
+    fn show(&self, ui: &Ui, editor: Id, line: u32, room: Rect, is_current: bool) -> bool {
         if self.values.is_empty() {
             return false;
         }
@@ -87,7 +89,7 @@ impl Annotation {
         let rect = room.with_max_x(room.left() + galley.size().x + 2.0 * spacing::TIGHT_GAP);
         // Sensing drags too keeps the text field beneath from taking the focus.
         let response = ui.interact(rect, editor.with(("values", self.line)), Sense::CLICK | Sense::DRAG);
-        let name = format!("Values of line {}: {text}", self.line);
+        let name = format!("Values of line {line}: {text}");
         response.widget_info(|| WidgetInfo::labeled(Role::Button, true, &name));
         let face = rect.shrink(spacing::HAIRLINE_WIDTH);
         if is_chip {

@@ -11,6 +11,9 @@ const TOGGLE_COMMENT: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAN
 const FIND: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::F);
 /// Browsers use most of the other function keys.
 const LIST_RUNS: KeyboardShortcut = KeyboardShortcut::new(Modifiers::NONE, Key::F8);
+const GO_TO_DEFINITION: KeyboardShortcut = KeyboardShortcut::new(Modifiers::NONE, Key::F12);
+/// Alt+Left would leave the page in a browser.
+const GO_BACK: KeyboardShortcut = KeyboardShortcut::new(Modifiers::SHIFT, Key::F12);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum EditCommand {
@@ -21,20 +24,27 @@ pub(super) enum EditCommand {
     Find,
     /// Asks when the cursor's line ran.
     ListRuns,
+    GoToDefinition,
+    GoBack,
 }
 
 impl EditCommand {
     /// Consumes a shortcut that egui's text field does not handle itself.
     pub fn take_shortcut(ui: &Ui) -> Option<Self> {
-        let shortcuts =
-            [(TOGGLE_COMMENT, Self::ToggleComment), (FIND, Self::Find), (LIST_RUNS, Self::ListRuns)];
+        let shortcuts = [
+            (TOGGLE_COMMENT, Self::ToggleComment),
+            (FIND, Self::Find),
+            (LIST_RUNS, Self::ListRuns),
+            (GO_BACK, Self::GoBack),
+            (GO_TO_DEFINITION, Self::GoToDefinition),
+        ];
         let pressed =
             shortcuts.into_iter().find(|(keys, _)| ui.input_mut(|input| input.consume_shortcut(keys)));
         pressed.map(|(_, command)| command)
     }
 
     /// Attaches the context menu to the editor. It has no Paste, because a web page may not read the clipboard.
-    pub fn pick_from_menu(editor: &Response, can_list_runs: bool) -> Option<Self> {
+    pub fn pick_from_menu(editor: &Response, is_offered: impl Fn(Self) -> bool) -> Option<Self> {
         let command = |key| KeyboardShortcut::new(Modifiers::COMMAND, key);
         let mut picked = None;
         editor.context_menu(|ui| {
@@ -44,9 +54,10 @@ impl EditCommand {
                 (Self::SelectAll, "Select all", command(Key::A)),
                 (Self::ToggleComment, "Toggle comment", TOGGLE_COMMENT),
                 (Self::Find, "Find and replace", FIND),
+                (Self::GoToDefinition, "Go to definition", GO_TO_DEFINITION),
                 (Self::ListRuns, "When did this line run?", LIST_RUNS),
             ] {
-                if entry == Self::ListRuns && !can_list_runs {
+                if !is_offered(entry) {
                     continue;
                 }
                 if ui.add(Button::new(label).shortcut_text(ui.ctx().format_shortcut(&keys))).clicked() {
@@ -65,7 +76,7 @@ impl EditCommand {
                 super::find::open(context, id, text[selected].lines().next());
                 return false;
             }
-            Self::ListRuns => return false,
+            Self::ListRuns | Self::GoToDefinition | Self::GoBack => return false,
             Self::Copy | Self::Cut if selected.is_empty() => selected.clone(),
             Self::Copy => {
                 context.copy_text(text[selected.clone()].to_owned());

@@ -9,6 +9,7 @@ use run::debug::{self, Cause, Change, History, Key, Location, Root, Subject};
 
 use crate::action::{CodeAction, DebugAction, ValuesAction};
 use crate::icons::Icon;
+use crate::panels::debugger::wording::line_label;
 use crate::state::State;
 use crate::state::debugger::values::history::{Topic, ValueHistory};
 use crate::text_format::format_count_with_noun;
@@ -179,7 +180,7 @@ impl ChangeRow {
         let mut event = debug::describe_event(&state.playback, change.position.event);
         let mut line = String::new();
         match &change.cause {
-            Cause::Line(at) => line = format!("line {}", at.line),
+            Cause::Line(at) => line = line_label(state.locate_line(at.line)),
             Cause::Rule { explanation, .. } => event = format!("{event}, and {explanation}"),
             Cause::Crash => event = format!("{} goes down", change.actor),
             Cause::Start | Cause::Event => {}

@@ -14,6 +14,7 @@ use sim::{ActorId, EventId, Time};
 
 use crate::action::DebugAction;
 use crate::icons::Icon;
+use crate::panels::debugger::wording::line_label;
 use crate::state::State;
 use crate::theme::{self, TextSize, spacing};
 use crate::widgets::{self, tree};
@@ -203,7 +204,7 @@ impl OutputList {
                 else {
                     continue;
                 };
-                if show_entry_row(ui, &entry, row, (index + 1).cmp(&past)).clicked() {
+                if show_entry_row(ui, state, &entry, row, (index + 1).cmp(&past)).clicked() {
                     clicked = Some(entry);
                 }
             }
@@ -219,6 +220,7 @@ impl OutputList {
 /// the playback position, `Less` for earlier entries and `Greater` for later ones.
 fn show_entry_row(
     ui: &mut Ui,
+    state: &State,
     entry: &LogEntry,
     height: f32,
     relative_to_playhead: std::cmp::Ordering,
@@ -229,7 +231,10 @@ fn show_entry_row(
     // An external program's output has no source line.
     let (location, suffix) = match source_line {
         0 => (String::new(), String::new()),
-        line => (format!(" (line {line})"), format!(" line {line} ")),
+        line => {
+            let label = line_label(state.locate_line(*line));
+            (format!(" ({label})"), format!(" {label} "))
+        }
     };
     widgets::set_accessible_name(
         ui,

@@ -1,0 +1,127 @@
+//! Which of the program's files the editor shows, and the way back from definitions.
+//!
+//! Each file has a text field of its own, so it keeps its cursor, its scroll position and its undo history.
+
+use eframe::egui::text_edit::TextEditState;
+use eframe::egui::{Context, Id};
+use sim::code::files::{self, FileSpan};
+
+use super::definition;
+use crate::widgets::code::cursor;
+
+#[derive(Default)]
+pub(super) struct OpenFile {
+    name: String,
+    /// The files that the program had in the last frame.
+    known: Vec<String>,
+    /// The file and the offset from which each jump to a definition started.
+    way_back: Vec<(String, usize)>,
+    /// Whether the editor takes the focus once it has been shown.
+    pub wants_focus: bool,
+    /// The offset to which the cursor jumps in the next frame.
+    jump: Option<usize>,
+}
+
+fn editor_id(file: &str) -> Id {
+    Id::unique("program").with(file)
+}
+
+/// The file that contains this line of the whole program.
+pub(super) fn file_at_line(program: &str, line: u32) -> &str {
+    let files = files::spans(program);
+    files.iter().rfind(|it| it.lines_before < line).unwrap_or(&files[0]).name
+}
+
+impl OpenFile {
+    /// The open file, or the main file if `program` has none of that name.
+    pub fn span<'a>(&self, program: &'a str) -> FileSpan<'a> {
+        let files = files::spans(program);
+        *files.iter().find(|it| it.name == self.name).unwrap_or(&files[0])
+    }
+
+    pub fn editor_id(&self) -> Id {
+        editor_id(&self.name)
+    }
+
+    /// Forgets the files that `program` no longer has, so that a new file cannot inherit their undo history.
+    pub fn update(&mut self, context: &Context, program: &str) {
+        let names: Vec<String> = files::spans(program).iter().map(|it| it.name.to_owned()).collect();
+        for gone in self.known.iter().filter(|it| !names.contains(it)) {
+            TextEditState::default().store(context, editor_id(gone));
+        }
+        self.way_back.retain(|(file, _)| names.contains(file));
+        self.known = names;
+        self.open(context, self.span(program).name);
+    }
+
+    /// Forgets every file.
+    pub fn reset(&mut self, context: &Context) {
+        for file in std::mem::take(self).known {
+            TextEditState::default().store(context, editor_id(&file));
+        }
+    }
+
+    /// Switches to the file `name`. The editor keeps the focus if it has it.
+    pub fn open(&mut self, context: &Context, name: &str) {
+        if self.name != name {
+            self.wants_focus |= self.has_focus(context);
+            name.clone_into(&mut self.name);
+            context.request_repaint();
+        }
+    }
+
+    /// Switches to the next or the previous file.
+    pub fn open_neighbour(&mut self, context: &Context, is_next: bool) {
+        let Some(index) = self.known.iter().position(|it| *it == self.name) else { return };
+        let step = if is_next { 1 } else { self.known.len() - 1 };
+        let name = self.known[(index + step) % self.known.len()].clone();
+        self.open(context, &name);
+    }
+
+    pub fn has_focus(&self, context: &Context) -> bool {
+        context.memory(|memory| memory.has_focus(self.editor_id()))
+    }
+
+    /// Jumps to the definition of the name at the cursor. The error is a message for the user.
+    pub fn go_to_definition(&mut self, context: &Context, program: &str) -> Result<(), String> {
+        let file = self.span(program);
+        let from = cursor::selection(context, self.editor_id(), file.text).start;
+        let name = definition::name_at(program, file.start + from).ok_or("Put the cursor on a name first")?;
+        let found = definition::find(program, name.clone());
+        let files = files::spans(program);
+        let target = found.and_then(|at| Some((at, files.iter().rfind(|it| it.start <= at)?)));
+        let Some((offset, target)) = target else {
+            let word = program[name].rsplit('.').next().unwrap_or_default();
+            return Err(format!("“{word}” is not defined in this program's files"));
+        };
+        self.way_back.push((file.name.to_owned(), from));
+        self.jump_to(context, target.name, offset - target.start);
+        Ok(())
+    }
+
+    pub fn can_go_back(&self) -> bool {
+        !self.way_back.is_empty()
+    }
+
+    /// Returns to where the latest jump to a definition started.
+    pub fn go_back(&mut self, context: &Context) {
+        if let Some((file, offset)) = self.way_back.pop() {
+            self.jump_to(context, &file, offset);
+        }
+    }
+
+    fn jump_to(&mut self, context: &Context, file: &str, offset: usize) {
+        self.open(context, file);
+        (self.jump, self.wants_focus) = (Some(offset), true);
+        context.request_repaint();
+    }
+
+    /// Moves the cursor if a jump is due, and returns its new line in the whole program.
+    pub fn finish_jump(&mut self, context: &Context, program: &str) -> Option<u32> {
+        let (offset, file) = (self.jump.take()?, self.span(program));
+        // The file may have been edited since the jump that this one reverses.
+        let before = (0..=offset).rev().find_map(|end| file.text.get(..end))?;
+        cursor::jump(context, self.editor_id(), file.text, before.len());
+        Some(file.lines_before + before.matches('\n').count() as u32 + 1)
+    }
+}
