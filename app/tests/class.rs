@@ -1,6 +1,8 @@
 //! Running a class without the internet: lessons and assignments from files, collecting submissions, and grading.
 
 mod gradebook;
+mod projects;
+mod results;
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;

@@ -1,6 +1,7 @@
 //! The options for running a class. [`GradeArgs`](crate::GradeArgs) and [`CliCommand`](crate::CliCommand) are exhaustive, so
 //! these are read from clap's matches instead.
 
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
@@ -30,9 +31,38 @@ pub struct ClassOptions {
     /// Accept only this student's variant of the assignment. Repeat it if the student has several IDs.
     #[arg(long, value_name = "ID", requires = "assignment")]
     pub student: Vec<String>,
+    /// Store each submission's result in this folder, and reuse the results that it has. Repeat the option to also read
+    /// folders from other machines [default with --roster: NAME.results, beside the output NAME.csv]
+    #[arg(long, value_name = "FOLDER", conflicts_with = "bin")]
+    pub results: Vec<PathBuf>,
+    /// Split the submissions into N shards, and only store the results of shard I (numbered from 0). When every shard has
+    /// run, repeat the command without this option to get the marks.
+    #[arg(long, value_name = "I/N", value_parser = parse_shard, conflicts_with_all = ["gradescope", "bin"])]
+    pub shard: Option<Shard>,
+    /// Number of submissions to grade in parallel [default: the number of CPU cores]
+    #[arg(long, value_name = "N")]
+    pub jobs: Option<NonZeroUsize>,
+    /// Whether `--time-limit` was given.
+    #[arg(skip)]
+    pub has_time_limit: bool,
     /// The exact value of `--points`, if it was given.
     #[arg(skip)]
     pub points: Option<f64>,
+}
+
+/// One of `count` equal parts of the submissions.
+#[derive(Clone, Copy, Debug)]
+pub struct Shard {
+    /// This is less than `count`.
+    pub index: usize,
+    pub count: usize,
+}
+
+fn parse_shard(text: &str) -> Result<Shard, String> {
+    let parse =
+        |(index, count): (&str, &str)| Some(Shard { index: index.parse().ok()?, count: count.parse().ok()? });
+    let shard = text.split_once('/').and_then(parse).filter(|shard| shard.index < shard.count);
+    shard.ok_or_else(|| "shards are numbered from 0, so eight of them are 0/8 to 7/8".to_owned())
 }
 
 impl ClassOptions {
@@ -43,12 +73,12 @@ impl ClassOptions {
     /// Reads the options from a whole command line. They have their defaults unless the command is `grade`.
     pub fn read(matches: &ArgMatches) -> Result<Self, clap::Error> {
         let Some(grade) = matches.subcommand_matches("grade") else { return Ok(Self::default()) };
-        let is_given = grade.value_source("points") == Some(clap::parser::ValueSource::CommandLine);
+        let is_given = |id: &str| grade.value_source(id) == Some(clap::parser::ValueSource::CommandLine);
         let points = grade
             .get_raw("points")
-            .filter(|_| is_given)
+            .filter(|_| is_given("points"))
             .and_then(|mut raw| raw.next()?.to_str()?.parse().ok());
-        Ok(Self { points, ..Self::from_arg_matches(grade)? })
+        Ok(Self { points, has_time_limit: is_given("time_limit"), ..Self::from_arg_matches(grade)? })
     }
 }
 

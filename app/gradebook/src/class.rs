@@ -3,7 +3,7 @@
 //! A mark is entered only if both the student and the result are certain. Everything else is listed for the teacher, and the
 //! gradebook keeps what it had.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use args::class::ClassOptions;
@@ -12,12 +12,14 @@ use lessons::assignment::scheme::{describe_points, format_points};
 use lessons::assignment::variants::normalize_id;
 use sim::kit::pluralize;
 
+use crate::batch::Work;
 use crate::file_names::parse_canvas_name;
 use crate::graded::{GradedSubmission, most_similar_submission, replace_control_chars};
-use crate::job::{Job, describe_lateness, grade_in_parallel};
+use crate::job::{Job, describe_lateness};
 use crate::marking::Marked;
 use crate::owners::{self, HandIn};
 use crate::roster::{Format, Roster, Student};
+use crate::test_marks::{self, TestMark};
 use crate::uploads::{self, Upload};
 
 enum Outcome {
@@ -40,6 +42,8 @@ struct Entry {
     is_similar: bool,
     /// The name of the file for the student's feedback, if any work was graded.
     file_name: Option<String>,
+    /// The mark for each named test.
+    test_marks: Vec<String>,
 }
 
 impl Entry {
@@ -50,12 +54,13 @@ impl Entry {
             notes: Vec::new(),
             is_similar: false,
             file_name: None,
+            test_marks: Vec::new(),
         }
     }
 }
 
 /// Grades `uploads`, prints a line for each student on the roster, and writes the gradebook file to `output`. Returns whether
-/// anything is left for the teacher to review.
+/// anything is left for the teacher to review. With `--shard`, it only stores results, and returns whether any are unfinished.
 pub fn grade_class(
     job: &Job<'_>,
     uploads: &[Upload],
@@ -99,6 +104,14 @@ pub fn grade_class(
     if let Some(first) = strays.first().filter(|_| strays.len() == uploads.len()) {
         return Err(CliError::Other(format!("found no submission from a student on the roster. {first}")));
     }
+    if let Some(shard) = job.class.shard {
+        let chosen =
+            roster.students.iter().zip(&files).filter_map(|(student, files)| choose(student, files).ok());
+        let work: Vec<_> = chosen.map(|hand_in| work_for(hand_in, &roster)).collect();
+        return job.batch().grade_shard(&work, shard, out);
+    }
+    let tests_output = path_for_test_marks(job, &roster, output);
+    tests_output.iter().try_for_each(|path| job.ensure_not_an_input(path))?;
     let mut entries = grade_students(job, &roster, &files, total, out);
     let mut table = Table::unindented().with_right_aligned_columns(0..1);
     let zeroes_missing = job.class.zero_missing && strays.is_empty();
@@ -114,7 +127,12 @@ pub fn grade_class(
     {
         out.print_line(&escape_control_chars(&replace_control_chars(&line)))?;
     }
-    atomic_write::write_atomically(output, roster.to_csv().map_err(CliError::from_display)?)?;
+    let titles: Vec<String> = job.scheme.tests.iter().map(|it| test_marks::column_title(&it.name)).collect();
+    let write = |path: &Path, titles: &[String]| {
+        atomic_write::write_atomically(path, roster.to_csv(titles).map_err(CliError::from_display)?)
+    };
+    write(output, if roster.format == Format::Plain { &titles[..] } else { &[] })?;
+    tests_output.iter().try_for_each(|path| write(path, &titles))?;
     let count = |is_counted: fn(&Entry) -> bool| {
         entries
             .iter()
@@ -138,8 +156,20 @@ pub fn grade_class(
         counts.to_review,
         pluralize(counts.unmatched as u64, "unmatched file")
     ))?;
+    if let Some(path) = tests_output {
+        out.print_line(&format!(
+            "The marks per test are in {}, which is not for importing.",
+            path.display()
+        ))?;
+    }
     advice(&counts, &roster, job.class).iter().try_for_each(|line| out.print_line(line))?;
     Ok(counts.to_review + counts.unmatched > 0)
+}
+
+/// The file for the marks per test, if they need one. Canvas and Moodle import only one mark per assignment.
+fn path_for_test_marks(job: &Job<'_>, roster: &Roster, output: &Path) -> Option<PathBuf> {
+    let is_needed = roster.format != Format::Plain && !job.scheme.tests.is_empty();
+    (is_needed && output.extension().is_some()).then(|| output.with_extension("tests.csv"))
 }
 
 struct Counts {
@@ -236,6 +266,7 @@ fn enter(
     };
     if let Some(points) = points {
         roster.enter_mark(index, points);
+        roster.students[index].test_marks = std::mem::take(&mut entry.test_marks);
     }
     if let Some(comment) = comment {
         if roster.enter_feedback(index, &comment) {
@@ -286,14 +317,11 @@ fn grade_students(
             Err(entry) => entries.push((index, entry)),
         }
     }
-    let graded = grade_in_parallel(&chosen, out, |hand_in| {
-        let student = &roster.students[hand_in.student];
-        let ids = if student.ids.is_empty() { std::slice::from_ref(&student.key) } else { &student.ids[..] };
-        GradedSubmission {
-            receipt: hand_in.receipt.clone(),
-            ..job.grade(hand_in.upload, &student.label(), ids)
-        }
-    });
+    let work: Vec<_> = chosen.iter().map(|hand_in| work_for(hand_in, roster)).collect();
+    let mut graded = job.grade(&work, out);
+    for (graded, hand_in) in graded.iter_mut().zip(&chosen) {
+        graded.receipt.clone_from(&hand_in.receipt);
+    }
     for (index, hand_in) in chosen.iter().enumerate() {
         let mut entry = assess(job, hand_in, &graded[index], total);
         entry.file_name = Some(feedback_file_name(&roster.students[hand_in.student], hand_in.upload));
@@ -316,6 +344,12 @@ fn grade_students(
     }
     entries.sort_by_key(|(student, _)| *student);
     entries.into_iter().map(|(_, entry)| entry).collect()
+}
+
+fn work_for<'a>(hand_in: &HandIn<'a>, roster: &'a Roster) -> Work<'a> {
+    let student = &roster.students[hand_in.student];
+    let ids = if student.ids.is_empty() { std::slice::from_ref(&student.key) } else { &student.ids[..] };
+    Work { upload: hand_in.upload, name: student.label(), ids }
 }
 
 /// The classmate whose ID is in a submission, if any.
@@ -387,5 +421,13 @@ fn assess(job: &Job<'_>, hand_in: &HandIn<'_>, graded: &GradedSubmission, total:
             .push(format!("before any deduction, the work is worth {}", describe_points(earned))),
         (None, _) => {}
     }
+    let marks = test_marks::test_marks(marked, Some(total));
+    if let Some(summary) = test_marks::describe(&marks) {
+        // The feedback on work under review must start with the reason.
+        let at = if matches!(entry.outcome, Outcome::Review) { entry.feedback.len() } else { 0 };
+        entry.feedback.insert(at, summary);
+        entry.feedback.extend(marks.iter().find_map(TestMark::how_to_see_failure));
+    }
+    entry.test_marks = job.scheme.tests.iter().map(|test| test_marks::cell(&marks, &test.name)).collect();
     entry
 }

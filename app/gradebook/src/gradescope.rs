@@ -5,25 +5,24 @@
 
 use std::path::Path;
 
-use console::{CliError, atomic_write, escape_control_chars, punctuate_as_sentence};
+use console::{CliError, Console, atomic_write, escape_control_chars, punctuate_as_sentence};
 use lessons::assignment::scheme::Score;
 use serde_json::{Value, json};
 
 use crate::graded::{GradedSubmission, points_json};
-use crate::job::{Job, unique_display_names};
+use crate::job::Job;
+use crate::test_marks::{TestMark, test_marks};
 use crate::uploads;
 
 const UPLOAD_INSTRUCTIONS_TEXT: &str =
     "Upload one text file that contains the link from “Submit”, or your program";
 
 /// Grades the command's arguments as one student's upload. An unusable upload still gets a result, which says what is wrong.
-pub fn grade_upload(job: &Job<'_>) -> GradedSubmission {
+pub fn grade_upload(job: &Job<'_>, out: &mut Console<'_>) -> GradedSubmission {
     // An uploaded symbolic link could point at the instructor's solution.
-    let files =
-        uploads::read_all(&job.args.handed_in, &|path| path.is_symlink() || job.is_teachers_file(path));
-    let graded = files.map_err(|error| error.to_string()).and_then(|files| {
+    let graded = job.read_uploads(Path::is_symlink).and_then(|files| {
         let file = uploads::choose(&files.iter().collect::<Vec<_>>())?;
-        Ok(job.grade(file, &unique_display_names(std::slice::from_ref(file)).concat(), &job.class.student))
+        Ok(job.grade(&job.work_for_each(std::slice::from_ref(file)), out).remove(0))
     });
     graded.unwrap_or_else(|reason| GradedSubmission {
         name: "submission".to_owned(),
@@ -60,6 +59,15 @@ fn test_json(
     })
 }
 
+/// A named test in the results. It scores nothing unless the whole submission `is_decided`.
+fn named_test_json(mark: &TestMark<'_>, is_decided: bool) -> Value {
+    let result = mark.result;
+    let lines = [Some(result.sentence.clone()), result.message(), mark.how_to_see_failure()];
+    let details: Vec<String> = lines.into_iter().flatten().collect();
+    let earned = mark.earned.filter(|_| is_decided).unwrap_or(0.0);
+    test_json(&result.name, (mark.possible, earned), result.is_passed(), &details, 1.0)
+}
+
 /// Builds Gradescope's results document. Exercises are a test of their own, which stays hidden until the marks are published, so
 /// that a student cannot try every answer. Gradescope then hides the total too.
 fn results_json(graded: &GradedSubmission, max_points: f64) -> Value {
@@ -77,25 +85,24 @@ fn results_json(graded: &GradedSubmission, max_points: f64) -> Value {
             let Score { run, run_credit, exercises, .. } = &marked.score;
             let earned = |credit: f64| if run.done.is_some() { credit } else { 0.0 };
             let (details, passed) = ([&run.why[..], &run.remarks].concat(), run.done == Some(true));
-            let mut tests = vec![test_json(
-                NAME,
-                (1.0 - exercises.share, earned(*run_credit)),
-                passed,
-                &details,
-                max_points,
-            )];
+            let named = test_marks(marked, Some(max_points));
+            let mut tests: Vec<Value> =
+                named.iter().map(|it| named_test_json(it, run.done.is_some())).collect();
+            if named.is_empty() {
+                let marks = (1.0 - exercises.share, earned(*run_credit));
+                tests.push(test_json(NAME, marks, passed, &details, max_points));
+            } else if !passed && named.iter().all(|mark| mark.result.is_passed()) {
+                // No named test explains the result.
+                tests.push(test_json(NAME, (0.0, 0.0), passed, &details, max_points));
+            }
             let has_exercises = exercises.share > 0.0;
             if has_exercises {
                 let (marks, passed) =
                     ((exercises.share, earned(exercises.credit)), exercises.mistakes.is_empty());
-                tests.push(test_json(
-                    "The answers to the exercises are correct",
-                    marks,
-                    passed,
-                    &exercises.mistakes,
-                    max_points,
-                ));
-                tests[1]["visibility"] = json!("after_published");
+                let name = "The answers to the exercises are correct";
+                let mut test = test_json(name, marks, passed, &exercises.mistakes, max_points);
+                test["visibility"] = json!("after_published");
+                tests.push(test);
             }
             let summary = match run.done {
                 None => {

@@ -1,25 +1,25 @@
 //! Grades uploaded files against the teacher's assignment.
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::io::Write;
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use args::GradeArgs;
-use args::class::ClassOptions;
+use args::class::{ClassOptions, Shard};
 use console::{CliError, Console, escape_control_chars, truncate_for_error_message};
 use lessons::Assignment;
 use lessons::assignment::deadline::Lateness;
 use lessons::assignment::scheme::Scheme;
 use lessons::assignment::similarity::PublishedProgram;
-use rayon::prelude::*;
 use run::failure_search::GENERATOR_VERSION;
 use sim::kit::pluralize;
 
+use crate::batch::{Batch, Limits, Work, Worker};
 use crate::graded::GradedSubmission;
-use crate::marking::{AssignmentFile, GradingRequest, GradingResult, Marked, Submission};
-use crate::uploads::{Content, Upload};
+use crate::marking::{AssignmentFile, GradingResult, Marked, run_for_program};
+use crate::program_folders::Layout;
+use crate::results::ResultStore;
+use crate::uploads::{self, Upload};
 use crate::{file_names, receipt};
 
 /// The warning that students can edit the task in their own links. It is printed when grading without `--assignment`.
@@ -27,9 +27,8 @@ const NO_ASSIGNMENT_WARNING: &str = "potholes: warning: without --assignment FIL
      link, which a student can edit";
 /// A passing program gets no automatic mark if this percentage of it comes with Potholes.
 const MIN_PUBLISHED_PERCENT_FOR_REVIEW: usize = 97;
-
-/// Grades one submission in a child process, within the limits that the options set.
-pub type Worker = fn(GradingRequest, &GradeArgs) -> GradingResult;
+/// Without `--time-limit`, a submission gets at least this much CPU time for each named test.
+const SECONDS_PER_TEST: u32 = 200;
 
 /// The command's options and the assignment to grade against.
 pub struct Job<'a> {
@@ -40,6 +39,9 @@ pub struct Job<'a> {
     pub scheme: Scheme,
     /// The programs that a student could hand in without writing them.
     published_programs: Vec<PublishedProgram>,
+    /// `None` unless the assignment asks for a program.
+    layout: Option<Layout>,
+    store: Option<ResultStore>,
     worker: Worker,
 }
 
@@ -51,40 +53,61 @@ impl<'a> Job<'a> {
         assignment: Option<(AssignmentFile, Assignment)>,
         worker: Worker,
         out: &mut Console<'_>,
-    ) -> Self {
+    ) -> Result<Self, CliError> {
+        let store = ResultStore::open(class, out)?;
         let Some((file, parsed)) = assignment else {
-            return Self {
+            return Ok(Self {
                 args,
                 class,
                 assignment: None,
                 title: String::new(),
                 scheme: Scheme::default(),
                 published_programs: Vec::new(),
+                layout: None,
+                store,
                 worker,
-            };
+            });
         };
         let scheme = parsed.scheme();
         if scheme.is_personal() && class.roster.is_none() && class.student.is_empty() {
             out.print_error("potholes: warning: without --roster or --student, nothing checks that students solved their own variants");
         }
-        if parsed.survives > 0 && !args.json && args.gradescope.is_none() {
+        if parsed.tests_program() && !args.json && args.gradescope.is_none() {
             out.print_error(&format!(
                 "Testing programs with version {GENERATOR_VERSION} of the test generator."
             ));
         }
         let published_programs = PublishedProgram::all_for(&parsed);
-        Self { args, class, assignment: Some(file), title: parsed.title, scheme, published_programs, worker }
+        let layout = run_for_program(&parsed).is_ok().then(|| Layout::of(&parsed));
+        let (assignment, title) = (Some(file), parsed.title);
+        Ok(Self { args, class, assignment, title, scheme, published_programs, layout, store, worker })
     }
 
     pub fn has_points(&self) -> bool {
-        self.class.points.or(self.scheme.points).is_some()
+        self.class.points.or(self.scheme.points).is_some() || !self.scheme.tests.is_empty()
+    }
+
+    /// The time that grading one submission may take, in seconds.
+    pub fn time_limit(&self) -> u32 {
+        let tests = if self.class.has_time_limit { 0 } else { self.scheme.tests.len() as u32 };
+        self.args.time_limit.max(tests.saturating_mul(SECONDS_PER_TEST))
     }
 
     pub fn total(&self) -> f64 {
         self.class.points.unwrap_or(self.scheme.total())
     }
 
-    pub fn is_teachers_file(&self, path: &Path) -> bool {
+    /// Reads the submissions that the command names, apart from the paths that `skip` selects.
+    pub fn read_uploads(&self, skip: fn(&Path) -> bool) -> Result<Vec<Upload>, String> {
+        let uploads =
+            uploads::read_all(&self.args.handed_in, &|path| skip(path) || self.is_teachers_file(path))?;
+        Ok(match &self.layout {
+            Some(layout) => layout.gather(uploads),
+            None => uploads,
+        })
+    }
+
+    fn is_teachers_file(&self, path: &Path) -> bool {
         let mut own = self.args.assignment.iter().chain(&self.class.roster);
         path.canonicalize()
             .is_ok_and(|path| own.any(|file| file.canonicalize().is_ok_and(|file| file == path)))
@@ -110,9 +133,7 @@ impl<'a> Job<'a> {
         if self.assignment.is_none() {
             out.print_error(NO_ASSIGNMENT_WARNING);
         }
-        let named: Vec<(&Upload, String)> = uploads.iter().zip(unique_display_names(uploads)).collect();
-        let mut graded =
-            grade_in_parallel(&named, out, |(upload, name)| self.grade(upload, name, &self.class.student));
+        let mut graded = self.grade(&self.work_for_each(uploads), out);
         let resubmitted = receipt::resubmission_notes_by_path(
             uploads.iter().filter_map(|it| Some((it.receipt()?, it.source.as_str()))),
         );
@@ -132,6 +153,21 @@ impl<'a> Job<'a> {
         graded
     }
 
+    /// Like [`Self::grade_each`], but only stores the results of one shard. Returns whether any are unfinished.
+    pub fn grade_shard_of_each(
+        &self,
+        uploads: &[Upload],
+        shard: Shard,
+        out: &mut Console<'_>,
+    ) -> Result<bool, CliError> {
+        self.batch().grade_shard(&self.work_for_each(uploads), shard, out)
+    }
+
+    pub(crate) fn work_for_each<'w>(&'w self, uploads: &'w [Upload]) -> Vec<Work<'w>> {
+        let named = uploads.iter().zip(unique_display_names(uploads));
+        named.map(|(upload, name)| Work { upload, name, ids: &self.class.student }).collect()
+    }
+
     /// Notes how much of the program is in one that comes with Potholes. If nearly all of it is, a pass is left to the teacher.
     fn compare_with_published_programs(&self, marked: &mut Marked) {
         let shares = self.published_programs.iter().rev();
@@ -149,63 +185,35 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Grades one file in a child process. `ids` are the IDs of the student who handed it in, if they are known.
-    pub fn grade(&self, upload: &Upload, name: &str, ids: &[String]) -> GradedSubmission {
-        let in_worker = |submission| {
-            let request =
-                GradingRequest { submission, assignment: self.assignment.clone(), ids: ids.to_vec() };
-            (self.worker)(request, self.args)
-        };
-        let mut result = match &upload.content {
-            Ok(Content::Text(text)) => in_worker(Submission::Text(text.clone())),
-            Ok(Content::Module(bytes)) => with_module_file(bytes, |path| {
-                in_worker(Submission::Module(path.to_owned()))
-                    .map_err(|reason| reason.replace(&*path.to_string_lossy(), upload.file_name()))
-            }),
-            Err(reason) => Err(reason.clone()),
-        };
-        result.iter_mut().for_each(|marked| self.compare_with_published_programs(marked));
-        GradedSubmission {
-            name: name.to_owned(),
-            source: upload.source.clone(),
-            receipt: upload.receipt(),
-            result,
+    pub(crate) fn batch(&self) -> Batch<'_> {
+        let jobs = self.class.jobs.or_else(|| std::thread::available_parallelism().ok());
+        Batch {
+            assignment: self.assignment.as_ref(),
+            is_personal: self.scheme.is_personal(),
+            store: self.store.as_ref(),
+            worker: self.worker,
+            limits: Limits { cpu_seconds: self.time_limit(), memory_bytes: self.args.memory_limit },
+            jobs: jobs.map_or(1, NonZeroUsize::get),
         }
     }
-}
 
-/// Calls `grade` with a temporary file that holds `module`. Its name ends in `.wasm`, so it is never executed natively.
-fn with_module_file(module: &[u8], grade: impl FnOnce(&Path) -> GradingResult) -> GradingResult {
-    static NEXT: AtomicU64 = AtomicU64::new(0);
-    let path = std::env::temp_dir().join(format!(
-        "potholes-{}-{}.wasm",
-        std::process::id(),
-        NEXT.fetch_add(1, Ordering::Relaxed)
-    ));
-    let cannot_write = |error: std::io::Error| format!("cannot write {}: {error}", path.display());
-    let written = fs::File::create_new(&path).map_err(cannot_write)?.write_all(module);
-    let result = written.map_err(cannot_write).and_then(|()| grade(&path));
-    // A leftover temporary file is no reason to lose the grade.
-    let _ = fs::remove_file(&path);
-    result
-}
-
-/// Grades on all cores and shows progress, because a class can take minutes.
-pub fn grade_in_parallel<T: Sync>(
-    items: &[T],
-    out: &mut Console<'_>,
-    grade: impl Fn(&T) -> GradedSubmission + Sync,
-) -> Vec<GradedSubmission> {
-    let mut graded = Vec::new();
-    for batch in items.chunks(8 * rayon::current_num_threads()) {
-        out.show_progress(&format!("Graded {} of {}", graded.len(), items.len()));
-        graded.par_extend(batch.par_iter().map(&grade));
+    /// Returns a graded submission for each item of `work`.
+    pub(crate) fn grade(&self, work: &[Work<'_>], out: &mut Console<'_>) -> Vec<GradedSubmission> {
+        let finish = |(Work { upload, name, .. }, mut result): (&Work<'_>, GradingResult)| {
+            result.iter_mut().for_each(|marked| self.compare_with_published_programs(marked));
+            GradedSubmission {
+                name: name.clone(),
+                source: upload.source.clone(),
+                receipt: upload.receipt(),
+                result,
+            }
+        };
+        work.iter().zip(self.batch().grade(work, out)).map(finish).collect()
     }
-    graded
 }
 
 /// A display name for each submission: its file name, with as many folders as it takes to make it unique and to say whose it is.
-pub fn unique_display_names(sources: &[Upload]) -> Vec<String> {
+fn unique_display_names(sources: &[Upload]) -> Vec<String> {
     const MAX_PATH_COMPONENTS: usize = 20;
     let last = |upload: &Upload, parts: usize| -> String {
         if upload.is_link {
@@ -214,6 +222,8 @@ pub fn unique_display_names(sources: &[Upload]) -> Vec<String> {
         let path: Vec<_> = Path::new(&upload.source).iter().map(|part| part.to_string_lossy()).collect();
         let owner = path.iter().position(|part| file_names::parse_moodle_name(part).is_some());
         let owner = owner.or_else(|| path.iter().rposition(|part| part.ends_with(".zip")));
+        // Every project's main file has the same name, so only its folders say whose it is.
+        let parts = if upload.is_project { parts.max(upload.depth_in_download()) } else { parts };
         let start = path.len().saturating_sub(parts).min(owner.unwrap_or(usize::MAX));
         path[start..].iter().map(|part| &**part).collect::<PathBuf>().to_string_lossy().into_owned()
     };

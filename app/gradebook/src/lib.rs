@@ -6,6 +6,8 @@
 #![allow(missing_docs, clippy::missing_errors_doc)]
 
 #[doc(hidden)]
+pub mod batch;
+#[doc(hidden)]
 pub mod class;
 #[doc(hidden)]
 pub mod graded;
@@ -24,7 +26,10 @@ pub mod uploads;
 
 mod file_names;
 mod owners;
+mod program_folders;
 mod programs;
 mod receipt;
+mod results;
 mod roster;
+mod test_marks;
 mod zip;

@@ -47,8 +47,10 @@ impl AssignmentFile {
 pub enum Submission {
     /// A link, a saved run or a program's source.
     Text(String),
-    /// The path of a WebAssembly module.
-    Module(PathBuf),
+    /// The student's own files, joined into one text.
+    Program(String),
+    /// A temporary file that holds a WebAssembly module, and the name that the student gave it.
+    Module { path: PathBuf, name: String },
 }
 
 /// What the child process needs to grade one submission.
@@ -65,10 +67,12 @@ pub struct GradingRequest {
 pub type AttachProgram = fn(&ProgramOptions, &mut Run) -> Result<(), console::CliError>;
 
 /// A submission that could be read, and its grade.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Marked {
     /// The assignment's title.
     pub title: String,
+    /// The assignment's points.
+    pub total: f64,
     pub score: Score,
     /// The percentage of the points that lateness costs.
     pub deduction: u64,
@@ -148,7 +152,9 @@ impl Task {
         let Self { assignment, is_foreign, doubt } = self;
         let mut score = assignment.score(run, shown, finish);
         let (has_failed, grade) = (score.grade().done == Some(false), &mut score.run);
-        let Scheme { student, variants, .. } = assignment.scheme();
+        let scheme = assignment.scheme();
+        let total = scheme.total();
+        let Scheme { student, variants, .. } = scheme;
         let is_unsolvable =
             || variants.count() > 1 && assignment.grade_solution().is_some_and(|it| it.done != Some(true));
         let undecided = if *is_foreign {
@@ -177,6 +183,7 @@ impl Task {
         };
         Marked {
             title: assignment.title.clone(),
+            total,
             score,
             deduction: 0,
             student,
@@ -214,23 +221,21 @@ pub fn grade_submission(
     checkpoint: &dyn Fn(&Marked),
 ) -> GradingResult {
     let (file, ids) = (request.assignment.as_ref(), &request.ids);
-    let text = match &request.submission {
-        Submission::Text(text) => text,
-        Submission::Module(path) => {
-            return grade_external(
-                &ProgramOptions { bin: Some(path.clone()), ..ProgramOptions::default() },
-                attach,
-                file,
-                ids,
-                None,
-            );
+    let as_program = |text: &str| submit_program(text, &task_for_program(file, ids)?.assignment);
+    let parsed = match &request.submission {
+        Submission::Text(text) => match parse_submission(&without_comments(text)) {
+            Err(_) if is_program(text) => as_program(text),
+            parsed => parsed,
+        },
+        Submission::Program(text) => as_program(text),
+        Submission::Module { path, name } => {
+            let program = ProgramOptions { bin: Some(path.clone()), ..ProgramOptions::default() };
+            return grade_external(&program, attach, file, ids, None)
+                .map_err(|reason| reason.replace(&*path.to_string_lossy(), name));
         }
     };
     let ParsedSubmission { submitted_run: ParsedRun { run, shown, warning, .. }, embedded_assignment } =
-        match parse_submission(&without_comments(text)) {
-            Err(_) if is_program(text) => submit_program(text, &task_for_program(file, ids)?.assignment)?,
-            parsed => parsed?,
-        };
+        parsed?;
     if run.has_external_program() {
         return Err("this run holds only the recorded output of a program, which can be forged. Grade the program with --bin".to_owned());
     }
@@ -301,12 +306,12 @@ pub fn run_for_program(assignment: &Assignment) -> Result<Run, String> {
 /// Puts a bare program into the assignment's starting run.
 fn submit_program(text: &str, assignment: &Assignment) -> Result<ParsedSubmission, String> {
     let mut run = run_for_program(assignment)?;
-    let code = sim::ProgramSource::new(text);
+    let code = assignment.with_supplied_files(&sim::ProgramSource::new(text)).map_err(|it| it.to_string())?;
     if code.text().len() > sim::code::MAX_PROGRAM_BYTES {
         return Err(run::text_format::ParseRunErrorKind::ProgramTooLong.to_string());
     }
     // Checking it here gives an error the line number that it has in the student's file.
-    run.lab().read_code(code.text()).map_err(|error| error.to_string())?;
+    run.lab().read_code(code.text()).map_err(|error| error.describe_in(code.text()))?;
     run.parameters.set_code(Some(code));
     parse_submission(&run.to_text(Some(RunPosition::end_of(run.end)), None))
 }

@@ -136,7 +136,9 @@ pub fn identify<'a>(upload: &'a Upload, roster: &Roster, scheme: &Scheme) -> Res
         ));
     }
     let mut labels = Vec::new();
-    for component in components.iter().rev().take(2) {
+    // A project may lie deep inside the folder or the zip file that has the student's name.
+    let depth = if upload.is_project { 2.max(upload.depth_in_download() + 1) } else { 2 };
+    for component in components.iter().rev().take(depth) {
         labels.push(*component);
         labels.extend(component.rsplit_once('.').map(|(stem, _)| stem).filter(|stem| !stem.is_empty()));
     }

@@ -13,6 +13,7 @@ use crate::graded::{
 use crate::job::Job;
 use crate::marking::Marked;
 use crate::roster;
+use crate::test_marks::{self, TestMark};
 
 /// The maximum width of the name column. A longer name overflows the column instead of widening every line.
 const MAX_NAME_COLUMN_WIDTH: usize = 40;
@@ -27,7 +28,10 @@ pub fn print_grades(
 ) -> Result<(), CliError> {
     if job.args.csv {
         let extra: &[&str] = if job.has_points() { &["student", "points"] } else { &[] };
-        out.print_csv_row(&[&CSV_COLUMNS[..], extra].concat())?;
+        let tests: Vec<String> =
+            job.scheme.tests.iter().map(|it| test_marks::column_title(&it.name)).collect();
+        let tests: Vec<&str> = tests.iter().map(String::as_str).collect();
+        out.print_csv_row(&[&CSV_COLUMNS[..], extra, &tests[..]].concat())?;
     }
     let name_width =
         graded.iter().map(|it| it.name.chars().count()).max().unwrap_or(0).min(MAX_NAME_COLUMN_WIDTH);
@@ -45,6 +49,9 @@ fn print_grade(
     out: &mut Console<'_>,
 ) -> Result<(), CliError> {
     let (name, points) = (&graded.name, graded.points(job.total()));
+    let total = job.has_points().then(|| job.total());
+    let marks =
+        graded.result.as_ref().map(|marked| test_marks::test_marks(marked, total)).unwrap_or_default();
     if job.args.json {
         let mut document = json!({ "schema": 1, "name": name, "from": graded.source, "done": false });
         document["generator"] = GENERATOR_VERSION.into();
@@ -67,6 +74,9 @@ fn print_grade(
             document[if similarity.same { "same_as" } else { "like" }] = json!(name);
             document["how_alike"] = json!(similarity.how);
         }
+        if !marks.is_empty() {
+            document["tests"] = marks.iter().map(TestMark::to_json).collect();
+        }
         if job.has_points() {
             document["student"] = json!(graded.student());
             document["points"] = json!(points.map(points_json));
@@ -81,6 +91,7 @@ fn print_grade(
                 points.map(format_points).unwrap_or_default(),
             ]);
         }
+        cells.extend(job.scheme.tests.iter().map(|test| test_marks::cell(&marks, &test.name)));
         let cells: Vec<String> = cells.iter().map(|cell| roster::escape_formula(cell)).collect();
         return out.print_csv_row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
     }
@@ -88,7 +99,7 @@ fn print_grade(
         Ok(marked @ Marked { title, .. }) => {
             let grade = &marked.grade_for_teacher();
             let verdict = grade.done.map_or("not decided", |done| if done { "passed" } else { "not passed" });
-            (verdict, format_grade_details(grade, title, similar, job.assignment.is_some()))
+            (verdict, format_grade_details(grade, &marks, title, similar, job.assignment.is_some()))
         }
         Err(wrong) => ("unreadable", punctuate_as_sentence(wrong)),
     };
@@ -135,13 +146,18 @@ fn csv_cells(graded: &GradedSubmission, similar: Option<&SimilarSubmission<'_>>)
 /// file.
 fn format_grade_details(
     mark: &Grade,
+    tests: &[TestMark<'_>],
     task: &str,
     similar: Option<&SimilarSubmission<'_>>,
     has_assignment_file: bool,
 ) -> String {
     let faults = pluralize(u64::from(mark.faults), "fault");
     let mut parts = Vec::new();
-    if has_assignment_file && mark.done == Some(true) && mark.commands == 0 {
+    if let Some(marks) = test_marks::describe(tests) {
+        parts.extend((!has_assignment_file).then(|| format!("Task: {task}")));
+        parts.push(marks);
+        parts.extend(mark.why.iter().cloned());
+    } else if has_assignment_file && mark.done == Some(true) && mark.commands == 0 {
         // “0 faults” would suggest that a program had not been tested under any.
         parts.push("Meets every requirement of the assignment".to_owned());
     } else if has_assignment_file {

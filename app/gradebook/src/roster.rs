@@ -48,6 +48,8 @@ pub struct Student {
     pub mark: String,
     /// Whether this is the account that Canvas creates for its “Student View”.
     pub is_test_student: bool,
+    /// The new mark for each named test, or none if the student has no new mark.
+    pub test_marks: Vec<String>,
     cells: Vec<String>,
     /// Whether a mark or feedback has been entered.
     is_changed: bool,
@@ -249,6 +251,7 @@ impl Roster {
             group,
             mark,
             is_test_student,
+            test_marks: Vec::new(),
             cells,
             is_changed: false,
         });
@@ -304,8 +307,9 @@ impl Roster {
             && self.students_to_write().flat_map(|student| &student.cells).any(|cell| !cell.is_ascii())
     }
 
-    /// The file to import. It leaves out other assignments, so that importing it cannot undo newer marks there.
-    pub fn to_csv(&self) -> Result<Vec<u8>, csv::Error> {
+    /// The file to import. It leaves out other assignments, so that importing it cannot undo newer marks there. The marks per
+    /// test follow under `test_titles`, if there are any.
+    pub fn to_csv(&self, test_titles: &[String]) -> Result<Vec<u8>, csv::Error> {
         let is_kept = |index: &usize| {
             let key = column_key(&self.header[*index]);
             let is_identity = ID_COLUMNS.contains(&&*key)
@@ -318,13 +322,14 @@ impl Roster {
         // Both systems accept the byte order mark, and Excel needs it to show accents.
         let mut writer = csv::Writer::from_writer("\u{feff}".as_bytes().to_vec());
         let comments = find_column(&self.header, "feedbackcomments");
-        for row in std::iter::once(&self.header).chain(self.students_to_write().map(|student| &student.cells))
-        {
+        let rows = self.students_to_write().map(|student| (&student.cells, &student.test_marks[..]));
+        for (row, tests) in std::iter::once((&self.header, test_titles)).chain(rows) {
             // Moodle would import an apostrophe as part of the teacher's comment.
             let cell = |index: &usize| {
                 if Some(*index) == comments { row[*index].clone() } else { escape_formula(&row[*index]) }
             };
-            writer.write_record(columns.iter().map(cell))?;
+            let tests = (0..test_titles.len()).map(|index| tests.get(index).cloned().unwrap_or_default());
+            writer.write_record(columns.iter().map(cell).chain(tests))?;
         }
         writer.into_inner().map_err(|error| error.into_error().into())
     }

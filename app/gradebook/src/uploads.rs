@@ -8,7 +8,7 @@ use lessons::assignment::deadline::Lateness;
 use run::pasted_link::{extract_link, looks_like_file_name};
 use run::text_format::{MAX_RUN_TEXT_BYTES, has_run_header};
 
-use crate::file_names::{parse_canvas_name, parse_moodle_name};
+use crate::file_names::{has_owner, is_result_file, parse_canvas_name, parse_moodle_name};
 use crate::programs::{is_program, without_comments};
 use crate::receipt::SubmissionReceipt;
 use crate::zip;
@@ -28,6 +28,8 @@ pub struct Upload {
     /// The link, or the file's path. For a file in an archive, the path continues after the archive's name.
     pub source: String,
     pub is_link: bool,
+    /// Whether this is the main file of a student's folder. Its content is then the whole program.
+    pub is_project: bool,
     /// The length of the part of `source` that the teacher chose: the path of the folder or archive that holds the download.
     download_path_len: usize,
     pub content: Result<Content, String>,
@@ -40,13 +42,49 @@ pub enum Content {
     Module(Vec<u8>),
 }
 
+/// What a file contains. Among a student's files, a later kind is preferred.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Kind {
+    Program,
+    Project,
+    Run,
+    Module,
+}
+
 impl Upload {
-    fn text(&self) -> &str {
+    fn new(source: String, is_link: bool, content: Result<Content, String>) -> Self {
+        Self { source, is_link, is_project: false, download_path_len: 0, content }
+    }
+
+    pub(crate) fn text(&self) -> &str {
         if let Ok(Content::Text(text)) = &self.content { text } else { "" }
     }
 
     pub fn file_name(&self) -> &str {
         self.source.rsplit(['/', '\\']).next().unwrap_or_default()
+    }
+
+    /// What precedes the file's name in `source`.
+    pub(crate) fn folder(&self) -> &str {
+        &self.source[..self.source.len() - self.file_name().len()]
+    }
+
+    /// Whether the teacher named this very file.
+    pub(crate) fn is_argument(&self) -> bool {
+        self.download_path_len == self.source.len()
+    }
+
+    /// How many parts of the path lie inside the folder or archive that the teacher named.
+    pub(crate) fn depth_in_download(&self) -> usize {
+        self.source[self.download_path_len..].split(['/', '\\']).filter(|part| !part.is_empty()).count()
+    }
+
+    /// Whether this is a project in a subfolder of another, such as a backup.
+    fn is_project_inside(&self, outer: &Self) -> bool {
+        self.is_project
+            && outer.is_project
+            && !has_owner(outer.file_name())
+            && self.folder().strip_prefix(outer.folder()).is_some_and(|rest| !rest.is_empty())
     }
 
     /// The receipt from `potholes serve`. One in a file from Canvas or Moodle is ignored, because the student wrote that file.
@@ -68,17 +106,18 @@ impl Upload {
         self.content == other.content || link(self).is_ok_and(|own| Ok(own) == link(other))
     }
 
-    /// What the file contains, and how strongly that is preferred to a student's other files.
-    fn kind(&self) -> Option<(u8, &'static str)> {
+    pub(crate) fn kind(&self) -> Option<Kind> {
         let text = self.text();
-        if has_extension(&self.source, "wasm") {
-            Some((3, "a WebAssembly module"))
+        if self.is_project {
+            Some(Kind::Project)
+        } else if has_extension(&self.source, "wasm") {
+            Some(Kind::Module)
         } else if has_run_header(text)
             || extract_link(&without_comments(text)).is_ok_and(|link| !link.starts_with("#assignment="))
         {
-            Some((2, "a run"))
+            Some(Kind::Run)
         } else {
-            is_program(text).then_some((1, "a program"))
+            is_program(text).then_some(Kind::Program)
         }
     }
 }
@@ -87,13 +126,26 @@ impl Upload {
 pub fn choose<'a>(files: &[&'a Upload]) -> Result<&'a Upload, String> {
     let mut ranked: Vec<_> = files.iter().filter_map(|file| Some((file.kind()?, *file))).collect();
     let best = ranked.iter().map(|(kind, _)| *kind).max();
-    ranked.retain(|(kind, _)| Some(*kind) == best);
+    ranked.retain(|(kind, file)| Some(*kind) == best && !files.iter().any(|it| file.is_project_inside(it)));
     ranked.dedup_by(|(_, a), (_, b)| a.has_same_work(b));
     match (files, &ranked[..]) {
         ([file], _) | (_, [(_, file)]) => Ok(*file),
-        (_, []) => Err("no link or saved run was found".to_owned()),
-        (_, [((_, kind), a), (_, b), ..]) => {
-            Err(format!("more than one file contains {kind} ({}, {})", a.file_name(), b.file_name()))
+        (_, []) => Err("no link or saved run was found, and no program".to_owned()),
+        (_, [(kind, a), (_, b), ..]) => {
+            let kind = match kind {
+                Kind::Program | Kind::Project => "a program",
+                Kind::Run => "a run",
+                Kind::Module => "a WebAssembly module",
+            };
+            // The paths are shown from the first part that differs.
+            let parts = [a, b].map(|file| file.source.split_inclusive(['/', '\\']).collect::<Vec<_>>());
+            let common = parts[0].iter().zip(&parts[1]).take_while(|(a, b)| a == b).count();
+            let (a, b) = if a.file_name() == b.file_name() {
+                (parts[0][common..].concat(), parts[1][common..].concat())
+            } else {
+                (a.file_name().to_owned(), b.file_name().to_owned())
+            };
+            Err(format!("more than one file contains {kind} ({a}, {b})"))
         }
     }
 }
@@ -116,7 +168,7 @@ pub fn read_all(sources: &[String], skip: &dyn Fn(&Path) -> bool) -> Result<Vec<
             } else {
                 Err("the file does not exist".to_owned())
             };
-            uploads.push(Upload { source: source.clone(), is_link, download_path_len: 0, content });
+            uploads.push(Upload::new(source.clone(), is_link, content));
         }
     }
     Ok(uploads)
@@ -173,7 +225,7 @@ fn add(
         Ok(bytes) if has_extension(&source, "wasm") => Ok(Content::Module(bytes)),
         bytes => bytes.and_then(|bytes| decode(&bytes)).map(Content::Text),
     };
-    uploads.push(Upload { source, is_link: false, download_path_len: 0, content });
+    uploads.push(Upload::new(source, false, content));
 }
 
 fn unpack(source: &str, archive: &[u8], nesting: u8, allowance: &mut usize) -> Result<Vec<Upload>, String> {
@@ -222,12 +274,14 @@ fn has_extension(name: &str, extension: &str) -> bool {
     name.rsplit_once('.').is_some_and(|(_, found)| found.eq_ignore_ascii_case(extension))
 }
 
-/// Whether an operating system, rather than a student, created the file or folder.
+/// Whether an operating system or a tool, rather than a student, created the file or folder.
 fn is_hidden(name: &str) -> bool {
     // A student with one name may have "." as the other.
     let is_students = parse_moodle_name(name).is_some() && !name.starts_with("._");
     name.starts_with('.') && !matches!(name, "." | "..") && !is_students
         || matches!(name, "__MACOSX" | "Thumbs.db" | "desktop.ini")
+        || matches!(name, "__pycache__" | "site-packages" | "submission_metadata.yml")
+        || is_result_file(name)
 }
 
 /// Decodes Unicode text, or else Windows-1252, which Excel and older editors write.

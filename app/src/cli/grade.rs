@@ -12,10 +12,11 @@ use ::lessons::assignment::scheme::Score;
 use args::GradeArgs;
 use args::class::ClassOptions;
 use console::{CliError, Console};
+use gradebook::batch::{Limits, WorkerOutput};
 use gradebook::graded::GradedSubmission;
 use gradebook::job::Job;
 use gradebook::marking::{self, AssignmentFile, GradingRequest, GradingResult, Marked};
-use gradebook::{class, gradescope, report, uploads};
+use gradebook::{class, gradescope, report};
 
 use super::worker::{self, ResourceLimits, WorkerFailure, WorkerJob};
 use super::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, external};
@@ -27,23 +28,26 @@ pub(crate) fn run_grade_command(
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     let assignment = args.assignment.as_deref().map(|path| read_assignment(path, out)).transpose()?;
-    let job = Job::new(args, class, assignment, grade_in_worker, out);
+    let job = Job::new(args, class, assignment, grade_in_worker, out)?;
     for output in args.gradescope.iter().chain(&class.output) {
         job.ensure_not_an_input(output)?;
     }
     let graded = if let Some(program) = &args.program.bin {
         vec![grade_executable(&job, program, out)?]
     } else if args.gradescope.is_some() {
-        vec![gradescope::grade_upload(&job)]
+        vec![gradescope::grade_upload(&job, out)]
     } else {
-        let uploads = uploads::read_all(&args.handed_in, &|path| job.is_teachers_file(path))
-            .map_err(CliError::Other)?;
+        let uploads = job.read_uploads(|_| false).map_err(CliError::Other)?;
         if uploads.is_empty() {
             return Err(CliError::Other(format!("no submissions found in {}", args.handed_in.join(", "))));
         }
         if let (Some(roster), Some(output)) = (&class.roster, &class.output) {
             let needs_review = class::grade_class(&job, &uploads, roster, output, out)?;
             return Ok(if needs_review { EXIT_INCONCLUSIVE } else { EXIT_OK });
+        }
+        if let Some(shard) = class.shard {
+            let is_unfinished = job.grade_shard_of_each(&uploads, shard, out)?;
+            return Ok(if is_unfinished { EXIT_INCONCLUSIVE } else { EXIT_OK });
         }
         job.grade_each(&uploads, out)
     };
@@ -92,22 +96,22 @@ fn grade_executable(
         external::attach_external_program,
         Some(file),
         &job.class.student,
-        Some(job.args.time_limit),
+        Some(job.time_limit()),
     );
     let name = program.to_string_lossy().into_owned();
     Ok(GradedSubmission { source: name.clone(), name, receipt: None, result })
 }
 
-fn grade_in_worker(request: GradingRequest, args: &GradeArgs) -> GradingResult {
-    let limits = ResourceLimits { cpu_seconds: args.time_limit, memory_bytes: args.memory_limit };
-    worker::run_job_with_limits(WorkerJob::GradeSubmission(request), limits)
-        .and_then(|bytes| {
-            serde_json::from_slice(&bytes).map_err(|error| WorkerFailure::Other(error.to_string()))
-        })
-        .unwrap_or_else(|failure| result_for_worker_failure(&failure, limits))
+fn grade_in_worker(request: GradingRequest, Limits { cpu_seconds, memory_bytes }: Limits) -> WorkerOutput {
+    let limits = ResourceLimits { cpu_seconds, memory_bytes };
+    match worker::run_job_with_limits(WorkerJob::GradeSubmission(request), limits) {
+        Ok(json) => WorkerOutput::Finished(json),
+        Err(failure) => WorkerOutput::CutShort(Box::new(result_for_worker_failure(&failure, limits))),
+    }
 }
 
-/// The result for a submission whose child process failed: undecided if it exceeded a limit, and an error if it crashed.
+/// The result for a submission whose child process did not finish: its checkpoint if it has one, an error if it crashed, and
+/// otherwise undecided.
 fn result_for_worker_failure(failure: &WorkerFailure, limits: ResourceLimits) -> GradingResult {
     let why = match failure {
         WorkerFailure::TimeLimitExceeded => {
@@ -121,6 +125,13 @@ fn result_for_worker_failure(failure: &WorkerFailure, limits: ResourceLimits) ->
                 "grading needed more than {} MB; raise --memory-limit and try again",
                 limits.memory_bytes / 1_000_000
             )
+        }
+        WorkerFailure::Killed => {
+            "grading was killed, perhaps because the machine ran out of memory; lower --jobs and try again"
+                .to_owned()
+        }
+        WorkerFailure::AfterCheckpoint(json) => {
+            return serde_json::from_slice::<GradingResult>(json).map_err(|error| error.to_string())?;
         }
         WorkerFailure::Other(cause) => {
             return Err(format!("grading crashed ({cause}). This is a bug in Potholes; please report it"));

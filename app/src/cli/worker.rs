@@ -61,11 +61,16 @@ struct WorkerRequest {
     limits: ResourceLimits,
 }
 
-/// Why a job gave no result.
+/// Why a job did not finish.
 #[derive(Debug)]
 pub(super) enum WorkerFailure {
     TimeLimitExceeded,
     MemoryLimitExceeded,
+    /// The user, a scheduler or the operating system stopped the child.
+    #[cfg_attr(not(unix), allow(dead_code))]
+    Killed,
+    /// The child stopped after it had written this checkpoint.
+    AfterCheckpoint(Vec<u8>),
     /// The child could not be started, or crashed.
     Other(String),
 }
@@ -130,7 +135,7 @@ fn run_child_with_timeout(
         let (status, output) = (child.wait()?, output.join().unwrap_or_default());
         Ok(match split_checkpoint(&output) {
             (_, result) if status.success() => Ok(result.to_vec()),
-            (Some(checkpoint), _) => Ok(checkpoint.to_vec()),
+            (Some(checkpoint), _) => Err(WorkerFailure::AfterCheckpoint(checkpoint.to_vec())),
             _ if is_late => Err(WorkerFailure::TimeLimitExceeded),
             _ => Err(classify_child_failure(status, &stderr_tail.join().unwrap_or_default())),
         })
@@ -172,10 +177,15 @@ fn read_stream_tail(mut stream: impl Read) -> String {
 
 fn classify_child_failure(status: ExitStatus, stderr_tail: &str) -> WorkerFailure {
     #[cfg(unix)]
-    if std::os::unix::process::ExitStatusExt::signal(&status)
-        == Some(nix::sys::signal::Signal::SIGXCPU as i32)
     {
-        return WorkerFailure::TimeLimitExceeded;
+        use nix::sys::signal::Signal;
+        match std::os::unix::process::ExitStatusExt::signal(&status).map(Signal::try_from) {
+            Some(Ok(Signal::SIGXCPU)) => return WorkerFailure::TimeLimitExceeded,
+            Some(Ok(Signal::SIGKILL | Signal::SIGTERM | Signal::SIGINT | Signal::SIGHUP)) => {
+                return WorkerFailure::Killed;
+            }
+            _ => {}
+        }
     }
     if stderr_tail.contains("memory allocation of") {
         WorkerFailure::MemoryLimitExceeded
@@ -202,6 +212,9 @@ fn execute_job_in_process(job: &WorkerJob, checkpoint: &dyn Fn(&marking::Marked)
 /// The entry point of a worker subprocess. Reads a job from standard input, runs it under its resource limits and writes the
 /// result to standard output.
 pub(super) fn worker_main() -> ExitCode {
+    // Nobody would read the result once the parent is killed. If this fails, the time limit still stops the child.
+    #[cfg(target_os = "linux")]
+    let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL);
     let Ok(WorkerRequest { job, limits }) = serde_json::from_reader(io::stdin().lock()) else {
         return ExitCode::FAILURE;
     };
@@ -242,7 +255,10 @@ mod tests {
     fn a_complete_checkpoint_is_the_result_of_a_child_that_exceeds_its_limit() {
         let run = |script| run_shell_script(script, Duration::from_secs(600)).ok();
         assert_eq!(run(r"printf '\0early\0final'").unwrap(), b"final");
-        assert_eq!(run(r"printf '\0early\0fi'; ulimit -c 0; kill -XCPU $$").unwrap(), b"early");
+        assert!(matches!(
+            run_shell_script(r"printf '\0early\0fi'; ulimit -c 0; kill -XCPU $$", Duration::from_secs(600)),
+            Err(WorkerFailure::AfterCheckpoint(checkpoint)) if checkpoint == b"early"
+        ));
         assert_eq!(run(r"printf '\0ear'; ulimit -c 0; kill -XCPU $$"), None);
         assert_eq!(run(r"printf 'P\0N\0G'").unwrap(), b"P\0N\0G");
     }
@@ -263,6 +279,7 @@ mod tests {
             run_shell_script("echo memory allocation of 9 bytes failed >&2; exit 1", long),
             Err(WorkerFailure::MemoryLimitExceeded)
         ));
+        assert!(matches!(run_shell_script("kill -KILL $$", long), Err(WorkerFailure::Killed)));
         assert!(
             matches!(run_shell_script("exit 101", long), Err(WorkerFailure::Other(status)) if status.contains("101"))
         );

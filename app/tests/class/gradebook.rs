@@ -12,9 +12,9 @@ use crate::support::{Folder, Said, say_if};
 const TASK: &str = "---\ntitle: Week 1\nvary: t = 10ms..900ms\nvariants: 60\nlab: snapshot load=off\nfor: 1s\npoints: 10\n\
     due: 2027-01-15 17:00 UTC\nlate: 20%\ngoal: did(crash, n1) = {t} and down(n2)\npartial: 2.5 did(crash, n1) = {t} | n1 crashes <on time>\n\
     solution: {t} crash n1\nsolution: 950ms crash n2\n---\nCrash n1 at {t}, and then n2.\n";
-const CANVAS: &str = "Student,ID,SIS User ID,SIS Login ID,Section,Essay (7),Week 1 (8),Final Score\n,,,,,Manual Posting,,\n    \
+pub(super) const CANVAS: &str = "Student,ID,SIS User ID,SIS Login ID,Section,Essay (7),Week 1 (8),Final Score\n,,,,,Manual Posting,,\n    \
     Points Possible,,,,,5.00,20.00,(read only)\n";
-const MOODLE: &str = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Online text,Last modified (grade),Feedback comments\n";
+pub(super) const MOODLE: &str = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Online text,Last modified (grade),Feedback comments\n";
 
 /// The link of `student`, with the first so many commands that solve the variant of `author`.
 fn link(student: &str, author: &str, commands: usize) -> String {
@@ -38,7 +38,7 @@ fn html(link: &str) -> Vec<u8> {
 }
 
 /// A deflated archive. As in a streamed one, the sizes are only in the Zip64 fields of its central directory.
-fn zip(files: &[(impl AsRef<str>, Vec<u8>)]) -> Vec<u8> {
+pub(super) fn zip(files: &[(impl AsRef<str>, Vec<u8>)]) -> Vec<u8> {
     fn put(out: &mut Vec<u8>, fields: &[(usize, usize)]) {
         for (value, width) in fields {
             out.extend(value.to_le_bytes().into_iter().chain(std::iter::repeat(0)).take(*width));
@@ -76,7 +76,12 @@ fn zip(files: &[(impl AsRef<str>, Vec<u8>)]) -> Vec<u8> {
 }
 
 /// Grades a download. Returns what the command printed and the file that it wrote.
-fn grade(task: &str, roster: impl AsRef<[u8]>, download: &[u8], options: &[&str]) -> (Said, String) {
+pub(super) fn grade(
+    task: &str,
+    roster: impl AsRef<[u8]>,
+    download: &[u8],
+    options: &[&str],
+) -> (Said, String) {
     let folder = Folder::new();
     let [assignment, list, archive, output] =
         ["task.md", "roster.csv", "all.zip", "out.csv"].map(|name| folder.file(name));
@@ -88,7 +93,7 @@ fn grade(task: &str, roster: impl AsRef<[u8]>, download: &[u8], options: &[&str]
     (said, std::fs::read_to_string(output).unwrap_or_default().replace('\u{feff}', ""))
 }
 
-fn column(table: &str, index: usize) -> Vec<String> {
+pub(super) fn column(table: &str, index: usize) -> Vec<String> {
     csv::Reader::from_reader(table.as_bytes())
         .into_records()
         .map(|row| row.unwrap()[index].to_owned())

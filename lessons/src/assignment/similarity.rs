@@ -8,7 +8,7 @@ use super::Assignment;
 use run::Run;
 use run::sorting::SharedSort;
 use serde::{Deserialize, Serialize};
-use sim::code::{Language, TokenKind};
+use sim::code::{Language, TokenKind, files};
 use sim::kit::pluralize;
 use sim::ordered::SortedSet;
 use sim::{ActorId, Span, Time, TimedCommand};
@@ -52,7 +52,7 @@ pub struct SubmissionFingerprint {
     #[serde(rename = "run")]
     canonical_run_text: String,
     commands: Vec<CommandFingerprint>,
-    /// The hashed n-grams of the program, excluding those of the starter program.
+    /// The hashed n-grams of the program, excluding those of the starter and supplied files.
     #[serde(rename = "program")]
     program_ngrams: SortedSet<u64>,
 }
@@ -144,13 +144,10 @@ impl SubmissionFingerprint {
         let mut commands: Vec<CommandFingerprint> =
             own.take(MAX_COMPARED_COMMANDS).map(CommandFingerprint::from_command).collect();
         commands.order_by(|command| command.issued_at);
-        let program =
-            |run: &Run| run.parameters.code().map(|code| hashed_ngrams(code.text())).unwrap_or_default();
-        let mut own_program = program(submitted);
-        if let Some(given) = &assignment.given {
-            let given = program(&given.run);
-            own_program.retain(|piece| !given.contains(piece));
-        }
+        let given = assignment.given.as_ref().and_then(|given| given.run.parameters.code());
+        let own_program = submitted.parameters.code().map_or_else(SortedSet::default, |code| {
+            own_ngrams(code.text(), given.map_or("", |given| given.text()))
+        });
         // The order of simultaneous commands must not affect the comparison.
         checked.normalized_run.commands.order_by(|timed| (timed.at, timed.to_string()));
         Self {
@@ -324,13 +321,31 @@ fn shared_percent(one: &SortedSet<u64>, other: &SortedSet<u64>) -> Option<usize>
     (smaller >= MIN_NGRAMS_TO_COMPARE && percent >= MIN_NGRAM_OVERLAP_PERCENT).then_some(percent)
 }
 
+/// The n-grams that the student wrote. Only the assignment's program, `given`, can say that a file is supplied.
+fn own_ngrams(submitted: &str, given: &str) -> SortedSet<u64> {
+    let given_files = files::spans(given);
+    let is_supplied = |name: &str| given_files.iter().any(|file| file.is_supplied && file.name == name);
+    let (mut own, given) = (ngrams_of_files(submitted, &|name| !is_supplied(name)), hashed_ngrams(given));
+    own.retain(|ngram| !given.contains(ngram));
+    own
+}
+
 /// The hashed n-grams of a program, with comments removed and all variable names replaced by one token.
 fn hashed_ngrams(program: &str) -> SortedSet<u64> {
-    let tokens = match Language::of(program) {
-        Language::Rhai => normalized_tokens(program),
-        Language::Python => normalized_python_tokens(program),
-    };
-    tokens.windows(TOKENS_PER_NGRAM).map(sim::digest::hash_of).collect()
+    ngrams_of_files(program, &|_| true)
+}
+
+/// No n-gram spans two files, so the order of the files does not matter.
+fn ngrams_of_files(program: &str, is_counted: &dyn Fn(&str) -> bool) -> SortedSet<u64> {
+    let (language, mut ngrams) = (Language::of(program), Vec::new());
+    for file in files::spans(program).iter().filter(|file| is_counted(file.name)) {
+        let tokens = match language {
+            Language::Rhai => normalized_tokens(file.text),
+            Language::Python => normalized_python_tokens(file.text),
+        };
+        ngrams.extend(tokens.windows(TOKENS_PER_NGRAM).map(sim::digest::hash_of));
+    }
+    ngrams.into_iter().collect()
 }
 
 /// Like [`normalized_tokens`]. It also drops docstrings, and ignores the style of quotation marks.
@@ -481,6 +496,18 @@ mod tests {
         let copy = "class Node:\n\t'''Mine.'''\n\tdef request(self, q):  # it's mine\n\t\treply(q, {'half': q['n']//2})\n";
         assert_eq!(hashed_ngrams(original), hashed_ngrams(copy));
         assert_ne!(hashed_ngrams(original), hashed_ngrams(&original.replace("// 2", "// 3")));
+    }
+
+    #[test]
+    fn starter_and_supplied_files_are_not_the_students_work() {
+        let (main, store) =
+            ("# ==> main.py <==\nimport log, store\nclass Node: pass\n", "# ==> store.py <==\nx = [1, 2]\n");
+        let given = format!("{main}{store}# ==> log.py (supplied) <==\ndef add(a): return a + 1\n");
+        let edited = "def add(a): return {a: max(a, 7)}\n";
+        assert!(own_ngrams(&format!("{main}# ==> log.py <==\n{edited}{store}"), &given).is_empty());
+        let own = own_ngrams(&format!("{main}# ==> mine.py <==\n{edited}"), &given);
+        assert!(!own.is_empty());
+        assert_eq!(own_ngrams(&format!("{main}# ==> mine.py (supplied) <==\n{edited}"), &given), own);
     }
 
     #[test]
