@@ -18,6 +18,7 @@ mod names;
 mod packet;
 mod parcel;
 mod program;
+mod property;
 mod syntax;
 #[doc(hidden)]
 pub mod trace;

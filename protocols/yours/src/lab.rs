@@ -37,13 +37,16 @@ pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
 }
 
 /// Returns the labels and icons with which the read-only clients and the services, such as `lin-kv`, are drawn. It also
-/// lists the connections: each node to all nodes and services, and each client to one node.
+/// lists the connections: each node to its peers and all services, and each client to one node.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let readers = Vec::from_iter((settings.clients + 1..=settings.total_clients()).map(ActorId::client));
     let mut cast = Roster::default().with_kind("reader", ActorIcon::Observer, &readers);
     let nodes = node_ids(1, settings.nodes);
     let services: Vec<ActorId> = settings.service_actors().map(|(actor, _)| actor).collect();
-    cast = cast.with_connections(&nodes, &nodes).with_connections(&nodes, &services);
+    if settings.groups().is_empty() {
+        cast = cast.with_connections(&nodes, &nodes);
+    }
+    cast = super::groups::with_groups(cast, settings).with_connections(&nodes, &services);
     for (client, node) in client_ids(settings.total_clients()).into_iter().zip(nodes.iter().cycle()) {
         cast = cast.with_connections(&[client], &[*node]);
     }
@@ -81,8 +84,8 @@ pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
     let overload = settings.may_overload_built_in_program().then(|| {
         format!("With nodes={nodes} and this latency, the built-in program may have too many bytes in flight and stop. Lower nodes or latency_max.")
     });
-    (1..nodes)
-        .contains(&clients)
+    // In a system with groups, most nodes are not meant to have a client.
+    ((1..nodes).contains(&clients) && settings.groups().is_empty())
         .then_some(note)
         .into_iter()
         .chain(unchecked)
@@ -91,6 +94,7 @@ pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
         .chain(printed)
         .chain(overload)
         .chain(drawing)
+        .chain(super::groups::warning(settings))
         .collect()
 }
 

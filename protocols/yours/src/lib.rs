@@ -46,6 +46,7 @@ mod compare;
 mod errors;
 pub mod external;
 mod fact;
+mod groups;
 mod host;
 pub mod host_api;
 pub mod invariants;
@@ -175,6 +176,18 @@ impl Protocol for UserProgramProtocol {
     fn population(settings: &Settings) -> ActorCounts {
         let services = settings.services.len() as u16;
         ActorCounts { nodes: settings.nodes, spares: 0, clients: settings.total_clients() + services }
+    }
+
+    fn sites(settings: &Settings) -> sim::sites::Sites {
+        sim::sites::Sites::default().with_groups(settings.groups().clone())
+    }
+
+    fn write_quorums(settings: &Settings) -> Vec<Quorum> {
+        groups::write_quorums(settings)
+    }
+
+    fn arrangement(settings: &Settings) -> ClusterLayout {
+        groups::layout(settings).unwrap_or_default()
     }
 
     fn program_timers(parameters: &Parameters) -> Option<ProgramTimers> {

@@ -1,5 +1,8 @@
 //! Checks the invariants during a run. Apart from the program's own and `election_safety`, they use only what clients see.
 
+mod elections;
+
+use self::elections::{ElectionMonitor, Term};
 use super::algorithms::monitor::AlgorithmMonitor;
 use super::external::monitor::ReportMonitor;
 use super::fact::{Fact, SharedRequest};
@@ -57,12 +60,6 @@ struct CompletedRequest {
     node: ActorId,
     sent_at: Time,
     response_received_at: Time,
-}
-
-/// A term as a subject. The field has the same name as in [`Role`], so it matches the facts about that term's roles.
-#[derive(Serialize)]
-struct Term {
-    version: u64,
 }
 
 /// A message that `node` has acknowledged in the Kafka workload.
@@ -191,8 +188,8 @@ pub struct Monitor {
     /// The clients that were granted the lock, or may have been, and have not been told that it is released.
     possible_lock_holders: SortedSet<ActorId>,
     leader_by_term: LeaderByTerm,
-    /// The first node that took the leader's role in each term, if the task requires election safety.
-    elected_by_term: Option<SortedMap<u64, ActorId>>,
+    /// Present if the task requires election safety.
+    elections: Option<ElectionMonitor>,
     /// For each request type, the number of consecutive failures and timeouts since all faults healed.
     failure_streak_by_request_type: SortedMap<&'static str, u32>,
     registers: KnownRegisters,
@@ -223,7 +220,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             lock_holder: None,
             possible_lock_holders: SortedSet::new(),
             leader_by_term: LeaderByTerm::default(),
-            elected_by_term: settings.more().election_safety.then(SortedMap::new),
+            elections: ElectionMonitor::new(settings),
             failure_streak_by_request_type: SortedMap::new(),
             registers: KnownRegisters::default(),
             written_keys: settings.more().replicate_writes.then(WrittenKeys::default),
@@ -340,6 +337,9 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             Some(Actor::Client(client)) => client.memory.last_reply.as_ref(),
             _ => None,
         };
+        if let (Some(elections), Fact::Becomes { role }) = (&mut self.elections, fact) {
+            elections.on_role(actor, *role, report);
+        }
         if let Some(algorithm) = &mut self.algorithm {
             algorithm.on_fact(at, actor, fact, reply.map(|reply| &*reply.body), report);
             if !matches!(fact, Fact::Fails { .. } | Fact::Nonsense { .. }) {
@@ -353,17 +353,6 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                 let location = location.unwrap_or_else(|| errors::at_program_line_phrase(*line));
                 let error = errors::reword_error_with_hint(text);
                 report.violation(Invariant::NoProgramError, format!("{actor} stopped{location}: {error}"));
-            }
-            // A program that declares no term has version 0.
-            Fact::Becomes { role: Role { rank: RoleCategory::Leader, version: term @ 1.., .. } } => {
-                let first = self
-                    .elected_by_term
-                    .as_mut()
-                    .map_or(actor, |elected| *elected.entry(*term).or_insert(actor));
-                report.violation_if(first != actor, Invariant::OneLeaderPerTerm, || {
-                    format!("{actor} became the leader of term {term}, which {first} had already won")
-                });
-                report.concerns(&(actor, first, Term { version: *term }));
             }
             Fact::Asked { question, .. } => self.on_request(at, actor, question),
             Fact::Answered { question, output, node, .. } => {

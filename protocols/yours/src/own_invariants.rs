@@ -73,7 +73,9 @@ impl OwnInvariants {
             node_count: settings.nodes,
             budget: InvariantBudget::new(settings),
             rhai_states: SortedMap::new(),
-            python: program.python().map(|program| PythonChecker::new(program, settings.nodes)),
+            python: program.python().map(|program| {
+                PythonChecker::new(program, settings.nodes, crate::groups::declared(settings))
+            }),
         })
     }
 

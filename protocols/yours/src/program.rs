@@ -4,6 +4,7 @@
 //! documentation lists. The statements outside of functions run once, under the limits of one event.
 
 use super::errors;
+use super::groups::GroupPlan;
 use super::host::{HostEffect, InvariantHost, NodeHost};
 use super::host_api::{self, HandlerContext, SideEffectWithLine, unknown_function_message};
 use super::lang::{
@@ -55,6 +56,8 @@ pub struct Program {
     code: Code,
     /// The value of the program's `DRAW` constant.
     pub(crate) drawing: Option<Drawing>,
+    /// The groups in the program's `GROUPS` constant, or what is wrong with it.
+    pub(crate) groups: Result<GroupPlan, String>,
     /// The identifiers in the source, and the string literals that look like identifiers, such as `"vote"`. They are interned as
     /// `'static` strings for use as message kinds and field names.
     interned_source_words: SortedSet<&'static str>,
@@ -127,11 +130,16 @@ impl Program {
 
     fn new(code: Code, text: &str) -> Self {
         let interned_source_words = sim::code::identifier_like_words(text).map(intern_static).collect();
-        let constant = match &code {
-            Code::Rhai(program) => program.globals.get(&program.script, "DRAW").cloned(),
-            Code::Python(program) => program.constant("DRAW"),
+        let constant = |name: &str| {
+            let value = match &code {
+                Code::Rhai(program) => program.globals.get(&program.script, name).cloned(),
+                Code::Python(program) => program.constant(name),
+            };
+            value.map(|value| to_json(&value).unwrap_or_default())
         };
-        let drawing = constant.map(|value| Drawing::from_json(&to_json(&value).unwrap_or_default()));
+        let drawing = constant("DRAW").map(|json| Drawing::from_json(&json));
+        let groups =
+            constant("GROUPS").map_or_else(|| Ok(GroupPlan::default()), |json| GroupPlan::from_json(&json));
         let tokens = || Language::of(text).tokenize(text).map(|(range, kind)| (&text[range], kind));
         let has_string = |word| {
             tokens().any(|(token, kind)| {
@@ -142,6 +150,7 @@ impl Program {
         Self {
             code,
             drawing,
+            groups,
             interned_source_words,
             expects_topology: has_string("topology"),
             prints_messages: has_string("dest")

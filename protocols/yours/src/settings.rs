@@ -9,6 +9,7 @@ use super::programs::{BuiltInLanguage, PYTHON_BUG_EDITS};
 use super::python_node::PythonProgram;
 use super::requirements::MoreSettings;
 use sim::code::{Language, ProgramError};
+use sim::groups::Groups;
 use sim::{ActorId, ParameterValue, Parameters, Span};
 use std::sync::{Arc, OnceLock};
 use workload::Workload;
@@ -157,6 +158,7 @@ pub struct ParsedProgram {
     /// Kept here because [`Settings`] has no private fields.
     more_settings: MoreSettings,
     algorithm: Option<Arc<Configured>>,
+    groups: Arc<Groups>,
 }
 
 impl ParsedProgram {
@@ -239,6 +241,7 @@ impl Settings {
         if let Some(algorithm) = Configured::of(parameters) {
             let mut settings = Self::of(&algorithm.base_parameters());
             settings.program.algorithm = Some(Arc::new(algorithm));
+            settings.program.groups = Arc::new(super::groups::in_force(&settings));
             return settings;
         }
         let mut settings = Self::read(parameters);
@@ -255,7 +258,13 @@ impl Settings {
         let code = parameters.code().filter(|_| more.services);
         settings.services =
             code.map(|code| services_named_in(code.text(), settings.program.get().ok())).unwrap_or_default();
+        settings.program.groups = Arc::new(super::groups::in_force(&settings));
         settings
+    }
+
+    /// The groups into which the lab or the program divides the nodes.
+    pub(crate) fn groups(&self) -> &Groups {
+        &self.program.groups
     }
 
     /// The textbook algorithm whose lab this run belongs to, if any.

@@ -33,8 +33,23 @@ pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar
     let (drawing, violation) = (drawing_of(cluster), describe_violation(past));
     let mut panels = Vec::new();
     if let Some(Drawing(Ok(specs))) = &drawing {
-        let (nodes, recent) = (DrawnNode::all(cluster), past.shown_violation().and(violation.as_deref()));
-        panels.extend(specs.iter().map(|spec| own_panel(spec, &nodes, recent)));
+        let (nodes, recent) =
+            (DrawnNode::all(cluster, specs), past.shown_violation().and(violation.as_deref()));
+        let groups = cluster.settings.groups();
+        for spec in specs {
+            if spec.shape != Shape::Log || groups.replicated().next().is_none() {
+                panels.push(own_panel(spec, &nodes, recent));
+                continue;
+            }
+            // Each group has a log of its own, with its own indexes.
+            for group in groups.replicated() {
+                let members =
+                    Vec::from_iter(nodes.iter().filter(|it| group.members.contains(&it.id)).cloned());
+                let mut panel = own_panel(spec, &members, recent);
+                panel.title += &format!(" ({})", group.name);
+                panels.push(panel);
+            }
+        }
         if nodes.iter().any(|node| node.role.is_some_and(|role| role.version > 0)) {
             panels.push(terms_panel(&nodes, past));
         }
@@ -70,7 +85,7 @@ fn reports_log(cluster: &Cluster<'_, UserProgramProtocol>) -> bool {
 /// The compact view of the logs that an external program reports.
 pub(super) fn log_strip(cluster: &Cluster<'_, UserProgramProtocol>) -> Option<StatePanel> {
     let specs = reports_log(cluster).then(Drawing::replicated_log)?.0.ok()?;
-    Some(log::strip(specs.first()?, &DrawnNode::all(cluster)))
+    Some(log::strip(specs.first()?, &DrawnNode::all(cluster, &specs)))
 }
 
 fn own_panel(spec: &Spec, nodes: &[DrawnNode], violation: Option<&str>) -> Panel {

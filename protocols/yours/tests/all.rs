@@ -8,6 +8,7 @@ mod connections;
 mod drawing;
 mod external;
 mod generated;
+mod groups;
 mod hints;
 mod language;
 mod limits;

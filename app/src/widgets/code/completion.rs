@@ -30,6 +30,8 @@ const FUNCTIONS: &[Entry] = &[
     ("me()", "This node's ID."),
     ("nodes()", "The IDs of all nodes."),
     ("others()", "The IDs of the other nodes."),
+    ("groups()", "The members of each group."),
+    ("my_group()", "The name of this node's group."),
     ("now()", "The monotonic clock, in milliseconds."),
     ("wall_clock()", "The time of day, in milliseconds."),
     ("log(*values)", "Adds a line to the log."),

@@ -64,7 +64,13 @@ impl Configured {
     /// The node to which `client` sends a request that names none.
     pub fn contact(&self, client: ActorId) -> ActorId {
         let (count, index) = (self.node_count(), client.number() - 1);
-        let contacts = self.algorithm.header.contacts.iter().filter(|node| node.number() <= count);
+        let header = &self.algorithm.header;
+        let group = header.contact_group.and_then(|name| header.groups.resolve(count).named(name).cloned());
+        let contacts = group
+            .as_ref()
+            .map_or(&header.contacts, |group| &group.members)
+            .iter()
+            .filter(|node| node.number() <= count);
         contacts.cycle().nth(index.into()).copied().unwrap_or(ActorId::node(index % count.max(1) + 1))
     }
 

@@ -3,6 +3,7 @@
 use super::assumptions::{self, Assumptions};
 use super::history::History;
 use super::{Algorithm, FAMILY, Files, OWN_LAB_ID};
+use crate::groups::{GroupPlan, icon_named};
 use crate::invariants::Invariant::OneLeaderPerTerm;
 use crate::names::DISPLAY_NAMES;
 use crate::settings::Settings;
@@ -52,18 +53,6 @@ const FAULTS: [(&str, FaultClass); 11] = [
     ("clock-step", FaultClass::ClockStep),
     ("slow-disk", FaultClass::SlowDisk),
 ];
-const ICONS: [(&str, ActorIcon); 10] = [
-    ("server", ActorIcon::Server),
-    ("database", ActorIcon::Database),
-    ("log", ActorIcon::Log),
-    ("controller", ActorIcon::Controller),
-    ("lock", ActorIcon::Lock),
-    ("cache", ActorIcon::Cache),
-    ("index", ActorIcon::Index),
-    ("gateway", ActorIcon::Gateway),
-    ("worker", ActorIcon::Worker),
-    ("mobile", ActorIcon::MobileDevice),
-];
 
 type Text = &'static str;
 /// What is wrong with a definition, and on which line.
@@ -79,6 +68,9 @@ pub(super) struct Header {
     pub requests: Vec<RequestForm>,
     /// The nodes that c1, c2 and so on talk to, if they are not n1, n2 and so on.
     pub contacts: Vec<ActorId>,
+    /// The group whose members are the contacts.
+    pub contact_group: Option<Text>,
+    pub groups: GroupPlan,
     /// The faults that a search tries first.
     pub scripts: Vec<Vec<sim::TimedCommand>>,
     pub roster: Roster,
@@ -174,10 +166,10 @@ impl Header {
         assign(&mut base, "workload=echo services=off read_all_nodes=off language=python")
             .map_err(|error| (None, error))?;
         let lines = (1u32..).zip(text.lines().map(str::trim));
-        // The history decides how guarantees and requests are read.
+        // The history decides how guarantees and requests are read, and the groups give the default number of nodes.
         let (first, rest): (Vec<_>, Vec<_>) = lines
             .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
-            .partition(|(_, line)| line.starts_with("history:"));
+            .partition(|(_, line)| line.starts_with("history:") || line.starts_with("group:"));
         for (number, line) in first.into_iter().chain(rest) {
             let on_line = |error: String| (Some(number), error);
             let (key, value) =
@@ -268,14 +260,17 @@ impl Header {
                 self.node_range = Some((min, max));
             }
             "max_clients" => self.max_clients = Some(parsed(value)?),
+            "group" => {
+                self.groups.read_line(value)?;
+                self.node_range = self.groups.node_range();
+                assign(base, &format!("nodes={}", self.node_range.map_or(1, |(min, _)| min)))?;
+            }
+            "contacts" if self.groups.has(value) => self.contact_group = Some(value),
             "contacts" => self.contacts = nodes(value)?,
             "kind" => {
                 let [members, name, icon] = columns(value, "NODES | name | icon")?;
-                self.roster = std::mem::take(&mut self.roster).with_kind(
-                    name,
-                    look_up(&ICONS, icon)?,
-                    &nodes(members)?,
-                );
+                self.roster =
+                    std::mem::take(&mut self.roster).with_kind(name, icon_named(icon)?, &nodes(members)?);
             }
             "links" => self.is_ring = look_up(&[("ring", true), ("mesh", false)], value)?,
             "columns" => {

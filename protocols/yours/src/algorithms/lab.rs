@@ -1,11 +1,11 @@
 //! Presents an algorithm as a lab. Its definition supplies the metadata, and the `yours` lab does the rest.
 
 use super::definition::{ELECTION_SAFETY, Guarantee, OWN_INVARIANTS, SHARED_GUARANTEES};
-use super::{Algorithm, Configured, assumptions, own};
-use crate::LAB;
+use super::{Algorithm, assumptions, own};
 use crate::invariants::Invariant::OneLeaderPerTerm;
 use crate::program::Program;
 use crate::settings::Settings;
+use crate::{LAB, groups};
 use sim::code::{ProgramError, TrivialProgram};
 use sim::command::{Command, CommandError, TimedCommand};
 use sim::figure::{Figure, Plot};
@@ -69,12 +69,15 @@ impl Lab for Algorithm {
     }
 
     fn cast(&self, parameters: &Parameters) -> Roster {
-        let mut roster = self.header.roster.clone();
-        let Some(configured) = Configured::of(parameters) else { return roster };
+        let settings = Settings::of(parameters);
+        let mut roster = groups::with_groups(self.header.roster.clone(), &settings);
+        let Some(configured) = settings.algorithm() else { return roster };
         let nodes = node_ids(1, configured.node_count());
         for (node, next) in nodes.iter().zip(nodes.iter().cycle().skip(1)) {
             let peers = if self.header.is_ring { std::slice::from_ref(next) } else { &nodes[..] };
-            roster = roster.with_connections(&[*node], peers);
+            if self.header.is_ring || settings.groups().is_empty() {
+                roster = roster.with_connections(&[*node], peers);
+            }
         }
         for client in client_ids(u16::try_from(parameters.get_integer("clients")).unwrap_or_default()) {
             roster = roster.with_connections(&[client], &[configured.contact(client)]);
@@ -90,15 +93,15 @@ impl Lab for Algorithm {
         let unchecked = self.unchecked_guarantees(program).map(|id| {
             format!("The guarantee “{id}” may never be checked, because the workload does not contain that ID. Check its spelling.")
         });
-        drawing.into_iter().chain(unchecked).collect()
+        drawing.into_iter().chain(unchecked).chain(groups::warning(&settings)).collect()
     }
 
     fn arrangement(&self, parameters: &Parameters) -> ClusterLayout {
         let is_default = |id| parameters.get(id) == self.base.get(id);
-        if is_default("nodes") && is_default("clients") {
+        if is_default("nodes") && is_default("clients") && self.header.layout != ClusterLayout::Circle {
             self.header.layout.clone()
         } else {
-            ClusterLayout::Circle
+            LAB.arrangement(parameters)
         }
     }
 
@@ -179,6 +182,7 @@ impl Lab for Algorithm {
         measure(trace: &Trace, end: Time) -> Vec<f64>;
         quick() -> &'static [&'static str];
         quiet() -> &'static [&'static str];
+        write_quorums(parameters: &Parameters) -> Vec<Quorum>;
         sites(parameters: &Parameters) -> Sites;
         plots() -> &'static [Plot];
         figures() -> &'static [Figure];

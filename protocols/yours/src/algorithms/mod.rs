@@ -202,6 +202,10 @@ impl Configured {
         algorithm.card.rule(name).map(|rule| rule.id.as_str())
     }
 
+    pub fn group_plan(&self) -> &'static crate::groups::GroupPlan {
+        &self.algorithm.header.groups
+    }
+
     pub fn assumptions(&self) -> &'static assumptions::Assumptions {
         &self.algorithm.header.assumptions
     }

@@ -16,6 +16,7 @@ use crate::storage::{Storage, WriteKind, WriteRecord};
 use crate::value_conversion::SerializableValue;
 use python::{Error, Host, Location, Machine, Value};
 use serde_json::{Map, Value as Json};
+use sim::groups::Groups;
 use sim::prelude::*;
 
 const MAX_LOGGED_CHARS: usize = 300;
@@ -79,6 +80,10 @@ impl Host for PythonHost<'_> {
             ("me", _) => node_name(machine, names, me),
             ("nodes", _) => new_node_list(machine, names, nodes, None),
             ("others", _) => new_node_list(machine, names, nodes, Some(me)),
+            ("groups", _) => {
+                let plan = self.algorithm.map(Configured::group_plan).or(self.program.groups.as_ref().ok());
+                new_group_dict(machine, &plan.map(|plan| plan.resolve(nodes)).unwrap_or_default(), false)
+            }
             ("monotonic_ns", _) => Ok(Value::Int(self.clocks.monotonic_ns)),
             ("wall_clock", _) => {
                 self.has_read_wall_clock = true;
@@ -298,16 +303,17 @@ impl<'a> PythonHost<'a> {
 pub(super) struct DetachedHost {
     /// The size of the cluster, which is not known at the top level.
     node_count: Option<u16>,
+    groups: Arc<Groups>,
     draws: u64,
 }
 
 impl DetachedHost {
     pub fn at_top_level() -> Self {
-        Self { node_count: None, draws: 0 }
+        Self { node_count: None, groups: Arc::default(), draws: 0 }
     }
 
-    pub fn for_invariants(node_count: u16) -> Self {
-        Self { node_count: Some(node_count), draws: 0 }
+    pub fn for_invariants(node_count: u16, groups: Groups) -> Self {
+        Self { node_count: Some(node_count), groups: Arc::new(groups), draws: 0 }
     }
 
     pub fn has_drawn_random_number(&self) -> bool {
@@ -334,6 +340,7 @@ impl Host for DetachedHost {
     ) -> Result<Value, Error> {
         let text = match self.node_count {
             Some(count) if name == "nodes" => return new_node_list(machine, &[], count, None),
+            Some(_) if name == "groups" => return new_group_dict(machine, &self.groups, false),
             Some(_) => NO_NODE_IN_INVARIANT,
             None => {
                 "no node is running at the top level of the file. Move this call into start() or another handler"
@@ -386,6 +393,21 @@ pub(super) fn new_node_list(
         ids.push(node_name(machine, names, id)?);
     }
     machine.new_list(ids)
+}
+
+/// Maps each group's name to the list of its members.
+pub(super) fn new_group_dict(
+    machine: &mut Machine,
+    groups: &Groups,
+    only_replicated: bool,
+) -> Result<Value, Error> {
+    let mut entries = Vec::new();
+    for group in groups.iter().filter(|group| group.is_replicated || !only_replicated) {
+        let members =
+            group.members.iter().map(|node| node_name(machine, &[], *node)).collect::<Result<_, _>>()?;
+        entries.push((machine.new_str(&group.name)?, machine.new_list(members)?));
+    }
+    machine.new_dict(&entries)
 }
 
 /// Reads an argument that names something. `what` describes it in errors.

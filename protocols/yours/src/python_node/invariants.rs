@@ -8,6 +8,7 @@ use crate::own_invariants::Failure;
 use python::{Error, Machine, Value, View};
 use sim::ActorId;
 use sim::code::ProgramError;
+use sim::groups::Groups;
 use sim::ordered::SortedMap;
 use std::collections::BTreeSet;
 
@@ -75,11 +76,11 @@ pub(crate) struct PythonChecker {
 }
 
 impl PythonChecker {
-    pub fn new(program: &PythonProgram, node_count: u16) -> Self {
+    pub fn new(program: &PythonProgram, node_count: u16, groups: Groups) -> Self {
         Self {
             machine: program.machine.clone(),
             copies: SortedMap::new(),
-            host: DetachedHost::for_invariants(node_count),
+            host: DetachedHost::for_invariants(node_count, groups),
             is_checked: false,
             compared_versions: Vec::new(),
         }

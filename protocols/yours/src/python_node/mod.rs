@@ -10,6 +10,7 @@ mod invariants;
 mod key_lists;
 mod outbox;
 mod program;
+mod role;
 mod scan;
 mod snapshot;
 mod traceback;
@@ -29,7 +30,9 @@ pub(crate) use invariants::PythonChecker;
 use key_lists::KeyLists;
 use outbox::Outbox;
 pub(crate) use program::PythonProgram;
-use python::{Error, Key, Limits, Machine, Value, View};
+use python::{Error, Limits, Machine, Value, View};
+use role::RoleReader;
+pub(crate) use role::{Path, PropertyHost};
 use sim::prelude::{Role, SortedSet};
 pub use traceback::Traceback;
 use traceback::program_error;
@@ -71,11 +74,7 @@ pub(crate) struct PythonNode {
     last_handler: Option<(&'static str, Option<Value>)>,
     /// The number of events that may have changed the state.
     version: u64,
-    /// The declared role and term after the latest event.
-    role: Option<Role>,
-    /// The interned string from which the role was last read, and that role. Most changes of state keep the role, and
-    /// parsing it again would allocate.
-    last_role: Option<(Value, Role)>,
+    role_reader: RoleReader,
     has_invariants: bool,
 }
 
@@ -89,8 +88,7 @@ impl PythonNode {
             disk_keys: KeyLists::default(),
             last_handler: None,
             version: 0,
-            role: None,
-            last_role: None,
+            role_reader: RoleReader::default(),
             has_invariants: program.has_invariants(),
         }
     }
@@ -111,6 +109,8 @@ impl PythonNode {
         if coverage.is_some() {
             machine.record_coverage();
         }
+        let HandlerContext { me, nodes: node_count, .. } = *environment.context;
+        let property_host = PropertyHost { me, node_count, monotonic_ns: environment.clocks.monotonic_ns };
         let mut host = PythonHost::new(environment, &mut self.syncs, &mut self.outbox, &mut self.disk_keys);
         machine.swap_reached(reached);
         let outcome = dispatch(machine, &mut host, program, self.instance, method, input);
@@ -122,8 +122,9 @@ impl PythonNode {
         if matches!(input, Input::Start { .. }) {
             self.instance = machine.global("potholes", "_node").unwrap_or(Value::None);
         }
+        self.role_reader.update(machine, self.instance, property_host);
         if machine.is_dirty() {
-            (self.role, self.last_handler) = (self.read_role(), None);
+            self.last_handler = None;
             self.version += 1;
         }
         let outcome = outcome.and_then(|_| self.machine.end_event(&[self.instance]));
@@ -177,31 +178,7 @@ impl PythonNode {
 
     /// The role and the term that the program declares, under the lab's names or those of the Raft paper.
     pub fn role(&self) -> Option<Role> {
-        self.role
-    }
-
-    fn read_role(&mut self) -> Option<Role> {
-        const ROLE: [Key; 2] = [Key::new("role"), Key::new("state")];
-        const TERM: [Key; 3] = [Key::new("term"), Key::new("current_term"), Key::new("currentTerm")];
-        let machine = &self.machine;
-        let value = machine.first_attribute(self.instance, &ROLE)?;
-        let role = match self.last_role {
-            Some((last, role)) if last == value => role,
-            _ if matches!(machine.type_name(value), "dict" | "set") => return None,
-            _ => match machine.view(value) {
-                View::Str(name) | View::Enum { name, .. } => {
-                    crate::fact::role_from_name(&shorten::to_fit(name, 16).to_ascii_lowercase(), 1)
-                }
-                _ => return None,
-            },
-        };
-        self.last_role = machine.is_interned(value).then_some((value, role));
-        // A role that the lab does not know has no term.
-        let version = match machine.first_attribute(self.instance, &TERM) {
-            Some(Value::Int(term)) if role != crate::fact::DEFAULT_NODE_ROLE => term.unsigned_abs(),
-            _ => 0,
-        };
-        Some(Role { version, ..role })
+        self.role_reader.role
     }
 
     /// The memory that a copy of the node holds on to. The monitor cannot report its own, so this includes the node's share of the

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 __all__ = [
-    "me", "nodes", "others", "send", "reply", "fail", "set_timer", "cancel_timer",
+    "me", "nodes", "others", "groups", "my_group", "send", "reply", "fail", "set_timer", "cancel_timer",
     "write", "disk_append", "disk_truncate", "flush", "now", "wall_clock", "log",
     "rpc", "RpcError", "sleep", "spawn", "gather", "CancelledError", "invariant",
 ]  # fmt: skip
@@ -34,6 +34,20 @@ def nodes() -> list[str]:
 def others() -> list[str]:
     """Returns the IDs of all nodes except this one."""
     return _host("others")
+
+
+def groups() -> dict[str, list[str]]:
+    """Returns the members of each group, as the lab or the program's GROUPS declares them."""
+    return _host("groups")
+
+
+def my_group() -> str:
+    """Returns the name of this node's group."""
+    node = me()
+    for name, members in groups().items():
+        if node in members:
+            return name
+    raise LookupError(f"{node} is in no group. Declare GROUPS at the top level, and set nodes to the number that it lists")
 
 
 def send(dest: str, body: dict[str, Any]) -> None:
@@ -486,6 +500,12 @@ class _Process:
     def others(self) -> list[str]:
         return [node for node in self.node_ids if node != self.node_id]
 
+    def groups(self) -> dict[str, list[str]]:
+        listed = {name: group["nodes"] if isinstance(group, dict) else group for name, group in _groups.items()}
+        in_order = sorted(listed, key=lambda name: min(int(node[1:]) for node in listed[name]))
+        present = {name: [node for node in listed[name] if node in self.node_ids] for name in in_order}
+        return {name: members for name, members in present.items() if members}
+
     def send(self, dest: str, body: dict[str, Any]) -> None:
         if not isinstance(body, dict) or not isinstance(body.get("type"), str):
             raise TypeError('a message must be a dict whose "type" is a string')
@@ -559,6 +579,7 @@ class _Process:
 
 _process: _Process | None = None
 _expects_topology = False
+_groups: dict[str, Any] = {}
 
 
 def _host(name: str, *arguments: object) -> Any:
@@ -601,8 +622,14 @@ def _serve(node_class: type, disk_folder: Path | None) -> None:
             _process.deliver(inbox.pop(0))
 
 
+def _find_groups(program: dict[str, Any], folder: Path) -> Any:
+    """Returns GROUPS from the main file, from class Node or from another of the program's files."""
+    modules = [vars(it) for it in list(sys.modules.values()) if Path(getattr(it, "__file__", None) or "/").parent == folder]
+    return next((names["GROUPS"] for names in [program, vars(program["Node"]), *modules] if "GROUPS" in names), {})
+
+
 def _main(arguments: list[str]) -> None:
-    global _expects_topology
+    global _expects_topology, _groups
     if len(arguments) not in (1, 2) or not Path(arguments[0]).is_file():
         sys.exit("usage: python3 potholes.py node.py [DISK_FOLDER]")
     sys.stdout = sys.stderr  # Standard output carries the messages.
@@ -614,6 +641,7 @@ def _main(arguments: list[str]) -> None:
     program = runpy.run_path(arguments[0], run_name="node")
     if "Node" not in program:
         sys.exit(f"{arguments[0]} has no class Node")
+    _groups = _find_groups(program, Path(arguments[0]).resolve().parent)
     _serve(program["Node"], Path(arguments[1]) if len(arguments) == 2 else None)
 
 

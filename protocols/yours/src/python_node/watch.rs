@@ -1,6 +1,6 @@
 //! Evaluates the debugger's watches and conditions on a copy of a node's machine.
 
-use super::host::{new_node_list, node_name, read_setting};
+use super::host::{new_group_dict, new_node_list, node_name, read_setting};
 use super::program::module_at;
 use super::{MAX_ERROR_CHARS, PYTHON_STEPS_PER_STEP, PythonNode, python_limits, tree};
 use crate::Actor;
@@ -165,6 +165,7 @@ impl Host for WatchHost<'_> {
             ("me", _) => node_name(machine, names, self.me),
             ("nodes", _) => new_node_list(machine, names, self.settings.nodes, None),
             ("others", _) => new_node_list(machine, names, self.settings.nodes, Some(self.me)),
+            ("groups", _) => new_group_dict(machine, &crate::groups::declared(self.settings), false),
             ("setting" | "pothole", &[id]) => read_setting(machine, self.settings.algorithm(), id),
             ("monotonic_ns" | "wall_clock", _) => Err(Error::unsupported(
                 "the debugger's expressions cannot read the clock. Each result is listed with its time",

@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from textbook import setting
 
-__all__ = ["Op", "BaseChecker", "nodes", "live_nodes", "now", "calm_for", "is_overdue", "violation", "setting", "vary"]
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+__all__ = ["Op", "BaseChecker", "nodes", "groups", "live_nodes", "now", "calm_for", "is_overdue", "violation", "setting", "vary"]
 
 _MAX_SENTENCE_CHARS = 400
 
@@ -51,11 +55,14 @@ class BaseChecker:
         """Time has passed. This is called up to four times per second."""
 
     def expect_success(self, op: Op, guarantee: str) -> None:
-        """Reports a completed request that failed, although its node is up and the cluster had time to recover."""
+        """Reports a completed request that failed, although its node is up and the cluster had time to recover.
+
+        If the lab has groups, a majority of each replicated group must be up too.
+        """
         waited = now() - op.start
         if op.ok or op.node in _down or calm_for() < waited + setting("settle"):
             return
-        if op.response is not None or waited >= setting("timeout") - 1:
+        if (op.response is not None or waited >= setting("timeout") - 1) and _have_majorities():
             outcome = "timed out" if op.response is None else "failed"
             violation(guarantee, f"{op.client}'s {op.type} request {outcome}, although {op.node} is up and the network is healthy",
                       about=[op.client, op.node])
@@ -63,6 +70,15 @@ class BaseChecker:
 
 def nodes() -> list[str]:
     return _host("nodes")
+
+
+def groups() -> dict[str, list[str]]:
+    """Returns the members of each of the lab's groups."""
+    return _host("groups")
+
+
+def _have_majorities() -> bool:
+    return all(2 * sum(node not in _down for node in group) > len(group) for group in _host("replicated_groups").values())
 
 
 def live_nodes() -> list[str]:
@@ -83,7 +99,7 @@ def is_overdue(since: int) -> bool:
     return min(calm_for(), now() - since) >= setting("settle")
 
 
-def vary(name: str, usual: object, *others: object) -> object:
+def vary(name: str, usual: Any, *others: Any) -> Any:
     """Returns `usual`, unless a search has set `request_mix`. That number and `name` then choose among all the options."""
     mix = setting("request_mix")
     return (usual, *others)[hash(f"{name} {mix}") % (1 + len(others))] if mix else usual

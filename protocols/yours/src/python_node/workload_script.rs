@@ -1,6 +1,6 @@
 //! Runs a textbook algorithm's workload, on a machine that the nodes' program cannot reach.
 
-use super::host::{new_node_list, read_setting};
+use super::host::{new_group_dict, new_node_list, read_setting};
 use super::program::{MODULE_NAME, TEXTBOOK_MODULE};
 use super::{PYTHON_STEPS_PER_STEP, data, host::DetachedHost, program_error, python_limits};
 use crate::algorithms::Configured;
@@ -102,6 +102,10 @@ impl Host for WorkloadHost<'_> {
         match (name, args) {
             ("now", _) => Ok(Value::Int(i64::try_from(self.now.0 / 1_000_000).unwrap_or(i64::MAX))),
             ("nodes", _) => new_node_list(machine, &[], self.configured.node_count(), None),
+            ("groups" | "replicated_groups", _) => {
+                let groups = self.configured.group_plan().resolve(self.configured.node_count());
+                new_group_dict(machine, &groups, name == "replicated_groups")
+            }
             ("setting", &[id]) => read_setting(machine, Some(self.configured), id),
             _ => Err(Error::exception("RuntimeError", format!("a workload cannot call {name}()"))),
         }

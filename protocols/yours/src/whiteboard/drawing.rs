@@ -73,6 +73,13 @@ impl Spec {
         }
     }
 
+    /// Every word in the options that may be the name of a field.
+    pub fn possible_fields(&self) -> impl Iterator<Item = &str> {
+        let keys =
+            self.options.keys().filter(|key| !matches!(key.as_str(), "title" | "note" | "text" | "colour"));
+        keys.flat_map(|key| self.list(key)).flat_map(|names| names.split(['|', '=']).take(MAX_LISTED_FIELDS))
+    }
+
     /// The fields that the panel is about.
     pub fn subjects(&self) -> Vec<&str> {
         SHAPES.iter().flat_map(|(_, key, _)| self.list(key)).collect()

@@ -3,14 +3,18 @@
 use super::drawing::Spec;
 use super::one_line_label;
 use crate::external::state::find_field;
-use crate::lang::Value;
+use crate::lang::{Map, Value};
+use crate::python_node::{Path, PropertyHost};
 use crate::value_conversion::describe_value;
 use crate::{Actor, UserProgramProtocol};
 use sim::prelude::drawing::*;
 
 /// The number of an item's values that its label can include.
 const MAX_LABELLED_VALUES: usize = 8;
+/// The number of a drawing's field names that are tried as properties.
+const MAX_PROPERTIES: usize = 24;
 
+#[derive(Clone)]
 pub(super) struct DrawnNode {
     pub id: ActorId,
     /// `None` while the node is down.
@@ -19,6 +23,9 @@ pub(super) struct DrawnNode {
     /// What to show in place of a role.
     absence: &'static str,
     state: Value,
+    /// The values of the properties that the drawing names.
+    properties: Value,
+    nested_objects: Vec<Path>,
 }
 
 /// Describes a node that is not running. Before the first event, no node is.
@@ -28,26 +35,41 @@ pub(super) fn absence(cluster: &Cluster<'_, UserProgramProtocol>) -> &'static st
 }
 
 impl DrawnNode {
-    pub fn all(cluster: &Cluster<'_, UserProgramProtocol>) -> Vec<Self> {
-        let roles = cluster.running(Actor::node).map(|(_, node)| node.role());
-        let newest = roles.filter(|role| role.rank == RoleCategory::Leader).map(|role| role.version).max();
+    /// Reads what `specs` need from every node.
+    pub fn all(cluster: &Cluster<'_, UserProgramProtocol>, specs: &[Spec]) -> Vec<Self> {
+        let roles = cluster.running(Actor::node).map(|(id, node)| (id, node.role()));
+        let leaders = Vec::from_iter(roles.filter(|(_, role)| role.rank == RoleCategory::Leader));
+        let names = SortedSet::from_iter(specs.iter().flat_map(Spec::possible_fields).take(MAX_PROPERTIES));
         let nodes = cluster.nodes_with_disks(Actor::node).map(|(id, node, _)| {
-            let role = node.map(|node| node.role());
-            let is_stale =
-                role.is_some_and(|it| it.rank == RoleCategory::Leader && Some(it.version) < newest);
+            let (role, python) = (node.map(|node| node.role()), node.and_then(|node| node.python()));
+            let is_replaced = |term: u64| {
+                let is_peer = |other: ActorId| cluster.settings.groups().are_peers(id, other);
+                leaders.iter().any(|(other, role)| role.version > term && is_peer(*other))
+            };
+            let (monotonic, _) = cluster.clock_readings(id).unwrap_or((cluster.now, cluster.now));
+            let monotonic_ns = i64::try_from(monotonic.0).unwrap_or(i64::MAX);
+            let host = PropertyHost { me: id, node_count: cluster.settings.nodes, monotonic_ns };
+            let properties = names.iter().filter_map(|name| Some((*name, python?.property(name, host)?)));
             Self {
                 id,
                 role,
-                is_stale,
+                is_stale: role.is_some_and(|it| it.rank == RoleCategory::Leader && is_replaced(it.version)),
                 absence: absence(cluster),
                 state: node.map(|node| node.fields()).unwrap_or_default(),
+                properties: Map::from_fields(properties).into(),
+                nested_objects: python.map(|python| python.nested_objects()).unwrap_or_default(),
             }
         });
         nodes.collect()
     }
 
+    /// The nearest attribute or property with one of these names.
     pub fn field(&self, names: &str) -> Option<&Value> {
-        part(&self.state, names)
+        let nested = self
+            .nested_objects
+            .iter()
+            .filter_map(|path| path.iter().try_fold(&self.state, |object, name| object.as_map()?.get(name)));
+        [&self.state, &self.properties].into_iter().chain(nested).find_map(|object| part(object, names))
     }
 
     pub fn count(&self, names: &str) -> Option<u64> {
