@@ -14,6 +14,7 @@ import venv
 from pathlib import Path
 
 MANUAL = Path(__file__).resolve().parent.parent / "web" / "manual"
+SOLUTIONS = MANUAL.parent.parent / "lessons" / "project" / "solutions"
 
 
 def check(condition: bool, failure: str) -> None:
@@ -27,9 +28,21 @@ def first_block(page: str, language: str) -> str:
     return after_fence.split("\n", 1)[1].split("```", 1)[0]
 
 
+def check_no_solutions(installed: Path) -> None:
+    """Checks that neither the program nor the page contains a solution of the project."""
+    solutions = {path: path.read_bytes().strip() for path in SOLUTIONS.rglob("*.py")}
+    files = [path for path in installed.rglob("*") if path.is_file() and "potholes" in str(path.relative_to(installed))]
+    check(bool(solutions and files), f"there is nothing to compare in {SOLUTIONS} and {installed}")
+    for file in files:
+        contents = file.read_bytes()
+        for solution, text in solutions.items():
+            check(text not in contents, f"{file} contains {solution}")
+
+
 def try_program(programs: Path, work: Path) -> None:
     potholes = str(programs / "potholes")
     environment = os.environ | {"PATH": str(programs)}
+    check_no_solutions(programs.parent)
 
     (work / "first.py").write_text(first_block("first-node.md", "python"), encoding="utf-8")
     arguments = first_block("first-node.md", "sh").splitlines()[0].split()[1:]

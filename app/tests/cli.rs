@@ -9,6 +9,7 @@ mod general;
 mod images;
 mod inspect;
 mod lab;
+mod project;
 mod runs;
 mod search;
 mod sweep;

@@ -128,6 +128,7 @@ fn for_learners() {
     follow("workbench", &Folder::new(), &[WINDOW; 3]);
     follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK, OK, OK, OK]);
     follow("practice", &Folder::new(), &[FAILS, FAILS, WINDOW]);
+    follow("project", &Folder::new(), &[OK, FAILS, OK, OK, WINDOW]);
     for name in ["drawing", "limits"] {
         follow(name, &Folder::new(), &[]);
     }
@@ -162,11 +163,12 @@ fn for_those_who_write_protocols() {
 fn for_those_who_write_python_nodes() {
     let folder = Folder::new();
     write_files("first-node", &folder);
-    follow("python", &folder, &[OK; 3]);
+    follow("python", &folder, &[OK; 4]);
     std::fs::write(folder.file("store.py"), page("protocols/yours/tests/data/async_store.py")).unwrap();
     for line in [
         "potholes run yours --code gossip.py --set workload=broadcast --for 5s",
         "potholes run yours --code ids.py --set workload=unique-ids --for 5s",
+        "potholes node -w unique-ids --bin python3 --node-count 2 --time-limit 1 --rest 0 -- $PWD/potholes.py $PWD/main.py",
         "potholes node -w lin-kv --bin python3 --node-count 2 --rate 50 \
          --time-limit 1 --rest 0 -- $PWD/potholes.py $PWD/store.py $PWD/disks && grep -q sessions disks/n1.json",
     ] {
@@ -255,7 +257,7 @@ fn for_those_who_test_a_library() {
 #[test]
 fn every_page_with_commands_is_followed() {
     let here = "index workbench command-line practice first-node python algorithms course lectures lessons assignments problems grading \
-                maelstrom mit-6.5840 libraries histories";
+                maelstrom mit-6.5840 libraries histories project";
     // By `cli_external` and `own_lab`.
     let elsewhere = "programs rust-lab";
     let followed = Vec::from_iter(here.split(' ').chain(elsewhere.split(' ')));

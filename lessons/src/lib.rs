@@ -36,6 +36,8 @@ mod markdown;
 mod multi_lab;
 #[doc(hidden)]
 pub mod notes;
+#[doc(hidden)]
+pub mod project;
 mod proof;
 pub mod prose;
 #[doc(hidden)]

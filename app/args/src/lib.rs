@@ -14,6 +14,8 @@ pub mod hint;
 #[doc(hidden)]
 pub mod inspect;
 mod node;
+#[doc(hidden)]
+pub mod project;
 mod version;
 
 use std::path::PathBuf;
@@ -27,7 +29,7 @@ pub use node::{NodeArgs, restore_double_hyphens};
 /// Learn distributed systems by breaking them. Run without a command to open the desktop app.
 #[derive(Debug, Parser)]
 #[command(name = "potholes", version = version::VERSION_TEXT.as_str(), long_about = None, args_conflicts_with_subcommands = true,
-    max_term_width = 100, after_help = EXIT_CODES_HELP, arg = python_module_flag(), subcommands = [hint::command(), adapt::command(), class::assignments_command(), class::variant_command()])]
+    max_term_width = 100, after_help = EXIT_CODES_HELP, arg = python_module_flag(), subcommands = [project::init_command(), project::test_command(), hint::command(), adapt::command(), class::assignments_command(), class::variant_command()])]
 pub struct Cli {
     /// The file or link to open in the desktop app. It can be a saved run, a history recorded from any cluster, a
     /// lesson or a folder of lessons. A lesson is reloaded whenever you save it. You can also give the ID of a lab or a
@@ -90,8 +92,9 @@ clients, and `apart` sets the one-way latency between two sites.
 Each lab adds commands of its own, such as `put c1 list=milk`. Run
 `potholes lab LAB` to list them.
 
-You can select a node by its role (`crash @leader`, `crash @leader in east`), or
-all the nodes at a site by the site's name (`partition east | west`).
+You can select a node by its role (`crash @leader`, `crash @leader in east`,
+`crash @g1.leader`), or all the nodes at a site by the site's name
+(`partition east | west`).
 
 Command names from earlier versions still work, such as `cut` for `partition`,
 `mend` for `reconnect`, `lie` for `byzantine`, `bend` for `tamper` and `redraw`
@@ -295,8 +298,8 @@ pub struct GradeArgs {
     /// Grade against this assignment file, ignoring any task or goal in the submitted links.
     #[arg(long, value_name = "FILE")]
     pub assignment: Option<PathBuf>,
-    /// The submissions to grade. Each can be a link, a file that contains a link, a program (.py, .rhai or .wasm), or a
-    /// folder or zip file of such files.
+    /// The submissions to grade. Each can be a link, a file that contains a link, a program (.py, .rhai or .wasm), a
+    /// program's folder, or a folder or zip file of these.
     #[arg(value_name = "SUBMISSION", required_unless_present = "bin", conflicts_with = "bin")]
     pub handed_in: Vec<String>,
     #[command(flatten)]
@@ -313,10 +316,11 @@ pub struct GradeArgs {
     /// The points for full marks, such as 10 or 2.5 [default: the assignment's `points:`, or 100]
     #[arg(long, value_name = "N", default_value_t = 100, hide_default_value = true, value_parser = class::parse_rounded_points)]
     pub points: u32,
-    /// CPU time limit per submission. A submission that exceeds it is reported as "not decided".
+    /// CPU time limit per submission. A submission that exceeds it is reported as "not decided". The default rises to
+    /// 200 s per named test.
     #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
     pub time_limit: u32,
-    /// Memory limit per submission (enforced on Linux only). Each CPU core grades one submission at a time.
+    /// Memory limit per submission (enforced on Linux only). Up to --jobs submissions are graded at a time.
     #[arg(long, value_name = "SIZE", default_value = "900MB", value_parser = parse_byte_size)]
     pub memory_limit: u64,
 }
@@ -370,7 +374,7 @@ pub struct SimulationOptions {
     /// Change a setting or enable a pothole (a planted bug), as in nodes=3 or ack_before_fsync=on. Can be repeated.
     #[arg(long, value_name = "SETTING=VALUE")]
     pub set: Vec<String>,
-    /// A Python or Rhai program for the nodes to run. This applies to the `yours` lab and to the textbook algorithms.
+    /// A Python or Rhai program for the nodes to run: its main file or its folder. This applies to the `yours` lab and to the textbook algorithms.
     #[arg(long, value_name = "FILE", conflicts_with = "bin")]
     pub code: Option<PathBuf>,
     #[command(flatten)]

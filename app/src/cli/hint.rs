@@ -18,6 +18,7 @@ use super::story::wrap;
 use super::violation_search::{POLL_INTERVAL, format_progress, variation_from_args};
 use super::{EXIT_OK, EXIT_VIOLATION, run_spec};
 use crate::background::BackgroundFailureSearch;
+use crate::files::local_lessons::included_files;
 
 const EVENTS_PER_PROGRESS_UPDATE: u64 = 20_000;
 
@@ -70,7 +71,7 @@ fn clues_of_problem(file_or_link: &str) -> Vec<String> {
     let path = Path::new(file_or_link);
     let problem = match path.is_file() && catalog::lab(file_or_link).is_none() {
         true => run_spec::read_text_file(path).ok().and_then(|text| {
-            Assignment::parse(file_or_link, &text)
+            Assignment::parse(file_or_link, &included_files::expand(path, &text).ok()?)
                 .ok()
                 .or_else(|| assignment::link::read(text.trim()).ok()?)
         }),

@@ -10,6 +10,7 @@
 //! | `wording` | the phrases that several commands share |
 //! | `run_spec` | builds a run from options, scripts, files and links |
 //! | `run`, `sweep`, `violation_search`, `labs`, `figure`, `lessons`, `screenshot`, `serve`, `grade`, `window` | the commands |
+//! | `init`, `test`, `assignment_source` | write a student's folder, and run the tests on it |
 //! | `link_previews`, `card_content` | chat previews of links to the served web app |
 //! | `handout` | the ready-made assignments, and the checks before students receive an assignment |
 //! | `worker` | the child processes in which `grade` and `serve` run other people's links |
@@ -21,6 +22,7 @@
 //! | `manual` | the manual pages |
 
 mod adapt;
+mod assignment_source;
 mod card_content;
 mod check;
 mod debug;
@@ -31,6 +33,7 @@ mod grade;
 mod handout;
 mod hint;
 mod history;
+mod init;
 mod labs;
 mod lessons;
 mod link_previews;
@@ -43,6 +46,7 @@ mod screenshot;
 mod serve;
 mod story;
 mod sweep;
+mod test;
 mod violation_search;
 mod window;
 mod wording;
@@ -62,6 +66,7 @@ use clap::{CommandFactory, FromArgMatches};
 use args::adapt::AdaptArgs;
 use args::class::{ClassOptions, assignments_folder};
 use args::inspect::InspectOptions;
+use args::project::{InitArgs, TestArgs};
 use args::{Cli, CliCommand};
 use console::{CliError, Console};
 
@@ -146,6 +151,8 @@ pub fn run_with_environment(
         None if let Some(args) = args::hint::HintArgs::read(&matches) => {
             hint::run_hint_command(&args, &mut out)
         }
+        None if let Some(args) = InitArgs::read(&matches) => init::run_init_command(&args, &mut out),
+        None if let Some(args) = TestArgs::read(&matches) => test::run_test_command(&args, &mut out),
         None => match (
             assignments_folder(&matches),
             AdaptArgs::read(&matches),

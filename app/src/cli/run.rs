@@ -2,7 +2,7 @@
 
 pub(super) mod course_faults;
 mod inspect;
-mod output;
+pub(super) mod output;
 pub(super) mod progress;
 mod text;
 

@@ -11,8 +11,9 @@ use ::run::{ParsedRun, Run};
 use console::{CliError, Console, truncate_for_error_message};
 use lessons::{Assignment, CourseFileKind, Lesson, session};
 use sim::kit::capitalized;
-use sim::{Lab, ProgramSource, RunPosition, TimedCommand};
+use sim::{Lab, RunPosition, TimedCommand};
 
+use crate::files::local_lessons::included_files;
 use crate::state::links::link_params::ParsedLinkParams;
 use args::{CliCommand, LessonCommand, RunSelectionArgs, SimulationOptions};
 
@@ -51,7 +52,7 @@ pub(super) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Res
             .collect(),
         at: options.at.clone(),
         chaos: options.chaos.clone(),
-        code: options.code.as_deref().map(read_program).transpose()?,
+        code: options.code.as_deref().map(console::program_folder::load_program).transpose()?,
     };
     let is_new_program = options.program.bin.is_some() && base == Run::new(lab);
     let mut run = request.apply_to(base)?;
@@ -81,11 +82,6 @@ pub(super) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Res
     run.resolve_command_aliases();
     run.sort_commands();
     Ok(run)
-}
-
-/// Reads a learner's program from a file.
-fn read_program(path: &Path) -> Result<ProgramSource, CliError> {
-    Ok(ProgramSource::from_file(&read_text_file(path)?, &path.to_string_lossy()))
 }
 
 /// Looks up a lab by its ID.
@@ -188,7 +184,8 @@ fn initial_run_of_teaching_file(path: &Path, text: &str) -> Result<Option<Run>, 
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     Ok(match CourseFileKind::detect(&name, text) {
         Some(CourseFileKind::Assignment) => {
-            Assignment::parse(&name, text).map_err(CliError::from_display)?.given.map(|given| given.run)
+            let text = included_files::expand(path, text).map_err(CliError::Other)?;
+            Assignment::parse(&name, &text).map_err(CliError::from_display)?.given.map(|given| given.run)
         }
         Some(CourseFileKind::Lesson) => {
             let lesson = Lesson::parse(&name, text).map_err(CliError::from_display)?;

@@ -1,5 +1,7 @@
 //! Phrases that several commands share.
 
+use std::path::Path;
+
 use ::run::guarantees;
 use ::run::report::OperationCounts;
 use serde_json::Value;
@@ -72,4 +74,14 @@ pub(super) fn unanswered_operations_footnote(lab: &dyn Lab, operations: &Operati
             )
         },
     )
+}
+
+/// A path as an argument of a command that the user can paste. Single quotes suit both Unix shells and PowerShell.
+pub(super) fn shell_quoted(path: &Path) -> String {
+    let text = path.to_string_lossy();
+    let is_plain = |c: char| c.is_alphanumeric() || "-_./:".contains(c) || c == std::path::MAIN_SEPARATOR;
+    if text.chars().all(is_plain) {
+        return text.into_owned();
+    }
+    format!("'{}'", text.replace('\'', if cfg!(windows) { "''" } else { "'\\''" }))
 }

@@ -1,5 +1,7 @@
 //! Loads lessons and assignments from local files, and reloads them when the author saves a change.
 
+pub(crate) mod included_files;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -15,11 +17,20 @@ pub const POLL_INTERVAL_SECONDS: f64 = 0.5;
 /// The maximum number of files read from a course's folder.
 const MAX_COURSE_FILES: usize = 300;
 
-/// Returns the name and text of the file at `path`, or of each Markdown file in it if it is a folder.
+/// Returns the name and text of the file at `path`, or of each Markdown file in it if it is a folder. An assignment's
+/// `from PATH` blocks are filled in.
 ///
 /// # Errors
 /// Returns a message that names the file that could not be read.
 pub fn read_lesson_texts_by_name(path: &Path) -> Result<Vec<(String, String)>, String> {
+    let expand = |(name, text): (String, String)| {
+        let file = if path.is_dir() { path.join(&name) } else { path.to_owned() };
+        Ok((name, included_files::expand(&file, &text)?))
+    };
+    read_unexpanded(path)?.into_iter().map(expand).collect()
+}
+
+fn read_unexpanded(path: &Path) -> Result<Vec<(String, String)>, String> {
     let mut found = Vec::new();
     for file in list_source_files(path)? {
         let name = file.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
@@ -67,15 +78,15 @@ pub fn load_lesson_content(path: &Path) -> Result<Option<UserLessonContent>, Str
     if path.is_dir() {
         let whole = path.canonicalize().unwrap_or_else(|_| path.to_owned());
         let named = whole.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
-        let folder = LessonFolder::from_course_files(&named, &read_lesson_texts_by_name(path)?)
+        let folder = LessonFolder::from_course_files(&named, &read_unexpanded(path)?)
             .map_err(|error| error.to_string())?;
         return Ok(Some(UserLessonContent::Lessons(folder)));
     }
     // A file that is not text cannot be a lesson. The caller tries the other formats.
-    let Ok(files) = read_lesson_texts_by_name(path) else { return Ok(None) };
+    let Ok(files) = read_unexpanded(path) else { return Ok(None) };
     match files.first() {
         Some((name, text)) if CourseFileKind::detect(name, text).is_some() => {
-            UserLessonContent::parse(name, text)
+            UserLessonContent::parse(name, &included_files::expand(path, text)?)
         }
         _ => Ok(None),
     }
@@ -84,6 +95,8 @@ pub fn load_lesson_content(path: &Path) -> Result<Option<UserLessonContent>, Str
 /// Watches a lesson file, assignment file or course folder for changes by polling modification times and sizes.
 pub struct FileWatcher {
     path: PathBuf,
+    /// The files that an assignment's `from PATH` blocks name.
+    included: Vec<PathBuf>,
     last_mtimes_and_sizes: Vec<(PathBuf, Option<SystemTime>, u64)>,
     next_poll_at_seconds: f64,
 }
@@ -91,8 +104,9 @@ pub struct FileWatcher {
 impl FileWatcher {
     /// Starts watching `path`.
     pub fn new(path: PathBuf) -> FileWatcher {
-        let last_mtimes_and_sizes = file_mtimes_and_sizes(&path);
-        FileWatcher { path, last_mtimes_and_sizes, next_poll_at_seconds: 0.0 }
+        let included = files_included_by(&path);
+        let last_mtimes_and_sizes = file_mtimes_and_sizes(&path, &included);
+        FileWatcher { path, included, last_mtimes_and_sizes, next_poll_at_seconds: 0.0 }
     }
 
     /// Reloads the contents if they have changed since the last poll. `now_seconds` is the UI clock's time in seconds.
@@ -101,18 +115,24 @@ impl FileWatcher {
             return None;
         }
         self.next_poll_at_seconds = now_seconds + POLL_INTERVAL_SECONDS;
-        let current = file_mtimes_and_sizes(&self.path);
+        let current = file_mtimes_and_sizes(&self.path, &self.included);
         // The file may briefly be missing while an editor replaces it.
-        if current == self.last_mtimes_and_sizes || current.is_empty() {
+        if current == self.last_mtimes_and_sizes || current.is_empty() || !self.path.exists() {
             return None;
         }
-        self.last_mtimes_and_sizes = current;
+        self.included = files_included_by(&self.path);
+        self.last_mtimes_and_sizes = file_mtimes_and_sizes(&self.path, &self.included);
         load_lesson_content(&self.path).transpose()
     }
 }
 
-fn file_mtimes_and_sizes(path: &Path) -> Vec<(PathBuf, Option<SystemTime>, u64)> {
-    let files = list_source_files(path).unwrap_or_default().into_iter();
+fn files_included_by(path: &Path) -> Vec<PathBuf> {
+    let files = if path.is_dir() { Vec::new() } else { read_unexpanded(path).unwrap_or_default() };
+    files.iter().flat_map(|(_, text)| included_files::list(path, text)).collect()
+}
+
+fn file_mtimes_and_sizes(path: &Path, included: &[PathBuf]) -> Vec<(PathBuf, Option<SystemTime>, u64)> {
+    let files = list_source_files(path).unwrap_or_default().into_iter().chain(included.iter().cloned());
     let one = |file: PathBuf| {
         let found = fs::metadata(&file).ok()?;
         Some((file, found.modified().ok(), found.len()))
@@ -150,6 +170,23 @@ mod tests {
         assert!(wrong.starts_with("a.md:8: ") && wrong.contains("“until:”"), "{wrong}");
         fs::write(folder.join("b.md"), b"\x89PNG").unwrap();
         assert!(matches!(load_lesson_content(&folder.join("b.md")), Ok(None)));
+        fs::remove_dir_all(&folder).unwrap();
+    }
+
+    #[test]
+    fn an_assignment_is_read_again_when_an_included_file_was_saved() {
+        let folder = std::env::temp_dir().join(format!("potholes-included-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        let text =
+            "---\ntitle: T\nlab: yours workload=echo\nsurvives: 1\n---\n```program main.py from a.py\n```\n";
+        fs::write(folder.join("a.md"), text).unwrap();
+        assert!(load_lesson_content(&folder.join("a.md")).unwrap_err().contains("a.py"));
+        let mut watched = FileWatcher::new(folder.join("a.md"));
+        fs::write(folder.join("a.py"), "class Node:\n    answer = 42\n").unwrap();
+        let Some(Ok(UserLessonContent::Assignment(assignment))) = watched.reload_if_changed(0.0) else {
+            panic!("it was saved")
+        };
+        assert!(assignment.text.contains("answer = 42"));
         fs::remove_dir_all(&folder).unwrap();
     }
 }

@@ -1,8 +1,9 @@
 //! Collects the reading matter that is left out of the WebAssembly module. The page downloads it as one file after the first
 //! screen, and `app/src/downloads.rs` reads it.
 //!
-//! Each text is preceded by a form feed and a line with its name: `lesson/ID`, `lesson/practice/FILE`, `card/LAB`,
-//! `term/NAME` or `app/PATH`. The last name is `end`, so that the app can recognise an incomplete download.
+//! Each text is preceded by a form feed and a line with its name: `lesson/ID`, `lesson/practice/FILE`,
+//! `lesson/project/PATH`, `card/LAB`, `term/NAME` or `app/PATH`. The last name is `end`, so that the app can recognise an
+//! incomplete download.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,6 +21,9 @@ const DOWNLOADABLE_TEXT_FILE_PATHS: [&str; 5] = [
     "src/state/mistakes.txt",
     "src/state/palette_search/lesson_topics.txt",
 ];
+
+/// The subfolders of `lessons/project` that students may see, besides the stages' own files.
+const PUBLIC_PROJECT_FOLDERS: [&str; 3] = ["starters/", "supplied/", "workloads/"];
 
 /// Builds the file of downloadable texts from the sources of the workspace in `root`.
 ///
@@ -50,6 +54,7 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
             texts.push((format!("{prefix}/{}", name(path)), read_text(path)?));
         }
     }
+    texts.extend(project_texts(&root.join("lessons/project"))?);
     for path in DOWNLOADABLE_TEXT_FILE_PATHS {
         texts.push((format!("app/{path}"), read_text(&root.join("app").join(path))?));
     }
@@ -57,6 +62,19 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
         glossary::all_terms().map(|term| (format!("term/{}", term.name()), term.definition().to_owned())),
     );
     Ok(encode_text_bundle(&texts))
+}
+
+/// The name and text of each file of the project, without its solutions.
+fn project_texts(folder: &Path) -> Result<Vec<(String, String)>> {
+    let mut texts = Vec::new();
+    for path in list_files_recursively(folder)? {
+        let name = path.strip_prefix(folder).unwrap_or(&path).to_string_lossy().replace('\\', "/");
+        let is_stage = name.ends_with(".md") && !name.contains('/');
+        if is_stage || name.ends_with(".py") && PUBLIC_PROJECT_FOLDERS.iter().any(|it| name.starts_with(it)) {
+            texts.push((format!("lesson/project/{name}"), read_text(&path)?));
+        }
+    }
+    Ok(texts)
 }
 
 /// Packs `(name, text)` pairs into the contents of one file. Each text is preceded by a form feed and a line with its name, and
@@ -114,5 +132,21 @@ mod tests {
             assert_eq!(file.matches(&format!("{BUNDLE_ENTRY_SEPARATOR}{name}\n")).count(), 1, "{name}");
         }
         assert!(file.ends_with("\u{c}end\n"));
+    }
+
+    #[test]
+    fn the_project_is_collected_without_its_solutions() {
+        let root = Workspace::current().root;
+        let bundle = String::from_utf8(bundle_downloadable_texts(&root).unwrap()).unwrap();
+        let folder = root.join("lessons/project");
+        let mut secrets = 0;
+        for path in list_files_recursively(&folder).unwrap() {
+            if path.extension().is_some_and(|it| it == "md" || it == "py" || it == "txt") {
+                let is_secret = path.starts_with(folder.join("solutions")) || path.ends_with("bugs.txt");
+                assert_eq!(bundle.contains(&read_text(&path).unwrap()), !is_secret, "{}", path.display());
+                secrets += usize::from(is_secret);
+            }
+        }
+        assert!(secrets > 4 && bundle.contains("\u{c}lesson/project/supplied/raft.py\n"));
     }
 }

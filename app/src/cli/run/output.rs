@@ -19,7 +19,7 @@ fn printed_lines(trace: &Trace) -> impl Iterator<Item = (Time, ActorId, &str)> {
 }
 
 /// Appends the last lines that the learner's own program printed. An external program's output goes to its log files.
-pub(super) fn append_excerpt(run: &Run, trace: &Trace, lines: &mut Vec<String>) {
+pub(in crate::cli) fn append_excerpt(run: &Run, trace: &Trace, lines: &mut Vec<String>) {
     if run.parameters.code().is_none() || run.has_external_program() {
         return;
     }

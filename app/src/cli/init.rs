@@ -1,0 +1,209 @@
+//! `potholes init`: writes the folder in which a student works on an assignment.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use ::lessons::Assignment;
+use ::lessons::assignment::scheme::format_points;
+use ::lessons::assignment::variants::personalize;
+use ::lessons::project::STAGES;
+use args::project::InitArgs;
+use console::{CliError, Console, Table, atomic_write};
+use sim::code::Language;
+use sim::code::files::{self, ProgramFile};
+
+use super::assignment_source::{ASSIGNMENT_FILE, AssignmentSource, read_assignment};
+use super::wording::shell_quoted;
+use super::{EXIT_OK, handout, run_spec};
+
+const PYTHON_MODULE_FILE: &str = "potholes.py";
+/// The subfolder for the starter files that a student's earlier work replaces.
+const REPLACED_STARTERS_FOLDER: &str = "starter";
+
+const README_COMMANDS: &str = "\
+## Working in this folder
+
+| command | effect |
+|-|-|
+| `potholes test` | Runs the tests, and prints a command that opens each failure in the debugger |
+| `potholes test NAME` | Runs one test |
+| `potholes test --list -v` | Describes what each test does |
+| `potholes .` | Opens the window, which reruns your program whenever you save a file |
+";
+
+/// A file to write, and a remark about it for the student.
+struct PlannedFile {
+    path: PathBuf,
+    text: String,
+    remark: &'static str,
+}
+
+impl PlannedFile {
+    fn new(path: impl Into<PathBuf>, text: &str, remark: &'static str) -> Self {
+        Self { path: path.into(), text: text.to_owned(), remark }
+    }
+}
+
+/// Runs `potholes init` and returns the exit code.
+pub(super) fn run_init_command(args: &InitArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
+    let Some(argument) = &args.assignment else { return list_stages(out) };
+    let source = AssignmentSource::open(argument)?;
+    let assignment = students_copy(source.assignment, args.student.as_deref())?;
+    let starters = starter_files(&assignment);
+    if starters.is_empty() {
+        return Err(CliError::Other(format!(
+            "“{}” is not a programming assignment, so it needs no folder. Open it in the window instead",
+            assignment.title
+        )));
+    }
+    let own = match (&args.from, &source.program) {
+        (Some(earlier), _) => earlier_work(earlier, &starters)?,
+        (None, Some(program)) => submitted_files(program.text(), &starters[0].name)?,
+        (None, None) => Vec::new(),
+    };
+    let folder = args.folder.clone().unwrap_or_else(|| source.name.into());
+    ensure_no_other_assignment(&folder, &assignment)?;
+
+    for file in plan(&assignment, &starters, &own) {
+        let path = folder.join(&file.path);
+        if path.symlink_metadata().is_ok() {
+            out.print_line(&format!("Kept  {}, which already exists", path.display()))?;
+            continue;
+        }
+        let parent = path.parent().unwrap_or(&folder);
+        fs::create_dir_all(parent).map_err(|error| CliError::from_file_io(parent, error))?;
+        atomic_write::write_atomically(&path, file.text)?;
+        out.print_line(&format!("Wrote {} ({})", path.display(), file.remark))?;
+    }
+    out.print_line(&format!(
+        "\nRead the handout, and then run:\n  cd {}\n  potholes test",
+        shell_quoted(&folder)
+    ))?;
+    Ok(EXIT_OK)
+}
+
+fn list_stages(out: &mut Console<'_>) -> Result<u8, CliError> {
+    let (mut table, mut lines) = (Table::new(), Vec::new());
+    for stage in STAGES {
+        table.add_row([stage.number.to_string(), stage.id.to_owned(), stage.summary.to_owned()]);
+    }
+    table.append_to(&mut lines, "The stages of the project");
+    out.print_line(lines.join("\n").trim_start())?;
+    out.print_line("\nTo start one, run `potholes init` with its number or its ID.")?;
+    Ok(EXIT_OK)
+}
+
+/// Selects the student's variant, if the assignment has variants.
+fn students_copy(assignment: Assignment, student: Option<&str>) -> Result<Assignment, CliError> {
+    let scheme = assignment.scheme();
+    match student {
+        Some(student) => Assignment::parse(ASSIGNMENT_FILE, &personalize(&assignment.text, student, &[]))
+            .map_err(CliError::from_display),
+        None if scheme.variants.count() > 1 && scheme.student.is_none() => Err(CliError::Other(
+            "this assignment differs between students. Add --student with your ID on the class roster"
+                .to_owned(),
+        )),
+        None => Ok(assignment),
+    }
+}
+
+/// The assignment's program, as it is named on disk.
+fn starter_files(assignment: &Assignment) -> Vec<ProgramFile> {
+    let mut files = assignment.starter_files();
+    if let [only] = &mut files[..]
+        && Language::detect(&only.text) == Some(Language::Rhai)
+    {
+        only.name = Path::new(&only.name).with_extension("rhai").to_string_lossy().into_owned();
+    }
+    files
+}
+
+/// The student's own files in a submitted program.
+fn submitted_files(program: &str, main_file: &str) -> Result<Vec<ProgramFile>, CliError> {
+    if !files::has_headers(program) {
+        return Ok(vec![ProgramFile::new(main_file, program)]);
+    }
+    let mut own = files::split(program);
+    // The names come from a link, and become paths.
+    files::check_names(own.iter().map(|file| file.name.as_str())).map_err(CliError::from_display)?;
+    own.retain(|file| !file.is_supplied);
+    Ok(own)
+}
+
+/// The student's programs in `folder`, including unit tests. A starter file that was never changed yields to one of `starters`.
+fn earlier_work(folder: &Path, starters: &[ProgramFile]) -> Result<Vec<ProgramFile>, CliError> {
+    let given =
+        read_assignment(&folder.join(ASSIGNMENT_FILE)).map(|it| starter_files(&it)).unwrap_or_default();
+    let mut own = Vec::new();
+    for entry in fs::read_dir(folder).map_err(|error| CliError::from_file_io(folder, error))? {
+        let path = entry.map_err(|error| CliError::from_file_io(folder, error))?.path();
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        let is_program = name.ends_with(".py") || name.ends_with(".rhai");
+        if is_program && path.is_file() && !name.starts_with('.') && name != PYTHON_MODULE_FILE {
+            own.push(ProgramFile::new(&name, &run_spec::read_text_file(&path)?));
+        }
+    }
+    own.retain(|file| !given.iter().any(|it| it.is_supplied && it.name == file.name));
+    if own.is_empty() {
+        return Err(CliError::Other(format!("--from: {} contains no program of yours", folder.display())));
+    }
+    own.retain(|file| !given.contains(file) || starters.iter().all(|it| it.name != file.name));
+    own.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(own)
+}
+
+fn ensure_no_other_assignment(folder: &Path, assignment: &Assignment) -> Result<(), CliError> {
+    let path = folder.join(ASSIGNMENT_FILE);
+    if path.exists() && handout::read_lesson_text(&path)?.trim_end() != assignment.text.trim_end() {
+        return Err(CliError::Other(format!(
+            "{} holds another assignment, or another version of this one. Name a new folder, and add --from {} to copy your work",
+            folder.display(),
+            shell_quoted(folder)
+        )));
+    }
+    Ok(())
+}
+
+fn plan(assignment: &Assignment, starters: &[ProgramFile], own: &[ProgramFile]) -> Vec<PlannedFile> {
+    let mut planned = vec![
+        PlannedFile::new("README.md", &readme(assignment), "the handout"),
+        PlannedFile::new(ASSIGNMENT_FILE, &assignment.text, "the tests"),
+    ];
+    let is_supplied =
+        |name: &str| starters.iter().any(|it| it.is_supplied && it.name.eq_ignore_ascii_case(name));
+    let own = Vec::from_iter(own.iter().filter(|file| !is_supplied(&file.name)));
+    planned.extend(own.iter().map(|file| PlannedFile::new(&file.name, &file.text, "your own file")));
+    for ProgramFile { name, text, is_supplied } in starters {
+        match own.iter().find(|file| file.name.eq_ignore_ascii_case(name)) {
+            Some(file) if file.text == *text => {}
+            Some(_) => {
+                let path = Path::new(REPLACED_STARTERS_FOLDER).join(name);
+                planned.push(PlannedFile::new(path, text, "the starter, to compare with your file"));
+            }
+            None if *is_supplied => planned.push(PlannedFile::new(name, text, "supplied; do not change it")),
+            None => planned.push(PlannedFile::new(name, text, "starter code")),
+        }
+    }
+    if starters.iter().any(|file| file.name.ends_with(".py")) {
+        planned.push(PlannedFile::new(
+            PYTHON_MODULE_FILE,
+            yours::PYTHON_MODULE,
+            "for your editor and pytest",
+        ));
+    }
+    planned
+}
+
+fn readme(assignment: &Assignment) -> String {
+    let mut text = format!("# {}\n\n{}\n\n", assignment.title, assignment.handout().trim());
+    let tests = assignment.tests();
+    if !tests.is_empty() {
+        text += "## The tests\n\n| test | points | what it checks |\n|-|-|-|\n";
+        for test in &tests {
+            let sentence = test.sentence.replace('|', "\\|");
+            text += &format!("| `{}` | {} | {sentence} |\n", test.name, format_points(test.points));
+        }
+        text.push('\n');
+    }
+    text + README_COMMANDS
+}
