@@ -4,10 +4,11 @@ use run::Run;
 use run::failure_search::{FailureSearch, SearchBudget};
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
+use sim::trace::TraceRecorder;
 use sim::{LabList, ProgramSource, RunPosition, Time};
 use std::collections::BTreeSet;
 use testkit::pick_by_test_depth;
-use tests::run_helpers::{FinishedRun, run_to_end, violated_guarantees};
+use tests::run_helpers::{FinishedRun, violated_guarantees};
 use yours::algorithms::{built_in, own};
 
 const LISTS: &str = "\
@@ -86,7 +87,9 @@ fn by_hand(program: &str, commands: &[&str]) -> Run {
 }
 
 fn play(run: &Run) -> FinishedRun {
-    run_to_end(run.lab(), run.simulator_setup())
+    let (mut simulation, mut trace) = (run.lab().start(run.simulator_setup()), sim::Trace::default());
+    simulation.advance(RunPosition::end_of(run.end), u64::MAX, &mut TraceRecorder::for_trace(&mut trace));
+    FinishedRun { lab: run.lab(), simulation, trace }
 }
 
 fn violated(run: &Run) -> Vec<&'static str> {
@@ -123,6 +126,24 @@ fn a_duplicated_or_lost_append_is_not_linearizable() {
     let crashed = ["10ms append c1 x 7", "500ms crash n2", "600ms restart n2", "1s get c2 x"];
     assert_eq!(violated(&by_hand(STORE, &crashed)), [""; 0]);
     assert_eq!(violated(&by_hand(&STORE.replace("write(", "log("), &crashed)), ["linearizable"]);
+}
+
+#[test]
+fn many_appends_of_unknown_outcome_leave_the_history_decidable() {
+    let settings = ["clients=6", "think=10ms", "timeout=150ms"];
+    // The server first applies appends without being heard, and then misses others.
+    let outage = ["1s link n2->n1 loss 100% for 2s", "3s crash n2", "5s restart n2"];
+    for (program, verdict) in
+        [(STORE.to_owned(), "linearizable"), (STORE.replace("write(", "print("), "not linearizable")]
+    {
+        let mut run = run_of(LISTS, WORKLOAD, &program, &settings, &outage);
+        run.end = Time::millis(7_000);
+        let played = play(&run);
+        let unknown =
+            played.trace.story.operations.iter().filter(|it| it.outcome == OperationOutcome::Unknown);
+        assert!(unknown.filter(|it| it.function == "append").count() > 30);
+        assert_eq!(played.main_guarantee_verdict(), verdict);
+    }
 }
 
 #[test]
@@ -263,7 +284,7 @@ fn a_workload_s_client_is_metered() {
         let run = run_of(LISTS, &workload, STORE, &["think=10ms", "clients=1"], &[]);
         let mut simulation = run.lab().start(run.simulator_setup());
         let end = RunPosition::end_of(Time::millis(20_000));
-        let stop = simulation.advance(end, u64::MAX, &mut sim::trace::TraceRecorder::discarding());
+        let stop = simulation.advance(end, u64::MAX, &mut TraceRecorder::discarding());
         assert!(
             matches!(&stop, sim::lab::StopReason::Stuck(why) if why.contains(expected)),
             "{body}: {stop:?}"
