@@ -3,12 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use args::{CliCommand, LessonCommand, RunOutputOptions, SimulationOptions};
-use console::CliError;
+use console::{CliError, program_folder};
 
 /// Fails if an output of the command is the same file as one of its inputs, under any name.
 pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), CliError> {
     let (inputs, outputs) = input_and_output_paths(command);
-    let inputs: Vec<PathBuf> = inputs.into_iter().filter_map(canonical_file_path).collect();
+    let mut inputs: Vec<PathBuf> = inputs.into_iter().map(Path::to_owned).collect();
+    if outputs.iter().any(|output| output.extension().is_some_and(|extension| extension == "py")) {
+        inputs.extend(Vec::from_iter(inputs.iter().filter_map(|input| program_files(input)).flatten()));
+    }
+    let inputs: Vec<PathBuf> = inputs.iter().filter_map(|input| canonical_file_path(input)).collect();
     let is_input =
         |output: &&Path| canonical_file_path(output).is_some_and(|output| inputs.contains(&output));
     match outputs.into_iter().find(is_input) {
@@ -18,6 +22,14 @@ pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), 
         ))),
         None => Ok(()),
     }
+}
+
+/// The files of the program whose main file or folder is `input`. A pipe is not read, because it can be read only once.
+fn program_files(input: &Path) -> Option<Vec<PathBuf>> {
+    let main =
+        if input.is_dir() { program_folder::main_file(input).ok()? } else { canonical_file_path(input)? };
+    let files = program_folder::read_program(&main).ok()?;
+    Some(files.iter().map(|file| main.with_file_name(&file.name)).collect())
 }
 
 /// Returns the canonical form of `path` if it is a regular file. Anything else gives `None`, because a terminal or a pipe can

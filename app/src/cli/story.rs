@@ -24,7 +24,7 @@ pub(super) fn format_story(story: &Story, verdict: &str) -> Vec<String> {
     lines.extend(story.steps.first().map(|_| String::new()));
     for (number, step) in (1..).zip(&story.steps) {
         lines.extend(wrap(&format!("{number:>3}. {:>9}  ", step.at.to_string()), &step.text));
-        lines.extend(step.code.iter().map(|(line, text)| format!("{line:>20} | {text}")));
+        lines.extend(step.labelled_code().map(|(label, text)| format!("{label:>20} | {text}")));
     }
     lines.push(String::new());
     lines.extend(story.conclusions().flat_map(|paragraph| wrap("", paragraph)));

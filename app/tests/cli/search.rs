@@ -46,6 +46,29 @@ fn a_pass_says_what_it_covered() {
 }
 
 #[test]
+fn a_program_of_several_files_is_run_reproduced_and_protected() {
+    let folder = Folder::new();
+    let [main, helper, saved] = ["main.py", "helper.py", "run.potholes"].map(|name| folder.file(name));
+    let node = "import helper\nclass Node:\n    def request(self, r): helper.respond(r)\n";
+    std::fs::write(&main, node).unwrap();
+    std::fs::write(&helper, "def respond(r):\n    reply(r, {'echo': r['typo']})\n").unwrap();
+    let words = ["break", "yours", "-w", "echo", "--for", "2s", "--budget", "5k", "--code", &main];
+    let (code, found) = json(&[&words[..], &["--json", "--save", &saved]].concat());
+    assert!(code == EXIT_VIOLATION && found.to_string().contains("line 2 of helper.py"), "{found}");
+
+    let refused = say(&[&words[..], &["--save", &helper]].concat());
+    assert!(
+        refused.code == EXIT_INVALID_REQUEST && refused.err.contains("will not overwrite"),
+        "{}",
+        refused.err
+    );
+
+    std::fs::write(&helper, "\n\ndef respond(r)\n").unwrap();
+    assert!(say(&words).err.contains("helper.py: line 3: SyntaxError"), "{}", say(&words).err);
+    assert!(say(&["replay", &saved]).out.contains("KeyError"), "a saved run has its own copy of every file");
+}
+
+#[test]
 fn the_result_is_reported_even_if_saving_fails() {
     let folder = Folder::new();
     let save = folder.file("no such folder/small.potholes");

@@ -97,11 +97,15 @@ impl RunRequest {
             if code.text().len() > sim::code::MAX_PROGRAM_BYTES {
                 with_error_context("code", "", Err(ParseRunErrorKind::ProgramTooLong))?;
             }
-            with_error_context(
-                "code",
-                code.file_name().unwrap_or_default(),
-                lab.read_code(code.text()).map_err(ParseRunErrorKind::from),
-            )?;
+            if let Err(error) = lab.read_code(code.text()) {
+                let at = sim::code::files::locate(code.text(), error.line);
+                let cause = ParseRunErrorKind::from(sim::ProgramError { line: at.line, ..error });
+                with_error_context::<()>(
+                    "code",
+                    at.file.or(code.file_name()).unwrap_or_default(),
+                    Err(cause),
+                )?;
+            }
             run.parameters.set_code(Some(code.clone()));
         }
         if let Some(seed) = self.seed {

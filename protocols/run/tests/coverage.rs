@@ -170,7 +170,11 @@ fn a_textbook_algorithm_has_lines_and_a_lab_in_rust_has_none() {
 
 #[test]
 fn a_long_list_of_lines_is_cut_short() {
-    let ranges = (1..=14).map(|tens| LineRange { first_line: 10 * tens, last_line: 10 * tens + 1 });
+    let ranges = (1..=14).map(|tens| LineRange {
+        first_line: 10 * tens,
+        last_line: 10 * tens + 1,
+        ..LineRange::default()
+    });
     let text = CoverageReport { faults: Vec::new(), never_ran: Some(ranges.collect()) }.to_string();
     assert!(text.contains("120–121 and 4 others never ran"), "{text}");
 }

@@ -5,6 +5,7 @@ use run::Run;
 use run::story::hints::{HintStage, Hints};
 use run::story::{Harm, Story};
 use sim::ProgramSource;
+use sim::code::files::{self, ProgramFile};
 
 /// A counter whose nodes overwrite their counts with whatever they hear, in line 19.
 const COUNTER: &str = r#"from potholes import *
@@ -75,6 +76,33 @@ fn a_story_follows_a_request_to_where_its_effect_is_undone() {
     let story = Story::tell(&run, harm);
     let loss = story.steps.iter().find(|step| step.text.contains("goes from `5` to `0`"));
     assert!(loss.is_some_and(|step| step.code.iter().any(|(line, _)| *line == 19)), "{story:#?}");
+}
+
+/// [`COUNTER`] as the second file of a program.
+fn counter_in(file: fn(&str, &str) -> ProgramFile) -> String {
+    files::join(&[ProgramFile::new("main.py", "from counter import Node\n"), file("counter.py", COUNTER)])
+        .unwrap()
+}
+
+#[test]
+fn a_story_and_its_hints_name_the_file() {
+    let (run, harm) = failure(&counter_in(ProgramFile::new));
+    let hints = serde_json::to_value(Hints::find(&run, &harm)).unwrap();
+    let lines = hints["lines"].as_array().unwrap();
+    assert!(lines.iter().any(|it| it["line"] == 19 && it["file"] == "counter.py"), "{hints}");
+    assert_eq!(hints["function"], serde_json::json!({ "name": "message", "line": 15, "file": "counter.py" }));
+
+    let story = Story::tell(&run, harm);
+    let loss = story.steps.iter().find(|step| step.text.contains("goes from `5` to `0`")).unwrap();
+    let index = loss.labelled_code().position(|(label, _)| label == "counter.py:19").unwrap();
+    let json = serde_json::to_value(loss).unwrap();
+    assert!(json["code"][index][0] == 19 && json["code_files"][index] == "counter.py", "{json}");
+}
+
+#[test]
+fn hints_never_blame_a_supplied_file() {
+    let (run, harm) = failure(&counter_in(ProgramFile::supplied));
+    assert_eq!(Hints::find(&run, &harm).lines, []);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Stepping, the runs of a line, and origins.
 
+mod files;
 mod line_runs;
 mod origins;
 mod stepping;

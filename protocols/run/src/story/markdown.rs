@@ -20,8 +20,9 @@ impl Story {
         }
         for (number, step) in (1..).zip(&self.steps) {
             let _ = writeln!(page, "{number}. **{}.** {}", step.at, escape(&step.text));
+            let width = step.labelled_code().map(|(label, _)| label.chars().count()).fold(4, usize::max);
             let code: Vec<String> =
-                step.code.iter().map(|(line, text)| format!("{line:>4}  {text}")).collect();
+                step.labelled_code().map(|(label, text)| format!("{label:>width$}  {text}")).collect();
             if !code.is_empty() {
                 page.extend(fenced("text", &code.join("\n")).lines().map(|line| format!("   {line}\n")));
             }

@@ -27,6 +27,7 @@ mod conditions;
 mod evidence;
 mod failure;
 mod faults;
+mod file_line;
 mod fix;
 mod harm;
 #[doc(hidden)]
@@ -41,6 +42,7 @@ mod reruns;
 mod steps;
 mod topic;
 
+pub use file_line::FileLine;
 pub(crate) use harm::Violated;
 pub use harm::{Harm, HarmKind};
 pub(crate) use investigation::counterfactual_causes;
@@ -117,9 +119,12 @@ pub struct Step {
     /// The faults that it injects, as commands, each with its position in the run.
     #[serde(skip)]
     pub faults: Vec<sim::TimedCommand>,
-    /// The lines of a learner's program that made its changes, each with its number.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    /// The lines of a learner's program that made its changes, each with its number in the program's whole text.
+    #[serde(skip)]
     pub code: Vec<(u32, String)>,
+    /// The same lines, each with its number in its file.
+    #[serde(flatten, serialize_with = "serialize_listing")]
+    listing: Vec<(FileLine, String)>,
     /// For a Python program, the line that the step is mainly about, as an index into its event's steps.
     #[serde(skip)]
     line_step: Option<u32>,
@@ -130,6 +135,28 @@ impl Step {
     pub fn position(&self) -> Position {
         Position { event: self.event, step: self.line_step }
     }
+
+    /// The lines of [`Self::code`], each with a [label](FileLine::label) for the margin.
+    pub fn labelled_code(&self) -> impl Iterator<Item = (String, &str)> {
+        self.listing.iter().map(|(at, text)| (at.label(), text.as_str()))
+    }
+}
+
+/// Writes the key `code`, a list of `[line, text]`, and for a program of several files `code_files`, with each line's file.
+fn serialize_listing<S: serde::Serializer>(
+    listing: &[(FileLine, String)],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    #[derive(Serialize)]
+    struct Listing<'a> {
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        code: Vec<(u32, &'a str)>,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        code_files: Vec<&'a str>,
+    }
+    let code = listing.iter().map(|(at, text)| (at.line, text.as_str())).collect();
+    let code_files = listing.iter().filter_map(|(at, _)| at.file.as_deref()).collect();
+    Listing { code, code_files }.serialize(serializer)
 }
 
 /// A minimal set of faults, requests and settings that reproduces a failure.

@@ -7,7 +7,7 @@ use super::fix::Remedy;
 use super::harm::{Harm, opening_of, written_text};
 use super::mechanism::Misfire;
 use super::topic::{Topic, actor_of, subjects_of_event, subjects_of_operation};
-use super::{Message, Step};
+use super::{FileLine, Message, Step};
 use crate::explanation::{TraceExplainer, describe_outcome};
 use crate::guarantee_status::GuaranteeOfferStatus;
 use crate::history::find_operation;
@@ -364,6 +364,7 @@ impl<'a> Narrator<'a> {
                 && next.faults.is_empty()
                 && next.purpose != Purpose::Request
         });
+        let program = self.failure.run.parameters.code().map_or("", |code| code.text());
         let step = |beat: &Beat| {
             let own = self.failure.trace.event(beat.event).and_then(|record| record.actor);
             let mut actors = Vec::new();
@@ -391,6 +392,11 @@ impl<'a> Narrator<'a> {
                 values,
                 faults: beat.faults.clone(),
                 code: beat.code.clone(),
+                listing: beat
+                    .code
+                    .iter()
+                    .map(|(line, text)| (FileLine::of(program, *line), text.clone()))
+                    .collect(),
                 line_step: beat.line_step,
             }
         };

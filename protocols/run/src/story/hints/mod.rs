@@ -11,6 +11,7 @@ mod repairs;
 mod suite;
 mod syntax;
 
+use super::FileLine;
 use super::harm::Harm;
 use super::reruns::{Meter, Task};
 use crate::failure_search::expand_random_faults_to_commands;
@@ -75,15 +76,23 @@ pub struct Hints {
 pub struct SuspectFunction {
     /// Its name.
     pub name: String,
-    /// The number of its first line.
+    /// The number of its first line in the program's whole text.
+    #[serde(skip)]
     pub line: u32,
+    /// That line's file, and its number there.
+    #[serde(flatten)]
+    pub location: FileLine,
 }
 
 /// A line that may be wrong.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SuspectLine {
-    /// Its number, from 1.
+    /// Its number in the program's whole text, from 1.
+    #[serde(skip)]
     pub line: u32,
+    /// Its file, and its number there.
+    #[serde(flatten)]
+    pub location: FileLine,
     /// Its text, without indentation.
     pub text: String,
     /// Why it is suspect.
@@ -113,7 +122,9 @@ impl Hints {
     /// The second stage as a sentence.
     pub fn describe_function(&self) -> String {
         match &self.function {
-            Some(SuspectFunction { name, line }) => format!("Look at {name}(), which starts at line {line}."),
+            Some(SuspectFunction { name, location, .. }) => {
+                format!("Look at {name}(), which starts at {}.", location.as_location())
+            }
             None => "No part of the program can be blamed with confidence. Follow the value in the debugger instead.".to_owned(),
         }
     }
@@ -189,16 +200,23 @@ async fn find_suspects(
     let runs = sim::kit::pluralize(suite.failing.len() as u64, "failing run");
     let lines = repairs.iter().map(|edit| SuspectLine {
         line: edit.line,
+        location: FileLine::of(program, edit.line),
         text: program.lines().nth(edit.line as usize - 1).unwrap_or_default().trim().to_owned(),
         evidence: format!(
             "A small change or addition here fixes {runs}, and a new search then finds no failure."
         ),
     });
-    (repairs.first().and_then(|edit| function_around(&statements, edit.statement)), lines.collect())
+    let function = repairs.first().and_then(|edit| function_around(&statements, edit.statement));
+    let function = function.map(|(name, line)| SuspectFunction {
+        name: name.to_owned(),
+        line,
+        location: FileLine::of(program, line),
+    });
+    (function, lines.collect())
 }
 
-/// The innermost function that contains the statement at `index`.
-fn function_around(statements: &[Statement<'_>], index: usize) -> Option<SuspectFunction> {
+/// The name and the first line of the innermost function that contains the statement at `index`.
+fn function_around<'a>(statements: &[Statement<'a>], index: usize) -> Option<(&'a str, u32)> {
     let mut indent = statements[index].indent.len();
     let mut headers = statements[..index].iter().rev().filter(|it| {
         let is_outer = it.indent.len() < indent;
@@ -207,6 +225,6 @@ fn function_around(statements: &[Statement<'_>], index: usize) -> Option<Suspect
     });
     headers.find_map(|header| {
         let name = header.word(header.find("def|fn").next()?.whole.end);
-        Some(SuspectFunction { name: name.to_owned(), line: header.line() })
+        Some((name, header.line()))
     })
 }

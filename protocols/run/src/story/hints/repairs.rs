@@ -6,7 +6,7 @@ use super::suite::{Case, Suite};
 use super::syntax::Statement;
 use crate::sorting::SharedSort;
 use sim::ProgramSource;
-use sim::code::Language;
+use sim::code::{Language, files};
 use std::cmp::Reverse;
 
 const MAX_LINES: usize = 3;
@@ -68,8 +68,11 @@ async fn propose(
     let editor = Editor::new(statements, language);
     let count = |cases: &[Case], index| cases.iter().filter(|case| runs_in(case, statements, index)).count();
     let always_runs = |index| count(&suite.failing, index) == suite.failing.len();
+    let files = files::spans(suite.program());
+    let is_supplied =
+        |line| files.iter().rfind(|file| file.lines_before < line).is_some_and(|file| file.is_supplied);
     let mut edits = Vec::new();
-    for (index, statement) in statements.iter().enumerate() {
+    for (index, statement) in statements.iter().enumerate().filter(|(_, it)| !is_supplied(it.line())) {
         let is_constant = super::function_around(statements, index).is_none();
         let is_candidate = match is_constant {
             true => statement.target().is_some() && statement.word(0) != "DRAW",
