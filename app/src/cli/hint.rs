@@ -132,7 +132,7 @@ fn format_hints(hints: &Hints, stage: HintStage) -> Vec<String> {
     }
     lines.extend(hints.lines.first().map(|_| "3. These lines stand out, most suspect first:".to_owned()));
     for suspect in &hints.lines {
-        lines.extend(wrap(&format!("{:>7} | ", suspect.line), &suspect.text));
+        lines.extend(wrap(&format!("{:>7} | ", suspect.location.label()), &suspect.text));
         lines.extend(wrap_prose("          ", &suspect.evidence));
     }
     lines

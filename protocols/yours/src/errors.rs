@@ -8,6 +8,7 @@ mod runtime;
 mod syntax;
 
 use sim::code::ProgramError;
+use sim::code::files::Location;
 use sim::names::{Name, Reword};
 use std::borrow::Cow;
 
@@ -24,6 +25,11 @@ pub(super) fn reword_error_with_hint(text: &str) -> Cow<'_, str> {
 /// Returns the phrase " at line N of its program" for an error message. It is empty for line 0, which external programs report.
 pub(super) fn at_program_line_phrase(line: u32) -> String {
     if line == 0 { String::new() } else { format!(" at line {line} of its program") }
+}
+
+/// Returns the phrase "line N of the program", or "line N of FILE" if the program has several files.
+pub(super) fn program_line_phrase(at: Location<'_>) -> String {
+    format!("line {} of {}", at.line, at.file.unwrap_or("the program"))
 }
 
 /// Returns a syntax error in `source`, reworded for users. If it matches a common mistake, the result explains the fix, and may

@@ -52,7 +52,8 @@ pub enum Fact {
     /// text came from standard error and `line` is 0.
     #[says("{me} logs “{text}”")]
     Says { text: Arc<str>, line: u32 },
-    /// An error in the program stopped the node. `line` is 0 for an external program.
+    /// An error in the program stopped the node. `line` is 0 for an external program, and for a program of several
+    /// files, whose `text` starts with the line and the file.
     #[says("{me} stops{}: {}", errors::at_program_line_phrase(*line), errors::reword_error_with_hint(text))]
     #[matters]
     Fails { line: u32, text: Arc<str> },

@@ -251,9 +251,16 @@ impl Node {
             .and_then(|program| self.run_handler_within_budget(program, input, context));
         self.report_role_if_changed(context);
         if let Err(error) = outcome {
-            context.rule("error", || format!("stops, because its program failed at line {}", error.line));
-            context.abort_with_program_error(super::errors::error_for_display(&error));
-            context.report_fact(Fact::Fails { line: error.line, text: error.text.into() });
+            let at = context.event_settings().program.locate(error.line);
+            let shown = super::errors::error_for_display(&error);
+            // The fact has no field for a file, so its text says where the error is.
+            let fact = match at.file {
+                Some(_) => Fact::Fails { line: 0, text: format!("{at}: {}", shown.text).into() },
+                None => Fact::Fails { line: error.line, text: error.text.into() },
+            };
+            context.rule("error", || format!("stops, because its program failed at {at}"));
+            context.abort_at(at, shown);
+            context.report_fact(fact);
         }
     }
 
@@ -344,6 +351,8 @@ impl Node {
         env: &EffectEnvironment<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
+        let settings = context.event_settings();
+        let place = || super::errors::program_line_phrase(settings.program.locate(line));
         match effect {
             // No client is waiting for the response to `topology`.
             HostEffect::Send { body, .. } if env.program.expects_topology && is_topology_response(&body) => {
@@ -363,7 +372,7 @@ impl Node {
                 let sync = self.latest_pending_sync;
                 context.rule("send", || {
                     let when = if sync.is_some() { " once its flush has finished" } else { "" };
-                    format!("sends “{}” to {to}{when} (line {line} of the program)", message.label())
+                    format!("sends “{}” to {to}{when} ({})", message.label(), place())
                 });
                 if line > 0 && context.is_replaying_for_explanation() {
                     context.record_executed_program_lines(vec![line]);
@@ -402,15 +411,13 @@ impl Node {
                         "more than {MAX_PENDING_SYNCS} calls of flush() are waiting for the disk: flush less often"
                     ));
                 }
-                context.rule("flush", || {
-                    format!("starts to flush its writes to disk (line {line} of the program)")
-                });
+                context.rule("flush", || format!("starts to flush its writes to disk ({})", place()));
                 let sync = context.sync();
                 writes.pending_syncs_with_byte_offsets.push_back((sync, writes.written_bytes));
                 self.latest_pending_sync = Some(sync);
             }
             HostEffect::Pothole { rule, explanation } => {
-                context.rule(rule, || format!("{explanation} (line {line} of the program)"));
+                context.rule(rule, || format!("{explanation} ({})", place()));
             }
             HostEffect::Log { text, whole } => {
                 env.run_budgets.charge_log_line(&text, context)?;

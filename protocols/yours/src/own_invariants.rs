@@ -10,6 +10,7 @@ use super::node::{INTERPRETER_STEPS_PER_COST_UNIT, Node};
 use super::python_node::PythonChecker;
 use super::settings::{ParsedProgram, Settings};
 use sim::code::ProgramError;
+use sim::code::files::Location;
 use sim::prelude::*;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
@@ -24,22 +25,50 @@ pub(crate) enum Failure {
     /// An invariant has an error of its own.
     Error(ProgramError),
     OverBudget,
+    /// A failure in one of a program's several files. Its line counts from the start of that file.
+    InFile(String, Box<Failure>),
 }
 
 impl Failure {
+    /// Names the failure's file, if `program` has several.
+    fn located_in(mut self, program: &ParsedProgram) -> Self {
+        let (Self::Violated { line, .. } | Self::Error(ProgramError { line, .. })) = &mut self else {
+            return self;
+        };
+        let at = program.locate(*line);
+        *line = at.line;
+        match at.file {
+            Some(file) => Self::InFile(file.to_owned(), Box::new(self)),
+            None => self,
+        }
+    }
+
     /// Reports a failure that was found after an event at `node`. An invariant that does not hold violates `guarantee`.
     pub fn report(self, guarantee: impl sim::protocol::Place, node: ActorId, report: &mut MonitorReport) {
+        self.report_in(None, guarantee, node, report);
+    }
+
+    fn report_in(
+        self,
+        file: Option<&str>,
+        guarantee: impl sim::protocol::Place,
+        node: ActorId,
+        report: &mut MonitorReport,
+    ) {
+        let at = |line| Location { file, line };
         match self {
+            Self::InFile(file, failure) => failure.report_in(Some(&file), guarantee, node, report),
             Self::Violated { name, line, reason } => {
                 let separator = if reason.is_empty() { "" } else { ": " };
                 let sentence = format!(
-                    "the invariant {name} (line {line}) fails after an event at {node}{separator}{reason}"
+                    "the invariant {name} ({}) fails after an event at {node}{separator}{reason}",
+                    at(line)
                 );
                 report.violation(guarantee, sentence);
             }
             Self::Error(ProgramError { line, text, .. }) => {
                 let sentence =
-                    format!("an invariant has an error at line {line}: {}", reword_error_with_hint(&text));
+                    format!("an invariant has an error at {}: {}", at(line), reword_error_with_hint(&text));
                 report.violation(Invariant::NoProgramError, sentence);
             }
             Self::OverBudget => {
@@ -100,7 +129,7 @@ impl OwnInvariants {
                 checker.swap_reached(reached);
                 let steps = checker.check(program, id, node, limits);
                 checker.swap_reached(reached);
-                steps?
+                steps.map_err(|failure| failure.located_in(&self.program))?
             }
             _ => {
                 self.rhai_states.insert(id, node.state.0.clone());

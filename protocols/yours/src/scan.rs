@@ -9,5 +9,6 @@ use sim::protocol::Cluster;
 pub(super) fn find_violations(cluster: &Cluster<'_, UserProgramProtocol>) -> Option<(Invariant, String)> {
     let program = &cluster.settings.program;
     let error = program.get().err().filter(|_| program.external.is_none())?;
-    Some((Invariant::NoProgramError, super::errors::error_for_display(&error).to_string()))
+    let text = super::errors::reword_error_with_hint(&error.text);
+    Some((Invariant::NoProgramError, format!("{}: {text}", program.locate(error.line))))
 }

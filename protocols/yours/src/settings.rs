@@ -8,7 +8,7 @@ use super::program::Program;
 use super::programs::{BuiltInLanguage, PYTHON_BUG_EDITS};
 use super::python_node::PythonProgram;
 use super::requirements::MoreSettings;
-use sim::code::{Language, ProgramError};
+use sim::code::{Language, ProgramError, files};
 use sim::groups::Groups;
 use sim::{ActorId, ParameterValue, Parameters, Span};
 use std::sync::{Arc, OnceLock};
@@ -153,6 +153,8 @@ pub struct ParsedProgram {
     /// The external program that the nodes run in place of a script parsed by this crate, if any. When it is set, `parse_result`
     /// is not.
     pub(crate) external: Option<Arc<ExternalProgram>>,
+    /// The learner's program, if it has several files.
+    files: Option<sim::ProgramSource>,
     /// Whether the learner supplied the program.
     is_own: bool,
     /// Kept here because [`Settings`] has no private fields.
@@ -169,6 +171,11 @@ impl ParsedProgram {
     pub fn get(&self) -> Result<&Program, ProgramError> {
         let none = || ProgramError { line: 1, column: 0, text: "there is no program".to_owned() };
         self.parse_result.as_ref().ok_or_else(none)?.as_ref().as_ref().map_err(Clone::clone)
+    }
+
+    /// Translates a line of the program's whole text for display.
+    pub(crate) fn locate(&self, line: u32) -> files::Location<'_> {
+        files::locate(self.files.as_ref().map_or("", sim::ProgramSource::text), line)
     }
 
     pub(crate) fn python(&self) -> Option<&PythonProgram> {
@@ -253,6 +260,7 @@ impl Settings {
             settings.services.extend(workload::MaelstromService::NAMES.iter().filter(|_| more.services));
             return settings;
         }
+        settings.program.files = parameters.code().filter(|code| files::has_headers(code.text())).cloned();
         let parsed = parameters.code().map(|code| code.parse_cached(Program::parse));
         settings.program.parse_result = Some(parsed.unwrap_or_else(|| settings.built_in_program()));
         let code = parameters.code().filter(|_| more.services);

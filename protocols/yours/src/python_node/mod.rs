@@ -1,6 +1,6 @@
 //! Runs a learner's `class Node` on the `python` crate's interpreter.
 //!
-//! The top level of the file runs once, and each node starts as a clone of the resulting machine. `potholes.py` has the functions
+//! The top level of the program runs once, and each node starts as a clone of the resulting machine. `potholes.py` has the functions
 //! that the learner calls and the scheduler for `async` handlers, and CPython runs that same code.
 
 mod data;
@@ -133,7 +133,7 @@ impl PythonNode {
             has_read_wall_clock,
             steps_used: self.machine.usage().steps / PYTHON_STEPS_PER_STEP,
             traceback: outcome.as_ref().err().and_then(Traceback::of).map(Box::new),
-            outcome: outcome.map_err(|error| program_error(&error, program.line_of_handler(input.handler()))),
+            outcome: outcome.map_err(|error| program.error(&error, program.line_of_handler(input.handler()))),
         }
     }
 

@@ -2,7 +2,8 @@
 
     python3 potholes.py node.py [DISK_FOLDER]
 
-runs the `class Node` in node.py as a process that speaks Maelstrom's protocol. All times are in milliseconds.
+runs the `class Node` in node.py as a process that speaks Maelstrom's protocol. That file can import others from
+its folder. All times are in milliseconds.
 """
 
 from __future__ import annotations
@@ -445,15 +446,16 @@ def _add_builtins(module: object) -> None:
 
 # The rest of this file is for CPython only. The simulator has its own `_host`.
 
+import ast
 import json
 import math
 import os
 import queue
-import runpy
 import sys
 import threading
 import time
 from pathlib import Path
+from types import ModuleType
 
 
 def _to_json(value: Any) -> Any:
@@ -628,6 +630,35 @@ def _find_groups(program: dict[str, Any], folder: Path) -> Any:
     return next((names["GROUPS"] for names in [program, vars(program["Node"]), *modules] if "GROUPS" in names), {})
 
 
+def _find_files(main: Path) -> list[Path]:
+    """Returns the main file and the files beside it that it imports, directly or not."""
+    files = [main]
+    for file in files:
+        for node in ast.walk(ast.parse(file.read_bytes(), file)):
+            modules = [alias.name for alias in node.names] if isinstance(node, ast.Import) else []
+            if isinstance(node, ast.ImportFrom) and node.module:
+                modules = [node.module]
+            for module in modules:
+                sibling = main.with_name(f"{module}.py")
+                if module not in ("potholes", "textbook") and sibling not in files and sibling.is_file():
+                    files.append(sibling)
+    return files
+
+
+def _run_program(files: list[Path]) -> ModuleType:
+    """Runs the main file, with the `__name__` and the imports that it would have in the simulator."""
+    main = files[0]
+    sys.path.insert(0, str(main.parent))
+    for file in files[1:]:
+        if file.stem not in sys.builtin_module_names:
+            sys.modules.pop(file.stem, None)  # The file hides any library module that this runner has imported.
+    program = ModuleType(main.stem if len(files) > 1 else "node")
+    program.__file__ = str(main)
+    sys.modules[program.__name__] = program
+    exec(compile(main.read_bytes(), main, "exec", dont_inherit=True), vars(program))  # noqa: S102
+    return program
+
+
 def _main(arguments: list[str]) -> None:
     global _expects_topology, _groups
     if len(arguments) not in (1, 2) or not Path(arguments[0]).is_file():
@@ -635,10 +666,10 @@ def _main(arguments: list[str]) -> None:
     sys.stdout = sys.stderr  # Standard output carries the messages.
     sys.modules["potholes"] = sys.modules[__name__]
     _add_builtins(sys.modules[__name__])
-    source = Path(arguments[0]).read_bytes()
+    files = _find_files(Path(arguments[0]).resolve())
+    source = b"".join(file.read_bytes() for file in files)
     _expects_topology = b'"topology"' in source or b"'topology'" in source
-    sys.path.insert(0, str(Path(arguments[0]).resolve().parent))
-    program = runpy.run_path(arguments[0], run_name="node")
+    program = vars(_run_program(files))
     if "Node" not in program:
         sys.exit(f"{arguments[0]} has no class Node")
     _groups = _find_groups(program, Path(arguments[0]).resolve().parent)
