@@ -13,7 +13,7 @@ mod typeahead;
 mod zip;
 
 use eframe::egui::text::LayoutJob;
-use eframe::egui::{Align, Context, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
+use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
 use sim::code::files;
 use sim::code::{Language, ProgramError};
 use sim::kit::capitalized;
@@ -93,6 +93,15 @@ pub struct ProgramPanel {
     /// The first line that a hint has named, once the editor has scrolled to it.
     first_suspect_line: Option<u32>,
     deferred_keys: DeferredKeyBuffer,
+}
+
+fn scroll_request_id() -> Id {
+    Id::unique("scroll the program")
+}
+
+/// Asks the editor to show this line of the running program, in whichever file it is.
+pub(super) fn scroll_to_line(ui: &Ui, line: u32) {
+    ui.data_mut(|data| data.insert_temp(scroll_request_id(), line));
 }
 
 impl ProgramPanel {
@@ -177,25 +186,27 @@ impl ProgramPanel {
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 let more = widgets::icon_button(ui, Icon::More, "More program actions", "");
                 Popup::menu(&more).show(|ui| {
-                    if can_step {
-                        stepping::show_menu_entries(ui, state);
-                    }
-                    if is_narrow && buffer.is_modified() {
-                        request = ui.button("Test").clicked().then_some(EditorButtonAction::TestProgram);
-                        if ui.button("Discard my changes").clicked() {
-                            request = Some(EditorButtonAction::DiscardChanges);
+                    widgets::show_scrollable_menu(ui, &more, |ui| {
+                        if can_step {
+                            stepping::show_menu_entries(ui, state);
                         }
-                    }
-                    if is_narrow && self.open_file.can_go_back() && ui.button(GO_BACK_LABEL).clicked() {
-                        request = Some(EditorButtonAction::GoBack);
-                    }
-                    if language == Language::Python {
-                        request = show_python_menu(ui, self.tabs.deleted_file()).or(request);
-                    }
-                    request = show_program_menu(ui, state, &buffer, actions).or(request);
-                    if !has_title {
-                        show_header_links(ui, state, language, is_phone_layout, actions);
-                    }
+                        if is_narrow && buffer.is_modified() {
+                            request = ui.button("Test").clicked().then_some(EditorButtonAction::TestProgram);
+                            if ui.button("Discard my changes").clicked() {
+                                request = Some(EditorButtonAction::DiscardChanges);
+                            }
+                        }
+                        if is_narrow && self.open_file.can_go_back() && ui.button(GO_BACK_LABEL).clicked() {
+                            request = Some(EditorButtonAction::GoBack);
+                        }
+                        if language == Language::Python {
+                            request = show_python_menu(ui, self.tabs.deleted_file()).or(request);
+                        }
+                        request = show_program_menu(ui, state, &buffer, actions).or(request);
+                        if !has_title {
+                            show_header_links(ui, state, language, is_phone_layout, actions);
+                        }
+                    });
                 });
                 if !is_narrow
                     && self.open_file.can_go_back()
@@ -359,9 +370,10 @@ impl ProgramPanel {
             !self.open_file.has_focus(ui.ctx())
                 || file_at_line(&buffer.text, *line) == self.open_file.span(&buffer.text).name
         });
-        let reveal = self
-            .line_to_scroll_to
-            .take()
+        let requested = ui.data_mut(|data| data.remove_temp::<u32>(scroll_request_id()));
+        let reveal = requested
+            .filter(|_| is_running)
+            .or(self.line_to_scroll_to.take())
             .or(new_step)
             .or(first_untested)
             .or(stopped_at.filter(|_| has_stopped))

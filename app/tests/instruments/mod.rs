@@ -8,6 +8,7 @@ mod debugging_lesson;
 mod drafts;
 mod editor;
 mod exercises;
+mod files;
 mod histories;
 mod home;
 mod models;

@@ -122,7 +122,7 @@ impl FileTabs {
                 }
             }
         });
-        if area.content_size.x > area.state.offset().x + strip.width() + 1.0 {
+        if area.content_size.x > area.state.clamped_offset().x + strip.width() + 1.0 {
             widgets::fade_right_edge(ui, strip, theme::palette(ui).panel);
         }
 

@@ -56,6 +56,9 @@ fn show_stages(ui: &mut Ui, state: &State, hints: &Hints, stage: HintStage, acti
         ui.add_space(spacing::TIGHT_GAP);
     }
     if widgets::text_link(ui, "Show these lines in the editor").clicked() {
+        if let Some(first) = hints.lines.first() {
+            crate::panels::code::scroll_to_line(ui, first.line);
+        }
         actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
     }
 }
