@@ -190,7 +190,9 @@ pub(crate) fn time_axis_ui(
 ) {
     widgets.timeline.set_display_names(state.lab().names());
     let markers = state.analysis_timeline_markers();
-    actions.extend(widgets.timeline.show_as_bar(ui, timeline_inputs_for(state, &state.playback, &markers)));
+    let inputs = timeline_inputs_for(state, &state.playback, &markers);
+    let sites = state.lab().sites(state.playback.parameters());
+    actions.extend(widgets.timeline.show_as_bar(ui, inputs, sites.groups()));
 }
 
 /// Shows the timeline of `playback`, which is either the open run (`state.playback`) or one that it is compared with.

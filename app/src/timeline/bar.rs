@@ -2,6 +2,7 @@
 
 use eframe::egui::{Align2, Rect, Sense, Shape, Ui, pos2, vec2};
 use sim::Time;
+use sim::groups::Groups;
 use sim::timeline_data::{RoleCategory, TimelineActorState};
 
 use super::arrows::ArrowFilter;
@@ -21,7 +22,8 @@ use crate::within::Within;
 const FLAGS_Y: f32 = 14.0;
 const TRACK_Y: [f32; 2] = [27.0, 59.0];
 const TICKS_Y: f32 = 69.0;
-/// Leaders that overlap in time are stacked in this many rows of the track.
+/// Leaders that overlap in time are stacked in this many rows of the track. If there are more groups, each gets a row, which is
+/// too thin for labels.
 const LEADER_ROWS: usize = 2;
 /// Only a node's latest periods are searched for leadership, so that the cost of a frame does not grow with the run.
 const MAX_PERIODS_PER_NODE: usize = 200;
@@ -49,7 +51,12 @@ fn merge_close_steps(markers: &[(Time, String)], x: impl Fn(Time) -> f32) -> Vec
 
 impl Timeline {
     /// Shows the closed timeline. Clicking or dragging on it seeks.
-    pub(crate) fn show_as_bar(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>) -> Vec<UiAction> {
+    pub(crate) fn show_as_bar(
+        &mut self,
+        ui: &mut Ui,
+        inputs: TimelineInputs<'_>,
+        groups: &Groups,
+    ) -> Vec<UiAction> {
         let mut actions = Vec::new();
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
         let track = Rect::from_min_max(
@@ -78,7 +85,7 @@ impl Timeline {
         let (handle_top, broken_at) =
             (rect.top() + FLAGS_Y - 2.0, inputs.broken_at.filter(|at| *at <= known));
         let icon = brush.reserve_header_marker_space(handle_top, Some(playhead), broken_at);
-        let leaders = paint_leaders(&mut brush, &inputs);
+        let leaders = paint_leaders(&mut brush, &inputs, groups);
         if let Some((at, icon)) = broken_at.zip(icon) {
             brush.paint_violation_marker(at, icon, track.bottom());
         }
@@ -156,12 +163,18 @@ fn paint_picture_bracket(brush: &mut TimelinePainter<'_>, left: f32, right: f32,
 }
 
 /// Paints a band for each period in which a node leads. Returns those that are wide enough for a label, each with its text.
-fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -> Vec<(Rect, String)> {
+fn paint_leaders(
+    brush: &mut TimelinePainter<'_>,
+    inputs: &TimelineInputs<'_>,
+    groups: &Groups,
+) -> Vec<(Rect, String)> {
     // One node cannot know who else leads.
     let end = if inputs.lens.is_some() { Time::ZERO } else { latest_time_to_draw(inputs) };
     let (track, axis) = (brush.room, brush.sight.axis);
     let (mut bands, mut labels): (Vec<Rect>, _) = (Vec::new(), Vec::new());
+    let row_count = groups.replicated().count().max(LEADER_ROWS);
     for lane in inputs.story.lanes.iter().filter(|lane| lane.actor.is_node()) {
+        let own_row = groups.replicated().position(|group| group.members.contains(&lane.actor));
         let mut until = end;
         for period in lane.bands.iter().rev().filter(|it| it.from < end).take(MAX_PERIODS_PER_NODE) {
             let across =
@@ -170,12 +183,13 @@ fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -
             if role.rank != RoleCategory::Leader {
                 continue;
             }
-            let height = track.height() / LEADER_ROWS as f32;
-            let mut places = (0..LEADER_ROWS)
+            let height = track.height() / row_count as f32;
+            let mut places = (0..row_count)
+                .filter(|row| row_count == LEADER_ROWS || own_row == Some(*row))
                 .map(|row| track.top() + row as f32 * height)
                 .map(|top| Rect::from_x_y_ranges(across.clone(), top + 0.5..=top + height - 0.5));
             let is_free = |place: &Rect| bands.iter().all(|band| !band.shrink(0.5).intersects(*place));
-            let Some(band) = places.find(is_free) else {
+            let Some(band) = places.find(|place| row_count > LEADER_ROWS || is_free(place)) else {
                 continue;
             };
             let colour = brush.faded_if_future(brush.palette().leader, period.from).gamma_multiply(0.35);
@@ -183,7 +197,8 @@ fn paint_leaders(brush: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>) -
             bands.push(band);
             let title = brush.lab_display_names.title(sim::names::NameKind::Role, role.label);
             let full = format!("{title} {}", lane.actor);
-            let fits = |text: &String| band.width() > 7.5 * text.len() as f32 + 16.0;
+            let fits =
+                |text: &String| row_count == LEADER_ROWS && band.width() > 7.5 * text.len() as f32 + 16.0;
             labels.extend([full, lane.actor.to_string()].into_iter().find(fits).map(|text| (band, text)));
         }
     }
