@@ -2,7 +2,7 @@
 
 import random
 
-from workload import BaseChecker, Op, setting, vary
+from workload import BaseChecker, Op, now, setting, vary
 
 
 class Client:
@@ -11,7 +11,9 @@ class Client:
         self.keys = vary("keys", 3, 1, 2)
         self.appends = vary(f"{name}'s appends", setting("appends"), 50, 90)
 
-    def next(self, last: Op | None) -> str:
+    def next(self, last: Op | None) -> str | None:
+        if now() < setting("first_request"):
+            return None
         key = random.randrange(self.keys)
         if random.randrange(100) >= self.appends:
             return f"get {key}"
