@@ -187,7 +187,7 @@ fn plan(assignment: &Assignment, starters: &[ProgramFile], own: &[ProgramFile]) 
     if starters.iter().any(|file| file.name.ends_with(".py")) {
         planned.push(PlannedFile::new(
             PYTHON_MODULE_FILE,
-            yours::PYTHON_MODULE,
+            &format!("# mypy: ignore-errors\n{}", yours::PYTHON_MODULE),
             "for your editor and pytest",
         ));
     }
