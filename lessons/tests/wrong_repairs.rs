@@ -21,7 +21,7 @@ fn repairs() -> impl Iterator<Item = Repair> {
     })
 }
 
-fn apply(diff: &str, program: &str) -> String {
+pub(crate) fn apply(diff: &str, program: &str) -> String {
     diff.split("@@\n").fold(program.to_owned(), |program, hunk| {
         let [old, new] = ['+', '-'].map(|omitted| {
             let lines = hunk.lines().filter(|line| !line.starts_with(omitted));
