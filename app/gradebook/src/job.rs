@@ -72,7 +72,7 @@ impl<'a> Job<'a> {
         if scheme.is_personal() && class.roster.is_none() && class.student.is_empty() {
             out.print_error("potholes: warning: without --roster or --student, nothing checks that students solved their own variants");
         }
-        if parsed.tests_program() && !args.json && args.gradescope.is_none() {
+        if parsed.tests_program() && !args.json && args.gradescope.is_none() && class.shard.is_none() {
             out.print_error(&format!(
                 "Testing programs with version {GENERATOR_VERSION} of the test generator."
             ));

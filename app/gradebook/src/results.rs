@@ -132,18 +132,40 @@ fn version() -> Result<Key, String> {
 }
 
 fn hash_file(path: &Path) -> io::Result<Key> {
-    let (mut file, mut hasher, mut buffer) = (File::open(path)?, Sha256::new(), vec![0; 1 << 20]);
-    loop {
-        match file.read(&mut buffer)? {
-            0 => return Ok(Key(hasher.finalize().into())),
-            count => hasher.update(&buffer[..count]),
-        }
+    hash_executable(File::open(path)?)
+}
+
+/// If the linker has put a hash of the whole executable in its headers, only those are read, which saves seconds.
+fn hash_executable(mut file: impl Read) -> io::Result<Key> {
+    const CHUNK_BYTES: u64 = 1 << 16;
+    /// The type and the owner of an ELF note that holds a build ID.
+    const BUILD_ID_NOTE: &[u8] = b"\x03\0\0\0GNU\0";
+    let mut next_chunk = || {
+        let mut chunk = Vec::new();
+        file.by_ref().take(CHUNK_BYTES).read_to_end(&mut chunk).map(|_| chunk)
+    };
+    let (mut hasher, mut chunk) = (Sha256::new(), next_chunk()?);
+    let has_build_id = chunk.windows(BUILD_ID_NOTE.len()).any(|bytes| bytes == BUILD_ID_NOTE);
+    while !chunk.is_empty() {
+        hasher.update(&chunk);
+        chunk = if has_build_id { Vec::new() } else { next_chunk()? };
     }
+    Ok(Key(hasher.finalize().into()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_executable_is_identified_by_its_build_id_or_else_by_every_byte() {
+        let hash = |head: &[u8], last: u8| {
+            hash_executable(&[head, &vec![0; 200_000][..], &[last][..]].concat()[..]).unwrap()
+        };
+        assert_ne!(hash(b"MZ", 1), hash(b"MZ", 2));
+        assert_ne!(hash(b"\x03\0\0\0GNU\0a", 1), hash(b"\x03\0\0\0GNU\0b", 1));
+        assert_eq!(hash(b"\x03\0\0\0GNU\0a", 1), hash(b"\x03\0\0\0GNU\0a", 2));
+    }
 
     #[test]
     fn a_result_is_found_only_intact_and_by_the_same_version() {
