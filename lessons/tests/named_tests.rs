@@ -71,7 +71,7 @@ fn a_solution_that_fails_a_test_is_reported() {
 #[test]
 fn a_failure_opens_at_its_violation_however_the_work_is_sliced() {
     let store = parse(&store_text());
-    let forgetful = edited_solution(&store, "disk.get(\"data\", {})", "{}");
+    let forgetful = edited_solution(&store, "disk.get(\"state\", [{}, {}])", "{}, {}");
     for name in ["restart", "any-faults"] {
         let whole = runner(&store, name, &forgetful).finish();
         let mut sliced = runner(&store, name, &forgetful);
@@ -92,7 +92,7 @@ fn errors_and_unmet_requirements_have_their_own_reasons() {
     let store = parse(&store_text());
     let invalid = reason(&store, "basic", &edited_solution(&store, "flush()", "flush(]"));
     assert!(
-        matches!(&invalid, FailureReason::InvalidProgram { message } if message.contains("line 11 of main.py")),
+        matches!(&invalid, FailureReason::InvalidProgram { message } if message.contains("line 14 of main.py")),
         "{invalid}"
     );
     let raised = runner(&store, "basic", &edited_solution(&store, "flush()", "1 // 0")).finish();
@@ -163,10 +163,7 @@ fn a_students_copy_has_everything_but_the_solution() {
     assert_eq!((&copy.given, copy.tests().len()), (&store.given, 4));
     let names = Vec::from_iter(copy.starter_files().into_iter().map(|file| (file.name, file.is_supplied)));
     assert_eq!(names, [("main.py".to_owned(), false), ("commands.py".to_owned(), true)]);
-    assert_eq!(
-        copy.handout(),
-        "Make the store durable. `execute` changes the data and returns the response.\n"
-    );
+    assert_eq!(copy.handout(), "Make the store durable, and ignore duplicated requests.\n");
 }
 
 #[test]
