@@ -238,6 +238,11 @@ impl RunTextParser {
         reject_duplicate_statement(self.run.is_none(), "lab")?;
         let (id, revision) = split_first_word(rest);
         let lab = match self.lab_definition.as_str() {
+            "" if id == "own" && find_lab(id, labs).is_err() => {
+                let reason =
+                    "“own” needs its definition, on lines that start with >. Copy the whole run".to_owned();
+                return Err(CommandError::Verb { verb: "lab".into(), reason }.into());
+            }
             "" => find_lab(id, labs)?,
             definition => define_lab(id, definition, labs)?,
         };

@@ -244,6 +244,7 @@ fn the_definition_travels_with_a_run() {
 
     for (from, to, expected) in [
         ("> contacts", "> contracts", "line 5 of the lab's definition: “contracts” is not a key"),
+        ("\n>", "\n#", "“own” needs its definition"),
         ("lab own 1", "lab yours", "“yours” takes no definition"),
     ] {
         let error = Run::parse(&text.replace(from, to), labs).unwrap_err().to_string();

@@ -396,9 +396,9 @@ impl Header {
         let switch =
             |doc: String| Parameter::switch(assumptions::SWITCH, true, doc.leak()).changeable_during_run();
         all.extend(self.settings.iter().copied().chain(self.assumptions.describe().map(switch)));
-        for Bug { pothole: Pothole { id, title, breaks, .. }, .. } in &self.bugs {
+        for Bug { pothole: Pothole { id, breaks, .. }, strike } in &self.bugs {
             let doc = match card {
-                None => *title,
+                None => &*format!("A node {strike}.").leak(),
                 Some(card) => (card.pothole_explanation(id))
                     .filter(|_| card.rules.iter().any(|rule| rule.is_changed_by_pothole(id)))
                     .ok_or_else(|| {
