@@ -399,8 +399,7 @@ impl App {
             return;
         }
 
-        let soon =
-            [toast, self.state.search.seconds_until_next_poll()].into_iter().flatten().reduce(f64::min);
+        let soon = [toast, self.state.seconds_until_next_poll()].into_iter().flatten().reduce(f64::min);
         if let Some(soon) = soon {
             context.request_repaint_after(Duration::from_secs_f64(soon.within(0.05, 3_600.0)));
         }

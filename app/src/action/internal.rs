@@ -5,6 +5,7 @@ use std::cell::RefCell;
 pub(crate) enum InternalAction {
     Debug(super::DebugAction),
     Study(StudyAction),
+    Test(TestAction),
     Work(WorkAction),
     /// Shows the next stage of the hints about a failing program.
     NextHint,
@@ -24,6 +25,25 @@ pub(crate) enum WorkAction {
     Restart,
     /// Continues from this saved copy, and keeps the open one as a backup.
     Restore(String),
+    /// Starts a stage of the project from the learner's files of the stage before it.
+    CarryFilesForward,
+}
+
+/// An action on the open assignment's named tests, each of which is given by its index.
+#[derive(Clone, Copy)]
+pub(crate) enum TestAction {
+    /// Runs the tests that have no result for the current program, or else all of them.
+    RunAll,
+    Run(usize),
+    Stop,
+    /// Opens the test's failure in the debugger.
+    Debug(usize),
+}
+
+impl From<TestAction> for InternalAction {
+    fn from(action: TestAction) -> Self {
+        Self::Test(action)
+    }
 }
 
 /// An action on the open lesson's exercise or notes.

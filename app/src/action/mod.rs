@@ -18,7 +18,7 @@ use crate::command;
 
 pub(crate) use debug::*;
 pub(crate) use focus::TimelineAutoFitTarget;
-pub(crate) use internal::{ActionQueue, InternalAction, StudyAction, WorkAction};
+pub(crate) use internal::{ActionQueue, InternalAction, StudyAction, TestAction, WorkAction};
 pub(crate) use layout::PictureId;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub use panel_actions::{

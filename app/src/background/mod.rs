@@ -3,6 +3,7 @@
 
 mod figures;
 mod forecast;
+mod named_test;
 mod search;
 #[cfg(target_arch = "wasm32")]
 mod spare;
@@ -11,6 +12,7 @@ mod workers;
 
 pub use figures::BackgroundFigureComputation;
 pub use forecast::BackgroundFailureForecast;
+pub(crate) use named_test::BackgroundTest;
 pub use search::{BackgroundFailureSearch, FailureSearchStatus, SearchAttemptCounts};
 #[cfg(target_arch = "wasm32")]
 #[doc(hidden)]

@@ -126,9 +126,9 @@ pub(super) fn show_two_line_title(ui: &mut Ui, title: &str) {
     ui.label(ui.painter().layout_job(job));
 }
 
-/// The title of the open practice problem, or else of the lab.
+/// The title of the open practice problem or stage, or else of the lab.
 fn bar_title(state: &State) -> &str {
-    let problem = state.assignment.as_ref().filter(|open| open.scheme.practice.is_problem());
+    let problem = state.assignment.as_ref().filter(|open| open.is_named_in_top_bar());
     problem.map_or(state.lab().about().title, |open| &open.definition().title)
 }
 

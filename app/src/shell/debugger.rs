@@ -11,6 +11,7 @@ use crate::icons::Icon;
 use crate::panels::debugger::line_runs::LineRunsPane;
 use crate::panels::debugger::origin::OriginPane;
 use crate::panels::debugger::{failure, stack, values::ValuesPane};
+use crate::panels::problems::named_tests;
 use crate::panels::workbench::rules::RulesTab;
 use crate::state::State;
 use crate::theme::{self, spacing};
@@ -71,7 +72,7 @@ fn answers(state: &State) -> Vec<Answer> {
     let (debugger, tests) = (&state.debugger, Answer::Panel(SidePanelTab::ViolationSearch));
     let candidates = [
         (Answer::Failure, true),
-        (tests, state.is_program_editable() && state.search.latest_search().is_some()),
+        (tests, state.is_program_editable() && state.has_tests_tab()),
         (
             Answer::Stack,
             state.is_program_editable() && state.program_language() == sim::code::Language::Python,
@@ -98,7 +99,11 @@ impl Tab {
             Self::Pane(Pane::Code) => "Rules",
             Self::Pane(Pane::Values) => "Values",
             Self::Pane(Pane::Answer) => Self::Answer(state.debugger.answer).title(state),
-            Self::Answer(Answer::Failure) if failure::is_expected(state) => "Failure",
+            Self::Answer(Answer::Failure)
+                if failure::is_expected(state) || state.debugged_test().is_some() =>
+            {
+                "Failure"
+            }
             Self::Answer(Answer::Failure) => "Verdict",
             Self::Answer(Answer::Stack) => "Locals",
             Self::Answer(Answer::History) => "History",
@@ -298,7 +303,11 @@ impl App {
         let run = state.run_navigation_index();
         match state.debugger.answer {
             Answer::Failure => {
-                scrollable_tab_ui(ui, (SidePanelTab::Verdict, run), |ui| failure::show(ui, state, actions));
+                scrollable_tab_ui(ui, (SidePanelTab::Verdict, run), |ui| {
+                    if !named_tests::show_debugged_test(ui, state) {
+                        failure::show(ui, state, actions);
+                    }
+                });
             }
             Answer::Stack => stack::show(ui, state),
             Answer::History => panes.values.show_history(ui, state, actions),

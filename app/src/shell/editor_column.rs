@@ -135,7 +135,7 @@ impl App {
             }
             panel => panel,
         };
-        let has_tests = self.state.search.latest_search().is_some();
+        let has_tests = self.state.has_tests_tab();
         let listed = [(SidePanelTab::Lesson, has_lesson_tab), (SidePanelTab::ViolationSearch, has_tests)];
         let mut tabs: Vec<SidePanelTab> =
             listed.into_iter().filter_map(|(tab, is_listed)| is_listed.then_some(tab)).collect();

@@ -158,11 +158,11 @@ impl App {
         }
         let tab = self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas));
         let is_view = tab == Some(SidePanelTab::LabSpecificViews);
-        let is_failed_test = tab == Some(SidePanelTab::ViolationSearch)
+        let has_test_results = tab == Some(SidePanelTab::ViolationSearch)
             && self.state.is_program_challenge()
-            && self.state.story().is_some();
-        // The rules and a program's story are long, and a lesson shows all of the lab's pictures.
-        if is_failed_test
+            && (self.state.story().is_some() || self.state.test_suite().is_some());
+        // The rules, a list of tests and a program's story are long, and a lesson shows all of the lab's pictures.
+        if has_test_results
             || is_view
                 && (self.state.active_view_id() == RULES_TAB_ID
                     || self.state.lesson.is_some() && self.state.is_overview_shown())
@@ -321,6 +321,8 @@ impl App {
         if self.state.program_text().is_some() {
             tabs.push((SidePanelTab::CodeEditor, "Program"));
         }
+        let has_named_tests = self.state.test_suite().is_some();
+        tabs.extend(has_named_tests.then_some((SidePanelTab::ViolationSearch, "Tests")));
         tabs.push((SidePanelTab::Inspector, "Node"));
         let strip = self.state.active_view_id();
         if !strip.is_empty() && layout.logs {
@@ -341,7 +343,9 @@ impl App {
                 | SidePanelTab::ViolationSearch
                 | SidePanelTab::Comparison
         );
-        tabs.extend(is_on_demand.then(|| (layout.sheet, tab_title(layout.sheet, &self.state))));
+        if is_on_demand && tabs.iter().all(|(tab, _)| *tab != layout.sheet) {
+            tabs.push((layout.sheet, tab_title(layout.sheet, &self.state)));
+        }
         if layout.sheet == SidePanelTab::CodeEditor
             && !areas.has_cluster_pane
             && self.state.program_text().is_some()

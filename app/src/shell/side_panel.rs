@@ -8,6 +8,7 @@ use crate::command;
 use crate::icons::Icon;
 use crate::panels::failures::{run_summary, verdict, violation_search};
 use crate::panels::learning::lesson;
+use crate::panels::problems::named_tests;
 use crate::shell::cluster_views::{
     preferred_lab_view_height, preferred_timeline_height, timeline_ui, view_ui,
 };
@@ -76,9 +77,10 @@ impl App {
             SidePanelTab::Commands => panel_states.commands_panel.show(ui, state, actions),
             SidePanelTab::Settings => panel_states.settings_panel.show(ui, state, actions),
             SidePanelTab::ClientRequests => panel_states.request_form.show(ui, state, actions),
-            SidePanelTab::ViolationSearch => {
-                violation_search::show_violation_search_panel(ui, state, actions)
-            }
+            SidePanelTab::ViolationSearch => match state.test_suite() {
+                Some(suite) => run::on_demand::call(|| named_tests::show_list(ui, state, suite, actions)),
+                None => violation_search::show_violation_search_panel(ui, state, actions),
+            },
             SidePanelTab::CodeEditor => {
                 panel_states.code_editor.show(ui, state, actions);
                 self.save_editor_draft_if_changed();

@@ -26,6 +26,7 @@ impl State {
             match action {
                 InternalAction::Debug(action) => run::on_demand::call(|| self.apply_debug_action(action)),
                 InternalAction::Study(action) => self.apply_study_action(action),
+                InternalAction::Test(action) => run::on_demand::call(|| self.apply_test_action(action)),
                 InternalAction::Work(action) => run::on_demand::call(|| self.apply_work_action(action)),
                 InternalAction::OpenShrunkRun => self.open_shrunk_run(),
                 InternalAction::NextHint => self.give_next_hint(),

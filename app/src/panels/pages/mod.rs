@@ -50,6 +50,11 @@ pub fn show_current_modal_page(
         let widest = match page {
             AppPage::Figures => figures::MAX_PAGE_WIDTH,
             AppPage::ConsistencyModels => consistency_models::MAX_PAGE_WIDTH,
+            AppPage::AssignmentInstructions
+                if state.assignment.as_ref().is_some_and(|it| it.has_long_handout()) =>
+            {
+                760.0
+            }
             _ => 620.0,
         };
         ui.set_width((room.x - 4.0 * spacing::WIDE_GAP).within(200.0, widest));
@@ -65,7 +70,8 @@ pub fn show_current_modal_page(
         let large = matches!(page, AppPage::Figures | AppPage::ConsistencyModels);
         let tall = (room.y - if large { 110.0 } else { 160.0 }).max(120.0);
         // Use the full available height when the content needs it.
-        ScrollArea::vertical().max_height(tall).min_scrolled_height(tall).show(ui, |ui| {
+        let area = ScrollArea::vertical().id_salt((page as u8, state.run_navigation_index()));
+        area.max_height(tall).min_scrolled_height(tall).show(ui, |ui| {
             scroll_by_keys(ui, tall);
             match page {
                 // These are sections of the home page, which is not a modal.
@@ -115,8 +121,10 @@ pub(super) fn scroll_by_keys(ui: &Ui, page_height: f32) {
 /// Returns a page's title. If an app command (a menu item) opens the page, the title is that command's label.
 fn page_title(page: AppPage, state: &State) -> &'static str {
     let is_problem = state.assignment.as_ref().is_some_and(|open| open.scheme.practice.is_problem());
+    let is_stage = state.assignment.as_ref().is_some_and(|open| open.stage().is_some());
     match page {
         AppPage::AssignmentInstructions if is_problem => "Practice",
+        AppPage::AssignmentInstructions if is_stage => "The project",
         AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => "Home",
         AppPage::UserViolationList => Key::ShowCausedFailures.entry().label,
         AppPage::Glossary => Key::ShowGlossary.entry().label,

@@ -43,7 +43,7 @@ pub fn show_assignment_bar(
             if active_assignment.can_submit() && submit.show(ui).clicked() {
                 actions.push(UiAction::Open(Some(Over::SubmitAssignment)));
             }
-            if (!assignment.task.is_empty()
+            if (!active_assignment.handout.is_empty()
                 || active_assignment.scheme.is_personal()
                 || active_assignment.attempt.is_some())
                 && Button::secondary(task_label).show(ui).clicked()
@@ -52,8 +52,7 @@ pub fn show_assignment_bar(
             }
             show_counters(ui, active_assignment, state.playback.run());
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-                // The top bar already has a practice problem's title.
-                if !active_assignment.scheme.practice.is_problem()
+                if !active_assignment.is_named_in_top_bar()
                     && let Some(title) = label_if_it_fits(ui, theme::body_text(assignment.title.as_str()))
                 {
                     title.on_hover_text(assignment.describe_requirements().join("\n"));

@@ -1,6 +1,8 @@
 //! The panels of assignments and practice problems.
 
 pub mod assignment;
+mod handout;
+pub(crate) mod named_tests;
 pub(super) mod practice;
 pub(crate) mod problem;
 pub(crate) mod puzzle;

@@ -10,6 +10,7 @@ use crate::state::pages::practice::PracticeSection;
 use crate::state::pages::routes::{self, Route, Stop};
 use crate::state::problems::assignment::ActiveAssignment;
 use crate::state::problems::practice::ProblemKind;
+use crate::state::problems::project::open_stage_action;
 use crate::state::problems::record::Fact;
 use crate::state::storage::saved_state::SavedState;
 use crate::theme::{self, Verdict, spacing};
@@ -26,11 +27,13 @@ pub(super) fn show_status(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignme
     widgets::status_badge(ui, verdict, status);
 }
 
-/// Closes the open assignment. A practice problem gives way to the list that it is on.
+/// Closes the open assignment. A practice problem or a stage gives way to the list that it is on.
 pub(in crate::panels) fn leave(open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
     actions.push(UiAction::Assign(None));
     if open.scheme.practice.is_problem() {
         actions.push(PracticeSection::Problems(open.kind()).open_action());
+    } else if open.stage().is_some() {
+        actions.push(PracticeSection::Project.open_action());
     }
 }
 
@@ -229,6 +232,11 @@ pub(super) fn show_debrief(
     let mut begun = routes::short_routes();
     begun.retain(|route| route.stops.iter().any(is_begun));
     show_next_stops(ui, begun, &open.definition().title, actions);
+    if let Some(stage) = saved.next_stage().filter(|_| open.kind() == ProblemKind::FindTheBug)
+        && widgets::wrapped_link(ui, &format!("Build a store of your own: {}", stage.title)).clicked()
+    {
+        actions.push(open_stage_action(stage));
+    }
     ui.add_space(spacing::STANDARD_GAP);
     ui.horizontal_wrapped(|ui| {
         if let Some(next) = saved.next_problem(Some(open.kind()))

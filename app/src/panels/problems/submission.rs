@@ -4,7 +4,6 @@ use eframe::egui::{Id, Key, Ui};
 use qrcodegen::QrCode;
 
 use crate::action::{AppPage, InternalAction, UiAction, WorkAction};
-use crate::panels::learning::prose::show_paragraph;
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
 use crate::text_format::bind_units;
@@ -12,8 +11,6 @@ use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 use crate::within::Within;
 use lessons::assignment::scheme::describe_points;
-use lessons::condition::ConditionEventWindow;
-use lessons::prose::RenderedProseSpan;
 
 /// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
 pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
@@ -38,6 +35,13 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
             });
         }
     }
+    let is_run_done = open.is_passed() || !open.definition().has_run_task();
+    // A handout may go on for pages.
+    let starts_at_top = open.has_long_handout();
+    if starts_at_top {
+        show_start_buttons(ui, state, actions);
+        ui.add_space(spacing::STANDARD_GAP);
+    }
     show_task_text(ui, open, &state.playback);
     show_requirements(ui, open, state.playback.run());
     super::practice::show_controls_help(ui, state, open);
@@ -54,9 +58,8 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
         }
     }
     ui.add_space(spacing::STANDARD_GAP);
-    let is_run_done = open.is_passed() || !open.definition().has_run_task();
-    if !is_run_done && Button::primary("Start").show(ui).clicked() {
-        actions.push(UiAction::Open(None));
+    if !is_run_done && !starts_at_top {
+        show_start_buttons(ui, state, actions);
     }
     super::practice::show_clues(ui, &state.saved, open, &state.queued_actions);
     super::practice::show_restart_link(ui, open, &state.queued_actions);
@@ -64,6 +67,23 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     if is_run_done && Button::primary("Submit").show(ui).clicked() {
         actions.push(UiAction::Open(Some(AppPage::SubmitAssignment)));
     }
+}
+
+/// Shows “Start”, and offers a stage of the project the learner's files from the stage before it.
+fn show_start_buttons(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    let Some(carried) = run::on_demand::call(|| state.files_to_carry_forward()) else {
+        return actions.extend(Button::primary("Start").show(ui).clicked().then_some(UiAction::Open(None)));
+    };
+    let (names, number) = (sim::kit::join_as_prose_list(&carried.names), carried.from.number);
+    ui.label(theme::muted_text(ui, format!("You can continue with your {names} from stage {number}.")));
+    ui.horizontal_wrapped(|ui| {
+        if Button::primary("Start from my files").show(ui).clicked() {
+            state.queued_actions.push(InternalAction::Work(WorkAction::CarryFilesForward));
+        }
+        if Button::secondary("Use the starter code").show(ui).clicked() {
+            actions.push(UiAction::Open(None));
+        }
+    });
 }
 
 pub(super) fn show_requirements(ui: &mut Ui, open: &ActiveAssignment, run: &run::Run) {
@@ -86,15 +106,7 @@ pub(super) fn show_requirements(ui: &mut Ui, open: &ActiveAssignment, run: &run:
 
 /// Shows the assignment's own text, which may quote values from `playback`.
 pub(super) fn show_task_text(ui: &mut Ui, open: &ActiveAssignment, playback: &run::Playback) {
-    for paragraph in &open.definition().task {
-        let mut spans = paragraph.render(playback, ConditionEventWindow::default());
-        for span in &mut spans {
-            if let RenderedProseSpan::Plain(text) = span {
-                *text = bind_units(text);
-            }
-        }
-        show_paragraph(ui, &spans);
-    }
+    run::on_demand::call(|| super::handout::show(ui, &open.handout, playback));
 }
 
 /// Asks for the ID that selects the student's variant.
@@ -148,9 +160,11 @@ fn show_exercises(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiActi
     }
 }
 
-/// Warns about the parts of the assignment that a submission would leave out.
+/// Shows the marks for any named tests, and warns about the parts of the assignment that a submission would leave out.
 fn show_unfinished_parts(ui: &mut Ui, open: &ActiveAssignment) {
-    if open.definition().has_run_task() && !open.is_passed() {
+    if let Some(suite) = &open.suite {
+        run::on_demand::call(|| super::named_tests::show_marks(ui, suite));
+    } else if open.definition().has_run_task() && !open.is_passed() {
         ui.label(theme::body_text(
             "Your run does not meet every requirement yet, so it can earn only partial credit.",
         ));
@@ -206,10 +220,11 @@ impl SubmissionPage {
             }
             widgets::full_width_separator(ui);
         }
-        ui.label(theme::muted_text(
-            ui,
-            "This link replays your solution, so anyone who opens it can verify your work.",
-        ));
+        let note = match state.test_suite() {
+            Some(_) => "This link carries every file of your program, as it is in the editor now.",
+            None => "This link replays your solution, so anyone who opens it can verify your work.",
+        };
+        ui.label(theme::muted_text(ui, note));
         let mut shown = link.clone();
         widgets::text_field(ui, &mut shown, "", "Submission link");
         if Button::secondary("Copy submission link").show(ui).clicked() {

@@ -21,7 +21,7 @@ use crate::text_format::format_count_with_noun;
 /// When a failing run that the search found is played, playback starts this long before the run's first fault or other command.
 const PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 /// The interval for polling a background search, in seconds.
-const POLL_INTERVAL_SECONDS: f64 = 0.1;
+pub(in crate::state) const POLL_INTERVAL_SECONDS: f64 = 0.1;
 
 /// A built-in protocol without potholes is unlikely to fail, so its search budget is divided by this to give a quick answer.
 const CORRECT_LAB_BUDGET_DIVISOR: u64 = 10;
@@ -288,7 +288,7 @@ fn violation_headline(lab: &'static dyn Lab, violation: &FoundViolation) -> Stri
 /// Returns `found` with the program that `open` runs, which the learner may have edited since the search.
 pub(crate) fn with_program_of(open: &Run, found: &Run) -> Run {
     let mut run = found.clone();
-    if open.lab_id() == run.lab_id() && open.parameters.code() != run.parameters.code() {
+    if open.has_same_lab(&run) && open.parameters.code() != run.parameters.code() {
         run.parameters.set_code(open.parameters.code().cloned());
         // The program determines which services exist.
         run.commands.retain(|timed| found.lab().check(&timed.command, &run.parameters).is_ok());
@@ -325,6 +325,9 @@ impl State {
     fn start_violation_search_if_allowed(&mut self) {
         if self.is_prediction_pending() {
             return self.toasts.show_message(crate::state::MAKE_PREDICTION_FIRST_MESSAGE);
+        }
+        if self.test_suite().is_some() {
+            return run::on_demand::call(|| self.apply_test_action(action::TestAction::RunAll));
         }
         if self.warn_if_external_program_missing() {
             return;
@@ -420,7 +423,7 @@ impl State {
         let Some(search) = self.search.latest_search.as_ref().filter(|search| search.is_running()) else {
             return;
         };
-        if search.lab().about().id != self.lab().about().id || search.is_open_early(self.playback.run()) {
+        if !search.base_run.has_same_lab(self.playback.run()) || search.is_open_early(self.playback.run()) {
             return;
         }
         if search.base_run != self.base_run_for_search() || search.goal != self.search_goal() {
@@ -466,7 +469,7 @@ impl State {
         let found = search
             .smallest_failing_run()
             .map(|(_, violation, _)| violation_headline(search.lab(), violation));
-        let same_lab = search.lab().about().id == self.lab().about().id;
+        let same_lab = search.base_run.has_same_lab(self.playback.run());
         let layout = &self.saved.layout;
         let watched = self.page.is_none()
             && self.home.is_none()
@@ -553,7 +556,7 @@ impl State {
         } else {
             RunPosition::end_of(at)
         };
-        if run.lab_id() == self.playback.run().lab_id() {
+        if run.has_same_lab(self.playback.run()) {
             // The summary describes the previous run.
             self.narration.summary_of_linked_run = None;
             self.playback.open_on_new_branch(run, moment, &name);

@@ -1,15 +1,18 @@
 //! Short addresses for assignments whose text is too long for the address bar, so that each tab reloads its own.
 //!
-//! `problem=ID` opens a built-in problem. `resume=NAME` opens an assignment whose text this browser has saved.
+//! `problem=ID` opens a built-in problem, and `stage=ID` a stage of the project. `resume=NAME` opens an assignment whose text this browser has saved.
+
+use lessons::Assignment;
 
 use super::percent_encoding::{percent_decode, percent_encode};
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
-use crate::state::problems::practice;
+use crate::state::problems::{practice, project};
 
 #[derive(PartialEq)]
 pub(in crate::state) enum ProblemAddress {
     BuiltIn(String),
+    Stage(String),
     Saved(String),
 }
 
@@ -19,13 +22,18 @@ fn link_key(name: &str) -> String {
 
 impl ProblemAddress {
     pub fn of(open: &ActiveAssignment) -> Self {
-        let built_in = practice::problems().iter().find(|it| it.assignment.text == open.definition().text);
+        let is_unchanged = |it: &Assignment| it.text == open.definition().text;
+        if let Some(stage) = open.stage().filter(|it| project::assignment_of(it).is_some_and(is_unchanged)) {
+            return Self::Stage(stage.id.to_owned());
+        }
+        let built_in = practice::problems().iter().find(|it| is_unchanged(&it.assignment));
         built_in.map_or_else(|| Self::Saved(open.work_name()), |it| Self::BuiltIn(it.id.to_owned()))
     }
 
     pub fn parse(link: &str) -> Option<Self> {
         match run::link::url_payload(link).split('&').next()?.split_once('=')? {
             ("problem", id) => Some(Self::BuiltIn(percent_decode(id))),
+            ("stage", id) => Some(Self::Stage(percent_decode(id))),
             ("resume", name) => Some(Self::Saved(percent_decode(name))),
             _ => None,
         }
@@ -34,6 +42,7 @@ impl ProblemAddress {
     pub fn to_fragment(&self) -> String {
         match self {
             Self::BuiltIn(id) => format!("problem={id}"),
+            Self::Stage(id) => format!("stage={id}"),
             Self::Saved(name) => format!("resume={}", percent_encode(name)),
         }
     }
@@ -45,6 +54,10 @@ impl State {
             ProblemAddress::BuiltIn(id) => practice::find(id)
                 .map(|it| it.assignment.clone())
                 .ok_or_else(|| format!("There is no problem called “{id}”. Choose one under “Practice”")),
+            ProblemAddress::Stage(id) => lessons::project::find(id)
+                .and_then(project::assignment_of)
+                .cloned()
+                .ok_or_else(|| format!("There is no stage called “{id}”. Choose one under “Project”")),
             ProblemAddress::Saved(name) => {
                 let link = self.saved.programs.get(&link_key(name));
                 link.and_then(|it| lessons::assignment::link::read(&it.run).ok().flatten()).ok_or_else(|| {

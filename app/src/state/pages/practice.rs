@@ -8,19 +8,21 @@ use crate::state::problems::practice::ProblemKind;
 pub(crate) enum PracticeSection {
     Problems(ProblemKind),
     ProgrammingLessons,
+    Project,
 }
 
 impl PracticeSection {
     pub const FIRST: Self = Self::Problems(ProblemKind::Puzzle);
 
     pub fn all() -> impl Iterator<Item = Self> {
-        ProblemKind::ALL.into_iter().map(Self::Problems).chain([Self::ProgrammingLessons])
+        ProblemKind::ALL.into_iter().map(Self::Problems).chain([Self::ProgrammingLessons, Self::Project])
     }
 
     pub fn title(self) -> &'static str {
         match self {
             Self::Problems(kind) => kind.title(),
             Self::ProgrammingLessons => "Write it yourself",
+            Self::Project => "Build a store",
         }
     }
 
@@ -32,6 +34,7 @@ impl PracticeSection {
             Self::Problems(ProblemKind::Incident) => "practice=incidents",
             Self::Problems(ProblemKind::Brief) => "practice=designs",
             Self::ProgrammingLessons => "practice=programs",
+            Self::Project => "practice=project",
         }
     }
 

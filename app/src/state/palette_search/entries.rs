@@ -96,6 +96,11 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         )
         .with_description(problem.kind.description())
     }));
+    entries.extend(lessons::project::STAGES.iter().map(|stage| {
+        let open = crate::state::problems::project::open_stage_action(stage);
+        let entry = SearchEntry::new(SearchEntryKind::Lesson, stage.title, vec![open]);
+        SearchEntry { also: "project", ..entry }.with_description(stage.summary)
+    }));
     entries.extend(catalog::labs().iter().map(|lab| lab_entry(*lab)));
     add_actor_entries(state, &mut entries);
     let open_lab = state.lab();

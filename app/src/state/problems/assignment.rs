@@ -8,12 +8,14 @@ use lessons::assignment::scheme::Scheme;
 use lessons::assignment::variants::personalize;
 use lessons::exercise::Exercise;
 use run::{Playback, Run};
-use sim::RunPosition;
+use sim::{ProgramSource, RunPosition};
 
 use super::attempt::Attempt;
 use super::choices::WorkTracker;
+use super::handout::{self, Block};
 use super::practice::ProblemKind;
 use super::record::Fact;
+use super::test_suite::{DebuggedFailure, TestSuite};
 use crate::action::{AppPage, CHARTS_TAB_ID, ProblemAction, SidePanelTab};
 use crate::state::State;
 use crate::state::failures::run_summary::RunOrigin;
@@ -27,6 +29,10 @@ const GRADING_EVENTS_PER_FRAME: u64 = 20_000;
 pub struct ActiveAssignment {
     pub(super) definition: Assignment,
     pub(crate) scheme: Scheme,
+    pub(crate) handout: Vec<Block>,
+    /// The named tests, if there are any. They take the place of the grader.
+    pub(crate) suite: Option<TestSuite>,
+    pub(super) debugged_failure: Option<DebuggedFailure>,
     /// The student's exercises, each with its points.
     pub(crate) exercises: Vec<(f64, Exercise)>,
     status: GradingStatus,
@@ -34,7 +40,7 @@ pub struct ActiveAssignment {
     last_failed_run: Option<Run>,
     unmet_requirements: Vec<String>,
     /// Once the assignment is passed, the number of commands in the run or, if it has scenarios, the number of attempts.
-    score: Option<usize>,
+    pub(super) score: Option<usize>,
     /// Whether the learner has just won a brief or an incident that they had won before.
     pub(crate) is_repeat: bool,
     /// The work on a design brief or an incident.
@@ -61,6 +67,9 @@ impl ActiveAssignment {
         ActiveAssignment {
             exercises: scheme.exercises(),
             attempt: Attempt::new(&assignment, &scheme),
+            handout: run::on_demand::call(|| handout::parse(&assignment.handout())),
+            suite: TestSuite::new(scheme.tests.clone()),
+            debugged_failure: None,
             scheme,
             definition: assignment,
             status: GradingStatus::Unsolved,
@@ -128,17 +137,29 @@ impl ActiveAssignment {
         )
     }
 
+    /// Whether its title takes the place of the lab's in the top bar.
+    pub(crate) fn is_named_in_top_bar(&self) -> bool {
+        self.scheme.practice.is_problem() || self.stage().is_some()
+    }
+
+    /// Whether the assignment's text is divided into sections.
+    pub(crate) fn has_long_handout(&self) -> bool {
+        self.handout.iter().any(|block| matches!(block, Block::Heading(..)))
+    }
+
     pub(crate) fn kind(&self) -> ProblemKind {
         ProblemKind::of(&self.definition, &self.scheme)
     }
 
     pub(crate) fn is_being_graded(&self) -> bool {
         matches!(self.status, GradingStatus::Grading(..))
+            || self.suite.as_ref().is_some_and(TestSuite::is_running)
     }
 
-    /// Whether a run has passed.
+    /// Whether a run has passed, or the current program has passed every named test.
     pub fn is_passed(&self) -> bool {
         matches!(self.status, GradingStatus::Passed(..))
+            || self.suite.as_ref().is_some_and(TestSuite::is_passed)
     }
 
     /// Whether the run, if one is asked for, has passed, and every exercise has an answer.
@@ -189,6 +210,13 @@ impl ActiveAssignment {
             _ => playback.shareable_link(),
         };
         link + self.link_params().as_str()
+    }
+
+    /// A link to the assignment with `program` in its starting run. Named tests take nothing else from a submission.
+    fn program_submission_link(&self, program: &str) -> Option<String> {
+        let mut run = self.definition.given.as_ref().filter(|_| self.suite.is_some())?.run.clone();
+        run.parameters.set_code(Some(ProgramSource::new(program)));
+        Some(run.to_link(RunPosition::START, None) + self.link_params().as_str())
     }
 
     /// Whether this is a practice problem that asks only for a repaired program.
@@ -281,7 +309,9 @@ impl State {
             // By the end of time zero the nodes have started, so they can be crashed.
             let shown = RunPosition::end_of(open.scheme.practice.opens_at.min(run.end));
             self.show_opened_run(run::ParsedRun { run, shown, digest: None, warning: None });
-            if open.scheme.practice.is_problem() && open.kind() == ProblemKind::Puzzle {
+            if open.suite.is_some() {
+                self.saved.layout.open_side_panel(SidePanelTab::ViolationSearch);
+            } else if open.scheme.practice.is_problem() && open.kind() == ProblemKind::Puzzle {
                 self.pace.factor = self.pace.factor.min(1.0);
                 // A puzzle is solved on the cluster, even if the lab has a program.
                 let layout = &mut self.saved.layout;
@@ -363,9 +393,11 @@ impl State {
     /// Continues grading, and announces a pass once. Returns whether more work remains.
     pub(in crate::state) fn poll_assignment_grading(&mut self) -> bool {
         let has_survived = self.assignment.is_some() && self.has_passed_conclusively();
+        let tested = self.test_suite().is_some().then(|| run::on_demand::call(|| self.poll_named_tests()));
         let Some(open) = &mut self.assignment else { return false };
         let was_being_graded = open.is_being_graded();
-        let (done, working) = open.poll_assignment_grading(&self.playback, &self.saved, has_survived);
+        let (done, working) =
+            tested.unwrap_or_else(|| open.poll_assignment_grading(&self.playback, &self.saved, has_survived));
         if let Some(score) = open.winning_score().filter(|_| done) {
             // The debrief gives the answer away, so only the first win's attempts count.
             open.is_repeat = open.attempt.is_some() && self.saved.best_score(&open.definition).is_some();
@@ -374,8 +406,9 @@ impl State {
             }
             self.is_selected_by_user = false;
             self.show_assignment_task();
-        } else if done {
+        } else if done && self.page != Some(AppPage::SubmitAssignment) {
             let message = match open.unanswered_count() {
+                0 if open.stage().is_some() => "Stage complete. Your program passes every test",
                 0 => "Assignment complete. Press “Submit” when you are ready",
                 _ => "Your run passes. Press “Show task” to answer the exercises",
             };
@@ -394,11 +427,12 @@ impl State {
         working
     }
 
-    /// The link that a learner submits: the assignment with the run that passed, or with the current run if none has.
+    /// The link that a learner submits: the assignment with the run that passed, or with the current run if none has. If it has
+    /// named tests, the link carries every file as it is in the editor.
     pub fn submission_link(&self) -> String {
-        self.assignment
-            .as_ref()
-            .map_or_else(|| self.playback.shareable_link(), |open| open.submission_link(&self.playback))
+        let Some(open) = &self.assignment else { return self.playback.shareable_link() };
+        open.program_submission_link(self.edited_program())
+            .unwrap_or_else(|| open.submission_link(&self.playback))
     }
 }
 

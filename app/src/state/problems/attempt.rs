@@ -144,7 +144,7 @@ impl Attempt {
 
     /// Takes a brief's design from `run`, which was saved or shared with it. Locked settings keep their values.
     pub(super) fn adopt_design(&mut self, assignment: &Assignment, run: &Run) {
-        if self.investigation.is_none() && run.lab_id() == self.design.lab_id() {
+        if self.investigation.is_none() && run.has_same_lab(&self.design) {
             copy_changeable_settings(assignment, run, &mut self.design);
         }
     }

@@ -1,10 +1,14 @@
-//! Assignments and practice problems.
+//! Assignments, practice problems and the stages of the project.
 
 pub mod assignment;
 pub(crate) mod attempt;
 mod choices;
+pub(crate) mod handout;
 pub(crate) mod investigation;
 pub(crate) mod practice;
+pub(crate) mod project;
 mod puzzle;
 pub(crate) mod record;
+pub(crate) mod test_suite;
+mod testing;
 mod work;

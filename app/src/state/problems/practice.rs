@@ -31,7 +31,7 @@ impl ProblemKind {
         match (scheme.incident.is_defined(), scheme.scenarios.all().is_empty()) {
             (true, _) => Self::Incident,
             (false, false) => Self::Brief,
-            (false, true) if assignment.survives > 0 => Self::FindTheBug,
+            (false, true) if assignment.survives > 0 || !scheme.tests.is_empty() => Self::FindTheBug,
             (false, true) => Self::Puzzle,
         }
     }

@@ -75,6 +75,12 @@ impl ActiveAssignment {
         }
     }
 
+    /// The text of this student's copy without their answers.
+    pub(super) fn unanswered_text(&self) -> String {
+        let text = &self.definition.text;
+        self.scheme.student.as_ref().map_or_else(|| text.clone(), |student| personalize(text, student, &[]))
+    }
+
     /// The subject of the [`Fact::Pass`] for `run`.
     fn pass_subject(&self, run: &Run) -> String {
         self.unanswered_link_param() + run.to_text(None, None).as_str()
@@ -117,7 +123,7 @@ impl ActiveAssignment {
 
     fn parse_run(&self, text: Option<&str>) -> Option<ParsedRun> {
         let parsed = Run::parse(text?, catalog::labs()).ok()?;
-        self.starting_run().is_none_or(|start| start.lab_id() == parsed.run.lab_id()).then_some(parsed)
+        self.starting_run().is_none_or(|start| start.has_same_lab(&parsed.run)).then_some(parsed)
     }
 
     /// Whether the assignment came with a run or answers that `saved` does not have, as a submission does.
@@ -312,6 +318,7 @@ impl State {
                 self.saved.record_fact(&open.work_name(), Fact::Clue, &index.to_string())
             }
             WorkAction::SetSubmitter(name) => open.submitter = name,
+            WorkAction::CarryFilesForward => self.carry_files_forward(),
             WorkAction::Restart => {
                 if let Some(text) = &open.work.base {
                     self.saved.keep_copy(CopyKind::Backup, &open.work_key(), text);

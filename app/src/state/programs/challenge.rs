@@ -21,6 +21,11 @@ pub(in crate::state) fn step_exercise_id(lesson: &str, step: &str) -> String {
     format!("lesson {lesson}#{step}")
 }
 
+/// Returns the ID under which the drafts and failing runs of the assignment with this title are stored.
+pub(in crate::state) fn assignment_exercise_id(title: &str) -> String {
+    format!("assignment {title}")
+}
+
 /// The runs in which the learner's programs have failed one programming exercise, oldest first. They are replayed as regression
 /// tests for each new program.
 #[derive(Default)]
@@ -95,7 +100,7 @@ impl State {
     /// Returns an ID for the open assignment or lesson step, such as `lesson LESSON#STEP`, or `None` if neither is open.
     pub(in crate::state) fn exercise_id(&self) -> Option<String> {
         match (&self.assignment, &self.lesson) {
-            (Some(open), _) => Some(format!("assignment {}", open.definition().title)),
+            (Some(open), _) => Some(assignment_exercise_id(&open.definition().title)),
             (None, Some(course)) => Some(step_exercise_id(course.lesson_id(), &course.current_step().id)),
             (None, None) => None,
         }
@@ -112,9 +117,9 @@ impl State {
         }
     }
 
-    /// Whether the open assignment or lesson step asks for a program that survives a search.
+    /// Whether the open assignment or lesson step asks for a program that survives a search or passes named tests.
     pub(crate) fn is_program_challenge(&self) -> bool {
-        self.base_run_for_violation_search().is_some()
+        self.test_suite().is_some() || self.base_run_for_violation_search().is_some()
     }
 
     /// Prepares regression tests for the learner's current program: replays of the run on screen, if it has a violation, then

@@ -3,7 +3,7 @@
 use std::io::{self, BufRead, BufReader};
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
-use std::process::{self, Child, Command, Stdio};
+use std::process::{self, Child, ChildStdout, Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{env, fs};
 
@@ -17,7 +17,9 @@ use crate::error::{Error, Result};
 use crate::workspace;
 
 // Use another name for this machine, because browsers treat `localhost` as a secure context.
-const CHROMIUM_FLAGS: &[&str] = &["--host-resolver-rules=MAP class.test 127.0.0.1"];
+pub(super) const CHROMIUM_FLAGS: &[&str] = &["--host-resolver-rules=MAP class.test 127.0.0.1"];
+const HOMEWORK_FILE: &str = "homework.md";
+const COLLECTED_FOLDER: &str = "handed-in";
 
 pub const SCENARIOS: [BrowserTestScenario; 2] = [
     BrowserTestScenario {
@@ -77,52 +79,74 @@ fn solve_assignment(page: &Page, student_name: &str) -> Result<()> {
 }
 
 fn submissions_are_graded(env: &TestEnvironment<'_>) -> Result<()> {
-    let program = build_desktop_executable(env.workspace_root())?;
-    let folder = env::temp_dir().join(format!("potholes-class-{}", process::id()));
-    let outcome = check_collected_submissions_are_graded(env, &program, &folder);
-    // Clean up whatever the result was.
-    drop(fs::remove_dir_all(&folder));
-    outcome
-}
-
-fn check_collected_submissions_are_graded(
-    env: &TestEnvironment<'_>,
-    program: &Path,
-    folder: &Path,
-) -> Result<()> {
-    let (homework, collected) = (folder.join("homework.md"), folder.join("handed-in"));
-    fs::create_dir_all(folder).map_err(Error::for_file_operation("making", folder))?;
-    fs::write(&homework, SAMPLE_ASSIGNMENT_MARKDOWN)
-        .map_err(Error::for_file_operation("writing", &homework))?;
-    let failed = |error: io::Error| Error::BrowserTestFailed(format!("{}: {error}", program.display()));
-    let mut command = Command::new(program);
-    command.arg("serve").arg("--folder").arg(env.dist_dir()).arg("--collect").arg(&collected);
-    command.arg("--open").arg(&homework).args(["--host", "127.0.0.1", "--port", "0"]);
-    let mut serving = KillOnDropServerProcess(command.stdout(Stdio::piped()).spawn().map_err(failed)?);
-    // Keep the pipe open until the end, because the server exits when its output is closed.
-    let mut said = serving.0.stdout.take().map(BufReader::new);
-    let mut url = String::new();
-    said.as_mut().map_or(Ok(0), |said| said.read_line(&mut url)).map_err(failed)?;
-    let url = url.trim().replace("127.0.0.1", "class.test");
-    ensure(url.starts_with("http://class.test:"), || format!("serve says {url:?}"))?;
+    let class = Class::start(env, SAMPLE_ASSIGNMENT_MARKDOWN)?;
     for name in ["Ada", "Ben"] {
         let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
-        page.navigate_to(&url)?;
+        page.navigate_to(&class.url)?;
         page.wait_until_app_started()?;
         page.click_on("Start")?;
         solve_assignment(&page, name)?;
         page.click_on("Send to your teacher")?;
         page.find_element(&format!("Submitted as {name}. Your teacher has received it"))?;
     }
-    let mut grading = Command::new(program);
-    grading.arg("grade").arg("--assignment").arg(&homework).arg(&collected).arg("--json");
-    let marks = grading.output().map_err(failed)?.stdout;
-    let marks = String::from_utf8_lossy(&marks).into_owned();
+    let marks = class.grade()?;
     let of = |name: &str| {
-        let mut lines = marks.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
-        lines.any(|mark| mark["done"] == json!(true) && mark["name"].to_string().contains(name))
+        marks.iter().any(|mark| mark["done"] == json!(true) && mark["name"].to_string().contains(name))
     };
-    ensure(of("Ada") && of("Ben"), || format!("grade says {marks}"))
+    ensure(of("Ada") && of("Ben"), || format!("grade says {marks:?}"))
+}
+
+/// A teacher's `potholes serve --collect`, which serves one assignment.
+pub(super) struct Class {
+    /// The address that opens the assignment. It needs [`CHROMIUM_FLAGS`].
+    pub url: String,
+    program: PathBuf,
+    _server: KillOnDropServerProcess,
+    /// The server exits when its output is closed.
+    _output: Option<BufReader<ChildStdout>>,
+    folder: TemporaryFolder,
+}
+
+impl Class {
+    pub fn start(env: &TestEnvironment<'_>, assignment: &str) -> Result<Self> {
+        let program = build_desktop_executable(env.workspace_root())?;
+        let folder = TemporaryFolder(env::temp_dir().join(format!("potholes-class-{}", process::id())));
+        let (homework, collected) = (folder.0.join(HOMEWORK_FILE), folder.0.join(COLLECTED_FOLDER));
+        fs::create_dir_all(&folder.0).map_err(Error::for_file_operation("making", &folder.0))?;
+        fs::write(&homework, assignment).map_err(Error::for_file_operation("writing", &homework))?;
+        let failed = |error: io::Error| Error::BrowserTestFailed(format!("{}: {error}", program.display()));
+        let mut command = Command::new(&program);
+        command.arg("serve").arg("--folder").arg(env.dist_dir()).arg("--collect").arg(&collected);
+        command.arg("--open").arg(&homework).args(["--host", "127.0.0.1", "--port", "0"]);
+        let mut server = KillOnDropServerProcess(command.stdout(Stdio::piped()).spawn().map_err(failed)?);
+        let mut output = server.0.stdout.take().map(BufReader::new);
+        let mut url = String::new();
+        output.as_mut().map_or(Ok(0), |output| output.read_line(&mut url)).map_err(failed)?;
+        let url = url.trim().replace("127.0.0.1", "class.test");
+        ensure(url.starts_with("http://class.test:"), || format!("serve says {url:?}"))?;
+        Ok(Self { url, program, _server: server, _output: output, folder })
+    }
+
+    /// What `potholes grade --json` says about each submission.
+    pub fn grade(&self) -> Result<Vec<Value>> {
+        let mut grading = Command::new(&self.program);
+        grading.arg("grade").arg("--assignment").arg(self.folder.0.join(HOMEWORK_FILE));
+        grading.arg(self.folder.0.join(COLLECTED_FOLDER)).arg("--json");
+        let marks = grading.output().map_err(Error::for_file_operation("running", &self.program))?.stdout;
+        Ok(String::from_utf8_lossy(&marks)
+            .lines()
+            .filter_map(|line| serde_json::from_str(line).ok())
+            .collect())
+    }
+}
+
+/// A folder that is deleted when this is dropped.
+struct TemporaryFolder(PathBuf);
+
+impl Drop for TemporaryFolder {
+    fn drop(&mut self) {
+        drop(fs::remove_dir_all(&self.0));
+    }
 }
 
 /// A server process that is killed when this is dropped.

@@ -17,6 +17,7 @@ mod headless_runs;
 mod lessons;
 mod loading;
 mod manual;
+mod named_tests;
 mod offline;
 mod own_protocol;
 mod reload;
@@ -51,7 +52,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 21] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 22] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -63,6 +64,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 21] = [
     &accessibility::SCENARIOS,
     &manual::SCENARIOS,
     &classroom::SCENARIOS,
+    &named_tests::SCENARIOS,
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,
     &debugger::SCENARIOS,

@@ -47,7 +47,7 @@ const RUNAWAY_PROGRAM_CASES_TEXT: &str = include_str!("../../../../app/tests/run
 const MAX_PAGE_MEMORY_BYTES: u64 = 96 << 20;
 
 /// Replaces the editor's text with a Python program whose only handler has this `body`. The editor indents the lines.
-fn type_request_handler(page: &Page, body: &str) -> Result<()> {
+pub(super) fn type_request_handler(page: &Page, body: &str) -> Result<()> {
     page.click_on("Your program")?;
     page.press_key("a", CTRL_MODIFIER)?;
     page.type_text("class Node:")?;

@@ -1,11 +1,12 @@
 //! The home page, which the logo opens and returning users see first. It has a "Continue" card, a search field, the core course,
-//! the electives, the practice problems, the labs grouped by what can go wrong, and famous failures.
+//! the project, the electives, the practice problems, the labs grouped by what can go wrong, and famous failures.
 //!
 //! Every item has an accessible name and can be reached with Tab or by touch. Off-screen items keep their names but are not
 //! painted.
 
 mod flow_layout;
 mod practice;
+mod project;
 mod routes;
 mod thumbnail;
 mod tile;
@@ -154,6 +155,7 @@ impl HomePage {
                     (PracticeSection::FIRST.open_action(), "Practice"),
                     (UiAction::Open(Some(AppPage::Labs)), "Labs"),
                     (UiAction::Open(Some(AppPage::FailureGallery)), "Failures"),
+                    (PracticeSection::Project.open_action(), "Project"),
                 ] {
                     if spare(ui) < widgets::link_width(ui, name) + gap {
                         break;
@@ -300,17 +302,19 @@ impl HomePage {
         });
     }
 
-    /// Shows the core course by week, the short routes, and the electives by learning path. Returns the top y coordinate.
+    /// Shows the core course by week, the project, the short routes, and the electives by learning path. Returns the top y coordinate.
     fn show_lessons_section(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> f32 {
         if !downloads::are_downloaded_texts_ready() {
             let top = show_section_heading(ui, "Lessons", "");
             loading::check_downloaded_or_show_status(ui, "the lessons");
             return top;
         }
-        let mut section = |heading, all: &[Route]| {
-            routes::show_section(ui, state, &mut self.thumbnails, heading, all, actions)
-        };
-        let top = section("Core course", &core_course::weeks());
+        let thumbnails = &mut self.thumbnails;
+        let top = routes::show_section(ui, state, thumbnails, "Core course", &core_course::weeks(), actions);
+        show_section_heading(ui, "The project", &project::describe_progress(&state.saved));
+        project::show_stages(ui, &state.saved, actions);
+        let mut section =
+            |heading, all: &[Route]| routes::show_section(ui, state, thumbnails, heading, all, actions);
         section("Short routes", &short_routes());
         let electives = home::electives().into_iter().map(|path| Route::of_lessons(path.name, &path.lessons));
         section("Electives", &electives.collect::<Vec<_>>());

@@ -4,7 +4,7 @@ use eframe::egui::Ui;
 use lessons::LessonStep;
 
 use super::thumbnail::ThumbnailCache;
-use super::{routes, show_section_heading};
+use super::{project, routes, show_section_heading};
 use crate::action::UiAction;
 use crate::panels::loading;
 use crate::panels::pages::progress_file;
@@ -27,7 +27,9 @@ pub(super) fn show_sections(
     actions: &mut Vec<UiAction>,
 ) {
     let solved = problems().iter().filter_map(|problem| state.saved.best_score(&problem.assignment)).count();
-    let note = if problems().is_empty() {
+    let note = if state.shown_practice_section() == Some(PracticeSection::Project) {
+        project::describe_progress(&state.saved)
+    } else if problems().is_empty() {
         String::new()
     } else if state.shown_practice_section() == Some(PracticeSection::ProgrammingLessons) {
         let stops = Vec::from_iter(programming_lessons().into_iter().flat_map(|path| path.stops));
@@ -90,10 +92,18 @@ pub(super) fn show_problems(
         PracticeSection::ProgrammingLessons => {
             ("Lessons in which you write a program, and a test judges it.", programming_lessons())
         }
+        PracticeSection::Project => {
+            project::show_stages(ui, &state.saved, actions);
+            return show_footer(ui, state, actions);
+        }
     };
     ui.label(theme::body_text(description));
     ui.add_space(spacing::STANDARD_GAP);
     routes::show_tiles(ui, state, thumbnails, (section.title(), &topics), false, actions);
+    show_footer(ui, state, actions);
+}
+
+fn show_footer(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     progress_file::show_links(ui, state, actions);
     ui.add_space(spacing::SECTION_GAP);
 }

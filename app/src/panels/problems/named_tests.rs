@@ -1,0 +1,231 @@
+//! The list of an assignment's named tests, with their results and the marks that they earn.
+
+use eframe::egui::{Align, CollapsingHeader, Layout, ProgressBar, Role, Sense, Ui, accesskit, vec2};
+use lessons::assignment::named_tests::NamedTest;
+use lessons::assignment::scheme::{describe_points, format_points};
+use lessons::assignment::test_runner::{FailureReason, TestOutcome, TestResult};
+
+use crate::action::{TestAction, UiAction};
+use crate::icons::{self, Icon};
+use crate::panels::failures::story::plain;
+use crate::state::State;
+use crate::state::problems::project;
+use crate::state::problems::test_suite::{Marks, TestStatus, TestSuite};
+use crate::text_format::bind_units;
+use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::widgets::{self, Button};
+
+/// The room for a test's icon, by which the lines below its name are indented, in points.
+const ICON_COLUMN_WIDTH: f32 = 24.0;
+const PROGRESS_BAR_HEIGHT: f32 = 4.0;
+
+/// Shows the marks so far, and each test with the controls that run and debug it.
+pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: &mut Vec<UiAction>) {
+    ui.horizontal(|ui| {
+        ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+            let (button, action) = match suite.is_running() {
+                true => (Button::secondary("Stop"), TestAction::Stop),
+                false => (Button::secondary("Run all tests"), TestAction::RunAll),
+            };
+            if button.show(ui).clicked() {
+                state.queued_actions.push(action);
+            }
+            ui.with_layout(Layout::left_to_right(Align::Center), |ui| show_total(ui, suite.marks()));
+        });
+    });
+    show_counts(ui, suite);
+    if let Some(stage) = state.assignment.as_ref().and_then(|open| open.stage())
+        && let Some(next) = project::stage_after(stage).filter(|_| suite.is_passed())
+        && widgets::wrapped_link(ui, &format!("Continue with “{}”", next.title)).clicked()
+    {
+        actions.push(project::open_stage_action(next));
+    }
+    for (index, test) in suite.tests().iter().enumerate() {
+        widgets::full_width_separator(ui);
+        ui.push_id(index, |ui| {
+            let status = suite.status(index);
+            ui.horizontal(|ui| {
+                ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                    let is_idle = !matches!(status, TestStatus::Waiting | TestStatus::Running(_));
+                    let run = ui.add_enabled_ui(is_idle, |ui| widgets::text_link(ui, "Run")).inner;
+                    if run.accessible_name(format!("Run {}", test.name)).clicked() {
+                        state.queued_actions.push(TestAction::Run(index));
+                    }
+                    show_name_and_result(ui, test, status);
+                });
+            });
+            ui.horizontal_top(|ui| {
+                ui.add_space(ICON_COLUMN_WIDTH);
+                ui.vertical(|ui| show_details(ui, state, (index, test), status));
+            });
+        });
+    }
+}
+
+/// Shows the marks that grading will give to the submission.
+pub(super) fn show_marks(ui: &mut Ui, suite: &TestSuite) {
+    let marks = suite.marks();
+    show_total(ui, marks);
+    let note = match marks {
+        Marks { untested: 1.., .. } => {
+            "The tests are running to find your marks. You can submit without waiting."
+        }
+        Marks { undecided: 1.., .. } => {
+            "Some tests could not be decided, so your teacher has to review them."
+        }
+        _ => "Grading runs the same tests, and gives the same marks with this version of Potholes.",
+    };
+    ui.label(theme::muted_text(ui, note));
+    for (index, test) in suite.tests().iter().enumerate() {
+        let status = suite.status(index);
+        ui.horizontal(|ui| {
+            ui.with_layout(Layout::right_to_left(Align::Center), |ui| show_name_and_result(ui, test, status));
+        });
+        show_progress(ui, status);
+    }
+    // Every test then fails for the same reason.
+    if let TestStatus::Finished(result) = suite.status(0)
+        && is_program_invalid(result)
+    {
+        show_reason(ui, result);
+    }
+    widgets::full_width_separator(ui);
+}
+
+/// Says which test the open run has failed. Returns whether that is the whole explanation, because the run violates no guarantee.
+pub(crate) fn show_debugged_test(ui: &mut Ui, state: &State) -> bool {
+    let Some(result) = state.debugged_test() else { return false };
+    let title = format!("The test “{}” fails in this run", result.name);
+    if !result.failure().is_some_and(|it| matches!(it.reason, FailureReason::Requirement { .. })) {
+        ui.label(theme::secondary_text(ui, title));
+        return false;
+    }
+    widgets::verdict_heading(ui, Verdict::Violated, &title);
+    ui.label(theme::muted_text(ui, plain(&result.sentence)));
+    show_reason(ui, result);
+    ui.label(theme::secondary_text(
+        ui,
+        "Click any value to list its changes, or rewind to see what led here.",
+    ));
+    true
+}
+
+fn is_program_invalid(result: &TestResult) -> bool {
+    result.failure().is_some_and(|it| matches!(it.reason, FailureReason::InvalidProgram { .. }))
+}
+
+fn show_total(ui: &mut Ui, marks: Marks) {
+    let verdict = match marks {
+        Marks { failed: 1.., .. } => Verdict::Violated,
+        Marks { undecided: 0, untested: 0, .. } => Verdict::Holds,
+        _ => Verdict::Undecided,
+    };
+    let so_far = if marks.untested > 0 { " so far" } else { "" };
+    let total = format!("{} of {}{so_far}", format_points(marks.earned), describe_points(marks.possible));
+    let heading = widgets::elided_verdict_heading(ui, verdict, &total);
+    ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(accesskit::Live::Polite));
+}
+
+fn show_counts(ui: &mut Ui, suite: &TestSuite) {
+    let Marks { passed, failed, undecided, untested, .. } = suite.marks();
+    let counts = [(passed, "passed"), (failed, "failed"), (undecided, "undecided"), (untested, "to run")];
+    let counts = counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}"));
+    let mut text = Vec::from_iter(counts).join(", ");
+    if (0..suite.tests().len()).any(|index| matches!(suite.status(index), TestStatus::OutOfDate(_))) {
+        text += ". Your program has changed since some of them ran.";
+    }
+    ui.label(theme::secondary_text(ui, text));
+}
+
+/// The word for a test's status, and the verdict that colours it.
+fn describe_status(status: TestStatus<'_>) -> (&'static str, Option<Verdict>) {
+    match status {
+        TestStatus::NotRun => ("not run", None),
+        TestStatus::Waiting => ("waiting", None),
+        TestStatus::Running(_) => ("running", None),
+        TestStatus::OutOfDate(_) => ("out of date", None),
+        TestStatus::Finished(result) => match result.outcome {
+            TestOutcome::Passed => ("passed", Some(Verdict::Holds)),
+            TestOutcome::Failed(_) => ("failed", Some(Verdict::Violated)),
+            TestOutcome::Undecided(_) => ("undecided", Some(Verdict::Undecided)),
+        },
+    }
+}
+
+/// Fills the rest of a row with a test's icon and name, and with its status and points on the right.
+fn show_name_and_result(ui: &mut Ui, test: &NamedTest, status: TestStatus<'_>) {
+    let palette = theme::palette(ui);
+    let (word, verdict) = describe_status(status);
+    let outcome = match status {
+        TestStatus::Finished(result) => {
+            format!("{word}, {} of {}", format_points(result.earned()), format_points(test.points))
+        }
+        _ => format!("{word}, {}", describe_points(test.points)),
+    };
+    let (rect, row) = ui.allocate_exact_size(vec2(ui.available_width(), spacing::ROW_HEIGHT), Sense::hover());
+    widgets::set_accessible_name(ui, &row, Role::Label, &format!("{}: {outcome}", test.name));
+    let colour = verdict.map_or(palette.soft, |verdict| palette.verdict_colour(verdict));
+    let icon = match status {
+        TestStatus::Finished(result) | TestStatus::OutOfDate(result) if result.is_passed() => {
+            widgets::verdict_icon(Verdict::Holds)
+        }
+        TestStatus::Finished(result) | TestStatus::OutOfDate(result) if result.failure().is_some() => {
+            widgets::verdict_icon(Verdict::Violated)
+        }
+        TestStatus::Waiting | TestStatus::Running(_) => Icon::Clock,
+        _ => widgets::verdict_icon(Verdict::Undecided),
+    };
+    let centre = rect.left_center() + vec2(spacing::ICON_SIZE / 2.0, 0.0);
+    icons::paint_icon_on_background(ui.painter(), icon, centre, spacing::ICON_SIZE, colour, palette.panel);
+    let font = theme::text_font(TextSize::Secondary, FontWeight::Regular);
+    let outcome = widgets::layout_single_line(ui, &outcome, font, colour, rect.width() / 2.0);
+    let room = rect.width() - ICON_COLUMN_WIDTH - outcome.size().x - spacing::STANDARD_GAP;
+    let font = theme::text_font(TextSize::Body, FontWeight::Semibold);
+    let name = widgets::layout_single_line(ui, &test.name, font, palette.text, room);
+    let is_elided = name.elided;
+    let corner = rect.left_center() + vec2(ICON_COLUMN_WIDTH, -name.size().y / 2.0);
+    ui.painter().galley(corner, name, palette.text);
+    ui.painter().galley(
+        rect.right_center() - vec2(outcome.size().x, outcome.size().y / 2.0),
+        outcome,
+        colour,
+    );
+    if is_elided {
+        row.on_hover_text(&test.name);
+    }
+}
+
+fn show_progress(ui: &mut Ui, status: TestStatus<'_>) {
+    if let TestStatus::Running(share) = status {
+        ui.add(
+            ProgressBar::new(share).desired_height(PROGRESS_BAR_HEIGHT).desired_width(ui.available_width()),
+        );
+    }
+}
+
+fn show_reason(ui: &mut Ui, result: &TestResult) {
+    if let Some(reason) = result.message() {
+        let reason = sim::kit::capitalized(plain(&reason).trim_end_matches('.'));
+        ui.label(theme::body_text(bind_units(&format!("{reason}."))));
+    }
+}
+
+fn show_details(ui: &mut Ui, state: &State, (index, test): (usize, &NamedTest), status: TestStatus<'_>) {
+    ui.label(theme::secondary_text(ui, bind_units(&plain(&test.sentence))));
+    show_progress(ui, status);
+    if let TestStatus::Finished(result) = status {
+        show_reason(ui, result);
+        if result.failure().is_some() && !is_program_invalid(result) {
+            let debug = Button::secondary("Debug this failure").show(ui);
+            if debug.accessible_name(format!("Debug this failure of {}", test.name)).clicked() {
+                state.queued_actions.push(TestAction::Debug(index));
+            }
+        }
+    }
+    let steps = CollapsingHeader::new(theme::secondary_text(ui, "How it runs")).show(ui, |ui| {
+        for sentence in test.describe() {
+            ui.label(theme::secondary_text(ui, bind_units(&plain(&sentence))));
+        }
+    });
+    steps.header_response.accessible_name(format!("How it runs: {}", test.name));
+}
