@@ -21,6 +21,7 @@ fn judged(text: &str) -> LinearizabilityMonitor {
         let (lane, key) = (client[1..].trim_end_matches('\'').parse().unwrap(), key.map(Into::into));
         let (id, who) = (id as u64, words[0].to_string());
         let with_blanks = |value: &str| Value::from(value.replace('+', " ").as_str());
+        let integer = |word: &str| Value::Int(word.parse().unwrap());
         let complete = |judge: &mut LinearizabilityMonitor, outcome, output: Values| {
             let place = open.iter().rposition(|(client, _)| *client == who).unwrap();
             judge.record_completion(at, open[place].1, outcome, output).unwrap();
@@ -36,6 +37,11 @@ fn judged(text: &str) -> LinearizabilityMonitor {
             ["read"] => Some(Invocation::read(id, lane, key)),
             ["write", value] => Some(Invocation::write(id, lane, key, value)),
             ["append", value] => Some(Invocation::append(id, lane, key, with_blanks(value))),
+            ["push", item] => Some(Invocation::append(id, lane, key, integer(item))),
+            ["listed", items] => {
+                let list = Value::List(items.split(',').map(integer).collect());
+                complete(&mut judge, Outcome::Ok, Values::from_iter([list]))
+            }
             ["swap", from, to] => Some(Invocation::cas(id, lane, key, from, to)),
             _ => panic!("{line}"),
         };
@@ -215,6 +221,17 @@ fn an_append_that_was_applied_twice() {
          c2 read: aa
          No order of the operations that had begun by then results in aa.",
     );
+}
+
+#[test]
+fn a_list_that_repeats_an_item() {
+    let appends = "1 c1 push 7\n 2 c1 ok\n 3 c1 push 8\n 4 c1 ok\n 5 c2 read";
+    let headline = |list| story(&judged(&format!("{appends}\n 6 c2 listed {list}"))).headline;
+    assert_eq!(
+        headline("7,8,8"),
+        "c2 read [7 8 8], which repeats 8. The other operations cannot have produced that list."
+    );
+    assert!(!headline("7,7,8,8").contains("repeats"));
 }
 
 #[test]

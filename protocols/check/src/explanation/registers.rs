@@ -2,17 +2,27 @@
 
 use super::{
     FALLBACK_HEADLINE, GENERAL_REGISTER_MODEL, HeadlineAndReasons, NO_VALID_ORDER_CLAUSE, ViolationExplainer,
-    has_definite_outcome,
+    has_definite_outcome, value_in_prose,
 };
 use crate::english::capitalized;
 use crate::history::{Operation, Outcome};
 use crate::models::{RegisterCall, to_call_ignoring_outcome, to_call_unless_failed};
 use crate::proof::OrderingConstraintReason;
 use crate::value::Value;
+use std::collections::BTreeSet;
 
 /// The operations necessary for a violation, each with its interpretation as a register call. The call is `None` if the operation
 /// failed without observing anything.
 type ProofOpsWithCalls<'n> = &'n [(&'n Operation, Option<RegisterCall>)];
+
+/// The item that a list has more than once, if there is exactly one such item.
+fn only_repeated_item(list: &Value) -> Option<&Value> {
+    let Value::List(items) = list else { return None };
+    let mut seen = BTreeSet::new();
+    let mut repeats = items.iter().filter(|item| !seen.insert(*item));
+    let first = repeats.next()?;
+    repeats.all(|item| item == first).then_some(first)
+}
 
 impl ViolationExplainer<'_> {
     pub(super) fn explain_register_violation(&self) -> HeadlineAndReasons {
@@ -154,6 +164,14 @@ impl ViolationExplainer<'_> {
             (
                 format!("{observation}, but no client had written {value}."),
                 format!("No write of {value} had begun when {client_name} received its response."),
+            )
+        } else if let Some(item) = call.observed_value().and_then(only_repeated_item) {
+            let item = value_in_prose(item);
+            (
+                format!(
+                    "{observation}, which repeats {item}. The other operations cannot have produced that list."
+                ),
+                format!("No order of the operations that had begun by then results in {value}."),
             )
         } else {
             (
