@@ -17,3 +17,9 @@ class Gateway:
         except TimeoutError:
             return  # TODO: try again
         reply(r, response["result"])
+
+    def message(self, m: Json) -> None:
+        """Handle a message that is not the response to an `rpc`."""
+
+    def timer(self, name: str) -> None:
+        """Handle a timer, if you set any."""

@@ -14,3 +14,6 @@ class Server:
 
     def message(self, m: Json) -> None:
         reply(m, {"result": self.store.apply(m["request"])})
+
+    def timer(self, name: str) -> None:
+        """Handle a timer, if you set any."""
