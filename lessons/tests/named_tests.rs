@@ -56,9 +56,18 @@ fn each_test_earns_its_own_points() {
     let starter = score(&store, store.given.as_ref().unwrap().run.parameters.code().unwrap());
     assert_eq!((starter.run.done, starter.run_credit), (Some(false), 0.3), "{:?}", starter.run);
     assert_eq!((passed(&starter), starter.run.why.len()), (vec!["basic", "small-disk"], 2));
-    assert_eq!(audit::milestone_warnings(&store).len(), 2);
     let hoarder = edited_solution(&store, "flush()", "disk_append('log', r['type']); flush()");
     assert_eq!(passed(&score(&store, &hoarder)), ["basic", "restart", "any-faults"]);
+}
+
+#[test]
+fn free_points_and_commands_without_effect_get_warnings() {
+    let warnings = |text: &str| audit::test_warnings(&parse(text));
+    let lines = |text: &str| Vec::from_iter(warnings(text).into_iter().map(|(line, _)| line));
+    assert_eq!(lines(&store_text()), [5, 12]);
+    assert_eq!(lines(&store_text().replace("basic | 1", "basic | 0")), [12]);
+    let idle = warnings(&store_text().replace("  at: 1s crash", "  at: 500ms restart n1\n  at: 1s crash"));
+    assert!(matches!(&idle[..], [_, (7, it), _] if it.contains("restart n1” has no effect")), "{idle:?}");
 }
 
 #[test]

@@ -91,6 +91,7 @@ pub(super) fn inspect(assignment: &Assignment, text: &str) -> (Vec<Finding>, Vec
     warnings.extend(
         audit::milestone_warnings(assignment).into_iter().map(|warning| (line_of("partial"), warning)),
     );
+    warnings.extend(audit::test_warnings(assignment));
     (errors, warnings)
 }
 

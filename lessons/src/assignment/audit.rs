@@ -2,13 +2,16 @@
 
 use super::Assignment;
 use super::design_test::DesignTest;
+use super::named_tests::{NamedTest, nth_run};
 use super::observations::{LogLine, Observations};
 use super::programs::LineError;
 use super::scenarios::with_settings;
 use super::scheme::{MilestoneTest, finish};
 use super::test_runner::TestRunner;
 use super::variants::{expand, header_entries, personalize};
-use sim::RunPosition;
+use run::Playback;
+use run::ineffective_commands::IneffectiveCommand;
+use sim::{ProgramSource, RunPosition};
 
 /// At most one in this many lines of an incident's log may count as evidence.
 const MIN_LINES_PER_EVIDENCE: usize = 5;
@@ -181,21 +184,51 @@ pub fn check_variant(text: &str, student: &str) -> Result<(), LineError> {
     })
 }
 
-/// Warns about partial credit and tests that take no work, and about partial credit that the teacher's own solution would not earn.
-pub fn milestone_warnings(assignment: &Assignment) -> Vec<String> {
-    let (mut warnings, scheme) = (Vec::new(), assignment.scheme());
-    for test in scheme.tests.iter().filter(|test| test.points > 0.0) {
-        if test
-            .run
-            .parameters
-            .code()
-            .is_some_and(|starter| TestRunner::new(test, starter).finish().is_passed())
-        {
+/// Warns about named tests whose points take no work, and about scripted commands that do nothing to the teacher's solution.
+pub fn test_warnings(assignment: &Assignment) -> Vec<LineError> {
+    let solution = assignment.solution.as_ref().and_then(|solution| solution.run.parameters.code());
+    let mut warnings = Vec::new();
+    for test in &assignment.scheme().tests {
+        let NamedTest { name, line, .. } = test;
+        let starter = test.run.parameters.code().filter(|_| test.points > 0.0);
+        if starter.is_some_and(|starter| TestRunner::new(test, starter).finish().is_passed()) {
             warnings
-                .push(format!("the starter program already earns the points of the test “{}”", test.name));
+                .push((*line, format!("the starter program already earns the points of the test “{name}”")));
+        }
+        for IneffectiveCommand { at, command, why } in solution.iter().flat_map(|it| idle_commands(test, it))
+        {
+            warnings.push((
+                *line,
+                format!("in the test “{name}”, “{at} {command}” has no effect on the solution: {why}"),
+            ));
         }
     }
-    for milestone in scheme.milestones {
+    warnings
+}
+
+/// The commands of a test's script that have no effect in any of its runs of `program`.
+fn idle_commands(test: &NamedTest, program: &ProgramSource) -> Vec<IneffectiveCommand> {
+    let first = test.run_with(program);
+    let Some(last) = first.commands.last().filter(|_| test.seeds > 0) else { return Vec::new() };
+    let idle_in = |index| {
+        let mut playback = Playback::new(nth_run(&first, index));
+        playback.advance_to(last.at.at);
+        playback.ineffective_commands()
+    };
+    let mut idle = idle_in(0);
+    for index in 1..test.seeds {
+        if !idle.is_empty() {
+            let others = idle_in(index);
+            idle.retain(|it| others.iter().any(|other| other.at == it.at && other.command == it.command));
+        }
+    }
+    idle
+}
+
+/// Warns about partial credit that takes no work, or that the teacher's own solution would not earn.
+pub fn milestone_warnings(assignment: &Assignment) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for milestone in assignment.scheme().milestones {
         let MilestoneTest::Holds(condition) = &milestone.test else { continue };
         let part = assignment.with_only_goal(condition);
         if part.check_not_already_solved().is_err() {

@@ -200,6 +200,11 @@ impl NamedTest {
     }
 }
 
+/// Run number `index`, from 0, of the script whose first run is `first`.
+pub(super) fn nth_run(first: &Run, index: u64) -> Run {
+    first.with_seed((first.seed + index) % run::run::SEED_UPPER_BOUND)
+}
+
 /// Parses a number such as `5000`, `200k` or `2M`.
 fn parse_event_count(text: &str) -> Result<u64, String> {
     let scaled =

@@ -4,7 +4,7 @@
 //! failure, which is not shrunk.
 
 use super::grading::{MAX_EVENTS_PER_RUN, guarantee_holds};
-use super::named_tests::NamedTest;
+use super::named_tests::{NamedTest, nth_run};
 use super::scenarios::{Requirement, RequirementTest, with_unit};
 use crate::condition::ConditionEventWindow;
 use run::failure_search::{FailureSearch, FoundViolation};
@@ -276,8 +276,7 @@ impl TestRunner {
     fn next_stage(&self) -> Stage {
         let NamedTest { run, seeds, search, search_chaos, .. } = &self.test;
         if self.finished_runs < *seeds {
-            let seed = (run.seed + self.finished_runs) % run::run::SEED_UPPER_BOUND;
-            return Stage::Script(Box::new(ScriptedRun::new(run.with_seed(seed))));
+            return Stage::Script(Box::new(ScriptedRun::new(nth_run(run, self.finished_runs))));
         }
         let Some(budget) = search else { return Stage::Done(self.outcome_without_failure()) };
         let mut base = run.clone();
