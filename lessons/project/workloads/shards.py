@@ -103,6 +103,10 @@ class Checker(BaseChecker):
             return True
         return op.type == "txn" and self.last_commit[shard] > op.start
 
+    def describe_moves(self, shards: set[int]) -> str:
+        moved = [shard for shard in sorted(shards) if self.last_moves[shard] and not self.is_unsettled(shard)]
+        return "".join(f". The move of shard {shard} to {self.owners[shard]} was acknowledged" for shard in moved)
+
     def check_failure(self, op: Op, shards: set[int]) -> None:
         waited = now() - op.start
         was_healthy = op.node in live_nodes() and calm_for() >= waited + setting("settle")
@@ -115,6 +119,6 @@ class Checker(BaseChecker):
             violation(
                 "availability",
                 f"{op.client}'s {op.type} request {outcome}, although the network is healthy and it needs only "
-                f"these groups, which are up: {', '.join(needed)}",
+                f"these groups, which are up: {', '.join(needed)}{self.describe_moves(shards)}",
                 about=[op.client, op.node],
             )
