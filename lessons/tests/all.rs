@@ -15,6 +15,7 @@ mod fuzz;
 mod lessons;
 mod named_tests;
 mod notes;
+mod project;
 mod staged_challenges;
 mod teaching;
 mod typed;

@@ -275,6 +275,23 @@ fn sizes_and_requests_are_measured() {
     assert_eq!(counts.map(number), [2, 1, 0, 1, 0]);
 }
 
+#[test]
+fn a_condition_can_name_the_parts_of_a_group() {
+    let text = "---\ntitle: T\nlab: yours workload=echo nodes=5 load=off\ngoal: down(n1)\n---\n```program\n\
+        GROUPS = {'g1': ['n1', 'n2'], 'g2': ['n3', 'n4', 'n5']}\nclass Node:\n    def start(self, disk):\n        \
+        self.term, self.role = 1, 'leader' if me() in ('n1', 'n4') else 'follower'\n        \
+        write('k', 'x' * 10 * int(me()[1]))\n    def request(self, r):\n        pass\n```\n";
+    let mut playback = Playback::new(parse(text).given.unwrap().run);
+    playback.advance_to(Time::millis(1_000));
+    let validate = |text: &str| Condition::parse(text).unwrap().validate_as_boolean(Some(playback.run()));
+    for (part, size) in [("g1.all", 28), ("g2.leader", 48), ("g2.follower", 38), ("g2.followers", 58)] {
+        let text = format!("disk_bytes(@{part}) = {size}");
+        assert_eq!(validate(&text), Ok(()));
+        assert!(Condition::parse(&text).unwrap().holds(&playback, ConditionEventWindow::default()), "{text}");
+    }
+    assert!(validate("down(@g3.all)").unwrap_err().contains("unknown group"));
+}
+
 const LISTS: &str = r#"---
 title: Lists
 lab: own

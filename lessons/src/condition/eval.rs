@@ -3,6 +3,7 @@
 use super::{Comparison, Expression, sizes, spelling};
 use run::Playback;
 use sim::debug::Root;
+use sim::groups::GroupPart;
 use sim::names::{DisplayNames, NameKind};
 use sim::timeline_data::{MessageOutcome, OperationOutcome, OperationRecord, RoleCategory};
 use sim::view::{ActorStatus, ActorView, LogCellState};
@@ -395,11 +396,33 @@ impl FunctionCall<'_> {
                 let leads =
                     |a: &&ActorView| a.role.is_some_and(|r| r.rank == RoleCategory::Leader) && !a.stale;
                 actors.extend(all().find(leads).map(|a| a.id));
+            } else if let Some((group, part)) = word.strip_prefix('@').and_then(GroupPart::parse) {
+                actors.extend(self.members_of_group(group, part));
             } else if let Ok(id) = word.parse() {
                 actors.push(id);
             }
         }
         actors
+    }
+
+    /// The nodes that a selector such as `@g1.followers` picks, as it would in a command.
+    fn members_of_group(&self, name: &str, part: GroupPart) -> Vec<ActorId> {
+        let sites = self.playback.lab().sites(self.playback.parameters());
+        let Some(group) = sites.groups().named(name) else { return Vec::new() };
+        let members = || group.members.iter().filter_map(|id| self.playback.view().actor(*id));
+        let leads = |it: &ActorView| it.role.is_some_and(|role| role.rank == RoleCategory::Leader);
+        let leader = || members().find(|it| leads(it) && !it.stale).map(|it| it.id);
+        match part {
+            GroupPart::All => group.members.clone(),
+            GroupPart::Leader => Vec::from_iter(leader()),
+            GroupPart::Follower => Vec::from_iter(
+                members().find(|it| it.status == ActorStatus::Up && !leads(it)).map(|it| it.id),
+            ),
+            GroupPart::Followers => {
+                let others = |leader| group.members.iter().copied().filter(|id| *id != leader).collect();
+                leader().map_or_else(Vec::new, others)
+            }
+        }
     }
 
     /// The nodes that the first argument names, each once.

@@ -9,6 +9,7 @@ use crate::suggestions::{closest_match, unknown_word_message, validate_id_or_ali
 use run::report::RunExecution;
 use run::{Playback, Run};
 use sim::chaos::ChaosLevel;
+use sim::groups::GroupPart;
 use sim::lab::InvariantMode;
 use sim::names::NameKind as IdKind;
 use sim::ordered::SortedSet;
@@ -343,13 +344,24 @@ fn validate_actor_name(run: &Run, function: &str, actor: &str) -> Result<(), Str
     if matches!(actor, "*" | "@leader") {
         return Ok(());
     }
+    if let Some((group, _)) = actor.strip_prefix('@').and_then(GroupPart::parse) {
+        let sites = run.lab().sites(&run.parameters);
+        let known: Vec<&str> = sites.groups().iter().map(|group| &*group.name).collect();
+        return match known.contains(&group) {
+            true => Ok(()),
+            false if known.is_empty() => {
+                Err(format!("“{actor}” names a group, but this run has none. Use a node ID, such as n1"))
+            }
+            false => Err(unknown_word_message("group", group, &known)),
+        };
+    }
     let population = run.lab().population(&run.parameters);
     let (nodes, clients) = (population.nodes + population.spares, population.clients);
     match actor.parse::<ActorId>() {
         Ok(id) if id.number() <= if id.is_client() { clients } else { nodes } => Ok(()),
         _ if actor.starts_with('@') => Err(format!(
             "“{actor}” cannot be used in “{function}(…)”: the only role that conditions accept is @leader. Use a \
-             node ID, such as n1"
+             node ID, such as n1, or a part of a group, such as @g1.all"
         )),
         _ if clients > 0 => Err(format!(
             "“{actor}” in “{function}(…)” is not a node or client of this run, which has n1 to n{nodes} and c1 to c{clients}"
