@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from inputs import SHARDED, STORES, Problem, Store, read_problems
+from inputs import RAFT_CHALLENGE, ROOT, SHARDED, STORES, Problem, Store, read_problems
 from measure import (
     BenchmarkError,
     Command,
@@ -129,6 +129,16 @@ class Comparison:
         old_total, new_total = map(total, costs.values())
         print_row(f"total of {len(self.problem_names)}", old_total, new_total)
 
+    def project(self) -> None:
+        old, new = self.builds
+        challenge = self.grade(old, RAFT_CHALLENGE)
+        self.check(challenge.output.get("done") is True, f"no pass in the old build: {challenge.output}")
+        for stage in sorted((ROOT / "lessons" / "project").glob("*.md")):
+            result = measure([new.executable, "test", "--json", "--solution", "--assignment", stage])
+            print_row(stage.stem, challenge.cost, result.cost)
+            failed = [test["name"] for test in result.output["tests"] if test["outcome"] != "passed"]
+            self.check(not failed, f"the solution fails {', '.join(failed)}")
+
     def find_and_shrink(self) -> None:
         program = SHARDED.bundle(self.scratch, "handover")
         arguments = [*SHARDED.lab_arguments(FAULT_MODEL), f"--code={program}", f"--budget={BREAK_BUDGET}", "--json"]
@@ -149,6 +159,7 @@ SECTIONS: dict[str, Callable[[Comparison], None]] = {
     "scaling": Comparison.scaling,
     "cpython": Comparison.cpython,
     "problems": Comparison.problems,
+    "project": Comparison.project,
     "break": Comparison.find_and_shrink,
 }
 
