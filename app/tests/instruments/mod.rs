@@ -12,6 +12,7 @@ mod files;
 mod histories;
 mod home;
 mod models;
+mod named_tests;
 mod notes;
 mod overview;
 mod practice;

@@ -1,6 +1,6 @@
 //! The list of an assignment's named tests, with their results and the marks that they earn.
 
-use eframe::egui::{Align, CollapsingHeader, Layout, ProgressBar, Role, Sense, Ui, accesskit, vec2};
+use eframe::egui::{Align, Id, Layout, ProgressBar, Response, Role, Sense, Ui, accesskit, vec2};
 use lessons::assignment::named_tests::NamedTest;
 use lessons::assignment::scheme::{describe_points, format_points};
 use lessons::assignment::test_runner::{FailureReason, TestOutcome, TestResult};
@@ -41,9 +41,10 @@ pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: 
         actions.push(project::open_stage_action(next));
     }
     for (index, test) in suite.tests().iter().enumerate() {
-        widgets::full_width_separator(ui);
+        ui.separator();
         ui.push_id(index, |ui| {
-            let status = suite.status(index);
+            let (status, id) = (suite.status(index), Id::unique(("test details", &test.name)));
+            let mut is_expanded = ui.data(|data| data.get_temp(id)).unwrap_or(false);
             ui.horizontal(|ui| {
                 ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                     let is_idle = !matches!(status, TestStatus::Waiting | TestStatus::Running(_));
@@ -51,12 +52,18 @@ pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: 
                     if run.accessible_name(format!("Run {}", test.name)).clicked() {
                         state.queued_actions.push(TestAction::Run(index));
                     }
-                    show_name_and_result(ui, test, status);
+                    if show_name_and_result(ui, test, status, Some(is_expanded)).clicked() {
+                        is_expanded ^= true;
+                        ui.data_mut(|data| _ = data.insert_temp(id, is_expanded));
+                    }
                 });
             });
             ui.horizontal_top(|ui| {
                 ui.add_space(ICON_COLUMN_WIDTH);
-                ui.vertical(|ui| show_details(ui, state, (index, test), status));
+                ui.vertical(|ui| {
+                    show_description(ui, test, is_expanded);
+                    show_outcome(ui, state, (index, test), status);
+                });
             });
         });
     }
@@ -79,7 +86,9 @@ pub(super) fn show_marks(ui: &mut Ui, suite: &TestSuite) {
     for (index, test) in suite.tests().iter().enumerate() {
         let status = suite.status(index);
         ui.horizontal(|ui| {
-            ui.with_layout(Layout::right_to_left(Align::Center), |ui| show_name_and_result(ui, test, status));
+            ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                show_name_and_result(ui, test, status, None)
+            });
         });
         show_progress(ui, status);
     }
@@ -152,18 +161,31 @@ fn describe_status(status: TestStatus<'_>) -> (&'static str, Option<Verdict>) {
     }
 }
 
-/// Fills the rest of a row with a test's icon and name, and with its status and points on the right.
-fn show_name_and_result(ui: &mut Ui, test: &NamedTest, status: TestStatus<'_>) {
+/// Fills the rest of a row with a test's icon and name, and with its status and points on the right. If `is_expanded` is given, the row is
+/// a button that shows or hides how the test runs.
+fn show_name_and_result(
+    ui: &mut Ui,
+    test: &NamedTest,
+    status: TestStatus<'_>,
+    is_expanded: Option<bool>,
+) -> Response {
     let palette = theme::palette(ui);
     let (word, verdict) = describe_status(status);
-    let outcome = match status {
+    let points = match status {
         TestStatus::Finished(result) => {
-            format!("{word}, {} of {}", format_points(result.earned()), format_points(test.points))
+            format!("{} of {}", format_points(result.earned()), format_points(test.points))
         }
-        _ => format!("{word}, {}", describe_points(test.points)),
+        _ => describe_points(test.points),
     };
-    let (rect, row) = ui.allocate_exact_size(vec2(ui.available_width(), spacing::ROW_HEIGHT), Sense::hover());
-    widgets::set_accessible_name(ui, &row, Role::Label, &format!("{}: {outcome}", test.name));
+    let (role, sense) = is_expanded.map_or((Role::Label, Sense::hover()), |_| (Role::Button, Sense::click()));
+    let height = if is_expanded.is_some() { theme::control_height(ui) } else { spacing::ROW_HEIGHT };
+    let (rect, row) = ui.allocate_exact_size(vec2(ui.available_width(), height), sense);
+    widgets::set_accessible_name(ui, &row, role, &format!("{}: {word}, {points}", test.name));
+    widgets::paint_focus_ring(ui, &row, rect.shrink2(vec2(0.0, 3.0)), 2);
+    // The icon says the rest, which leaves room for a long name.
+    let is_plain =
+        status == TestStatus::NotRun || matches!(verdict, Some(Verdict::Holds | Verdict::Violated));
+    let outcome = if is_plain { points.as_str() } else { word };
     let colour = verdict.map_or(palette.soft, |verdict| palette.verdict_colour(verdict));
     let icon = match status {
         TestStatus::Finished(result) | TestStatus::OutOfDate(result) if result.is_passed() => {
@@ -178,11 +200,18 @@ fn show_name_and_result(ui: &mut Ui, test: &NamedTest, status: TestStatus<'_>) {
     let centre = rect.left_center() + vec2(spacing::ICON_SIZE / 2.0, 0.0);
     icons::paint_icon_on_background(ui.painter(), icon, centre, spacing::ICON_SIZE, colour, palette.panel);
     let font = theme::text_font(TextSize::Secondary, FontWeight::Regular);
-    let outcome = widgets::layout_single_line(ui, &outcome, font, colour, rect.width() / 2.0);
-    let room = rect.width() - ICON_COLUMN_WIDTH - outcome.size().x - spacing::STANDARD_GAP;
+    let outcome = widgets::layout_single_line(ui, outcome, font, colour, rect.width() / 2.0);
+    let room = rect.width() - ICON_COLUMN_WIDTH - outcome.size().x - spacing::LARGE_ICON_SIZE;
     let font = theme::text_font(TextSize::Body, FontWeight::Semibold);
     let name = widgets::layout_single_line(ui, &test.name, font, palette.text, room);
     let is_elided = name.elided;
+    if let Some(is_expanded) = is_expanded {
+        ui.ctx().accesskit_node_builder(row.id, |node| node.set_expanded(is_expanded));
+        let chevron = if is_expanded { Icon::ChevronUp } else { Icon::ChevronDown };
+        let left = ICON_COLUMN_WIDTH + name.size().x + spacing::LARGE_ICON_SIZE / 2.0;
+        let centre = rect.left_center() + vec2(left, 0.0);
+        icons::paint_icon(ui.painter(), chevron, centre, spacing::SMALL_ICON_SIZE, palette.soft);
+    }
     let corner = rect.left_center() + vec2(ICON_COLUMN_WIDTH, -name.size().y / 2.0);
     ui.painter().galley(corner, name, palette.text);
     ui.painter().galley(
@@ -190,9 +219,7 @@ fn show_name_and_result(ui: &mut Ui, test: &NamedTest, status: TestStatus<'_>) {
         outcome,
         colour,
     );
-    if is_elided {
-        row.on_hover_text(&test.name);
-    }
+    if is_elided { row.on_hover_text(&test.name) } else { row }
 }
 
 fn show_progress(ui: &mut Ui, status: TestStatus<'_>) {
@@ -210,8 +237,17 @@ fn show_reason(ui: &mut Ui, result: &TestResult) {
     }
 }
 
-fn show_details(ui: &mut Ui, state: &State, (index, test): (usize, &NamedTest), status: TestStatus<'_>) {
+/// Shows a test's sentence and, if `is_expanded`, its faults and requirements.
+fn show_description(ui: &mut Ui, test: &NamedTest, is_expanded: bool) {
     ui.label(theme::secondary_text(ui, bind_units(&plain(&test.sentence))));
+    if is_expanded {
+        theme::card_frame(ui).show(ui, |ui| {
+            ui.label(theme::secondary_text(ui, bind_units(&plain(&test.describe().join("\n")))));
+        });
+    }
+}
+
+fn show_outcome(ui: &mut Ui, state: &State, (index, test): (usize, &NamedTest), status: TestStatus<'_>) {
     show_progress(ui, status);
     if let TestStatus::Finished(result) = status {
         show_reason(ui, result);
@@ -222,10 +258,4 @@ fn show_details(ui: &mut Ui, state: &State, (index, test): (usize, &NamedTest), 
             }
         }
     }
-    let steps = CollapsingHeader::new(theme::secondary_text(ui, "How it runs")).show(ui, |ui| {
-        for sentence in test.describe() {
-            ui.label(theme::secondary_text(ui, bind_units(&plain(&sentence))));
-        }
-    });
-    steps.header_response.accessible_name(format!("How it runs: {}", test.name));
 }

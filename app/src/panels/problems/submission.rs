@@ -15,7 +15,8 @@ use lessons::assignment::scheme::describe_points;
 /// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
 pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some(open) = &state.assignment else { return };
-    ui.label(theme::heading_text(open.definition().title.as_str()));
+    let style = if open.has_long_handout() { theme::title_text } else { theme::heading_text };
+    ui.label(style(open.definition().title.as_str()));
     if open.needs_student() {
         return ask_for_student(ui, state, open, actions);
     }
@@ -39,6 +40,7 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     // A handout may go on for pages.
     let starts_at_top = open.has_long_handout();
     if starts_at_top {
+        ui.add_space(spacing::TIGHT_GAP);
         show_start_buttons(ui, state, actions);
         ui.add_space(spacing::STANDARD_GAP);
     }

@@ -221,10 +221,17 @@ impl ViolationSearch {
     }
 }
 
+/// A lab's ID and definition. The labs that assignments define share one ID.
+type LabKey = (&'static str, Option<&'static str>);
+
+fn lab_key(lab: &dyn Lab) -> LabKey {
+    (lab.about().id, lab.definition())
+}
+
 /// The state of the panel that searches for violations: the options that the user has chosen, and the latest search.
 #[derive(Default)]
 pub struct SearchPanelState {
-    selected_goal: Option<(&'static str, SearchGoal)>,
+    selected_goal: Option<(LabKey, SearchGoal)>,
     keeps_existing_commands: bool,
     latest_search: Option<ViolationSearch>,
     earlier_exercise_failures: ExerciseFailingRuns,
@@ -235,7 +242,7 @@ impl SearchPanelState {
     /// another lab or they have made none.
     pub fn selected_goal(&self, lab: &dyn Lab) -> SearchGoal {
         self.selected_goal
-            .filter(|(of, _)| *of == lab.about().id)
+            .filter(|(of, _)| *of == lab_key(lab))
             .map_or(SearchGoal::AnyViolation, |(_, goal)| goal)
     }
 
@@ -300,13 +307,13 @@ impl State {
     pub(in crate::state) fn apply_search_action(&mut self, action: action::ViolationSearchAction) {
         match action {
             action::ViolationSearchAction::Choose(goal) => {
-                self.search.selected_goal = Some((self.lab().about().id, goal))
+                self.search.selected_goal = Some((lab_key(self.lab()), goal))
             }
             action::ViolationSearchAction::Keep(keep) => self.search.keeps_existing_commands = keep,
             action::ViolationSearchAction::StartSearch => self.start_violation_search_if_allowed(),
             action::ViolationSearchAction::BeginWith(name) => {
                 if let Ok(goal) = SearchGoal::parse(&self.base_run_for_search(), name) {
-                    self.search.selected_goal = Some((self.lab().about().id, goal));
+                    self.search.selected_goal = Some((lab_key(self.lab()), goal));
                 }
                 self.show_tab(SidePanelTab::ViolationSearch);
                 self.start_violation_search_if_allowed();
