@@ -100,7 +100,8 @@ impl Layout {
 
         let mut imported = BTreeSet::new();
         let own_files = self.read_files(main, group, &mut imported);
-        if imported.is_empty() && !is_starter_folder && !(has_expected_name && self.has_named_tests) {
+        let is_project = is_starter_folder || has_expected_name && self.has_named_tests;
+        if imported.is_empty() && !is_project {
             return None;
         }
         let is_part = |name: &str| {
