@@ -224,11 +224,16 @@ fn read_program(
 ) -> Result<ProgramSource, CliError> {
     let folder = if targets.folder.as_os_str().is_empty() { Path::new(".") } else { &targets.folder };
     let in_rhai = Some(folder.join(RHAI_MAIN_FILE)).filter(|path| path.is_file());
-    let main = match &targets.main_file {
-        Some(path) => path.clone(),
+    let starters = assignment.starter_files();
+    let named_by_starter = starters
+        .first()
+        .map(|main| folder.join(&main.name))
+        .filter(|path| path.is_file() && !path.is_symlink());
+    let main = match targets.main_file.clone().or(named_by_starter) {
+        Some(path) => path,
         None => program_folder::main_file(folder).or_else(|error| in_rhai.ok_or(error))?,
     };
-    let supplied = Vec::from_iter(assignment.starter_files().into_iter().filter(|file| file.is_supplied));
+    let supplied = Vec::from_iter(starters.into_iter().filter(|file| file.is_supplied));
     for ProgramFile { name, text, .. } in &supplied {
         if run_spec::read_text_file(&folder.join(name))
             .is_ok_and(|copy| !copy.split_whitespace().eq(text.split_whitespace()))

@@ -224,6 +224,19 @@ fn a_teachers_file_includes_only_files_of_its_own_folder() {
 }
 
 #[test]
+fn the_main_file_has_the_starters_name_as_in_grading() {
+    let class = Class::new();
+    class.write(
+        "work/assignment.md",
+        &class.read("work/assignment.md").replace("program main.py", "program echo.py"),
+    );
+    class.write("work/echo.py", MAIN);
+    class.write("work/main.py", "print('scratch')\n");
+    class.write("work/logic.py", SOLUTION);
+    assert_eq!(class.outcomes(&["echoes"]), (EXIT_OK, "echoes passed".to_owned()));
+}
+
+#[test]
 fn every_stage_has_a_folder() {
     let (folder, list) = (Folder::new(), succeed(&["init"]));
     for stage in lessons::project::STAGES {
