@@ -77,6 +77,14 @@ impl Layout {
 
     /// Replaces each project's main file with its whole program, and removes the project's other files.
     pub fn gather(&self, mut uploads: Vec<Upload>) -> Vec<Upload> {
+        if self.has_named_tests {
+            // A cloned repository can hold a link to the teacher's solution, or to a classmate's program.
+            for upload in
+                uploads.iter_mut().filter(|it| !it.is_argument() && Path::new(&it.source).is_symlink())
+            {
+                upload.content = Err("this is a symbolic link. Replace it with the file itself".to_owned());
+            }
+        }
         let projects: Vec<Project> =
             groups(&uploads).iter().filter_map(|group| self.find_project(group, &uploads)).collect();
         for project in &projects {

@@ -198,3 +198,19 @@ fn an_import_does_not_follow_a_link_out_of_the_folder() {
         assert!(documents(&said)[0]["error"].as_str().unwrap().contains("link"), "{}", said.out);
     }
 }
+
+#[cfg(unix)]
+#[test]
+fn a_main_file_that_links_to_other_work_earns_nothing() {
+    let folder = Folder::new();
+    write_files(
+        &folder,
+        &[("solution.py", MAIN.replace("my_text, ", "").replace("my_text.of(r)", "r['echo']"))],
+    );
+    for (student, name) in [("ada", "ada/main.py"), ("bob", "bob/node.py")] {
+        fs::create_dir(folder.file(student)).unwrap();
+        std::os::unix::fs::symlink(folder.file("solution.py"), folder.file(name)).unwrap();
+        let said = grade_in(&folder, student, &["--json"]);
+        assert!(documents(&said)[0]["error"].as_str().unwrap().contains("symbolic link"), "{}", said.out);
+    }
+}
