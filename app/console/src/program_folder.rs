@@ -78,6 +78,11 @@ pub fn read_program_with(main: &Path, supplied: &[ProgramFile]) -> Result<Vec<Pr
     Ok(program)
 }
 
+/// The file in `folder` that has the name of an assignment's main starter file, if there is one. Grading prefers it too.
+pub fn main_file_like(starters: &[ProgramFile], folder: &Path) -> Option<PathBuf> {
+    Some(folder.join(&starters.first()?.name)).filter(|path| path.is_file() && !path.is_symlink())
+}
+
 /// Finds the main file of the program in `folder`, by the rule of [`choose_main_file`].
 pub fn main_file(folder: &Path) -> Result<PathBuf, CliError> {
     let resolved = folder.canonicalize().map_err(|error| CliError::from_file_io(folder, error))?;

@@ -225,11 +225,7 @@ fn read_program(
     let folder = if targets.folder.as_os_str().is_empty() { Path::new(".") } else { &targets.folder };
     let in_rhai = Some(folder.join(RHAI_MAIN_FILE)).filter(|path| path.is_file());
     let starters = assignment.starter_files();
-    let named_by_starter = starters
-        .first()
-        .map(|main| folder.join(&main.name))
-        .filter(|path| path.is_file() && !path.is_symlink());
-    let main = match targets.main_file.clone().or(named_by_starter) {
+    let main = match targets.main_file.clone().or(program_folder::main_file_like(&starters, folder)) {
         Some(path) => path,
         None => program_folder::main_file(folder).or_else(|error| in_rhai.ok_or(error))?,
     };

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use console::program_folder::load_program;
+use console::program_folder::{load_program, main_file_like};
 use lessons::{CourseFileKind, LessonFolder};
 
 use super::local_lessons;
@@ -65,6 +65,10 @@ fn read(path: &Path) -> Result<String, String> {
 impl WatchedProgram {
     /// Opens `content`, which comes from [`load_assignment`], with the program at `path`.
     pub fn open(state: &mut State, content: UserLessonContent, path: PathBuf) -> Self {
+        let path = match &content {
+            UserLessonContent::Assignment(it) => main_file_like(&it.starter_files(), &path).unwrap_or(path),
+            UserLessonContent::Lessons(_) => path,
+        };
         let program = read(&path);
         let mut watched = Self {
             path,
