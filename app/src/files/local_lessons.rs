@@ -177,12 +177,12 @@ mod tests {
     fn an_assignment_is_read_again_when_an_included_file_was_saved() {
         let folder = std::env::temp_dir().join(format!("potholes-included-{}", std::process::id()));
         fs::create_dir_all(&folder).unwrap();
-        let text =
-            "---\ntitle: T\nlab: yours workload=echo\nsurvives: 1\n---\n```program main.py from a.py\n```\n";
+        let text = "---\ntitle: T\nlab: yours workload=echo\nsurvives: 1\n---\n```program main.py from a.py\n```\nEcho.\n";
         fs::write(folder.join("a.md"), text).unwrap();
         assert!(load_lesson_content(&folder.join("a.md")).unwrap_err().contains("a.py"));
         let mut watched = FileWatcher::new(folder.join("a.md"));
-        fs::write(folder.join("a.py"), "class Node:\n    answer = 42\n").unwrap();
+        fs::write(folder.join("a.py"), "class Node:\n    def request(self, r):\n        answer = 42\n")
+            .unwrap();
         let Some(Ok(UserLessonContent::Assignment(assignment))) = watched.reload_if_changed(0.0) else {
             panic!("it was saved")
         };
