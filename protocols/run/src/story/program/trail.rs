@@ -53,6 +53,8 @@ pub(super) struct Question {
     pub outcome: Option<bool>,
     /// Whether it asks why a line ran at all, so that the line's conditions matter and its values do not.
     pub is_about_control: bool,
+    /// Whether it is about a disk write that was not yet durable when its node crashed.
+    pub is_about_unsynced_write: bool,
     /// Whether the trail goes on from its answer.
     pub is_followed: bool,
     /// If a line copies the value, the index of that line among its call's quotes.
@@ -63,8 +65,17 @@ pub(super) struct Question {
 
 impl Question {
     pub fn new(subject: Subject, call: usize, distance: Distance) -> Self {
-        let (outcome, copier, combiner, is_about_control) = (None, None, None, false);
-        Self { subject, call, distance, outcome, is_about_control, is_followed: true, copier, combiner }
+        Self {
+            subject,
+            call,
+            distance,
+            outcome: None,
+            is_about_control: false,
+            is_about_unsynced_write: false,
+            is_followed: true,
+            copier: None,
+            combiner: None,
+        }
     }
 }
 
@@ -86,6 +97,8 @@ struct Visit {
     distance: Distance,
     /// Whether one of its lines does more than pass on a value.
     computes: bool,
+    /// Whether a crash interrupted one of its disk writes.
+    has_unsynced_write: bool,
 }
 
 pub(super) struct Trail<'a, 'i> {
@@ -250,6 +263,7 @@ impl<'a, 'i> Trail<'a, 'i> {
         let comment = self.inquiry.comment(line, if is_known { &[] } else { inputs }, question.outcome);
         let visit = self.visit(index, distance);
         visit.computes |= computes;
+        visit.has_unsynced_write |= question.is_about_unsynced_write;
         let changes = call.changes.iter().filter(|it| value.is_some_and(|value| it.results_in(value)));
         visit.note.paths.extend(changes.map(|it| it.path.clone()));
         let quote = visit.note.quotes.len();
@@ -295,7 +309,8 @@ impl<'a, 'i> Trail<'a, 'i> {
         let values = values_after(&self.recording, before).into_iter().filter(|it| it.actor == node);
         for path in values.flat_map(|it| changed_paths(&it.durable, &it.disk, 1)) {
             let subject = Subject::at(Location { root: Root::Disk(node), path }, before);
-            self.queue.push(Question::new(subject, index, Distance::default()));
+            let question = Question::new(subject, index, Distance::default());
+            self.queue.push(Question { is_about_unsynced_write: true, ..question });
         }
     }
 
@@ -334,6 +349,7 @@ impl Visit {
         let changes_service = chosen.any(|it| it.node.is_client() && it.cause == Some(index));
         let has_effect = self.computes || changes_service || !self.note.paths.is_empty();
         match call.input {
+            _ if self.has_unsynced_write => true,
             Input::Start => is_direct && self.computes,
             _ => is_new && (has_effect || follows_fault),
         }
