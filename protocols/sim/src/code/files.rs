@@ -227,11 +227,11 @@ pub fn imported_modules(text: &str) -> Vec<&str> {
     }
     let (mut modules, mut expect) = (Vec::new(), Expect::Statement);
     for (range, kind) in Language::Python.tokenize(text) {
+        let is_continuation = text[..range.start].ends_with('\\');
         let token = &text[range];
         expect = match (kind, expect) {
             (TokenKind::Comment, _) => expect,
-            (TokenKind::Punctuation, _) if token.trim_matches([' ', '\t', '\\']).is_empty() => expect,
-            (TokenKind::Punctuation, _) if token.replace("\\\n", "").contains(['\n', ';', ':']) => {
+            (TokenKind::Punctuation, _) if token.contains(['\n', ';', ':']) && !is_continuation => {
                 Expect::Statement
             }
             (TokenKind::Punctuation, Expect::Comma) if token.contains(',') => Expect::Item,
