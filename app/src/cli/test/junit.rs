@@ -8,7 +8,7 @@ use console::{CliError, escape_control_chars};
 
 use super::{Finished, Session};
 
-/// Creates the report's folder. Refuses a name that is probably a slip, such as that of the student's program.
+/// Creates the report's folder. Rejects a path that looks like a mistake, such as the student's source file.
 pub(super) fn prepare(path: &Path) -> Result<(), CliError> {
     let is_source =
         path.extension().is_some_and(|extension| ["py", "rhai", "md"].iter().any(|it| extension == *it));

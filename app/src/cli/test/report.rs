@@ -19,7 +19,7 @@ use crate::cli::wording::shell_quoted;
 
 const WIDTH: usize = 80;
 
-/// Prints lines that may quote an assignment or a program.
+/// Prints lines that may contain untrusted text from an assignment or a program.
 fn print(lines: &[String], out: &mut Console<'_>) -> Result<(), CliError> {
     lines.iter().try_for_each(|line| out.print_line(&escape_control_chars(line)))
 }

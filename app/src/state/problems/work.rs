@@ -75,7 +75,7 @@ impl ActiveAssignment {
         }
     }
 
-    /// The text of this student's copy without their answers.
+    /// The student's copy of the assignment, with their exercise answers removed.
     pub(super) fn unanswered_text(&self) -> String {
         let text = &self.definition.text;
         self.scheme.student.as_ref().map_or_else(|| text.clone(), |student| personalize(text, student, &[]))

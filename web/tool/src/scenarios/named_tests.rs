@@ -56,7 +56,7 @@ fn marks_match_grading(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(graded["points"] == json!(3) && marks == json!([2, 1, 0]), || format!("grade says {graded}"))
 }
 
-/// Replaces `words.py` with a function whose response has this `echo`.
+/// Rewrites `words.py` so that it responds with `echo`.
 fn type_response(page: &Page, echo: &str) -> Result<()> {
     page.click_on("words.py")?;
     page.click_on("Your program")?;

@@ -1,3 +1,5 @@
+//! Tests of running an assignment's named tests from the window.
+
 use lessons::Assignment;
 use lessons::assignment::scheme::finish;
 use lessons::assignment::test_runner::FailureReason;
