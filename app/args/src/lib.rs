@@ -45,14 +45,24 @@ pub struct Cli {
     pub command: Option<CliCommand>,
 }
 
+const PYTHON_MODULE_FLAG: &str = "python-module";
+
 /// Like `--version`, this flag stands alone, so it has no field in [`Cli`].
 fn python_module_flag() -> clap::Arg {
-    let help = "Print potholes.py, the module that runs a Python node under CPython";
-    clap::Arg::new("python-module")
-        .long("python-module")
-        .action(clap::ArgAction::SetTrue)
+    let help = "Print potholes.py, the module that runs a Python node under CPython, or write it into FOLDER";
+    clap::Arg::new(PYTHON_MODULE_FLAG)
+        .long(PYTHON_MODULE_FLAG)
+        .value_name("FOLDER")
+        .value_parser(clap::value_parser!(PathBuf))
+        .num_args(0..=1)
         .exclusive(true)
         .help(help)
+}
+
+/// The value of `--python-module`, if that flag was given.
+#[doc(hidden)]
+pub fn python_module_request(matches: &clap::ArgMatches) -> Option<Option<&PathBuf>> {
+    matches.contains_id(PYTHON_MODULE_FLAG).then(|| matches.get_one(PYTHON_MODULE_FLAG))
 }
 
 const EXIT_CODES_HELP: &str = "\
@@ -320,7 +330,7 @@ pub struct GradeArgs {
     /// 200 s per named test.
     #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
     pub time_limit: u32,
-    /// Memory limit per submission (enforced on Linux only). Up to --jobs submissions are graded at a time.
+    /// Memory limit per submission. Up to --jobs submissions are graded at a time.
     #[arg(long, value_name = "SIZE", default_value = "900MB", value_parser = parse_byte_size)]
     pub memory_limit: u64,
 }

@@ -7,6 +7,11 @@ use sim::code::{Language, MAX_PROGRAM_BYTES, TokenKind};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+/// The student's copy of the assignment, in a folder from `potholes init`.
+pub const ASSIGNMENT_FILE: &str = "assignment.md";
+/// The `potholes` module, which that folder has for editors and for CPython.
+pub const PYTHON_MODULE_FILE: &str = "potholes.py";
+
 /// A file in UTF-16 takes two bytes for most characters, and for its byte order mark.
 const MAX_FILE_BYTES: u64 = 2 * MAX_PROGRAM_BYTES as u64 + 2;
 /// The search for a folder's main file gives up if there are more Python files than this.

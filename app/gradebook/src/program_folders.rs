@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use console::program_folder::{ASSIGNMENT_FILE, PYTHON_MODULE_FILE};
 use console::program_folder::{choose_main_file, read_program_with};
 use lessons::Assignment;
 use sim::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile};
@@ -13,9 +14,6 @@ use sim::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile};
 use crate::file_names::{has_owner, split_owner};
 use crate::uploads::{Content, Kind, Upload};
 
-/// The student's copy of the assignment, which marks a folder from `potholes init`.
-const ASSIGNMENT_FILE: &str = "assignment.md";
-const TYPES_FILE: &str = "potholes.py";
 const HANDOUT_FILE: &str = "README.md";
 
 /// What the assignment says about a student's folder.
@@ -102,8 +100,8 @@ impl Layout {
         let has = |name: &str| group.members.iter().any(|member| member.name == name);
         let has_expected_name = main.name == self.main_name || main.name == DEFAULT_MAIN_FILE;
         // The file that `--assignment` names is not among the uploads.
-        let has_assignment =
-            has(ASSIGNMENT_FILE) || has(TYPES_FILE) && Path::new(folder).join(ASSIGNMENT_FILE).is_file();
+        let has_assignment = has(ASSIGNMENT_FILE)
+            || has(PYTHON_MODULE_FILE) && Path::new(folder).join(ASSIGNMENT_FILE).is_file();
         let is_starter_folder = has_expected_name && has_assignment;
 
         let mut imported = BTreeSet::new();
@@ -116,7 +114,7 @@ impl Layout {
             name == main.name
                 || imported.contains(name)
                 || self.supplied_file(name).is_some()
-                || [ASSIGNMENT_FILE, TYPES_FILE, HANDOUT_FILE].contains(&name)
+                || [ASSIGNMENT_FILE, PYTHON_MODULE_FILE, HANDOUT_FILE].contains(&name)
         };
         let others = group.members.iter().filter(|member| member.index != main.index);
         let neighbours = if group.is_renamed || main.upload.is_argument() {

@@ -24,6 +24,7 @@ mod deprecated;
 mod config;
 mod daemons;
 mod event_loop;
+mod executable;
 mod export;
 mod faults;
 mod findings;
@@ -32,6 +33,7 @@ mod line_reader;
 mod message_log;
 mod models;
 mod network;
+mod process_tree;
 mod program;
 mod report;
 mod results_edn;
@@ -57,6 +59,9 @@ pub use findings::MisbehaviourFinding;
 pub use history_recorder::RequestRecord;
 pub use message_log::{MessageCounts, NetworkStats};
 pub use models::guarantee_for_model;
+#[cfg(windows)]
+#[doc(hidden)]
+pub use process_tree::kill_on_close;
 pub use report::{ClusterRunReport, FinishedRun, OutcomeCounts, OverallVerdict};
 pub use results_edn::format_latencies;
 pub use statistics::{LatencyQuantiles, RequestStats, SetElementStats};
@@ -112,11 +117,12 @@ pub fn run_cluster(
             names.len()
         )));
     }
-    let found = program::resolve_executable(&config.program)
-        .ok_or_else(|| StartError::NoProgram(config.program.clone()))?;
-    let config = &RunConfig { program: found, ..config.clone() };
+    let config = &executable::resolve(config).map_err(StartError::NoProgram)?;
     let hub = event_loop::EventLoop::new(config).map_err(|error| {
         let hint = match error.kind() {
+            _ if cfg!(windows) => {
+                ". On Windows, give an .exe or .py file, or give the interpreter and then the script after --"
+            }
             std::io::ErrorKind::PermissionDenied => ". Make the file executable with `chmod +x`",
             _ if error.raw_os_error() == Some(8) => {
                 ". A script must start with a line such as #!/usr/bin/env python3"

@@ -1,9 +1,9 @@
-//! A node's child process: spawning it, exchanging lines with it, and killing it with its process group.
+//! A node's child process: spawning it and exchanging lines with it.
 
 use std::ffi::OsString;
 use std::io::{self, BufReader, BufWriter, Read, Write};
-use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
+use std::path::Path;
+use std::process::{ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
@@ -12,6 +12,7 @@ use std::thread;
 use crate::daemons;
 use crate::line_reader::{self, BoundedLineReader, InvalidOutputLineError, StdoutMessage};
 use crate::network::ParticipantIndex;
+use crate::process_tree::ProcessTree;
 
 /// Output from a node's process.
 pub(crate) struct ProgramEvent {
@@ -48,7 +49,7 @@ pub(crate) struct SpawnOptions<'a> {
 
 /// A running program, which is killed when dropped.
 pub(crate) struct RunningProgram {
-    child: Child,
+    process: ProcessTree,
     stdin_queue: Sender<Vec<u8>>,
     /// The number of lines waiting to be written to the program's standard input.
     queued_stdin_line_count: Arc<AtomicU64>,
@@ -67,9 +68,12 @@ impl RunningProgram {
             .current_dir(std::env::temp_dir())
             .env(daemons::CLEANUP_TAG_ENV_VAR, options.cleanup_tag);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        #[cfg(unix)]
-        std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let mut child = command.spawn()?;
+        // Python on Windows would otherwise read and write its pipes in a legacy code page.
+        if cfg!(windows) && std::env::var_os("PYTHONUTF8").is_none() {
+            command.env("PYTHONUTF8", "1");
+        }
+        let mut process = ProcessTree::spawn(&mut command)?;
+        let child = &mut process.root;
         let (node, incarnation, max_line_bytes) = (options.node, options.incarnation, options.max_line_bytes);
         if let Some(output) = child.stdout.take() {
             let events = events.clone();
@@ -89,7 +93,7 @@ impl RunningProgram {
             thread::spawn(move || write_lines(to, &lines, &queued_count));
         }
         Ok(Self {
-            child,
+            process,
             stdin_queue,
             queued_stdin_line_count: queued_count,
             messages_held_until_first_output: Some(Vec::new()),
@@ -135,25 +139,12 @@ impl RunningProgram {
     /// Whether the program has not written a message yet and is blocked reading standard input, so that it can do nothing until
     /// it gets more. Returns false if that cannot be determined.
     pub(crate) fn is_blocked_before_first_message(&self) -> bool {
-        self.messages_held_until_first_output.is_some() && is_blocked_on_stdin(self.child.id())
+        self.messages_held_until_first_output.is_some() && is_blocked_on_stdin(self.process.root.id())
     }
 
     /// Returns the exit status if the program has exited.
     pub(crate) fn exit_status(&mut self) -> Option<ExitStatus> {
-        self.child.try_wait().ok().flatten()
-    }
-}
-
-impl Drop for RunningProgram {
-    fn drop(&mut self) {
-        // The process and its group may be gone already.
-        #[cfg(unix)]
-        if let Ok(group) = i32::try_from(self.child.id()) {
-            use nix::sys::signal::{Signal, killpg};
-            let _ = killpg(nix::unistd::Pid::from_raw(group), Signal::SIGKILL);
-        }
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        self.process.root.try_wait().ok().flatten()
     }
 }
 
@@ -229,15 +220,4 @@ fn write_lines(stdin: ChildStdin, lines: &Receiver<Vec<u8>>, queued_count: &Atom
             return;
         }
     }
-}
-
-/// Resolves a program to a file, searching `PATH` for a bare name.
-pub(crate) fn resolve_executable(program: &Path) -> Option<PathBuf> {
-    let found = std::path::absolute(program).ok().filter(|path| path.is_file());
-    let is_name = program.components().count() == 1;
-    let on_path = || {
-        let folders = std::env::var_os("PATH").filter(|_| is_name)?;
-        std::env::split_paths(&folders).map(|folder| folder.join(program)).find(|path| path.is_file())
-    };
-    found.or_else(on_path)
 }

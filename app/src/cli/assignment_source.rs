@@ -6,13 +6,11 @@ use ::lessons::assignment::link;
 use ::lessons::project::{self, STAGES, Stage};
 use ::lessons::{Assignment, closest_match};
 use ::run::{Run, pasted_link};
+use console::program_folder::ASSIGNMENT_FILE;
 use console::{CliError, truncate_for_error_message};
 use sim::ProgramSource;
 
 use super::handout;
-
-/// The name of the student's copy of the assignment, in the folder that `potholes init` writes.
-pub(super) const ASSIGNMENT_FILE: &str = "assignment.md";
 
 pub(super) struct AssignmentSource {
     pub assignment: Assignment,

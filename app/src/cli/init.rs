@@ -8,15 +8,15 @@ use ::lessons::assignment::scheme::format_points;
 use ::lessons::assignment::variants::personalize;
 use ::lessons::project::STAGES;
 use args::project::InitArgs;
+use console::program_folder::{ASSIGNMENT_FILE, PYTHON_MODULE_FILE};
 use console::{CliError, Console, Table, atomic_write};
 use sim::code::Language;
 use sim::code::files::{self, ProgramFile};
 
-use super::assignment_source::{ASSIGNMENT_FILE, AssignmentSource, read_assignment};
+use super::assignment_source::{AssignmentSource, read_assignment};
 use super::wording::shell_quoted;
 use super::{EXIT_OK, handout, run_spec};
 
-const PYTHON_MODULE_FILE: &str = "potholes.py";
 /// The subfolder for the starter files that a student's earlier work replaces.
 const REPLACED_STARTERS_FOLDER: &str = "starter";
 
@@ -42,6 +42,23 @@ impl PlannedFile {
     fn new(path: impl Into<PathBuf>, text: &str, remark: &'static str) -> Self {
         Self { path: path.into(), text: text.to_owned(), remark }
     }
+}
+
+/// Runs `potholes --python-module` and returns the exit code. Without a folder, it prints the module.
+pub(super) fn write_python_module(folder: Option<&PathBuf>, out: &mut Console<'_>) -> Result<u8, CliError> {
+    match folder {
+        Some(folder) if !folder.is_dir() => {
+            return Err(CliError::Other(format!(
+                "--python-module: {} is not a folder. Give the folder to write {PYTHON_MODULE_FILE} to, such as .",
+                folder.display()
+            )));
+        }
+        Some(folder) => {
+            atomic_write::write_atomically(&folder.join(PYTHON_MODULE_FILE), yours::PYTHON_MODULE)?
+        }
+        None => yours::PYTHON_MODULE.lines().try_for_each(|line| out.print_line(line))?,
+    }
+    Ok(EXIT_OK)
 }
 
 /// Runs `potholes init` and returns the exit code.

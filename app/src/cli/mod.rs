@@ -48,6 +48,8 @@ mod story;
 mod sweep;
 mod test;
 mod violation_search;
+#[cfg(windows)]
+mod win32;
 mod window;
 mod wording;
 mod worker;
@@ -95,6 +97,13 @@ pub struct CliEnvironment<'a> {
 
 /// Runs the command given by the process's arguments.
 pub fn main() -> ExitCode {
+    cfg_select! {
+        windows => { win32::with_large_stack(run_process) }
+        _ => { run_process() }
+    }
+}
+
+fn run_process() -> ExitCode {
     if std::env::args_os().skip(1).eq([worker::WORKER_MODE_FLAG]) {
         return worker::worker_main();
     }
@@ -104,6 +113,8 @@ pub fn main() -> ExitCode {
     worker::enable_worker_subprocesses();
     let (mut out, mut err) = (io::stdout(), io::stderr());
     let watched = err.is_terminal();
+    #[cfg(windows)]
+    let watched = win32::enable_escape_codes() && watched;
     let mut environment = CliEnvironment {
         out: &mut out,
         err: &mut err,
@@ -126,7 +137,6 @@ pub fn run_with_environment(
         Console::new(environment.out, environment.err, environment.watched, environment.interrupted);
     let words = args::restore_double_hyphens(args.into_iter().collect());
     let is_node = words.get(1).is_some_and(|command| command == "node");
-    let wants_python_module = words.get(1).is_some_and(|flag| flag == "--python-module");
     let parsed = Cli::command()
         .try_get_matches_from(words)
         .and_then(|matches| Ok((Cli::from_arg_matches(&matches)?, ClassOptions::read(&matches)?, matches)));
@@ -145,8 +155,8 @@ pub fn run_with_environment(
         }
     };
     let done = match cli.command {
-        None if wants_python_module => {
-            yours::PYTHON_MODULE.lines().try_for_each(|line| out.print_line(line)).map(|()| EXIT_OK)
+        None if let Some(folder) = args::python_module_request(&matches) => {
+            init::write_python_module(folder, &mut out)
         }
         None if let Some(args) = args::hint::HintArgs::read(&matches) => {
             hint::run_hint_command(&args, &mut out)

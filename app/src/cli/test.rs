@@ -17,7 +17,7 @@ use console::{CliError, Console, atomic_write, program_folder, truncate_for_erro
 use sim::ProgramSource;
 use sim::code::files::{self, ProgramFile};
 
-use super::assignment_source::{ASSIGNMENT_FILE, AssignmentSource, read_assignment};
+use super::assignment_source::{AssignmentSource, read_assignment};
 use super::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, run_spec};
 use failures::SavedFailures;
 
@@ -167,7 +167,7 @@ pub(super) fn run_test_command(args: &TestArgs, out: &mut Console<'_>) -> Result
 }
 
 fn assignment_in(folder: &Path) -> Result<Assignment, CliError> {
-    let path = folder.join(ASSIGNMENT_FILE);
+    let path = folder.join(program_folder::ASSIGNMENT_FILE);
     if !path.exists() {
         return Err(CliError::Other(format!(
             "{} does not exist. Run this in a folder that `potholes init` wrote, or add --assignment FILE",

@@ -155,9 +155,14 @@ pub(crate) fn open_native_window(target: Option<LaunchTarget>) -> Result<(), Str
             .with_title("Potholes")
             .with_inner_size([1280.0, 800.0])
             .with_min_inner_size([320.0, 400.0]),
+        #[cfg(windows)]
+        event_loop_builder: Some(Box::new(super::win32::allow_any_thread)),
         ..Default::default()
     };
     let create: eframe::AppCreator<'_> = Box::new(move |cc| {
+        // Until now, an error could have needed the console.
+        #[cfg(windows)]
+        super::win32::close_own_console();
         let mut app = App::new(cc, link.as_deref());
         if let Some(history) = history {
             app.state_mut().show_history(history);

@@ -6,6 +6,8 @@
 //! The child is this same program, started with [`WORKER_MODE_FLAG`]. It reads a [`WorkerRequest`] as JSON on standard input and writes its
 //! result to standard output. It may first write a checkpoint, which is the result if it does not finish.
 
+mod limits;
+
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
 use std::process::{Command, ExitCode, ExitStatus, Stdio};
@@ -16,6 +18,7 @@ use gradebook::marking;
 use serde::{Deserialize, Serialize};
 
 use super::{card_content, external};
+pub(super) use limits::ResourceLimits;
 
 /// The command-line flag that makes this executable act as a worker subprocess. It is the worker's only argument.
 pub(super) const WORKER_MODE_FLAG: &str = "--internal-worker";
@@ -43,16 +46,6 @@ pub(super) enum WorkerJob {
     /// Renders a PNG preview of the run that `link` encodes.
     #[serde(rename = "Paint")]
     RenderPreview { link: String },
-}
-
-#[derive(Clone, Copy, Serialize, Deserialize)]
-pub(super) struct ResourceLimits {
-    /// The time limit in seconds: CPU time on Unix, and elapsed time elsewhere.
-    #[serde(rename = "seconds")]
-    pub cpu_seconds: u32,
-    /// The maximum size of the address space, in bytes. Only Linux enforces it.
-    #[serde(rename = "bytes")]
-    pub memory_bytes: u64,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -111,6 +104,9 @@ fn run_child_with_timeout(
     timeout: Duration,
 ) -> io::Result<Result<Vec<u8>, WorkerFailure>> {
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    // On Windows only this process enforces the time limit, so the child must not outlive it.
+    #[cfg(windows)]
+    let _job = ::node::kill_on_close(&child);
     let (Some(mut stdin), Some(stdout), Some(stderr)) =
         (child.stdin.take(), child.stdout.take(), child.stderr.take())
     else {
@@ -187,7 +183,7 @@ fn classify_child_failure(status: ExitStatus, stderr_tail: &str) -> WorkerFailur
             _ => {}
         }
     }
-    if stderr_tail.contains("memory allocation of") {
+    if status.code() == Some(limits::EXIT_OUT_OF_MEMORY) || stderr_tail.contains("memory allocation of") {
         WorkerFailure::MemoryLimitExceeded
     } else {
         WorkerFailure::Other(status.to_string())
@@ -218,29 +214,12 @@ pub(super) fn worker_main() -> ExitCode {
     let Ok(WorkerRequest { job, limits }) = serde_json::from_reader(io::stdin().lock()) else {
         return ExitCode::FAILURE;
     };
-    apply_resource_limits(limits);
+    limits.apply_to_this_process();
     match write_output(&execute_job_in_process(&job, &write_checkpoint)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,
     }
 }
-
-#[cfg(unix)]
-fn apply_resource_limits(limits: ResourceLimits) {
-    use nix::sys::resource::{Resource, getrlimit, setrlimit};
-    let wanted = [
-        (Resource::RLIMIT_CPU, limits.cpu_seconds.into()),
-        (Resource::RLIMIT_AS, limits.memory_bytes),
-        (Resource::RLIMIT_CORE, 0),
-    ];
-    for (resource, limit) in wanted {
-        // A lower limit that was inherited stays. Some systems refuse to limit the address space.
-        let _ = getrlimit(resource).and_then(|(soft, hard)| setrlimit(resource, soft.min(limit), hard));
-    }
-}
-
-#[cfg(not(unix))]
-fn apply_resource_limits(_: ResourceLimits) {}
 
 #[cfg(all(test, unix))]
 mod tests {
@@ -279,6 +258,7 @@ mod tests {
             run_shell_script("echo memory allocation of 9 bytes failed >&2; exit 1", long),
             Err(WorkerFailure::MemoryLimitExceeded)
         ));
+        assert!(matches!(run_shell_script("exit 12", long), Err(WorkerFailure::MemoryLimitExceeded)));
         assert!(matches!(run_shell_script("kill -KILL $$", long), Err(WorkerFailure::Killed)));
         assert!(
             matches!(run_shell_script("exit 101", long), Err(WorkerFailure::Other(status)) if status.contains("101"))

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use console::program_folder::{load_program, main_file_like};
+use console::program_folder::{ASSIGNMENT_FILE, load_program, main_file_like};
 use lessons::{CourseFileKind, LessonFolder};
 
 use super::local_lessons;
@@ -10,7 +10,6 @@ use crate::state::State;
 use crate::state::learning::user_lessons::UserLessonContent;
 
 pub(crate) const POLL_INTERVAL_SECONDS: f64 = 0.3;
-const ASSIGNMENT_FILE_NAME: &str = "assignment.md";
 
 fn is_python_file(path: &Path) -> bool {
     path.extension().is_some_and(|it| it == "py") && path.is_file()
@@ -19,7 +18,7 @@ fn is_python_file(path: &Path) -> bool {
 /// Whether `path` is a Python file, or a folder that has one and no lessons.
 pub(crate) fn is_program(path: &Path) -> bool {
     let is_lesson = |(name, text): &(String, String)| {
-        name != ASSIGNMENT_FILE_NAME
+        name != ASSIGNMENT_FILE
             && CourseFileKind::detect(name, text).is_some_and(|it| it != CourseFileKind::Assignment)
     };
     is_python_file(path)
@@ -29,11 +28,7 @@ pub(crate) fn is_program(path: &Path) -> bool {
 
 /// Loads the assignment that lies beside the program at `path`. Without one, the result is an empty set of lessons.
 pub(crate) fn load_assignment(path: &Path) -> Result<UserLessonContent, String> {
-    let file = if path.is_dir() {
-        path.join(ASSIGNMENT_FILE_NAME)
-    } else {
-        path.with_file_name(ASSIGNMENT_FILE_NAME)
-    };
+    let file = if path.is_dir() { path.join(ASSIGNMENT_FILE) } else { path.with_file_name(ASSIGNMENT_FILE) };
     if !file.exists() {
         return Ok(UserLessonContent::Lessons(LessonFolder::default()));
     }
@@ -157,7 +152,7 @@ mod tests {
 
         let task =
             format!("---\ntitle: T\nlab: yours language=python\nsurvives: 1\n---\n```program\n{MAIN}```\n");
-        write(ASSIGNMENT_FILE_NAME, &task.replace("import log\n", ""));
+        write(ASSIGNMENT_FILE, &task.replace("import log\n", ""));
         let (mut state, mut watched) = open();
         assert!(runs(&state, "x = 1") && state.assignment.is_some());
         let mut seconds = 0.0;
