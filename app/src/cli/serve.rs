@@ -177,6 +177,7 @@ fn find_web_app(requested_folder: Option<&Path>) -> Result<StaticFiles, CliError
         return files.has_index_html().then_some(files).ok_or_else(none);
     }
     web_app::candidate_folders()
+        .map_err(|error| CliError::Other(error.to_string()))?
         .into_iter()
         .map(StaticFiles::in_folder)
         .find(StaticFiles::has_index_html)

@@ -1,18 +1,28 @@
 //! Finds the web app and the manual that come with the program.
 
 #[cfg(not(target_arch = "wasm32"))]
-use std::path::{Path, PathBuf};
+mod embedded;
 
-/// The folders that may contain the web app, best first: the installed copy, then the workspace's build and a copy named `page`,
-/// each in the working directory and beside the executable.
 #[cfg(not(target_arch = "wasm32"))]
-pub(crate) fn candidate_folders() -> Vec<PathBuf> {
+use std::{
+    io::Write,
+    path::{Path, PathBuf},
+};
+
+/// The folders that may contain the web app, best first. A packaged executable uses only its embedded copy, because any other
+/// may be left from an older version. Other executables try the installed copy, then the workspace's build and a copy named
+/// `page`, each in the working directory and beside the executable.
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) fn candidate_folders() -> Result<Vec<PathBuf>, embedded::UnpackError> {
+    if let Some(unpacked) = embedded::unpack()? {
+        return Ok(vec![unpacked]);
+    }
     let program = std::env::current_exe().and_then(std::fs::canonicalize).ok();
     let beside = program.as_deref().and_then(Path::parent);
     let installed = beside.and_then(Path::parent).map(|prefix| prefix.join("share/potholes/page"));
     let places = [Some(Path::new("")), beside].into_iter().flatten();
     let copies = places.flat_map(|place| ["web/dist", "page"].map(|folder| place.join(folder)));
-    installed.into_iter().chain(copies).collect()
+    Ok(installed.into_iter().chain(copies).collect())
 }
 
 /// The manual's address, which is relative to the page.
@@ -25,7 +35,15 @@ pub(crate) fn manual_url() -> Option<&'static str> {
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) fn manual_url() -> Option<&'static str> {
     static URL: std::sync::OnceLock<Option<String>> = std::sync::OnceLock::new();
-    URL.get_or_init(|| manual_url_in(&candidate_folders())).as_deref()
+    let find = || match candidate_folders() {
+        Ok(folders) => manual_url_in(&folders),
+        Err(error) => {
+            // The window works without a manual, even if standard error is closed.
+            let _ = writeln!(std::io::stderr(), "potholes: {error}");
+            None
+        }
+    };
+    URL.get_or_init(find).as_deref()
 }
 
 #[cfg(not(target_arch = "wasm32"))]

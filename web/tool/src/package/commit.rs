@@ -41,12 +41,3 @@ pub fn package_timestamp(commit: Option<&GitCommit>) -> u64 {
     let from_environment = std::env::var("SOURCE_DATE_EPOCH").ok().and_then(|seconds| seconds.parse().ok());
     from_environment.or_else(|| commit.map(|commit| commit.unix_time)).unwrap_or_default()
 }
-
-/// Gives a build its origin and its timestamp. Our own call of Cargo and maturin's must agree on both, or the second compiles
-/// the allocator and the app again.
-pub fn stamp_build(build: &mut Command, commit: Option<&GitCommit>) {
-    build.env("SOURCE_DATE_EPOCH", package_timestamp(commit).to_string());
-    if let Some(commit) = commit {
-        build.env("POTHOLES_BUILT_FROM", &commit.revision_label);
-    }
-}

@@ -10,10 +10,10 @@ use super::tree::{FileTree, gzip};
 use super::{PACKAGE_VERSION, archive, to_hex};
 use crate::error::{Error, Result};
 
-/// The X11, Wayland and OpenGL libraries that the GUI loads at runtime, which the linker therefore does not list. They are only
-/// recommended, because everything except the GUI works without them on a headless server.
-const RECOMMENDED_GUI_PACKAGES: &str = "libegl1, libgl1, libwayland-client0, libwayland-egl1, libx11-6, libx11-xcb1, libxcursor1, libxi6, \
-    libxkbcommon0, libxkbcommon-x11-0, libxrender1, xdg-utils";
+/// The X11, Wayland, OpenGL and font libraries that the GUI loads at runtime, which the linker therefore does not list. They are
+/// only recommended, because everything except the GUI works without them on a headless server.
+const RECOMMENDED_GUI_PACKAGES: &str = "libegl1, libfontconfig1, libgl1, libwayland-client0, libwayland-egl1, libx11-6, libx11-xcb1, \
+    libxcursor1, libxi6, libxkbcommon0, libxkbcommon-x11-0, libxrender1, xdg-utils";
 
 const PACKAGE_DESCRIPTION: &str = "workbench for learning distributed systems by breaking them
  Potholes runs protocols such as Raft and Paxos on a simulated cluster. You can

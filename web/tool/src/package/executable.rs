@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::Value;
 
-use super::commit::{GitCommit, stamp_build};
+use super::build_settings::BuildSettings;
 use crate::error::{Error, Result};
 use crate::workspace::{self, Workspace};
 
@@ -47,19 +47,11 @@ pub struct Executable {
 }
 
 impl Executable {
-    /// Builds the `potholes` executable with the release profile, as `cargo install` does, and loads it. `metadata` is the output
-    /// of `cargo metadata`, and `commit` is recorded in the executable as its origin.
-    pub fn build(workspace: &Workspace, metadata: &Value, commit: Option<&GitCommit>) -> Result<Self> {
+    /// Builds the `potholes` executable and loads it. `metadata` is the output of `cargo metadata`.
+    pub fn build(workspace: &Workspace, metadata: &Value, settings: &BuildSettings) -> Result<Self> {
         let mut cargo = workspace::cargo_command();
-        cargo.current_dir(&workspace.root).args([
-            "build",
-            "--release",
-            "--package",
-            "potholes",
-            "--bin",
-            "potholes",
-        ]);
-        stamp_build(&mut cargo, commit);
+        cargo.args(["build", "--bin", "potholes"]);
+        settings.apply_to(&mut cargo);
         let failed = |how: String| Error::SubprocessFailed { program: "the compiler".to_owned(), how };
         let status = cargo.status().map_err(|error| failed(error.to_string()))?;
         if !status.success() {

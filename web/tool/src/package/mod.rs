@@ -6,6 +6,7 @@
 //! | file | purpose |
 //! |-|-|
 //! | `executable` | builds the executable, and gets its manual and its system requirements |
+//! | `build_settings` | tells the compiler to embed the web app and the commit in the executable |
 //! | `commit` | identifies the commit |
 //! | `third_party_notices` | lists third-party code and its licences |
 //! | `tree` | lays out the installed files |
@@ -14,6 +15,7 @@
 //! | `wheel` | has maturin write a tree as `.whl` |
 
 mod archive;
+mod build_settings;
 mod commit;
 mod debian;
 mod executable;
@@ -30,6 +32,7 @@ use crate::build::{self, BuildProfile};
 use crate::error::{Error, Result};
 use crate::manual;
 use crate::workspace::{Workspace, find_on_path};
+use build_settings::BuildSettings;
 use commit::GitCommit;
 use executable::Executable;
 use tree::FileTree;
@@ -43,7 +46,7 @@ pub struct PackageArguments {
     /// Use the existing build in web/dist without rebuilding
     #[arg(long)]
     no_build: bool,
-    /// Package this executable instead of building one. This leaves out the wheel
+    /// Package this executable instead of building one. This puts the web app beside it, and leaves out the wheel
     #[arg(long, value_name = "FILE")]
     program: Option<PathBuf>,
     /// The package's maintainer [default: the author of the current commit]
@@ -73,15 +76,18 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
     let mut page = collect_brotli_files(&workspace.dist_dir)?;
     add_folder(&mut page, &workspace.dist_dir, manual::FOLDER)?;
     let metadata = third_party_notices::cargo_metadata(&workspace.root)?;
-    let program = match &arguments.program {
-        Some(file) => Executable::read(file)?,
-        None => Executable::build(workspace, &metadata, commit.as_ref())?,
+    let (program, settings) = match &arguments.program {
+        Some(file) => (Executable::read(file)?, None),
+        None => {
+            let settings = BuildSettings::prepare(workspace, &page, commit.as_ref())?;
+            (Executable::build(workspace, &metadata, &settings)?, Some(settings))
+        }
     };
     let credits = third_party_notices::format_third_party_notices(&metadata)?;
     let parts = tree::PackageInputs {
         workspace,
         executable: &program,
-        web_files: &page,
+        web_files: arguments.program.is_some().then_some(&page),
         third_party_notices: &credits,
     };
     let seconds = commit::package_timestamp(commit.as_ref());
@@ -96,15 +102,15 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
         let name = format!("potholes_{PACKAGE_VERSION}_{}.deb", linux.architecture.debian_name);
         packages.push((name, debian::build_deb(&installed, linux, &maintainer, seconds)?));
     }
-    match (find_on_path(&["maturin"]), &arguments.program) {
-        (Some(maturin), None) => {
+    match (find_on_path(&["maturin"]), &settings) {
+        (Some(maturin), Some(settings)) => {
             let data = tree::collect_wheel_data(&parts)?;
-            packages.push(wheel::build_wheel(&maturin, workspace, &data, commit.as_ref())?);
+            packages.push(wheel::build_wheel(&maturin, workspace, &data, settings)?);
         }
-        (None, None) => eprintln!(
+        (None, Some(_)) => eprintln!(
             "The wheel is left out, because it needs maturin. Install that with `pip install maturin`."
         ),
-        (_, Some(_)) => {}
+        (_, None) => {}
     }
     let folder = arguments.output.clone().unwrap_or_else(|| workspace.root.join("target/packages"));
     fs::create_dir_all(&folder).map_err(Error::for_file_operation("making", &folder))?;

@@ -52,7 +52,8 @@ impl FileTree {
 pub struct PackageInputs<'a> {
     pub workspace: &'a Workspace,
     pub executable: &'a Executable,
-    pub web_files: &'a FileTree,
+    /// The web app's files, unless they are embedded in the executable.
+    pub web_files: Option<&'a FileTree>,
     /// The text that lists the third-party libraries and their licences.
     pub third_party_notices: &'a str,
 }
@@ -87,7 +88,7 @@ fn shared_files(inputs: &PackageInputs<'_>, zsh_completions_dir: &str) -> Result
         fs::read(&path).map_err(Error::for_file_operation("reading", &path))
     };
     let mut tree = FileTree::default();
-    for (name, file) in web_files.files() {
+    for (name, file) in web_files.iter().flat_map(|tree| tree.files()) {
         // `potholes serve` looks for the web app here.
         tree.add(&format!("share/potholes/page/{name}"), file.bytes.clone());
     }
@@ -98,8 +99,8 @@ fn shared_files(inputs: &PackageInputs<'_>, zsh_completions_dir: &str) -> Result
     tree.add("share/bash-completion/completions/potholes", executable.completion_script("bash")?);
     tree.add("share/fish/vendor_completions.d/potholes.fish", executable.completion_script("fish")?);
     tree.add(&format!("{zsh_completions_dir}/_potholes"), executable.completion_script("zsh")?);
-    for (name, web_files) in executable.manual_pages(&workspace.target_dir)? {
-        tree.add(&format!("share/man/man1/{name}.gz"), gzip(&web_files)?);
+    for (name, page) in executable.manual_pages(&workspace.target_dir)? {
+        tree.add(&format!("share/man/man1/{name}.gz"), gzip(&page)?);
     }
     let mut copyright = include_bytes!("copyright").to_vec();
     copyright.extend(source("LICENSE-MIT")?);

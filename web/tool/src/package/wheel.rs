@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::commit::{GitCommit, stamp_build};
+use super::build_settings::BuildSettings;
 use super::tree::FileTree;
 use super::write_file;
 use crate::error::{Error, Result};
@@ -19,7 +19,7 @@ pub fn build_wheel(
     maturin: &Path,
     workspace: &Workspace,
     data: &FileTree,
-    commit: Option<&GitCommit>,
+    settings: &BuildSettings,
 ) -> Result<(String, Vec<u8>)> {
     let [data_folder, output] = [DATA_FOLDER, OUTPUT_FOLDER].map(|folder| workspace.root.join(folder));
     for folder in [&data_folder, &output].into_iter().filter(|folder| folder.exists()) {
@@ -32,8 +32,8 @@ pub fn build_wheel(
         write_file(&path, &file.bytes)?;
     }
     let mut command = Command::new(maturin);
-    command.current_dir(workspace.root.join("app")).args(["build", "--release", "--out"]).arg(&output);
-    stamp_build(&mut command, commit);
+    command.args(["build", "--out"]).arg(&output);
+    settings.apply_to(&mut command);
     let failed = |how: String| Error::SubprocessFailed { program: "maturin".to_owned(), how };
     let status = command.status().map_err(|error| failed(error.to_string()))?;
     if !status.success() {
