@@ -31,6 +31,20 @@ fn what_a_learners_program_prints_stays_out_of_the_json() {
 }
 
 #[test]
+fn the_python_module_is_printed_or_written_into_a_folder() {
+    let folder = crate::support::Folder::new();
+    let printed = potholes().arg("--python-module").output().unwrap().stdout;
+    assert_eq!(printed, yours::PYTHON_MODULE.as_bytes());
+    assert!(potholes().args(["--python-module", "."]).current_dir(&folder.0).status().unwrap().success());
+    assert_eq!(std::fs::read(folder.file("potholes.py")).unwrap(), printed);
+
+    let own = folder.file("kv.py");
+    std::fs::write(&own, "mine").unwrap();
+    assert_eq!(potholes().args(["--python-module", &own]).output().unwrap().status.code(), Some(2));
+    assert_eq!(std::fs::read_to_string(own).unwrap(), "mine");
+}
+
+#[test]
 fn a_broken_pipe_does_not_panic() {
     let mut child =
         potholes().args(["lab", "raft"]).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
