@@ -13,8 +13,8 @@ pub struct ClassOptions {
     /// "Email", "Username" or "Student ID".
     #[arg(long, value_name = "FILE.csv", requires = "assignment", requires = "output", conflicts_with_all = ["json", "csv", "gradescope", "bin", "student"])]
     pub roster: Option<PathBuf>,
-    /// With --roster, write the file to import into the gradebook here.
-    #[arg(short, long, value_name = "FILE.csv", requires = "roster")]
+    /// Write the marks to this file instead of printing them. With --roster, it is the file to import into the gradebook.
+    #[arg(short, long, value_name = "FILE.csv")]
     pub output: Option<PathBuf>,
     /// The assignment's name in the gradebook [default: its title]
     #[arg(long, value_name = "NAME", requires = "roster")]

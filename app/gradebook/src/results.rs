@@ -57,7 +57,8 @@ impl ResultStore {
     /// Opens the folders that `--results` names, or else the one beside the gradebook. Returns `None` if there is neither.
     pub fn open(options: &ClassOptions, out: &mut Console<'_>) -> Result<Option<Self>, CliError> {
         let is_csv = |path: &&PathBuf| path.extension().is_some_and(|it| it.eq_ignore_ascii_case("csv"));
-        let (folder, other_folders) = match (&options.results[..], options.output.as_ref().filter(is_csv)) {
+        let gradebook = options.roster.as_ref().and(options.output.as_ref()).filter(is_csv);
+        let (folder, other_folders) = match (&options.results[..], gradebook) {
             ([first, others @ ..], _) => {
                 if let Some(missing) = others.iter().find(|folder| !folder.is_dir()) {
                     return Err(CliError::Other(format!("--results: {} is not a folder", missing.display())));

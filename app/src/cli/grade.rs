@@ -11,7 +11,7 @@ use ::lessons::assignment::Grade;
 use ::lessons::assignment::scheme::Score;
 use args::GradeArgs;
 use args::class::ClassOptions;
-use console::{CliError, Console};
+use console::{CliError, Console, atomic_write};
 use gradebook::batch::{Limits, WorkerOutput};
 use gradebook::graded::GradedSubmission;
 use gradebook::job::Job;
@@ -54,7 +54,19 @@ pub(crate) fn run_grade_command(
     if let (Some(results), [graded]) = (&args.gradescope, &graded[..]) {
         gradescope::write_results(graded, job.total(), results)?;
     }
-    report::print_grades(&graded, &job, out)?;
+    match &class.output {
+        Some(path) => {
+            let (mut marks, mut remarks) = (Vec::new(), Vec::new());
+            report::print_grades(
+                &graded,
+                &job,
+                &mut Console::new(&mut marks, &mut remarks, false, &Default::default),
+            )?;
+            String::from_utf8_lossy(&remarks).lines().for_each(|line| out.print_error(line));
+            atomic_write::write_atomically(path, marks)?;
+        }
+        None => report::print_grades(&graded, &job, out)?,
+    }
     let worst = [EXIT_INVALID_REQUEST, EXIT_VIOLATION, EXIT_INCONCLUSIVE]
         .into_iter()
         .find(|code| graded.iter().any(|it| exit_code(it) == *code));

@@ -98,6 +98,8 @@ fn every_report_has_the_marks_per_test() {
         [10, 11, 12].map(|index| column(&table, index)),
         [["7.5", "10"], ["7.5", "7.5"], ["0", "2.5"]]
     );
+    let said = grade_in(&folder, "all", &["--csv", "--points", "10", "-o", &folder.file("marks.csv")]);
+    assert_eq!((said.out, fs::read_to_string(folder.file("marks.csv")).unwrap()), (String::new(), table));
 
     grade_in(&folder, "all/ada", &["--gradescope", &folder.file("results.json"), "--points", "8"]);
     let results: Value = serde_json::from_slice(&fs::read(folder.file("results.json")).unwrap()).unwrap();
