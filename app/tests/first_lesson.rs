@@ -1,7 +1,8 @@
 //! The first lesson as a complete beginner experiences it: on a desktop, on a phone and by keyboard, and how long the waits are.
 
 use eframe::egui::accesskit::Role;
-use eframe::egui::{Key, Rect, Vec2, vec2};
+use eframe::egui::os::OperatingSystem;
+use eframe::egui::{Key, Modifiers, Rect, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use lessons::StepPhase;
@@ -152,6 +153,19 @@ fn from_the_loss_on_the_headline_is_never_green() {
         assert_eq!((headline.verdict, headline.words.as_str()), (Verdict::Violated, "Lost write: “tea”"));
         assert!(state.is_headline_shown());
     }
+}
+
+#[test]
+fn on_a_mac_a_lesson_names_the_cmd_key_and_that_key_works() {
+    let mut window = window(DESK, at_step("all-wait-for-one", 2));
+    window.ctx.set_os(OperatingSystem::Mac);
+    window.run_steps(3);
+    window.get_by_label_contains("in Search (Cmd+P).");
+    assert!(window.query_by_label_contains("Ctrl").is_none());
+    assert!(window.query_by_role(Role::TextInput).is_none());
+    window.key_press_modifiers(Modifiers::MAC_CMD | Modifiers::COMMAND, Key::P);
+    window.run_steps(3);
+    assert!(window.get_by_role(Role::TextInput).is_focused(), "Search is open");
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::command::Command;
 use crate::icons::Icon;
 use crate::state::State;
 use crate::state::programs::language::language_setting;
+use crate::text_format::localize_shortcuts;
 use crate::theme;
 use crate::widgets::{self, Button};
 
@@ -71,7 +72,8 @@ pub(super) fn show_program_run_buttons(
     }
     let tip =
         "Replay the same run with this program (Ctrl+Enter). The first difference is marked on the timeline.";
-    let run = Button::secondary("Run it").tooltip(tip);
+    let tip = localize_shortcuts(ui.ctx(), tip);
+    let run = Button::secondary("Run it").tooltip(&tip);
     let runs = ui
         .add_enabled_ui(buffer.can_run(), |ui| run.show(ui))
         .inner

@@ -10,6 +10,7 @@ use crate::command::Command;
 use crate::downloads::{DownloadableText, text_file};
 use crate::icons::Icon;
 use crate::panels::loading;
+use crate::text_format::localize_shortcuts;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
 
@@ -182,7 +183,7 @@ fn format_inline_markdown(ui: &Ui, text: &str, weight: FontWeight) -> LayoutJob 
         for (index, words) in span.split("**").enumerate() {
             is_bold ^= index > 0;
             append(
-                words,
+                &localize_shortcuts(ui.ctx(), words),
                 theme::text_font(TextSize::Body, if is_bold { FontWeight::Semibold } else { weight }),
             );
         }

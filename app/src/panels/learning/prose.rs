@@ -4,6 +4,7 @@ use eframe::egui::text::{LayoutJob, TextFormat};
 use eframe::egui::{FontId, Response, Ui};
 use lessons::prose::RenderedProseSpan;
 
+use crate::text_format::localize_shortcuts;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
 /// Shows a paragraph of lesson text, with code and values from the run in a monospace font. Returns the label's response, or
@@ -33,12 +34,14 @@ pub(super) fn show_styled_spans(
     let mut job = LayoutJob::default();
     for piece in spans {
         let (text, format) = match piece {
-            RenderedProseSpan::Plain(text) => {
-                (text, plain(theme::text_font(size, FontWeight::Regular), color))
-            }
-            RenderedProseSpan::Strong(text) => {
-                (text, plain(theme::text_font(size, FontWeight::Semibold), color))
-            }
+            RenderedProseSpan::Plain(text) => (
+                &localize_shortcuts(ui.ctx(), text),
+                plain(theme::text_font(size, FontWeight::Regular), color),
+            ),
+            RenderedProseSpan::Strong(text) => (
+                &localize_shortcuts(ui.ctx(), text),
+                plain(theme::text_font(size, FontWeight::Semibold), color),
+            ),
             RenderedProseSpan::Code(text) => {
                 (text, plain(theme::mono_font(TextSize::Secondary), palette.text))
             }

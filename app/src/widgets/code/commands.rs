@@ -6,6 +6,7 @@ use eframe::egui::{Button, Context, Id, Key, KeyboardShortcut, Modifiers, Respon
 use sim::code::Language;
 
 use super::cursor::{select, selection};
+use crate::command::format_shortcut;
 
 const TOGGLE_COMMENT: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::Slash);
 const FIND: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::F);
@@ -60,7 +61,7 @@ impl EditCommand {
                 if !is_offered(entry) {
                     continue;
                 }
-                if ui.add(Button::new(label).shortcut_text(ui.ctx().format_shortcut(&keys))).clicked() {
+                if ui.add(Button::new(label).shortcut_text(format_shortcut(ui.ctx(), &keys))).clicked() {
                     picked = Some(entry);
                 }
             }
