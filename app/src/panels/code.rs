@@ -34,7 +34,7 @@ use buttons::{
 use coverage::UntestedLines;
 use line_map::LineMap;
 use lines::ExecutedLineHighlights;
-use open_file::{OpenFile, file_at_line};
+use open_file::{OpenFile, SplitProgram};
 use stepping::StepMarks;
 use tabs::FileTabs;
 use typeahead::DeferredKeyBuffer;
@@ -162,7 +162,6 @@ impl ProgramPanel {
             return;
         }
         let mut buffer = self.take_current_editor_buffer(ui.ctx(), state, running);
-        self.open_file.update(ui.ctx(), &buffer.text);
         let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
         let is_tall = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         let has_title = is_tall && !state.is_debugging();
@@ -301,7 +300,7 @@ impl ProgramPanel {
         buffer.text = text;
         buffer.syntax_error = state.lab().read_code(&buffer.text).err();
         self.text_edited_this_frame = Some(buffer.text.clone());
-        self.open_file.update(context, &buffer.text);
+        self.open_file.update(context, &SplitProgram::new(&buffer.text));
         context.request_repaint();
     }
 
@@ -353,6 +352,8 @@ impl ProgramPanel {
         actions: &mut Vec<UiAction>,
     ) -> Option<EditorButtonAction> {
         let can_step = state.is_debugging() && state.can_trace_lines();
+        let mut program = SplitProgram::new(&buffer.text);
+        self.open_file.update(ui.ctx(), &program);
         let line_map = LineMap::new(&buffer.running_program_at_load, &buffer.text);
         let new_step = self.step_marks.update(ui, state, line_map);
         let is_running = !buffer.is_modified();
@@ -368,7 +369,7 @@ impl ProgramPanel {
         // A replay must not take the learner out of the file that they are typing in.
         let first_line = first_line.filter(|line| {
             !self.open_file.has_focus(ui.ctx())
-                || file_at_line(&buffer.text, *line) == self.open_file.span(&buffer.text).name
+                || program.file_at_line(*line) == self.open_file.span(&program).name
         });
         let requested = ui.data_mut(|data| data.remove_temp::<u32>(scroll_request_id()));
         let reveal = requested
@@ -380,16 +381,16 @@ impl ProgramPanel {
             .or(new_suspect)
             .or(first_line);
         if let Some(line) = reveal {
-            self.open_file.open(ui.ctx(), file_at_line(&buffer.text, line));
+            self.open_file.open(ui.ctx(), program.file_at_line(line));
         }
-        let reveal = reveal.or(self.open_file.finish_jump(ui.ctx(), &buffer.text));
+        let reveal = reveal.or(self.open_file.finish_jump(ui.ctx(), &program));
         let error = buffer.syntax_error.clone().or(stopped);
         let error_line = error.as_ref().map(|error| error.line);
-        if let Some(text) = self.tabs.show(ui, state, &buffer.text, &mut self.open_file, error_line, actions)
-        {
+        if let Some(text) = self.tabs.show(ui, state, &program, &mut self.open_file, error_line, actions) {
             self.set_text(ui.ctx(), state, buffer, text);
+            program = SplitProgram::new(&buffer.text);
         }
-        let file = self.open_file.span(&buffer.text);
+        let file = self.open_file.span(&program);
         let traceback = state.program_traceback().filter(|_| is_running && buffer.syntax_error.is_none());
         let callers = traceback.map_or(&[][..], |traceback| &traceback.callers);
         let has_untested = error.is_none() && !can_step && !self.untested_lines.line_numbers().is_empty();

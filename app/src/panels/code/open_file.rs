@@ -26,17 +26,27 @@ fn editor_id(file: &str) -> Id {
     Id::unique("program").with(file)
 }
 
-/// The file that contains this line of the whole program.
-pub(super) fn file_at_line(program: &str, line: u32) -> &str {
-    let files = files::spans(program);
-    files.iter().rfind(|it| it.lines_before < line).unwrap_or(&files[0]).name
+/// A program and its files. Finding the files scans the whole text, so a frame does it once.
+pub(super) struct SplitProgram<'a> {
+    pub text: &'a str,
+    pub files: Vec<FileSpan<'a>>,
+}
+
+impl<'a> SplitProgram<'a> {
+    pub fn new(text: &'a str) -> Self {
+        Self { text, files: files::spans(text) }
+    }
+
+    /// The file that contains this line of the whole program.
+    pub fn file_at_line(&self, line: u32) -> &'a str {
+        self.files.iter().rfind(|it| it.lines_before < line).unwrap_or(&self.files[0]).name
+    }
 }
 
 impl OpenFile {
     /// The open file, or the main file if `program` has none of that name.
-    pub fn span<'a>(&self, program: &'a str) -> FileSpan<'a> {
-        let files = files::spans(program);
-        *files.iter().find(|it| it.name == self.name).unwrap_or(&files[0])
+    pub fn span<'a>(&self, program: &SplitProgram<'a>) -> FileSpan<'a> {
+        *program.files.iter().find(|it| it.name == self.name).unwrap_or(&program.files[0])
     }
 
     pub fn editor_id(&self) -> Id {
@@ -44,8 +54,8 @@ impl OpenFile {
     }
 
     /// Forgets the files that `program` no longer has, so that a new file cannot inherit their undo history.
-    pub fn update(&mut self, context: &Context, program: &str) {
-        let names: Vec<String> = files::spans(program).iter().map(|it| it.name.to_owned()).collect();
+    pub fn update(&mut self, context: &Context, program: &SplitProgram<'_>) {
+        let names: Vec<String> = program.files.iter().map(|it| it.name.to_owned()).collect();
         for gone in self.known.iter().filter(|it| !names.contains(it)) {
             TextEditState::default().store(context, editor_id(gone));
         }
@@ -84,12 +94,12 @@ impl OpenFile {
 
     /// Jumps to the definition of the name at the cursor. The error is a message for the user.
     pub fn go_to_definition(&mut self, context: &Context, program: &str) -> Result<(), String> {
-        let file = self.span(program);
+        let split = SplitProgram::new(program);
+        let file = self.span(&split);
         let from = cursor::selection(context, self.editor_id(), file.text).start;
         let name = definition::name_at(program, file.start + from).ok_or("Put the cursor on a name first")?;
         let found = definition::find(program, name.clone());
-        let files = files::spans(program);
-        let target = found.and_then(|at| Some((at, files.iter().rfind(|it| it.start <= at)?)));
+        let target = found.and_then(|at| Some((at, split.files.iter().rfind(|it| it.start <= at)?)));
         let Some((offset, target)) = target else {
             let word = program[name].rsplit('.').next().unwrap_or_default();
             return Err(format!("“{word}” is not defined in this program's files"));
@@ -117,7 +127,7 @@ impl OpenFile {
     }
 
     /// Moves the cursor if a jump is due, and returns its new line in the whole program.
-    pub fn finish_jump(&mut self, context: &Context, program: &str) -> Option<u32> {
+    pub fn finish_jump(&mut self, context: &Context, program: &SplitProgram<'_>) -> Option<u32> {
         let (offset, file) = (self.jump.take()?, self.span(program));
         // The file may have been edited since the jump that this one reverses.
         let before = (0..=offset).rev().find_map(|end| file.text.get(..end))?;

@@ -8,7 +8,7 @@ use eframe::egui::{
 use sim::code::files::{self, FileSpan, FilesError, ProgramFile};
 use sim::kit::capitalized;
 
-use super::open_file::{OpenFile, file_at_line};
+use super::open_file::{OpenFile, SplitProgram};
 use crate::action::UiAction;
 use crate::icons::Icon;
 use crate::state::State;
@@ -77,19 +77,19 @@ impl FileTabs {
         &mut self,
         ui: &mut Ui,
         state: &State,
-        program: &str,
+        program: &SplitProgram<'_>,
         open: &mut OpenFile,
         error_line: Option<u32>,
         actions: &mut Vec<UiAction>,
     ) -> Option<String> {
         if self.form.is_some() {
-            return self.show_form(ui, program, open);
+            return self.show_form(ui, program.text, open);
         }
-        if !files::has_headers(program) {
+        if !files::has_headers(program.text) {
             return None;
         }
-        let (files, current) = (files::spans(program), open.span(program));
-        let faulty = error_line.map(|line| file_at_line(program, line));
+        let (files, current) = (&program.files, open.span(program));
+        let faulty = error_line.map(|line| program.file_at_line(line));
         let (row, _) =
             ui.allocate_exact_size(vec2(ui.available_width(), theme::control_height(ui)), Sense::hover());
         let (strip, buttons) =
@@ -107,7 +107,7 @@ impl FileTabs {
         let has_moved = self.revealed.replace(shown.clone()) != Some(shown);
         let area = ScrollArea::horizontal().auto_shrink(false).animated(false).min_scrolled_width(0.0);
         let area = area.scroll_bar_visibility(ScrollBarVisibility::AlwaysHidden).show(&mut strip_ui, |ui| {
-            for file in &files {
+            for file in files {
                 let tab = show_tab(ui, file, file.name == current.name, Some(file.name) == faulty);
                 if has_moved && file.name == current.name {
                     tab.scroll_to_me(Some(Align::Center));
@@ -134,10 +134,10 @@ impl FileTabs {
         let mut changed = None;
         Popup::menu(&menu).show(|ui| {
             widgets::show_scrollable_menu(ui, &menu, |ui| {
-                changed = self.show_file_actions(ui, program, current, actions);
+                changed = self.show_file_actions(ui, program.text, current, actions);
                 if area.content_size.x > strip.width() {
                     ui.separator();
-                    for file in &files {
+                    for file in files {
                         if ui.selectable_label(file.name == current.name, file.name).clicked() {
                             open.open(ui.ctx(), file.name);
                         }
