@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/rust
       - run: cargo web build
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: page
           path: web/dist
@@ -33,31 +33,48 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # A Linux package needs a C library at least as new as its builder's, so this is the oldest Ubuntu on offer.
-        os: [ubuntu-22.04, macos-15, windows-2025]
+        # A Linux package needs a C library at least as new as its builder's. These containers have glibc 2.28, as RHEL 8 does.
+        include:
+          - os: ubuntu-24.04
+            container: quay.io/pypa/manylinux_2_28_x86_64
+          - os: ubuntu-24.04-arm
+            container: quay.io/pypa/manylinux_2_28_aarch64
+          - os: macos-15
+          - os: macos-15-intel
+          - os: windows-2025
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 90
+    container: ${{ matrix.container }}
+    timeout-minutes: 120
     defaults:
       run:
         shell: bash
     steps:
-      # Lessons and run files are compiled in, and must keep their line endings.
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - name: Prepare the container
+        if: matrix.container
+        run: |
+          curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y --no-modify-path --default-toolchain none
+          printf '%s\n' "$HOME/.cargo/bin" /opt/python/cp311-cp311/bin >>"$GITHUB_PATH"
+          # The checkout belongs to the runner's user, so Git would refuse to name the commit.
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/rust
-      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
+      - if: ${{ !matrix.container }}
+        uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
         with:
           python-version: "3.11"
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: page
           path: web/dist
       - run: python -m pip install maturin==1.12.6
       - run: cargo web package --no-build
-      - run: python .ci/try_packages.py target/packages
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - name: Try the packages, and compare their trace hashes and marks with Linux's
+        run: python .ci/try_packages.py target/packages
+      - if: runner.os == 'Windows'
+        run: python .ci/try_windows.py target/release/potholes.exe
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: packages-${{ matrix.os }}
           path: target/packages/potholes*
@@ -69,7 +86,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: packages-*
           merge-multiple: true
