@@ -5,7 +5,7 @@ use super::faulty_host::{DownloadBehaviour, FaultyStaticHost};
 use super::window::open_paused_lab;
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::Page;
+use crate::browser::page::{LOAD_TIMEOUT, Page};
 use crate::dist::DEFERRED_WASM_FILE;
 use crate::error::Result;
 
@@ -49,6 +49,7 @@ fn workers_share_modules(env: &TestEnvironment<'_>) -> Result<()> {
     let host = FaultyStaticHost::start_for_file(env, DEFERRED_WASM_FILE, DownloadBehaviour::ServeNormally)?;
     let page = host.open_app(env, "")?;
     page.click_on("Lessons")?;
+    page.find_element_with_timeout("Core course", LOAD_TIMEOUT)?;
     page.click_on("Labs")?;
     page.click_on("Kafka-style log")?;
     page.wait_until_app_state_satisfies("s.run.lab === 'log'")?;

@@ -8,6 +8,8 @@ mod flow_layout;
 mod practice;
 mod project;
 mod routes;
+#[cfg(test)]
+mod tests;
 mod thumbnail;
 mod tile;
 
@@ -55,6 +57,8 @@ pub struct HomePage {
     search_field: CommandSearch,
     thumbnails: ThumbnailCache,
     last_scrolled_to_section: Option<AppPage>,
+    /// The distance from the top of the lessons to the labs, in points, while the lessons have not been downloaded.
+    placeholder_height: Option<f32>,
     last_practice_section: Option<PracticeSection>,
     problem_filter: String,
 }
@@ -219,9 +223,11 @@ impl HomePage {
         if self.search_field.is_query_blank() {
             ui.add_space(spacing::SECTION_GAP);
             show_imported_lessons(ui, &state.saved, actions);
-            parts.push((AppPage::Lessons, self.show_lessons_section(ui, state, actions)));
+            let lessons_top = self.show_lessons_section(ui, state, actions);
             practice::show_sections(ui, state, false, &mut self.problem_filter, actions);
-            parts.push((AppPage::Labs, self.show_labs_section(ui, actions)));
+            let labs_top = self.show_labs_section(ui, actions);
+            self.keep_labs_in_place(ui, section, lessons_top, labs_top);
+            parts.extend([(AppPage::Lessons, lessons_top), (AppPage::Labs, labs_top)]);
             parts.push((AppPage::FailureGallery, show_famous_failures_section(ui, actions)));
             show_more_section(ui, &state.saved, actions);
         } else {
@@ -236,6 +242,22 @@ impl HomePage {
             let at = parts.iter().find(|(one, _)| *one == section).map_or(top.y, |(_, at)| *at);
             let line = Rect::from_min_size(pos2(top.x, at - spacing::STANDARD_GAP), vec2(1.0, 1.0));
             ui.scroll_to_rect_animation(line, Some(Align::Min), ScrollAnimation::none());
+        }
+    }
+
+    /// The lessons replace a short placeholder when they have been downloaded. If the user has scrolled past it, scrolls by the
+    /// added height, so that nothing moves under the pointer. A pending jump to `section` takes precedence.
+    fn keep_labs_in_place(&mut self, ui: &Ui, section: AppPage, lessons_top: f32, labs_top: f32) {
+        let height = labs_top - lessons_top;
+        if !downloads::are_downloaded_texts_ready() {
+            self.placeholder_height = Some(height);
+        } else if let Some(old_height) = self.placeholder_height.take()
+            && self.last_scrolled_to_section == Some(section)
+            && lessons_top < ui.clip_rect().top()
+        {
+            ui.scroll_with_delta_animation(vec2(0.0, old_height - height), ScrollAnimation::none());
+            // Scrolling takes effect in the next pass, and this pass must not be shown or clicked.
+            ui.ctx().request_discard("the lessons have arrived");
         }
     }
 
