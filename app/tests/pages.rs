@@ -117,8 +117,10 @@ fn follow(name: &str, folder: &Folder, exit_codes: &[i32]) {
     write_files(name, folder);
     let commands = commands(&page(&format!("web/manual/{name}.md")));
     assert_eq!(commands.len(), exit_codes.len(), "list an exit code for each command of {name}.md");
+    let mut current = folder.0.clone();
     for (line, code) in commands.iter().zip(exit_codes) {
-        type_in(line, &folder.0, *code);
+        type_in(line, &current, *code);
+        current.extend(line.strip_prefix("cd "));
     }
 }
 
@@ -128,7 +130,7 @@ fn for_learners() {
     follow("workbench", &Folder::new(), &[WINDOW; 3]);
     follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK, OK, OK, OK]);
     follow("practice", &Folder::new(), &[FAILS, FAILS, WINDOW]);
-    follow("project", &Folder::new(), &[OK, FAILS, OK, OK, WINDOW]);
+    follow("project", &Folder::new(), &[OK, OK, FAILS, OK, OK, OK, WINDOW]);
     for name in ["drawing", "limits"] {
         follow(name, &Folder::new(), &[]);
     }
@@ -235,7 +237,7 @@ fn for_students_of_mit_6_5840() {
         folder.file("6.5840")
     );
     assert!(shell(&course, &folder.0).status().unwrap().success());
-    let run = |line: &String| shell(&line.replace("~/", ""), &folder.0).output().unwrap();
+    let run = |line: &String| shell(line, &folder.0).output().unwrap();
     let results = Vec::from_iter(commands(&page("web/manual/mit-6.5840.md")).iter().map(run));
     assert_eq!(Vec::from_iter(results.iter().map(|it| it.status.code())), [0, 1, 2].map(Some), "{results:?}");
     assert!(String::from_utf8_lossy(&results[2].stderr).contains("there is no display"), "{results:?}");

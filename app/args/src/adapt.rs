@@ -12,7 +12,7 @@ Node options:
   -unreliable=false       Do not lose and delay RPCs as the course's network does
 
 Example:
-  potholes adapt ~/6.5840 -- -snapshot-every 0";
+  potholes adapt ./6.5840 -- -snapshot-every 0";
 
 /// Build a node from the Raft that you wrote for MIT 6.5840 or 6.824 (2020 to 2026).
 ///
