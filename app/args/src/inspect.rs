@@ -6,7 +6,7 @@ use clap::{Arg, ArgGroup, ArgMatches, Args, Command, FromArgMatches};
 #[derive(Debug, Default, Args)]
 #[command(next_help_heading = "Debugging")]
 pub struct InspectOptions {
-    /// List every change of an expression's value, such as 'self.commit_index'. For a Python program it can be any Python
+    /// List every change of an expression's value, such as self.commit_index. For a Python program it can be any Python
     /// expression, and otherwise it is a path, such as self.log[3].term or disk.term. Can be repeated.
     #[arg(long, value_name = "EXPRESSION")]
     #[allow(rustdoc::broken_intra_doc_links, reason = "this is the text of --help")]
