@@ -27,7 +27,7 @@ Exit codes:
 
 Examples:
   potholes test failover
-  potholes test -x -k "not random"
+  potholes test -x -k \"not random\"
   potholes test --assignment homework.md submissions/ada";
 
 #[derive(Debug, Clone, Args)]
