@@ -386,7 +386,7 @@
     // current entry and are throttled, because browsers reject frequent ones.
     let written = 0;
     const follow = () => {
-      // An entry without state is a URL that was just typed, which the app has yet to open.
+      // An entry without state is a typed URL that has no link.
       if (!history.state || Date.now() - written < ADDRESS_MS) return;
       // The program saves this address with the user's work, to recognise a reload, so it must be written without delay.
       const address = program.address();
@@ -406,12 +406,16 @@
       else if (state.link || location.hash.length > 1) program.open_link(location.hash.slice(1) || state.link);
     });
     // A URL that was typed or clicked has no state, unlike an entry reached with Back.
-    addEventListener('hashchange', () => {
+    const openTypedUrl = () => {
       if (history.state || location.hash.length < 2) return;
       arriving = LOOKS;
+      stay(place);
       program.open_link(location.hash.slice(1));
-    });
+    };
+    addEventListener('hashchange', openTypedUrl);
     return () => {
+      // A tick can come before `hashchange`, and would otherwise overwrite the new URL.
+      openTypedUrl();
       const now = program.place();
       if (arriving > 0) {
         arriving -= 1;
