@@ -72,7 +72,8 @@ pub(super) enum WorkerFailure {
 pub(super) fn enable_worker_subprocesses() {
     // On Linux this path stays valid even if the program is replaced by an upgrade while it runs.
     let own = PathBuf::from("/proc/self/exe");
-    WORKER_EXECUTABLE.get_or_init(|| if own.exists() { Ok(own) } else { std::env::current_exe() });
+    let is_usable = cfg!(target_os = "linux") && own.exists();
+    WORKER_EXECUTABLE.get_or_init(|| if is_usable { Ok(own) } else { std::env::current_exe() });
 }
 
 /// Runs a job, in a child process if [`enable_worker_subprocesses`] has been called, and returns its output.
