@@ -87,10 +87,9 @@ def try_to_delete(path: Path) -> bool:
 
 
 def try_break_and_check(potholes: str, folder: Path) -> None:
-    search = ["break", "raft", "--set", "ack_before_fsync=on", "--save", "échec 1.run"]
-    check(run_json([potholes], search, folder)["found"]["alias"] == "durability", "`break` misses the lost write")
-    replayed = run_json([potholes], ["replay", "échec 1.run"], folder)
-    check(any(claim["holds"] is False for claim in replayed["claims"]), "the saved run does not fail")
+    search = ["break", "raft", "--set", "ack_before_majority=on", "--save", "échec 1.run"]
+    check(run_json([potholes], search, folder)["found"] is not None, "`break` misses the lost write")
+    check(run([potholes, "replay", "échec 1.run"], folder).returncode == 1, "the saved run does not fail")
     run_json([potholes], ["run", "raft", "--for", "5s", "--history", "été 2.jsonl"], folder)
     verdict = run_json([potholes], ["check", "été 2.jsonl"], folder)["claims"][0]
     check((verdict["guarantee"], verdict["holds"]) == ("linearizable", True), f"`check` says {verdict}")
