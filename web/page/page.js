@@ -77,10 +77,11 @@
     try { return Boolean(canvas.getContext('webgl2', plain) || canvas.getContext('webgl', plain)); } catch { return false; }
   }
 
-  // Tests for WebAssembly with SIMD, which the app needs, by validating a one-function module that uses it.
+  // Tests for WebAssembly with SIMD, which the app needs, by compiling a one-function module that uses it. This also fails in
+  // browsers that are too old to know the security policy's `wasm-unsafe-eval`.
   function hasWasm() {
     const module = [0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 0, 1, 123, 3, 2, 1, 0, 10, 10, 1, 8, 0, 65, 0, 253, 15, 253, 98, 11];
-    return typeof WebAssembly === 'object' && WebAssembly.validate(new Uint8Array(module));
+    try { return Boolean(new WebAssembly.Module(new Uint8Array(module))); } catch { return false; }
   }
 
   // The app takes the canvas size in device pixels from `devicePixelContentBoxSize`, which is wrong when developer tools emulate
@@ -118,12 +119,13 @@
   }
 
   // Reads a body in large chunks if the browser supports it. By default there are over a thousand chunks, and forwarding them all
-  // takes the main thread a sixth of a second.
+  // takes the main thread a sixth of a second. Safari keeps the default reader, which is the only one that WebKitGTK lets us test.
   function pieces(body) {
     let reader;
     try {
-      reader = body.getReader({ mode: 'byob' });
-    } catch {
+      if (!navigator.vendor.startsWith('Apple')) reader = body.getReader({ mode: 'byob' });
+    } catch { /* the browser has only the default reader */ }
+    if (!reader) {
       reader = body.getReader();
       return () => reader.read();
     }
@@ -451,7 +453,7 @@
   function offerCopying() {
     at('copy-now').addEventListener('click', () => {
       at('copy-text').select();
-      at('copy-said').textContent = document.execCommand('copy') ? 'Copied.' : 'Press Ctrl+C, or long-press the text and choose “Copy”.';
+      at('copy-said').textContent = document.execCommand('copy') ? 'Copied.' : 'Press Ctrl+C (Cmd+C on a Mac), or long-press the text and choose “Copy”.';
     });
     at('copy-done').addEventListener('click', () => {
       show(null);
