@@ -39,3 +39,18 @@ jobs:
       - run: cargo web test
         env:
           POTHOLES_DEPTH: deep
+
+  journey:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+      # The runner has Chrome, Firefox and their drivers. Ubuntu's own Firefox package is a snap, so do not install it.
+      - run: sudo apt-get update && sudo apt-get install -y libegl1 libgl1-mesa-dri libgles2 webkit2gtk-driver xvfb
+      - run: xvfb-run -a cargo web journey
+        env:
+          # The runner's chromedriver matches its Chrome, and not its Chromium.
+          CHROMIUM: /usr/bin/google-chrome

@@ -63,7 +63,12 @@ pub enum Error {
     /// A browser command or an assertion about the page failed.
     #[error("{0}")]
     BrowserTestFailed(String),
-    /// Some scenarios of `cargo web test` failed; each has been reported.
+    /// A test has used a command that is implemented only for Chromium's DevTools protocol.
+    #[error(
+        "this step needs Chromium's DevTools protocol. Through WebDriver, use only navigation, scripts, clicks and keys"
+    )]
+    NeedsDevTools,
+    /// Some scenarios of `cargo web test` or `cargo web journey` failed; each has been reported.
     #[error("{failed} of {all} scenarios failed")]
     ScenariosFailed {
         /// The number of scenarios that failed.

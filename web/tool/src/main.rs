@@ -3,7 +3,7 @@
 //! - [`build`] compiles, binds, optimises and splits the module ([`toolchain`], [`optimise`], [`split`]), and writes the page ([`dist`])
 //!   and the [`manual`].
 //! - [`server`] serves it locally.
-//! - [`browser`] drives it in Chromium with real mouse, touch and key events, and [`scenarios`] holds the tests.
+//! - [`browser`] drives it in a browser with real mouse, touch and key events, and [`scenarios`] holds the tests.
 //! - [`mod@bench`] compares its speed with a native build's.
 //! - [`package`] builds the installable packages.
 //!
@@ -33,6 +33,7 @@ use std::process::ExitCode;
 use clap::{Args, Parser, Subcommand};
 use server::Server;
 
+use crate::browser::engine::Engine;
 use crate::build::BuildProfile;
 use crate::error::{Error, Result};
 use crate::workspace::Workspace;
@@ -71,6 +72,20 @@ enum WebCommand {
         #[arg(long)]
         list: bool,
         /// Save a screenshot to this folder at the end of each scenario
+        #[arg(long)]
+        pictures: Option<PathBuf>,
+        #[command(flatten)]
+        build: BuildArguments,
+    },
+    /// Build the web app and follow one learner's path through it in Chromium, Firefox and WebKitGTK
+    Journey {
+        /// The browsers to use
+        #[arg(default_values = ["chromium", "firefox", "webkit"])]
+        browsers: Vec<Engine>,
+        /// Test the existing build in web/dist without rebuilding
+        #[arg(long)]
+        no_build: bool,
+        /// Save screenshots to this folder
         #[arg(long)]
         pictures: Option<PathBuf>,
         #[command(flatten)]
@@ -167,17 +182,26 @@ fn run_subcommand(action: WebCommand) -> Result<()> {
             }
             scenarios::run_scenarios(&workspace, &chromium, &only, pictures.as_deref())
         }
+        WebCommand::Journey { browsers, no_build, pictures, build } => {
+            let browsers = browsers.into_iter().map(Engine::find).collect::<Result<Vec<_>>>()?;
+            if !no_build {
+                build.run(&workspace)?;
+            }
+            scenarios::journey::run_journeys(&workspace, &browsers, pictures.as_deref())
+        }
         WebCommand::Bench(arguments) => bench::run_benchmark(&workspace, &arguments),
         WebCommand::Shot(arguments) => screenshot::take_screenshot(&workspace, &arguments),
         WebCommand::Package(arguments) => package::build_packages(&workspace, &arguments),
     }
 }
 
+fn require_built_app(folder: &Path) -> Result<()> {
+    if folder.join("index.html").is_file() { Ok(()) } else { Err(Error::WebAppNotBuilt(folder.to_owned())) }
+}
+
 /// Starts a localhost server for the built web app in `folder`. A `port` of 0 picks a free port.
 fn serve_dist(folder: &Path, port: u16) -> Result<Server> {
-    if !folder.join("index.html").is_file() {
-        return Err(Error::WebAppNotBuilt(folder.to_owned()));
-    }
+    require_built_app(folder)?;
     Server::start_on_localhost(folder, port).map_err(|error| {
         Error::InvalidInvocation(format!("cannot serve on port {port} of localhost: {error}"))
     })

@@ -1,11 +1,14 @@
 //! Drives a real Chromium over the DevTools protocol. It runs headless with a temporary profile, so it never touches the user's
 //! browser data and test runs are isolated from each other.
 //!
-//! - [`wire`] is the connection: commands, responses and events.
+//! - [`devtools`] is the connection: commands, responses and events.
+//! - [`webdriver`] drives any [`engine`], but offers only navigation, scripts, clicks, keys and screenshots.
 //! - [`page`] is one tab: mouse, touch and keyboard input, and ways to inspect the result.
 
 mod devtools;
+pub mod engine;
 pub mod page;
+mod webdriver;
 
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
@@ -22,7 +25,7 @@ use crate::workspace::find_on_path;
 use devtools::DevToolsConnection;
 use page::Page;
 
-/// How long Chromium may take to start.
+/// How long Chromium or a driver may take to start.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Flags for software rendering, because test machines have no GPU, and for disabling background network traffic.
@@ -151,7 +154,7 @@ impl Browser {
     /// # Errors
     /// Fails if the browser rejects the command.
     pub fn open_page_sharing_storage(&self, page: &Page, screen: EmulatedScreen) -> Result<Page> {
-        self.open_page_in_context(page.context_id(), screen)
+        self.open_page_in_context(page.context_id()?, screen)
     }
 
     fn open_page_in_context(&self, context: &str, screen: EmulatedScreen) -> Result<Page> {

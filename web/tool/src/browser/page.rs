@@ -15,6 +15,8 @@ use serde_json::{Value, json};
 
 use super::EmulatedScreen;
 use super::devtools::{DevToolsConnection, DevToolsEvent};
+use super::engine::Installation;
+use super::webdriver::Session;
 use crate::error::{Error, Result};
 
 /// The timeout for something that the page should do promptly.
@@ -69,12 +71,21 @@ pub const SHIFT_MODIFIER: u32 = 8;
 
 /// A tab. Dropping it closes it.
 pub struct Page {
+    backend: Backend,
+    has_touch_screen: bool,
+    collected_page_errors: RefCell<Vec<String>>,
+}
+
+enum Backend {
+    DevTools(DevToolsTab),
+    WebDriver(Session),
+}
+
+struct DevToolsTab {
     connection: Rc<RefCell<DevToolsConnection>>,
     context_id: String,
     target_id: String,
     session_id: String,
-    has_touch_screen: bool,
-    collected_page_errors: RefCell<Vec<String>>,
 }
 
 impl Page {
@@ -86,10 +97,7 @@ impl Page {
         screen: EmulatedScreen,
     ) -> Result<Self> {
         let page = Self {
-            connection,
-            context_id,
-            target_id,
-            session_id,
+            backend: Backend::DevTools(DevToolsTab { connection, context_id, target_id, session_id }),
             has_touch_screen: screen.has_touch_screen,
             collected_page_errors: RefCell::default(),
         };
@@ -107,13 +115,25 @@ impl Page {
         page.emulate_dark_mode_preference(screen.prefers_dark)?;
         page.call_devtools(
             "Browser.grantPermissions",
-            json!({ "browserContextId": page.context_id, "permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"] }),
+            json!({ "browserContextId": page.context_id()?, "permissions": ["clipboardReadWrite", "clipboardSanitizedWrite"] }),
         )?;
         // A headless browser has no focused tab, so emulate the focus.
         page.call_devtools("Emulation.setFocusEmulationEnabled", json!({ "enabled": true }))?;
         // A headless browser refuses, and the app's offer of a backup would then cover other controls.
         page.answer_persistent_storage_requests(true)?;
         Ok(page)
+    }
+
+    /// Starts a browser through WebDriver, and returns its tab. It uses only the size of `screen`.
+    ///
+    /// # Errors
+    /// Fails if the driver or the browser does not start.
+    pub fn open_with_webdriver(installation: &Installation, screen: EmulatedScreen) -> Result<Self> {
+        Ok(Self {
+            backend: Backend::WebDriver(Session::start(installation, screen)?),
+            has_touch_screen: false,
+            collected_page_errors: RefCell::default(),
+        })
     }
 
     /// From the next navigation on, grants or refuses requests for persistent storage, and counts them in
@@ -127,12 +147,20 @@ impl Page {
     }
 
     /// The ID of the tab's browser context.
-    pub(super) fn context_id(&self) -> &str {
-        &self.context_id
+    pub(super) fn context_id(&self) -> Result<&str> {
+        Ok(&self.devtools_tab()?.context_id)
+    }
+
+    fn devtools_tab(&self) -> Result<&DevToolsTab> {
+        match &self.backend {
+            Backend::DevTools(tab) => Ok(tab),
+            Backend::WebDriver(_) => Err(Error::NeedsDevTools),
+        }
     }
 
     fn call_devtools(&self, method: &str, parameters: Value) -> Result<Value> {
-        self.connection.borrow_mut().call(Some(&self.session_id), method, parameters)
+        let tab = self.devtools_tab()?;
+        tab.connection.borrow_mut().call(Some(&tab.session_id), method, parameters)
     }
 
     /// Sets the emulated `prefers-color-scheme`.
@@ -160,8 +188,12 @@ impl Page {
     /// # Errors
     /// Fails if the browser rejects the command.
     pub fn set_download_folder(&self, folder: &Path) -> Result<()> {
-        let parameters = json!({ "behavior": "allow", "browserContextId": self.context_id, "downloadPath": folder.display().to_string() });
-        self.connection.borrow_mut().call(None, "Browser.setDownloadBehavior", parameters).map(drop)
+        let parameters = json!({ "behavior": "allow", "browserContextId": self.context_id()?, "downloadPath": folder.display().to_string() });
+        self.devtools_tab()?
+            .connection
+            .borrow_mut()
+            .call(None, "Browser.setDownloadBehavior", parameters)
+            .map(drop)
     }
 
     /// Throttles the network to this many bytes per second, and delays each response by `latency`.
@@ -238,6 +270,9 @@ impl Page {
     /// # Errors
     /// Fails if the navigation fails or times out.
     pub fn navigate_to(&self, url: &str) -> Result<()> {
+        if let Backend::WebDriver(session) = &self.backend {
+            return session.navigate_to(url);
+        }
         let answer = self.call_devtools("Page.navigate", json!({ "url": url }))?;
         if let Some(reason) = answer["errorText"].as_str().filter(|reason| !reason.is_empty()) {
             return Err(Error::BrowserTestFailed(format!("cannot open {url}: {reason}")));
@@ -251,7 +286,10 @@ impl Page {
     /// # Errors
     /// Fails if it does not load in time.
     pub fn reload(&self) -> Result<()> {
-        self.navigate_and_await_load(|| self.call_devtools("Page.reload", json!({})).map(drop))
+        self.navigate_and_await_load(|| match &self.backend {
+            Backend::DevTools(_) => self.call_devtools("Page.reload", json!({})).map(drop),
+            Backend::WebDriver(session) => session.reload(),
+        })
     }
 
     /// Clicks a link that reloads the page, and waits for the new document.
@@ -317,6 +355,9 @@ impl Page {
     /// # Errors
     /// Fails if the expression throws.
     pub fn eval_js(&self, expression: &str) -> Result<Value> {
+        if let Backend::WebDriver(session) = &self.backend {
+            return session.eval_js(expression);
+        }
         let parameters = json!({ "expression": expression, "awaitPromise": true, "returnByValue": true, "userGesture": true });
         let mut answer = self.call_devtools("Runtime.evaluate", parameters)?;
         if let Some(exception) = answer.get("exceptionDetails") {
@@ -447,6 +488,9 @@ impl Page {
     /// # Errors
     /// Fails if the browser rejects the command.
     pub fn click(&self, x: f64, y: f64, button: MouseButton) -> Result<()> {
+        if let Backend::WebDriver(session) = &self.backend {
+            return session.click(x, y, button).and_then(|()| self.wait_two_frames());
+        }
         self.move_mouse_to(x, y)?;
         self.dispatch_mouse_event("mousePressed", x, y, button.name(), 1)?;
         thread::sleep(PAGE_POLL_INTERVAL);
@@ -538,6 +582,9 @@ impl Page {
     /// # Errors
     /// Fails if the browser rejects the command.
     pub fn press_key(&self, key: &str, modifiers: u32) -> Result<()> {
+        if let Backend::WebDriver(session) = &self.backend {
+            return session.press_key(key, modifiers).and_then(|()| self.wait_two_frames());
+        }
         let (code, number) = key_codes_for_key_name(key);
         let text = (key.chars().count() == 1 && modifiers & CTRL_MODIFIER == 0).then_some(key);
         let mut down = json!({
@@ -566,20 +613,30 @@ impl Page {
     /// # Errors
     /// Fails if the browser rejects the command.
     pub fn screenshot(&self) -> Result<Vec<u8>> {
-        let answer = self.call_devtools("Page.captureScreenshot", json!({ "format": "png" }))?;
-        let data = answer["data"].as_str().unwrap_or_default();
+        let data = match &self.backend {
+            Backend::DevTools(_) => {
+                self.call_devtools("Page.captureScreenshot", json!({ "format": "png" }))?["data"].take()
+            }
+            Backend::WebDriver(session) => session.screenshot()?,
+        };
         base64::engine::general_purpose::STANDARD
-            .decode(data)
+            .decode(data.as_str().unwrap_or_default())
             .map_err(|error| Error::BrowserTestFailed(format!("cannot decode the screenshot: {error}")))
     }
 
-    /// The page's errors so far: exceptions, console errors and failed requests.
+    /// The page's errors so far: exceptions, console errors and, except through WebDriver, failed requests.
     ///
     /// # Errors
     /// Fails if the connection is lost.
     pub fn errors(&self) -> Result<Vec<String>> {
-        let events = self.connection.borrow_mut().take_events(&self.session_id)?;
-        self.collected_page_errors.borrow_mut().extend(events.iter().filter_map(error_reported_by_event));
+        let new_errors = match &self.backend {
+            Backend::DevTools(tab) => {
+                let events = tab.connection.borrow_mut().take_events(&tab.session_id)?;
+                events.iter().filter_map(error_reported_by_event).collect()
+            }
+            Backend::WebDriver(session) => session.take_errors()?,
+        };
+        self.collected_page_errors.borrow_mut().extend(new_errors);
         Ok(self.collected_page_errors.borrow().clone())
     }
 
@@ -629,7 +686,7 @@ impl Page {
     }
 }
 
-impl Drop for Page {
+impl Drop for DevToolsTab {
     fn drop(&mut self) {
         if let Ok(mut connection) = self.connection.try_borrow_mut() {
             let _ = connection.call(None, "Target.closeTarget", json!({ "targetId": self.target_id }));

@@ -163,13 +163,15 @@ pub(super) fn open_problem(
     Ok(page)
 }
 
+/// Solves the puzzle “Two bullies”, which must be open, with the keyboard.
+pub(super) fn solve_two_bullies(page: &Page) -> Result<()> {
+    press(page, &["Start", "Node n3, leader", "Partition", "Play"])?;
+    wait_for_announcement(page, "Solved at par")
+}
+
 fn wins_problems_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_problem(env, "Break it", "Two bullies")?;
-    press(&page, &["Start"])?;
-    tab_to(&page, "Node n3, leader")?;
-    page.press_key("Enter", 0)?;
-    press(&page, &["Partition", "Play"])?;
-    wait_for_announcement(&page, "Solved at par")?;
+    solve_two_bullies(&page)?;
 
     let page = open_problem(env, "Find the bug", "Counter: a total that is too low")?;
     press(&page, &["Start"])?;

@@ -37,7 +37,7 @@ fn open_problem(env: &TestEnvironment<'_>) -> Result<ErrorMonitoredPage> {
 }
 
 /// Clicks each element as soon as it appears.
-fn click_each(page: &Page, names: &[&str]) -> Result<()> {
+pub(super) fn click_each(page: &Page, names: &[&str]) -> Result<()> {
     names.iter().try_for_each(|name| {
         page.find_element_with_timeout(name, ANSWER_TIMEOUT)?;
         page.click_on(name)

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
+use crate::browser::page::Page;
 use crate::error::{Error, Result};
 
 pub const SCENARIOS: [BrowserTestScenario; 3] = [
@@ -65,10 +66,15 @@ fn recursion_fits_the_stack(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 fn wasm_run_hashes_match_native(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
+    compare_trace_hashes(env, &page)
+}
+
+/// Checks that the recorded runs, which cover every lab, have their recorded trace hashes in `page`.
+pub(super) fn compare_trace_hashes(env: &TestEnvironment<'_>, page: &Page) -> Result<()> {
     // The native builds are checked against the same file by `tests/src/hashes.rs`.
     let path = env.workspace_root().join("tests").join("hashes.txt");
     let text = fs::read_to_string(&path).map_err(Error::for_file_operation("reading", &path))?;
-    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let mut runs = 0;
     let mut differ = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {

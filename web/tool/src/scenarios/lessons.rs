@@ -111,6 +111,13 @@ fn completes_lost_write_lesson(env: &TestEnvironment<'_>) -> Result<()> {
     // A call into the deferred module would freeze the page.
     let host = FaultyStaticHost::start_for_file(env, DEFERRED_WASM_FILE, DownloadBehaviour::Stall)?;
     let page = host.open_app(env, "")?;
+    complete_first_lesson(env, &page)?;
+    host.set_behaviour(DownloadBehaviour::ServeNormally);
+    page.find_element("Next: Replication and fault tolerance").map(drop)
+}
+
+/// Completes the lesson on a new visitor's first screen.
+pub(super) fn complete_first_lesson(env: &TestEnvironment<'_>, page: &Page) -> Result<()> {
     // Like a real learner, wait until the write of milk is acknowledged before partitioning.
     page.wait_until(
         "(({ playing, moment }) => !playing || moment.time_ns > 6e8)(JSON.parse(window.potholes.state()))",
@@ -118,10 +125,10 @@ fn completes_lost_write_lesson(env: &TestEnvironment<'_>) -> Result<()> {
         "the first writes",
     )?;
     page.click_on("Isolate the leader")?;
-    raise_playback_speed(&page)?;
+    raise_playback_speed(page)?;
     complete_lesson_steps(
         env,
-        &page,
+        page,
         &[
             &[],
             &[LearnerAction::ChooseAnswer("OK"), LearnerAction::PressButton("Add tea")],
@@ -131,9 +138,7 @@ fn completes_lost_write_lesson(env: &TestEnvironment<'_>) -> Result<()> {
             &[LearnerAction::PressButton("Repair, then read the list")],
             &[LearnerAction::ChooseAnswer("Three")],
         ],
-    )?;
-    host.set_behaviour(DownloadBehaviour::ServeNormally);
-    page.find_element("Next: Replication and fault tolerance").map(drop)
+    )
 }
 
 fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> {

@@ -14,6 +14,7 @@ mod deferred_labs;
 mod deferred_text;
 mod faulty_host;
 mod headless_runs;
+pub mod journey;
 mod lessons;
 mod loading;
 mod manual;
@@ -34,6 +35,7 @@ use std::{cell::RefCell, fs};
 
 use server::Server;
 
+use crate::browser::engine::Installation;
 use crate::browser::page::Page;
 use crate::browser::{Browser, EmulatedScreen};
 use crate::error::{Error, Result};
@@ -82,9 +84,16 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 22] = [
 /// at full depth (`testkit::is_deep_test_run`).
 const SCENARIOS_NEEDING_RASTERISATION: [&str; 4] = ["loads", "in-time", "phone", "diagram"];
 
+/// The browser in which a scenario opens its tabs.
+enum TestBrowser<'a> {
+    DevTools(Browser),
+    /// Each tab is a browser of its own.
+    WebDriver(&'a Installation),
+}
+
 /// A scenario's environment: a browser, a server and the built web app.
 pub struct TestEnvironment<'a> {
-    browser: Browser,
+    browser: TestBrowser<'a>,
     server: RefCell<Option<Server>>,
     /// The servers that the scenario started itself.
     extra_servers: RefCell<Vec<Rc<Server>>>,
@@ -100,7 +109,46 @@ pub struct TestEnvironment<'a> {
 /// A browser tab whose errors (exceptions, console errors and failed requests) fail the scenario when it ends.
 pub type ErrorMonitoredPage = Rc<Page>;
 
-impl TestEnvironment<'_> {
+impl<'a> TestEnvironment<'a> {
+    fn new(
+        workspace: &'a Workspace,
+        server: Server,
+        browser: TestBrowser<'a>,
+        name: &'static str,
+        screenshot_dir: Option<&'a Path>,
+    ) -> Result<Self> {
+        if let Some(folder) = screenshot_dir {
+            fs::create_dir_all(folder).map_err(Error::for_file_operation("making", folder))?;
+        }
+        Ok(Self {
+            is_webgl_drawing_enabled: testkit::is_deep_test_run()
+                || screenshot_dir.is_some()
+                || matches!(browser, TestBrowser::WebDriver(_))
+                || SCENARIOS_NEEDING_RASTERISATION.contains(&name),
+            app_url: server.url(),
+            port: server.port(),
+            browser,
+            server: RefCell::new(Some(server)),
+            workspace,
+            extra_servers: RefCell::default(),
+            open_pages: RefCell::default(),
+            screenshot_dir_with_name_prefix: screenshot_dir.map(|folder| (folder, name)),
+        })
+    }
+
+    /// Runs `scenario`, and fails if it does or if one of its pages has reported an error.
+    fn run<T>(self, scenario: fn(&TestEnvironment<'_>) -> Result<T>) -> Result<T> {
+        let outcome = scenario(&self);
+        for (number, page) in self.open_pages.borrow().iter().enumerate() {
+            // A failed screenshot must not hide the scenario's own error.
+            let _ = self.save_screenshot(page, &(number + 1).to_string());
+        }
+        let result = outcome?;
+        let complaints = self.page_errors()?;
+        ensure(complaints.is_empty(), || format!("the page complains: {}", complaints.join("; ")))?;
+        Ok(result)
+    }
+
     /// The URL of the web app.
     pub fn app_url(&self) -> &str {
         &self.app_url
@@ -117,7 +165,10 @@ impl TestEnvironment<'_> {
 
     /// Opens a blank tab with fresh storage.
     pub fn open_blank_page(&self, screen: EmulatedScreen) -> Result<ErrorMonitoredPage> {
-        self.watch_for_errors(self.browser.open_isolated_page(screen)?)
+        self.watch_for_errors(match &self.browser {
+            TestBrowser::DevTools(browser) => browser.open_isolated_page(screen)?,
+            TestBrowser::WebDriver(installation) => Page::open_with_webdriver(installation, screen)?,
+        })
     }
 
     /// Opens `url` in another tab that shares its storage with `page`.
@@ -127,7 +178,8 @@ impl TestEnvironment<'_> {
         screen: EmulatedScreen,
         url: &str,
     ) -> Result<ErrorMonitoredPage> {
-        let other = self.watch_for_errors(self.browser.open_page_sharing_storage(page, screen)?)?;
+        let TestBrowser::DevTools(browser) = &self.browser else { return Err(Error::NeedsDevTools) };
+        let other = self.watch_for_errors(browser.open_page_sharing_storage(page, screen)?)?;
         other.navigate_to(url)?;
         other.wait_until_app_started()?;
         Ok(other)
@@ -240,9 +292,6 @@ pub fn run_scenarios(
             format_scenario_list()
         )));
     }
-    if let Some(folder) = screenshot_dir {
-        fs::create_dir_all(folder).map_err(Error::for_file_operation("making", folder))?;
-    }
     let mut failed = 0;
     for scenario in &chosen {
         let began = Instant::now();
@@ -269,27 +318,8 @@ fn run_scenario(
     screenshot_dir: Option<&Path>,
 ) -> Result<()> {
     let server = crate::serve_dist(&workspace.dist_dir, 0)?;
-    let env = TestEnvironment {
-        app_url: server.url(),
-        port: server.port(),
-        browser: Browser::start(chromium, scenario.chromium_flags)?,
-        server: RefCell::new(Some(server)),
-        workspace,
-        extra_servers: RefCell::default(),
-        open_pages: RefCell::default(),
-        screenshot_dir_with_name_prefix: screenshot_dir.map(|folder| (folder, scenario.name)),
-        is_webgl_drawing_enabled: testkit::is_deep_test_run()
-            || screenshot_dir.is_some()
-            || SCENARIOS_NEEDING_RASTERISATION.contains(&scenario.name),
-    };
-    let outcome = (scenario.run)(&env);
-    for (number, page) in env.open_pages.borrow().iter().enumerate() {
-        // A failed screenshot must not hide the scenario's own error.
-        let _ = env.save_screenshot(page, &(number + 1).to_string());
-    }
-    outcome?;
-    let complaints = env.page_errors()?;
-    ensure(complaints.is_empty(), || format!("the page complains: {}", complaints.join("; ")))
+    let browser = TestBrowser::DevTools(Browser::start(chromium, scenario.chromium_flags)?);
+    TestEnvironment::new(workspace, server, browser, scenario.name, screenshot_dir)?.run(scenario.run)
 }
 
 #[cfg(test)]

@@ -20,9 +20,9 @@ pub const SCENARIOS: [BrowserTestScenario; 1] = [BrowserTestScenario {
     run: marks_match_grading,
 }];
 
-const ASSIGNMENT_FILE: &str = "app/tests/scripts/two-files.md";
+pub(super) const ASSIGNMENT_FILE: &str = "app/tests/scripts/two-files.md";
 /// The timeout for the tests, one of which starts the search's workers.
-const TESTS_TIMEOUT: Duration = Duration::from_secs(120);
+pub(super) const TESTS_TIMEOUT: Duration = Duration::from_secs(120);
 /// What the repaired program earns. It still fails the last test.
 const TOTAL: &str = "3 of 4.5 points";
 
@@ -37,7 +37,9 @@ fn marks_match_grading(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Start")?;
     fail_a_test(&page)?;
     env.save_screenshot(&page, "failure")?;
-    repair(&page)?;
+    type_repair(&page)?;
+    page.find_element("echoes: out of date, 2 points")?;
+    run_all_tests(&page)?;
     reload(&page)?;
 
     page.click_on("Submit")?;
@@ -65,27 +67,34 @@ fn type_response(page: &Page, echo: &str) -> Result<()> {
     page.wait_two_frames()
 }
 
-fn fail_a_test(page: &Page) -> Result<()> {
-    page.find_element("echoes: not run, 2 points")?;
+pub(super) fn type_wrong_program(page: &Page) -> Result<()> {
     page.click_on("main.py")?;
     type_request_handler(page, "import words; reply(r, words.response(r))")?;
-    type_response(page, "0")?;
+    type_response(page, "0")
+}
+
+fn fail_a_test(page: &Page) -> Result<()> {
+    page.find_element("echoes: not run, 2 points")?;
+    type_wrong_program(page)?;
     page.click_on("Run echoes")?;
     page.find_element_with_timeout("echoes: failed, 0 of 2", TESTS_TIMEOUT)?;
     page.click_on("Debug this failure of echoes")?;
     page.find_element("The test “echoes” fails in this run").map(drop)
 }
 
-fn repair(page: &Page) -> Result<()> {
+/// Repairs the program, and returns to the list of tests.
+pub(super) fn type_repair(page: &Page) -> Result<()> {
     type_response(page, "r['echo']")?;
-    page.click_on("Tests")?;
-    page.find_element("echoes: out of date, 2 points")?;
+    page.click_on("Tests")
+}
+
+pub(super) fn run_all_tests(page: &Page) -> Result<()> {
     page.click_on("Run all tests")?;
     page.find_element_with_timeout(TOTAL, TESTS_TIMEOUT).map(drop)
 }
 
 /// Checks that both files and the results outlive a reload.
-fn reload(page: &Page) -> Result<()> {
+pub(super) fn reload(page: &Page) -> Result<()> {
     let is_saved = "((saved) => saved.address === location.hash.slice(1) \
         && JSON.parse(saved.programs['test results of Echo in two files'].run).length === 3)\
         (JSON.parse(localStorage.getItem('potholes')))";

@@ -42,8 +42,7 @@ fn works_offline(env: &TestEnvironment<'_>) -> Result<()> {
     env.go_offline();
     page.reload()?;
     page.wait_until_app_started()?;
-    let online = page.eval_js("fetch('nothing-of-the-kind').then(() => true, () => false)")?;
-    ensure(online == json!(false), || "there still is a network".to_owned())?;
+    expect_no_network(&page)?;
     page.discard_errors()?;
     let url = format!("{}index.html#elsewhere", env.app_url());
     let other = env.open_app_sharing_storage(&page, EmulatedScreen::DESKTOP, &url)?;
@@ -137,8 +136,13 @@ impl Drop for RedirectServer {
     }
 }
 
+pub(super) fn expect_no_network(page: &ErrorMonitoredPage) -> Result<()> {
+    let online = page.eval_js("fetch('nothing-of-the-kind').then(() => true, () => false)")?;
+    ensure(online == json!(false), || "there still is a network".to_owned())
+}
+
 /// Waits until the service worker has cached the page.
-fn wait_for_offline_cache(page: &ErrorMonitoredPage) -> Result<()> {
+pub(super) fn wait_for_offline_cache(page: &ErrorMonitoredPage) -> Result<()> {
     let ready = "navigator.serviceWorker.ready.then(() => true)";
     page.wait_until(ready, LOAD_TIMEOUT, "the page to be kept for later").map(drop)
 }

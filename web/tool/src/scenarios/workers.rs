@@ -24,13 +24,24 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
     },
 ];
 
-const RECORD_MESSAGES: &str = "window.responses = []; window.modules = new Set(); window.Worker = class extends Worker { \
-    constructor(...args) { super(...args); this.addEventListener('message', ({ data }) => responses.push(data)); } \
-    postMessage(data) { if (Array.isArray(data)) data.forEach((it) => modules.add(it)); super.postMessage(data); } }; true";
+/// Records the workers' responses in `responses`, and the modules that they receive in `modules`.
+pub(super) fn record_messages(page: &Page) -> Result<()> {
+    page.eval_js(
+        "window.responses = [], window.modules = new Set(), window.Worker = class extends Worker { \
+         constructor(...args) { super(...args); this.addEventListener('message', ({ data }) => responses.push(data)); } \
+         postMessage(data) { if (Array.isArray(data)) data.forEach((it) => modules.add(it)); super.postMessage(data); } }, true",
+    )
+    .map(drop)
+}
 
 fn search_with_workers(page: &Page) -> Result<()> {
-    page.eval_js(RECORD_MESSAGES)?;
+    record_messages(page)?;
     page.click_on("Break it for me")?;
+    expect_results(page)
+}
+
+/// Checks that workers have returned results since [`record_messages`], and that none has failed.
+pub(super) fn expect_results(page: &Page) -> Result<()> {
     // A worker that has failed responds with null, and then stops.
     page.wait_until(
         "responses.length >= 5 || responses.includes(null)",
