@@ -95,7 +95,9 @@ impl HomePage {
         }
         self.show_header(ui, state, is_phone, actions);
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
-            ScrollArea::vertical().id_salt(("home", practice)).auto_shrink([false, false]).show(ui, |ui| {
+            // Even an instant animation starts a frame late, which `keep_labs_in_place` cannot afford.
+            let area = ScrollArea::vertical().id_salt(("home", practice)).animated(false);
+            area.auto_shrink([false, false]).show(ui, |ui| {
                 let margin = if is_phone { spacing::WIDE_GAP } else { spacing::SECTION_GAP };
                 let width = (ui.available_width() - 2.0 * margin).within(120.0, MAX_PAGE_WIDTH).floor();
                 let left = ((ui.available_width() - width) / 2.0).max(0.0).floor();
