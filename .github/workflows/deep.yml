@@ -54,3 +54,22 @@ jobs:
         env:
           # The runner's chromedriver matches its Chrome, and not its Chromium.
           CHROMIUM: /usr/bin/google-chrome
+
+  other-systems:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+      - name: Type-check for macOS and MSVC
+        run: |
+          rustup target add aarch64-apple-darwin x86_64-pc-windows-msvc
+          cargo check --locked --package potholes --target aarch64-apple-darwin --target x86_64-pc-windows-msvc
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends gcc-mingw-w64-x86-64-win32 wine wine64
+      - name: Install micromamba, which fetches Windows' Python
+        run: |
+          "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/tools" --override-channels --channel conda-forge micromamba
+          echo "$RUNNER_TEMP/tools/bin" >>"$GITHUB_PATH"
+      - run: .ci/wine
