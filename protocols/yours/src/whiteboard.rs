@@ -28,6 +28,8 @@ const MAX_SHOWN_REQUESTS: usize = 80;
 /// The maximum number of characters in a diagram label whose text comes from the learner's program, such as a field name. Longer
 /// text is truncated.
 const MAX_LABEL_CHARS: usize = 28;
+/// The same limit for a request, whose label can use the whole width of its lane.
+const MAX_REQUEST_LABEL_CHARS: usize = 40;
 
 pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
     let (drawing, violation) = (drawing_of(cluster), describe_violation(past));
@@ -284,5 +286,6 @@ fn request_bar(request: &OperationRecord, is_violation: bool) -> DiagramItem {
         _ => (String::new(), ItemStyle::Plain),
     };
     let style = if is_violation { ItemStyle::Violation } else { style };
-    DiagramItem::new(&format!("{}{result}", one_line_label(&request.label)), style)
+    let label = shorten::to_fit(&request.label, MAX_REQUEST_LABEL_CHARS).replace('\n', " ");
+    DiagramItem::new(&format!("{label}{result}"), style)
 }

@@ -67,7 +67,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> 
     let overdraft = accounts.chunks(2).find_map(|both| describe_overdraft(cluster, both));
     problems.extend(overdraft.filter(|_| past.violation().is_some()));
     add_violation_note(&mut panel, Some(&*problems.join(" ")).filter(|text| !text.is_empty()), past);
-    panel.add_note("A transaction reads the snapshot at its start timestamp and writes at its commit timestamp. A pair of accounts may spend its combined balance.", Faint);
+    panel.add_note("Transactions read a snapshot at their start timestamp and write at their commit timestamp. A pair of accounts may spend its combined balance.", Faint);
     Whiteboard { panels: vec![panel] }
 }
 
