@@ -28,7 +28,7 @@ const MAX_SHOWN_REQUESTS: usize = 80;
 /// The maximum number of characters in a diagram label whose text comes from the learner's program, such as a field name. Longer
 /// text is truncated.
 const MAX_LABEL_CHARS: usize = 28;
-/// The same limit for a request, whose label can use the whole width of its lane.
+/// The maximum number of characters in a request's label. It is higher because a lane is wider than a table cell.
 const MAX_REQUEST_LABEL_CHARS: usize = 40;
 
 pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -214,7 +214,11 @@ fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
 
 /// Truncates text from the learner's program to [`MAX_LABEL_CHARS`] and replaces its line breaks with spaces.
 fn one_line_label(text: &str) -> String {
-    shorten::to_fit(text, MAX_LABEL_CHARS).replace('\n', " ")
+    one_line(text, MAX_LABEL_CHARS)
+}
+
+fn one_line(text: &str, max_chars: usize) -> String {
+    shorten::to_fit(text, max_chars).replace('\n', " ")
 }
 
 fn requests_panel(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Panel {
@@ -286,6 +290,5 @@ fn request_bar(request: &OperationRecord, is_violation: bool) -> DiagramItem {
         _ => (String::new(), ItemStyle::Plain),
     };
     let style = if is_violation { ItemStyle::Violation } else { style };
-    let label = shorten::to_fit(&request.label, MAX_REQUEST_LABEL_CHARS).replace('\n', " ");
-    DiagramItem::new(&format!("{label}{result}"), style)
+    DiagramItem::new(&format!("{}{result}", one_line(&request.label, MAX_REQUEST_LABEL_CHARS)), style)
 }
