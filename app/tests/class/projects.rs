@@ -151,7 +151,7 @@ fn downloads_keep_each_students_files_together() {
     assert!(column(&table, 5)[1].contains("one-node 3/3, two-nodes 0/1"), "{table}");
 
     let plain = [
-        starter_folder("ada/work/echo/", RIGHT),
+        starter_folder("ada/week1/echo/", RIGHT),
         vec![("bob.zip".to_owned(), zip(&starter_folder("echo/", WRONG)))],
     ];
     let (said, table) = grade(TASK, "Username\nada\nbob\neve\n", &zip(&plain.concat()), &[]);

@@ -113,7 +113,7 @@ impl Arena {
         self.permanent.as_deref().map_or(&[], Vec::as_slice)
     }
 
-    /// A permanent object, as it was when it became so.
+    /// Returns an object as it was when it was made permanent.
     pub fn original(&self, handle: Handle) -> &Object {
         &self.permanent()[handle.index() / CHUNK_OBJECTS].0[handle.index() % CHUNK_OBJECTS]
     }
