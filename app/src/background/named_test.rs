@@ -84,13 +84,7 @@ impl BackgroundTest {
     }
 
     fn crashed_result(&self) -> TestResult {
-        TestResult {
-            name: self.test.name.clone(),
-            sentence: self.test.sentence.clone(),
-            points: self.test.points,
-            events: 0,
-            outcome: TestOutcome::Undecided("a bug in Potholes stopped the test".to_owned()),
-        }
+        self.test.result(0, TestOutcome::Undecided("a bug in Potholes stopped the test".to_owned()))
     }
 }
 

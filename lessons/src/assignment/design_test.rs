@@ -1,6 +1,7 @@
 //! Runs a design through an assignment's scenarios, a slice at a time, and reports how it did on each requirement.
 
-use super::grading::{MAX_EXTRA_CHECKER_CALLS, guarantee_holds};
+use super::grading::MAX_EXTRA_CHECKER_CALLS;
+use super::replay::guarantee_holds;
 use super::scenarios::{Requirement, RequirementTest, Scenarios, with_unit};
 use run::{Playback, PlaybackProgress, Run};
 use serde::Serialize;

@@ -3,15 +3,14 @@
 use super::design_test::DesignTest;
 use super::failed_test::FailedTest;
 use super::named_tests::NamedTest;
+use super::replay::guarantee_holds;
 use super::test_runner::{TestOutcome, TestResult, TestRunner};
 use super::{Assignment, ReferenceSolution};
 use crate::condition::ConditionEventWindow;
 use run::failure_search::{CoverageReport, ExecutionUntilViolation, FailureSearch, SearchBudget, SearchGoal};
-use run::guarantee_status::GuaranteeOfferStatus;
 use run::{Playback, PlaybackProgress, Run};
 use serde::{Deserialize, Serialize};
 use sim::coverage::Coverage;
-use sim::lab::InvariantMode;
 use sim::{EventId, RunPosition};
 use std::collections::VecDeque;
 
@@ -139,7 +138,7 @@ impl Grader {
             pending_checks.extend((0..tests.len()).map(GradingCheck::PassesTest));
         } else {
             let refusal = TestOutcome::invalid_program(grade.why.join("; "));
-            test_results.extend(tests.iter().map(|test| TestResult::new(test, 0, refusal.clone())));
+            test_results.extend(tests.iter().map(|test| test.result(0, refusal.clone())));
         }
         let submitted_at = submitted_at.min(RunPosition::end_of(checked.normalized_run.end));
         Self {
@@ -175,7 +174,7 @@ impl Grader {
     pub(super) fn all_test_results(&self) -> Vec<TestResult> {
         let stopped = TestOutcome::Undecided("grading stopped before this test had finished".to_owned());
         let unfinished = self.tests.iter().skip(self.test_results.len());
-        let unfinished = unfinished.map(|test| TestResult::new(test, 0, stopped.clone()));
+        let unfinished = unfinished.map(|test| test.result(0, stopped.clone()));
         self.test_results.iter().cloned().chain(unfinished).collect()
     }
 
@@ -320,7 +319,7 @@ impl Grader {
             }
             (None, None) => {
                 let outcome = TestOutcome::invalid_program("the run has no program of your own".to_owned());
-                self.record_test_result(TestResult::new(test, 0, outcome));
+                self.record_test_result(test.result(0, outcome));
             }
         }
     }
@@ -471,28 +470,6 @@ impl RequirementCheckingReplay {
         }
         outcome
     }
-}
-
-/// Returns whether the guarantee or invariant with the ID `name` holds, or `Ok(None)` if that is undecided. Some guarantees
-/// can be checked only after all faults are healed. For those, it returns `Err` with an explanation if a fault is still
-/// active.
-pub(super) fn guarantee_holds(playback: &Playback, name: &str) -> Result<Option<bool>, String> {
-    let promise = playback.guarantee_statuses().iter().find(|promise| promise.guarantee == name);
-    if let Some(promise) = promise {
-        return match (&promise.promised, promise.holds) {
-            (GuaranteeOfferStatus::OfferedOnceFaultsHeal, None) => {
-                Err("a fault is still active at the end of the run".to_owned())
-            }
-            (_, holds) => Ok(holds),
-        };
-    }
-    let standings = playback.invariant_statuses();
-    let standing = standings.iter().find(|(invariant, _)| invariant.name == name);
-    let Some((invariant, standing)) = standing else { return Ok(None) };
-    Ok(match invariant.mode {
-        InvariantMode::Always => Some(standing.broken.is_none()),
-        InvariantMode::Sometimes => Some(standing.reached.is_some()),
-    })
 }
 
 impl Assignment {

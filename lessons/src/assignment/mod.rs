@@ -33,6 +33,7 @@ mod programs;
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(hidden)]
 pub mod ready;
+mod replay;
 mod rules;
 #[doc(hidden)]
 pub mod scenarios;
@@ -41,7 +42,10 @@ pub mod scheme;
 pub mod similarity;
 mod supplied;
 #[doc(hidden)]
+pub mod test_result;
+#[doc(hidden)]
 pub mod test_runner;
+mod unmet;
 #[doc(hidden)]
 pub mod variants;
 

@@ -15,6 +15,7 @@
 use super::Assignment;
 use super::programs::LineError;
 use super::scenarios::{Requirement, with_settings};
+use super::test_result::{TestOutcome, TestResult};
 use super::variants::{self, HeaderLine};
 use run::Run;
 use run::failure_search::SearchBudget;
@@ -59,6 +60,18 @@ impl NamedTest {
         let mut run = self.run.clone();
         run.parameters.set_code(Some(restored.unwrap_or_else(|_| program.clone())));
         run
+    }
+
+    /// The test's result, if it ended with `outcome` after `events` events.
+    pub fn result(&self, events: u64, outcome: TestOutcome) -> TestResult {
+        TestResult {
+            name: self.name.clone(),
+            sentence: self.sentence.clone(),
+            points: self.points,
+            events,
+            outcome,
+            partial_points: 0.0,
+        }
     }
 
     /// Describes how the test runs and what it requires, one sentence each.

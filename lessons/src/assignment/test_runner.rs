@@ -3,137 +3,20 @@
 //! The runs of the script come first, because they are cheap and their failures are easy to read. The test ends at its first
 //! failure, which is not shrunk.
 
-use super::grading::{MAX_EVENTS_PER_RUN, guarantee_holds};
+use super::grading::MAX_EVENTS_PER_RUN;
 use super::named_tests::{NamedTest, nth_run};
-use super::scenarios::{Requirement, RequirementTest, with_unit};
-use crate::condition::ConditionEventWindow;
+use super::scenarios::Requirement;
+pub use super::test_result::{FailureReason, TestFailure, TestOutcome, TestResult};
 use run::failure_search::{FailureSearch, FoundViolation};
 use run::report::DEFAULT_CHECKER_STEP_BUDGET;
-use run::{ParsedRun, Playback, PlaybackProgress, Run};
-use serde::{Deserialize, Serialize};
+use run::{Playback, PlaybackProgress, Run};
 use sim::lab::InvariantMode;
-use sim::names::NameKind;
-use sim::{ProgramSource, RunPosition, Time};
-use std::fmt;
+use sim::{ProgramSource, RunPosition};
 
 /// The number of events between looks at a scripted run's invariants.
 const EVENTS_PER_STEP: u64 = 200;
 /// The checkers take about as long for this many steps as a program takes for [`EVENTS_PER_STEP`].
 const CHECKER_STEPS: u64 = 40_000;
-
-/// How a program did in one test.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct TestResult {
-    pub name: String,
-    pub sentence: String,
-    /// What the test is worth.
-    pub points: f64,
-    /// The number of events that were simulated.
-    pub events: u64,
-    pub outcome: TestOutcome,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum TestOutcome {
-    Passed,
-    Failed(TestFailure),
-    /// Nothing failed, but a run or a checker reached a limit. The clause says which.
-    Undecided(String),
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct TestFailure {
-    pub reason: FailureReason,
-    /// The failing run at the moment of the failure, as the part of a link after `#`. An invalid program has none.
-    pub link: Option<String>,
-}
-
-/// Why a test failed. It is displayed as a clause.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum FailureReason {
-    /// The program cannot be run, for example because of a syntax error.
-    InvalidProgram { message: String },
-    /// A guarantee is violated. One of them is that the program raises no error.
-    Violation { guarantee: String, title: String, sentence: String },
-    /// A `require:` line is not met. `measured` is a clause such as “disk_bytes(n2) is 9120”.
-    Requirement { text: String, measured: Option<String> },
-}
-
-impl fmt::Display for FailureReason {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::InvalidProgram { message } => write!(f, "the program cannot be run: {message}"),
-            Self::Violation { title, sentence, .. } => write!(f, "“{title}” is violated: {sentence}"),
-            Self::Requirement { text, measured } => {
-                write!(f, "the requirement “{}” is not met", text.trim_end_matches('.'))?;
-                measured.iter().try_for_each(|measured| write!(f, ": {measured}"))
-            }
-        }
-    }
-}
-
-impl TestResult {
-    pub(super) fn new(test: &NamedTest, events: u64, outcome: TestOutcome) -> Self {
-        Self {
-            name: test.name.clone(),
-            sentence: test.sentence.clone(),
-            points: test.points,
-            events,
-            outcome,
-        }
-    }
-
-    pub fn is_passed(&self) -> bool {
-        self.outcome == TestOutcome::Passed
-    }
-
-    /// The points that the program earns.
-    pub fn earned(&self) -> f64 {
-        if self.is_passed() { self.points } else { 0.0 }
-    }
-
-    pub fn failure(&self) -> Option<&TestFailure> {
-        if let TestOutcome::Failed(failure) = &self.outcome { Some(failure) } else { None }
-    }
-
-    /// Why the test did not pass, as a clause.
-    pub fn message(&self) -> Option<String> {
-        match &self.outcome {
-            TestOutcome::Passed => None,
-            TestOutcome::Failed(failure) => Some(failure.reason.to_string()),
-            TestOutcome::Undecided(reason) => Some(reason.clone()),
-        }
-    }
-}
-
-impl TestOutcome {
-    pub(super) fn invalid_program(message: String) -> Self {
-        Self::Failed(TestFailure { reason: FailureReason::InvalidProgram { message }, link: None })
-    }
-}
-
-impl TestFailure {
-    fn new(reason: FailureReason, run: &Run, at: Time) -> Self {
-        Self { reason, link: Some(run.to_link(RunPosition::end_of(at.min(run.end)), None)) }
-    }
-
-    fn violation(run: &Run, guarantee: &str, sentence: &str, at: Time) -> Self {
-        let title = run::guarantees::describe_violated(run.lab(), guarantee, sentence).title.into_owned();
-        let reason = FailureReason::Violation {
-            guarantee: guarantee.to_owned(),
-            title,
-            sentence: sentence.to_owned(),
-        };
-        Self::new(reason, run, at)
-    }
-
-    /// The failing run, and the position at which to show it.
-    pub fn open(&self) -> Option<ParsedRun> {
-        Run::from_link(self.link.as_ref()?, catalog::labs()).ok()
-    }
-}
 
 /// One test of one program, in progress.
 pub struct TestRunner {
@@ -205,7 +88,7 @@ impl TestRunner {
             Stage::Delegated | Stage::Done(_) => {}
         }
         let Stage::Done(outcome) = &self.stage else { return None };
-        Some(TestResult::new(&self.test, self.events, outcome.clone()))
+        Some(self.test.result(self.events, outcome.clone()))
     }
 
     /// Runs the test to its end. Its search must not have been taken.
@@ -251,7 +134,7 @@ impl TestRunner {
             None => self.outcome_without_failure(),
         };
         self.stage = Stage::Done(outcome.clone());
-        TestResult::new(&self.test, self.events, outcome)
+        self.test.result(self.events, outcome)
     }
 
     /// Roughly how much of the test is done, from 0 to 1.
@@ -357,46 +240,6 @@ impl ScriptedRun {
                 run.seed
             ));
         }
-        let mut statuses = playback.guarantee_statuses().iter();
-        let mut undecided =
-            statuses.find(|it| it.counts_toward_run_failure() && it.holds.is_none()).map(|it| it.guarantee);
-        for Requirement { text, test } in requirements {
-            let measured = match test {
-                RequirementTest::Condition(it) if it.holds(playback, ConditionEventWindow::default()) => {
-                    continue;
-                }
-                RequirementTest::Condition(condition) => condition.describe_measurements(playback),
-                RequirementTest::Limit(limit) => {
-                    let (measure, value) = playback.measure_values()[limit.index];
-                    if limit.excess(value) <= 0.0 {
-                        continue;
-                    }
-                    let name = run.lab().names().alias_or_id(NameKind::Measure, measure.id);
-                    let amount = with_unit(&((value * 100.0).round() / 100.0), measure.unit);
-                    Some(format!(
-                        "{name} is {}",
-                        if value.is_finite() { amount.as_str() } else { "undefined" }
-                    ))
-                }
-                RequirementTest::Guarantee(id) => match guarantee_holds(playback, id) {
-                    Ok(Some(true)) => continue,
-                    Ok(Some(false)) => None,
-                    Ok(None) => {
-                        undecided = Some(*id);
-                        continue;
-                    }
-                    Err(reason) => Some(reason),
-                },
-            };
-            let reason = FailureReason::Requirement { text: text.clone(), measured };
-            return TestOutcome::Failed(TestFailure::new(reason, run, run.end));
-        }
-        undecided.map_or(TestOutcome::Passed, |id| {
-            let title = run::guarantees::describe_guarantee(run.lab(), id).title;
-            TestOutcome::Undecided(format!(
-                "the checker could not tell whether “{title}” holds with seed {}",
-                run.seed
-            ))
-        })
+        super::unmet::check(requirements, playback)
     }
 }
