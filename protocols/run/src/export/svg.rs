@@ -143,9 +143,9 @@ fn mix_colours(from: Rgb, to: Rgb, fraction: f64) -> Rgb {
     [channel(0), channel(1), channel(2)]
 }
 
-fn escape_xml(text: &str) -> String {
-    let plain: String = collapse_whitespace(text).chars().filter(|c| !c.is_control()).collect();
-    plain.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+/// Escapes a label or a tooltip, and puts it on one line.
+fn escape_line(text: &str) -> String {
+    super::escape_markup(&collapse_whitespace(text))
 }
 
 impl SvgWriter<'_> {
@@ -174,7 +174,7 @@ impl SvgWriter<'_> {
     }
 
     fn draw_text(&mut self, (x, y): (f64, f64), anchor: &str, colour: Rgb, text: &str) {
-        let (colour, text) = (hex_colour(colour), escape_xml(text));
+        let (colour, text) = (hex_colour(colour), escape_line(text));
         self.write_line(format_args!(
             "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" fill=\"{colour}\">{text}</text>"
         ));
@@ -182,7 +182,7 @@ impl SvgWriter<'_> {
 
     fn draw_header(&mut self, height: f64, omits_heartbeats: bool) {
         let width = self.style.width;
-        let title = escape_xml(self.source.title);
+        let title = escape_line(self.source.title);
         let (from, to) = (self.selection.from, self.selection.to);
         self.write_line(format_args!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" \
@@ -289,7 +289,7 @@ impl SvgWriter<'_> {
             MessageOutcome::InFlight => "in flight".to_owned(),
             lost => format!("{} at {}", lost.description(), arrow.ended),
         };
-        let title = escape_xml(&format!("{kind} {}→{}: sent {}, {title}", arrow.from, arrow.to, arrow.sent));
+        let title = escape_line(&format!("{kind} {}→{}: sent {}, {title}", arrow.from, arrow.to, arrow.sent));
         let width = if faint { 0.8 } else { 1.3 };
         self.write_line(format_args!(
             "<g stroke=\"{colour}\" fill=\"none\" stroke-width=\"{width}\"><title>{title}</title>\
@@ -337,7 +337,7 @@ impl SvgWriter<'_> {
         if place[2] > self.right_edge_x() || placed_label_boxes.iter().any(meets) {
             return;
         }
-        let (ground, kind) = (hex_colour(self.style.ground), escape_xml(kind));
+        let (ground, kind) = (hex_colour(self.style.ground), escape_line(kind));
         self.write_line(format_args!(
             "<text x=\"{:.1}\" y=\"{y:.1}\" font-size=\"10\" fill=\"{colour}\" stroke=\"{ground}\" stroke-width=\"3\" \
              paint-order=\"stroke\">{kind}</text>",
@@ -351,7 +351,7 @@ impl SvgWriter<'_> {
     fn draw_lane(&mut self, lane: &sim::timeline_data::TimelineLane) {
         let Some(y) = self.lane_y_by_actor.get(&lane.actor).copied() else { return };
         let soft = self.style.soft;
-        let name = escape_xml(&lane.name);
+        let name = escape_line(&lane.name);
         self.write_line(format_args!(
             "<text x=\"{:.1}\" y=\"{:.1}\" text-anchor=\"end\" font-weight=\"600\" font-size=\"12\" fill=\"{}\">{name}</text>",
             LEFT_MARGIN - 12.0,
@@ -401,7 +401,7 @@ impl SvgWriter<'_> {
         match state {
             TimelineActorState::Role(role) => {
                 let colour = hex_colour(self.role_colour(role.rank));
-                let title = escape_xml(&format!(
+                let title = escape_line(&format!(
                     "{}, {} {}",
                     self.source.trace.names().title(sim::names::NameKind::Role, role.label),
                     self.source.version,
@@ -466,7 +466,7 @@ impl SvgWriter<'_> {
                 continue;
             };
             let (x, colour) = (self.time_to_x(record.at), hex_colour(self.style.soft));
-            let title = escape_xml(&describe_event(self.source, EventId(at as u64), record));
+            let title = escape_line(&describe_event(self.source, EventId(at as u64), record));
             self.write_line(format_args!(
                 "<path stroke=\"{colour}\" d=\"M{x:.1} {:.1}v7\"><title>timer, {}: {title}</title></path>",
                 y - 3.5,
@@ -482,7 +482,7 @@ impl SvgWriter<'_> {
             let Some(y) = self.lane_y_by_actor.get(&fact.actor).copied() else { continue };
             let (x, colour, ground) =
                 (self.time_to_x(fact.at), hex_colour(self.style.text), hex_colour(self.style.ground));
-            let title = escape_xml(&fact.sentence);
+            let title = escape_line(&fact.sentence);
             self.write_line(format_args!(
                 "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3\" fill=\"{colour}\" stroke=\"{ground}\">\
                  <title>{title}, {}</title></circle>",
@@ -524,7 +524,7 @@ impl SvgWriter<'_> {
         let open = matches!(operation.outcome, OperationOutcome::Pending | OperationOutcome::Unknown)
             || operation.completed.is_some_and(|at| at > self.selection.to);
         let (top, bottom) = (y - 8.0, y + 8.0);
-        let title = escape_xml(&format!(
+        let title = escape_line(&format!(
             "{} {}, {} to {until}",
             operation.client,
             operation.result_label(),
@@ -578,7 +578,7 @@ impl SvgWriter<'_> {
             let faint = mark.by_chaos || mark.nothing_to_do;
             let colour =
                 if faint { mix_colours(self.style.soft, self.style.ground, 0.4) } else { self.style.soft };
-            let title = escape_xml(&format!(
+            let title = escape_line(&format!(
                 "{}: {}",
                 mark.at,
                 source.trace.names().reformat_with_aliases(&mark.text)
