@@ -6,6 +6,7 @@ use proptest::test_runner::RngSeed;
 
 use super::tests::Shelf;
 use super::*;
+use crate::state::storage::keys::Key;
 use crate::action::{RunEdit, UiAction};
 use crate::state::storage::saved_state::{MAX_SAVED_BYTES, ThemeChoice};
 
@@ -181,7 +182,7 @@ fn conflicting_work_on_a_problem_is_kept() {
         window.end_frame();
     }
     assert!(b.was_told("this problem"));
-    assert_eq!(stored(&shelf).backups_of("work on x"), ["[1]"]);
+    assert_eq!(stored(&shelf).backups_of(&Key::Work("x".to_owned())), ["[1]"]);
 }
 
 #[test]

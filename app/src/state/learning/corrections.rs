@@ -11,6 +11,7 @@ use super::user_lessons::UserLessonContent;
 use crate::state::State;
 use crate::state::problems::assignment::assignment_link_params;
 use crate::state::problems::practice::start_action;
+use crate::state::storage::keys::Key;
 use crate::state::storage::saved_state::SavedUserProgram;
 
 fn folder_text(folder: &LessonFolder) -> String {
@@ -30,19 +31,19 @@ fn students_copy(assignment: &Assignment, student: &str, answers: &[String]) -> 
 }
 
 impl State {
-    /// The key in `SavedState::programs` of the name of the file that `text` was downloaded from.
-    fn source_key(&self, text: &str) -> String {
+    /// The key of the name of the file that `text` was downloaded from.
+    fn source_key(&self, text: &str) -> Key {
         let site = self.page_address.rsplit_once('/').map_or("", |(folder, _)| folder);
-        format!("source of {:x}", sim::digest::hash_of(format!("{site} {text}").as_str()))
+        Key::Source(format!("{:x}", sim::digest::hash_of(format!("{site} {text}").as_str())))
     }
 
     fn source_of(&self, text: &str) -> Option<&str> {
-        Some(&self.saved.programs.get(&self.source_key(text))?.run)
+        self.saved.text_of(&self.source_key(text))
     }
 
     fn record_source(&mut self, source: &str, text: &str) {
         let key = self.source_key(text);
-        self.saved.programs.insert(key, SavedUserProgram { run: source.to_owned(), edition: 1 });
+        *self.saved.entry_mut(&key) = SavedUserProgram { run: source.to_owned(), edition: 1 };
     }
 
     /// Records that the saved lessons came from the hosted file `source`.

@@ -8,16 +8,13 @@ use super::percent_encoding::{percent_decode, percent_encode};
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
 use crate::state::problems::{practice, project};
+use crate::state::storage::keys::Key;
 
 #[derive(PartialEq)]
 pub(in crate::state) enum ProblemAddress {
     BuiltIn(String),
     Stage(String),
     Saved(String),
-}
-
-fn link_key(name: &str) -> String {
-    format!("link to {name}")
 }
 
 impl ProblemAddress {
@@ -59,8 +56,8 @@ impl State {
                 .cloned()
                 .ok_or_else(|| format!("There is no stage called “{id}”. Choose one under “Project”")),
             ProblemAddress::Saved(name) => {
-                let link = self.saved.programs.get(&link_key(name));
-                link.and_then(|it| lessons::assignment::link::read(&it.run).ok().flatten()).ok_or_else(|| {
+                let link = self.saved.text_of(&Key::AssignmentLink(name.clone()));
+                link.and_then(|link| lessons::assignment::link::read(link).ok().flatten()).ok_or_else(|| {
                     format!("“{name}” is not saved in this browser. Open your teacher's link instead")
                 })
             }
@@ -74,9 +71,10 @@ impl State {
         if let (Some(ProblemAddress::Saved(name)), Some(open)) =
             (ProblemAddress::parse(address), &self.assignment)
         {
-            let (key, link) = (link_key(&name), open.unanswered_link_param());
-            if self.saved.programs.get(&key).is_none_or(|it| it.run != link) {
-                self.saved.store_program(&key, link);
+            let key = Key::AssignmentLink(name);
+ let link = open.unanswered_link_param();
+            if self.saved.text_of(&key) != Some(link.as_str()) {
+                self.saved.store_text(&key, link);
             }
         }
     }

@@ -12,7 +12,7 @@ use super::assignment::ActiveAssignment;
 use crate::action::UiAction;
 use crate::state::State;
 use crate::state::programs::challenge::assignment_exercise_id;
-use crate::state::programs::drafts::DRAFT_KEY_PREFIX;
+use crate::state::storage::keys::Key;
 use crate::state::storage::saved_state::SavedState;
 
 pub(crate) const PROJECT_SUMMARY: &str = "Build a distributed store in Python, stage by stage: from one server, through Raft, to \
@@ -85,8 +85,7 @@ impl ActiveAssignment {
 
 impl SavedState {
     fn stage_draft(&self, stage: &Stage) -> Option<&str> {
-        let key = format!("{DRAFT_KEY_PREFIX}{}", assignment_exercise_id(stage.title));
-        self.programs.get(&key).map(|draft| draft.run.as_str())
+        self.text_of(&Key::Draft(assignment_exercise_id(stage.title)))
     }
 
     /// A stage's completed "steps" are its scores, such as `3/7`, so that tabs merge them.

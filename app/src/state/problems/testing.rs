@@ -8,10 +8,11 @@ use super::test_suite::{DebuggedFailure, TestSuite};
 use crate::action::{Answer, AppPage, Selection, TestAction};
 use crate::state::State;
 use crate::state::failures::search::{POLL_INTERVAL_SECONDS, with_program_of};
+use crate::state::storage::keys::Key;
 
 impl ActiveAssignment {
-    fn results_key(&self) -> String {
-        format!("test results of {}", self.work_name())
+    fn results_key(&self) -> Key {
+        Key::TestResults(self.work_name())
     }
 }
 
@@ -58,8 +59,8 @@ impl State {
         let (task, key) = (open.unanswered_text(), open.results_key());
         let Some(suite) = &mut open.suite else { return };
         suite.set_program(program, &open.definition, &task);
-        if let Some(saved) = self.saved.programs.get(&key).filter(|_| is_first) {
-            suite.load_results(&saved.run);
+        if let Some(saved) = self.saved.text_of(&key).filter(|_| is_first) {
+            suite.load_results(saved);
         }
     }
 
@@ -144,7 +145,7 @@ impl State {
         // A teacher who opens a submission has done no work.
         let Some(open) = self.assignment.as_ref().filter(|open| !open.shows_outside_work()) else { return };
         let Some(suite) = &open.suite else { return };
-        self.saved.store_program(&open.results_key(), suite.results_to_json());
+        self.saved.store_text(&open.results_key(), suite.results_to_json());
         if let Some(stage) = open.stage() {
             self.saved.record_stage_progress(stage, suite.marks().passed, suite.tests().len());
         }

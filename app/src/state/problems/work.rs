@@ -16,8 +16,7 @@ use super::choices::{Choices, WorkTracker};
 use super::record::{Fact, digest};
 use crate::action::WorkAction;
 use crate::state::State;
-use crate::state::storage::copies::CopyKind;
-use crate::state::storage::merge::WORK_KEY_PREFIX;
+use crate::state::storage::keys::{CopyKind, Key};
 use crate::state::storage::saved_state::SavedState;
 
 const MAX_UNDOABLE_COMMANDS: usize = 20;
@@ -37,8 +36,8 @@ pub(crate) struct OtherCopy<'a> {
     pub summary: String,
 }
 
-fn student_key(assignment: &Assignment) -> String {
-    format!("student of {}", assignment.title)
+fn student_key(assignment: &Assignment) -> Key {
+    Key::Student(assignment.title.clone())
 }
 
 impl ActiveAssignment {
@@ -51,8 +50,8 @@ impl ActiveAssignment {
         }
     }
 
-    pub(in crate::state) fn work_key(&self) -> String {
-        format!("{WORK_KEY_PREFIX}{}", self.work_name())
+    pub(in crate::state) fn work_key(&self) -> Key {
+        Key::Work(self.work_name())
     }
 
     fn starting_run(&self) -> Option<&Run> {
@@ -188,7 +187,7 @@ impl ActiveAssignment {
 
 impl SavedState {
     fn work_text(&self, open: &ActiveAssignment) -> Option<&str> {
-        self.programs.get(&open.work_key()).map(|it| it.run.as_str())
+        self.text_of(&open.work_key())
     }
 
     /// The saved work, if `open` does not continue it: another tab has changed it, or `open` came from a link.
@@ -202,7 +201,7 @@ impl SavedState {
         if let Some(unseen) = self.unseen_work_text(open).map(str::to_owned) {
             self.keep_copy(CopyKind::Conflict, &open.work_key(), &unseen);
         }
-        self.store_program(&open.work_key(), text.clone());
+        self.store_text(&open.work_key(), text.clone());
         open.work = WorkTracker { base: Some(text), seen: Some((run.clone(), work.choices)) };
     }
 
@@ -224,14 +223,14 @@ impl SavedState {
 
     /// The ID that was last entered for `assignment`.
     pub(crate) fn last_student(&self, assignment: &Assignment) -> Option<&str> {
-        self.programs.get(&student_key(assignment)).map(|it| it.run.as_str())
+        self.text_of(&student_key(assignment))
     }
 
     pub(super) fn remember_student(&mut self, open: &ActiveAssignment) {
         if let Some(student) = &open.scheme.student
             && self.last_student(open.definition()) != Some(student.as_str())
         {
-            self.store_program(&student_key(open.definition()), student.clone());
+            self.store_text(&student_key(open.definition()), student.clone());
         }
     }
 }

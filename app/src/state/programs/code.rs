@@ -9,6 +9,7 @@ use sim::{Lab, RunPosition, Time};
 use super::language::language_setting;
 use crate::action::SidePanelTab;
 use crate::state::State;
+use crate::state::storage::keys::Key;
 use crate::state::storage::saved_state::SavedState;
 use crate::state::workbench::playback_speed::PlaybackDirection;
 
@@ -24,20 +25,18 @@ fn language_of(run: &Run) -> Language {
     Language::of(text.unwrap_or_default())
 }
 
-/// The key under which a lab's program in `language` is kept while the learner works in the other language.
-fn inactive_program_key(lab: &str, language: Language) -> String {
-    format!("{lab} in {}", language.name())
+fn inactive_program_key(lab: &str, language: Language) -> Key {
+    Key::InactiveLabProgram { lab: lab.to_owned(), language }
 }
 
 impl SavedState {
-    /// Stores `text` in [`SavedState::programs`] as the newest edition under `key`.
-    pub(in crate::state) fn store_program(&mut self, key: &str, text: String) {
-        let saved = self.programs.entry(key.to_owned()).or_default();
-        (saved.run, saved.edition) = (text, saved.edition.saturating_add(1));
+    fn program_run(&self, key: &Key) -> Option<Run> {
+        Some(Run::parse(self.text_of(key)?, catalog::labs()).ok()?.run)
     }
 
-    fn program_run(&self, key: &str) -> Option<Run> {
-        Some(Run::parse(&self.programs.get(key)?.run, catalog::labs()).ok()?.run)
+    /// The latest program of the lab with this ID, as a run without commands.
+    fn latest_program_run(&self, lab: &str) -> Option<Run> {
+        self.program_run(&Key::LabProgram(lab.to_owned()))
     }
 }
 
@@ -75,7 +74,7 @@ impl State {
     /// Returns the run to show when the user opens `lab`. If the user has saved a program for this lab, the run has that program
     /// and the settings saved with it. Otherwise it is the lab's default run, in the learner's language.
     pub(in crate::state) fn saved_or_default_run(&self, lab: &'static dyn Lab) -> Run {
-        let saved = self.saved.program_run(lab.about().id).filter(|run| run.parameters.code().is_some());
+        let saved = self.saved.latest_program_run(lab.about().id).filter(|run| run.parameters.code().is_some());
         saved.unwrap_or_else(|| {
             let mut run = Run::new(lab);
             if lab.code(&run.parameters).is_some() {
@@ -88,7 +87,7 @@ impl State {
     /// Runs the learner's saved program in `language` with its settings, or else the built-in program in that language.
     pub(super) fn load_lab_program_in(&mut self, language: Language) {
         let id = self.lab().about().id;
-        let latest = self.saved.program_run(id).filter(|run| language_of(run) == language);
+        let latest = self.saved.latest_program_run(id).filter(|run| language_of(run) == language);
         let saved = latest.or_else(|| self.saved.program_run(&inactive_program_key(id, language)));
         let mut run = saved.filter(|run| run.parameters.code().is_some()).unwrap_or_else(|| {
             let mut run = Run::new(self.lab());
@@ -112,10 +111,10 @@ impl State {
         }
         let mut run = Run::new(self.lab());
         run.parameters = self.playback.run().parameters.clone();
-        if let Some(old) = self.saved.program_run(id).filter(|old| language_of(old) != language_of(&run)) {
-            self.saved.store_program(&inactive_program_key(id, language_of(&old)), old.to_text(None, None));
+        if let Some(old) = self.saved.latest_program_run(id).filter(|old| language_of(old) != language_of(&run)) {
+            self.saved.store_text(&inactive_program_key(id, language_of(&old)), old.to_text(None, None));
         }
-        self.saved.store_program(id, run.to_text(None, None));
+        self.saved.store_text(&Key::LabProgram(id.to_owned()), run.to_text(None, None));
     }
 
     /// Runs a new program on all nodes, and marks on the timeline where the run first diverges from the previous one.

@@ -13,14 +13,10 @@ use sim::code::{Language, ProgramSource, files};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::state::programs::challenge::step_exercise_id;
-use crate::state::storage::copies::CopyKind;
-use crate::state::storage::saved_state::SavedUserProgram;
+use crate::state::storage::keys::{CopyKind, Key};
 
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
 const DRAFT_BACKUP_THRESHOLD_BYTES: usize = 100;
-
-/// The keys of drafts in `SavedState::programs` start with this.
-pub(in crate::state) const DRAFT_KEY_PREFIX: &str = "draft of ";
 
 /// The number of earlier versions that a draft is known to descend from.
 const MAX_DRAFT_ANCESTORS: usize = 64;
@@ -41,21 +37,11 @@ fn loses_a_file(old: &str, new: &str) -> bool {
     new.len() < old.len() || old.iter().zip(&new).any(|(old, new)| is_mostly_rewritten(old.text, new.text))
 }
 
-/// The key of a lesson step's draft. Each edition of a built-in lesson has its own drafts, and Rhai's have the released keys.
-pub(super) fn step_draft_key(lesson: &str, step: &str, edition: Language) -> String {
+/// The ID of a lesson step's draft. Each edition of a built-in lesson has its own drafts, and Rhai's have the released IDs.
+pub(super) fn step_draft_id(lesson: &str, step: &str, edition: Language) -> String {
     let suffix =
         if edition == Language::Python && editions::has_editions(lesson) { " in Python" } else { "" };
-    format!("{DRAFT_KEY_PREFIX}{}{suffix}", step_exercise_id(lesson, step))
-}
-
-/// The key of the [`program_digest`]s of the programs that were running while a draft was edited, newest first.
-pub(in crate::state) fn ancestors_key(draft_key: &str) -> String {
-    format!("ancestors of {draft_key}")
-}
-
-/// The key of the latest program that passed a lesson step's tests.
-fn passed_program_key(draft_key: &str) -> String {
-    format!("passed {draft_key}")
+    format!("{}{suffix}", step_exercise_id(lesson, step))
 }
 
 fn program_digest(text: &str) -> String {
@@ -65,9 +51,18 @@ fn program_digest(text: &str) -> String {
 impl State {
     /// The key under which the editor's text is saved.
     pub fn editor_draft_storage_key(&self) -> Option<String> {
+        self.draft_key().map(|key| key.to_string())
+    }
+
+    fn draft_key(&self) -> Option<Key> {
+        self.draft_id().map(Key::Draft)
+    }
+
+    /// Identifies the draft of the open lesson step, assignment or lab.
+    pub(in crate::state) fn draft_id(&self) -> Option<String> {
         match (&self.assignment, &self.lesson) {
             _ if self.is_counterexample_open() => None,
-            (None, Some(open)) => Some(step_draft_key(
+            (None, Some(open)) => Some(step_draft_id(
                 open.lesson_id(),
                 &open.current_step().id,
                 editions::language_of(open.lesson()),
@@ -76,9 +71,9 @@ impl State {
                 // The labs that assignments define share one ID.
                 let about = self.lab().about();
                 let lab = if catalog::lab(about.id).is_some() { about.id } else { about.title };
-                Some(format!("{DRAFT_KEY_PREFIX}lab {lab} in {}", self.program_language().name()))
+                Some(format!("lab {lab} in {}", self.program_language().name()))
             }
-            _ => self.exercise_id().map(|exercise| format!("{DRAFT_KEY_PREFIX}{exercise}")),
+            _ => self.exercise_id(),
         }
     }
 
@@ -97,32 +92,32 @@ impl State {
     }
 
     fn draft_ancestors(&self) -> impl Iterator<Item = &str> {
-        let saved =
-            self.editor_draft_storage_key().and_then(|key| self.saved.programs.get(&ancestors_key(&key)));
-        saved.into_iter().flat_map(|saved| saved.run.split(' '))
+        let saved = self.draft_id().and_then(|id| self.saved.text_of(&Key::DraftAncestors(id)));
+        saved.into_iter().flat_map(|digests| digests.split(' '))
     }
 
     /// `is_continued` says whether `text` is an edit of the old draft.
     fn store_draft(&mut self, text: &str, is_continued: bool) {
-        let Some(key) = self.editor_draft_storage_key() else { return };
+        let Some(id) = self.draft_id() else { return };
         let running = program_digest(self.program_text().unwrap_or_default());
         let older = self.draft_ancestors().filter(|digest| is_continued && *digest != running);
         let ancestors =
             Vec::from_iter([running.as_str()].into_iter().chain(older).take(MAX_DRAFT_ANCESTORS)).join(" ");
-        self.saved.store_program(&ancestors_key(&key), ancestors);
-        let saved = self.saved.programs.entry(key.clone()).or_default();
-        let edition = saved.edition.saturating_add(1);
-        let old = std::mem::replace(saved, SavedUserProgram { run: text.to_owned(), edition });
-        let is_replaced = !is_continued && !old.run.is_empty() || loses_a_file(&old.run, text);
+        self.saved.store_text(&Key::DraftAncestors(id.clone()), ancestors);
+
+        let key = Key::Draft(id);
+        let old = std::mem::take(&mut self.saved.entry_mut(&key).run);
+        self.saved.store_text(&key, text.to_owned());
+        let is_replaced = !is_continued && !old.is_empty() || loses_a_file(&old, text);
         if is_replaced {
-            self.saved.keep_copy(CopyKind::Backup, &key, &old.run);
+            self.saved.keep_copy(CopyKind::Backup, &key, &old);
         }
     }
 
     /// Returns the backups of the current draft, newest first. A backup is made when another program takes the draft's place, a
     /// single edit deletes a file or replaces most of it, or two windows edit the draft.
     pub fn draft_backups(&self) -> Vec<&str> {
-        self.editor_draft_storage_key().map_or_else(Vec::new, |key| self.saved.backups_of(&key))
+        self.draft_key().map_or_else(Vec::new, |key| self.saved.backups_of(&key))
     }
 
     /// The learner's programs that the editor can load: the draft if another program hides it, and then the backups.
@@ -137,13 +132,12 @@ impl State {
 
     /// Whether `text` is an earlier draft that a draft from another window or device replaced.
     pub(crate) fn is_conflicting_draft(&self, text: &str) -> bool {
-        self.editor_draft_storage_key()
-            .is_some_and(|key| self.saved.find_copy(CopyKind::Conflict, &key, text).is_some())
+        self.draft_key().is_some_and(|key| self.saved.find_copy(CopyKind::Conflict, &key, text).is_some())
     }
 
     /// The saved draft of the open lesson step, assignment or lab.
     pub fn saved_program_draft(&self) -> Option<&str> {
-        Some(&self.saved.programs.get(&self.editor_draft_storage_key()?)?.run)
+        self.saved.text_of(&self.draft_key()?)
     }
 
     /// The learner's saved program from the earlier lesson step that the current step builds on, if there is one.
@@ -155,7 +149,7 @@ impl State {
         } else {
             self.saved.lesson_language(lesson)
         };
-        Some(&self.saved.programs.get(&step_draft_key(lesson, step, edition))?.run)
+        self.saved.text_of(&Key::Draft(step_draft_id(lesson, step, edition)))
     }
 
     /// Replaces the starter program with the learner's own on entering a lesson step that builds on an earlier one. A program
@@ -181,11 +175,9 @@ impl State {
     }
 
     fn try_restore_pass(&mut self) -> bool {
-        let passed = self
-            .editor_draft_storage_key()
-            .and_then(|key| self.saved.programs.get(&passed_program_key(&key)));
+        let passed = self.draft_id().and_then(|id| self.saved.text_of(&Key::PassedProgram(id)));
         let Some((passed, tests)) = passed.zip(self.required_test_count()) else { return false };
-        self.playback.set_program(Some(ProgramSource::new(&passed.run)));
+        self.playback.set_program(Some(ProgramSource::new(passed)));
         self.playback.jump_to(self.position_after_pending_seek());
         self.playback.record_violation_free_runs(&self.playback.parameters().clone(), tests);
         true
@@ -201,10 +193,9 @@ impl State {
         let is_provided = course.lesson().programs.iter().any(|(_, text)| text == code.text());
         let is_own =
             self.saved_program_draft() == Some(code.text()) || self.restorable_program_draft().is_some();
-        if let Some(key) =
-            self.editor_draft_storage_key().filter(|_| is_own && self.passed_search().is_some())
+        if let Some(id) = self.draft_id().filter(|_| is_own && self.passed_search().is_some())
         {
-            self.saved.store_program(&passed_program_key(&key), code.text().to_owned());
+            self.saved.store_text(&Key::PassedProgram(id), code.text().to_owned());
         }
         let Some(course) = &self.lesson else { return };
         if !is_provided

@@ -6,18 +6,13 @@ use lessons::{editions, step_references};
 use run::Playback;
 use sim::code::Language;
 
-use super::drafts::step_draft_key;
+use super::drafts::step_draft_id;
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
+use crate::state::storage::keys::Key;
 use crate::state::storage::saved_state::SavedState;
 
 const LANGUAGES: [Language; 2] = [Language::Python, Language::Rhai];
-/// The key of the learner's latest choice, wherever it was made.
-const LATEST_CHOICE_KEY: &str = "language";
-
-fn lesson_choice_key(lesson: &str) -> String {
-    format!("language of {lesson}")
-}
 
 /// The assignment that selects `language`, such as `language=python`.
 pub(crate) fn language_setting(language: Language) -> String {
@@ -25,14 +20,14 @@ pub(crate) fn language_setting(language: Language) -> String {
 }
 
 impl SavedState {
-    fn chosen_language(&self, key: &str) -> Option<Language> {
-        let name = &self.programs.get(key)?.run;
+    fn chosen_language(&self, key: &Key) -> Option<Language> {
+        let name = self.text_of(key)?;
         LANGUAGES.into_iter().find(|language| language.name() == name)
     }
 
     /// The language for new work.
     pub(super) fn preferred_language(&self) -> Language {
-        self.chosen_language(LATEST_CHOICE_KEY).unwrap_or(Language::Python)
+        self.chosen_language(&Key::LatestLanguage).unwrap_or(Language::Python)
     }
 
     /// The language in which a built-in lesson opens: the one chosen in it, or else that of its drafts, or else that of the
@@ -44,14 +39,14 @@ impl SavedState {
                 lesson
                     .steps
                     .iter()
-                    .any(|step| self.programs.contains_key(&step_draft_key(id, &step.id, *language)))
+                    .any(|step| self.text_of(&Key::Draft(step_draft_id(id, &step.id, *language))).is_some())
             };
             let mut continued =
                 lesson.steps.iter().filter_map(|step| step.step_supplying_starting_program(lesson));
             let earlier = continued.find(|(other, _)| *other != id);
             LANGUAGES.into_iter().find(has_draft).or_else(|| Some(self.lesson_language(earlier?.0)))
         };
-        self.chosen_language(&lesson_choice_key(id))
+        self.chosen_language(&Key::LessonLanguage(id.to_owned()))
             .or_else(of_earlier_work)
             .unwrap_or(self.preferred_language())
     }
@@ -102,9 +97,9 @@ impl State {
         else {
             return false;
         };
-        self.saved.store_program(LATEST_CHOICE_KEY, language.name().to_owned());
+        self.saved.store_text(&Key::LatestLanguage, language.name().to_owned());
         if let Some(open) = &self.lesson {
-            self.saved.store_program(&lesson_choice_key(open.lesson_id()), language.name().to_owned());
+            self.saved.store_text(&Key::LessonLanguage(open.lesson_id().to_owned()), language.name().to_owned());
             self.begin_lesson(&open.step_permalink_id());
         } else {
             self.load_lab_program_in(language);
@@ -132,7 +127,7 @@ mod tests {
     #[test]
     fn a_released_rhai_draft_keeps_its_lesson_and_the_later_stages_in_rhai() {
         let mut saved = SavedState::default();
-        saved.store_program("draft of lesson build-raft-election#implement", RHAI.to_owned());
+        saved.store_text(&Key::Draft("lesson build-raft-election#implement".to_owned()), RHAI.to_owned());
         saved.lesson = Some(("build-raft-election~implement".to_owned(), 1));
         let mut state = State::restore_lesson_or_run(saved);
         assert_eq!(

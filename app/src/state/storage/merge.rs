@@ -14,25 +14,48 @@
 
 use sim::ordered::SortedMap;
 
-use super::copies::CopyKind;
+use super::keys::{CopyKind, Key};
 use super::saved_state::{PanelLayout, Preferences, SavedState, SavedUserProgram};
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
-use crate::state::programs::drafts::{DRAFT_KEY_PREFIX, ancestors_key};
-
-pub(in crate::state) const WORK_KEY_PREFIX: &str = "work on ";
 
 /// The result of a three-way merge.
 pub(crate) struct Merge {
     /// The state to store.
     pub(crate) saved: SavedState,
     /// The keys whose stored text became a conflicting copy.
-    conflicts: Vec<String>,
+    conflicts: Vec<Key>,
 }
 
-/// Whether `key` holds the learner's own work, as opposed to a choice or bookkeeping.
-fn is_work(key: &str) -> bool {
-    key.starts_with(DRAFT_KEY_PREFIX) || key.starts_with(WORK_KEY_PREFIX)
+/// What happens to an entry of [`SavedState::programs`] that two windows have changed.
+#[derive(Clone, Copy, PartialEq)]
+enum MergeRule {
+    /// The later change wins, and the other becomes a conflicting copy. This is for the learner's own work.
+    KeepBoth,
+    /// The later change wins. This is for choices and bookkeeping.
+    KeepLater,
+    /// The copies of one original are combined, whichever slots they are in.
+    CombineCopies,
+}
+
+impl MergeRule {
+    fn of(key: &Key) -> Self {
+        match key {
+            Key::Draft(_) | Key::Work(_) => Self::KeepBoth,
+            Key::DraftAncestors(_)
+            | Key::PassedProgram(_)
+            | Key::LabProgram(_)
+            | Key::InactiveLabProgram { .. }
+            | Key::LatestLanguage
+            | Key::LessonLanguage(_)
+            | Key::TestResults(_)
+            | Key::AssignmentLink(_)
+            | Key::Student(_)
+            | Key::Source(_)
+            | Key::Unknown(_) => Self::KeepLater,
+            Key::Copy { .. } => Self::CombineCopies,
+        }
+    }
 }
 
 fn pick<T: PartialEq>(base: T, ours: T, stored: T) -> T {
@@ -111,29 +134,29 @@ impl SavedState {
         self.add_progress(other, &nothing);
         self.add_copies(other, &nothing);
         let mut has_conflict = false;
-        for (key, theirs) in other.originals() {
-            let ours = self.programs.entry(key.clone()).or_insert_with(|| theirs.clone());
+        for (key, theirs) in other.entries().filter(|(key, _)| MergeRule::of(key) != MergeRule::CombineCopies) {
+            let ours = self.programs.entry(key.to_string()).or_insert_with(|| theirs.clone());
             if ours.run == theirs.run {
                 ours.edition = ours.edition.max(theirs.edition);
                 continue;
             }
             let loser =
-                if prefers_theirs(ours, theirs) { self.supersede(key, theirs) } else { theirs.run.clone() };
-            has_conflict |= self.keep_conflicting_work(key, &loser);
+                if prefers_theirs(ours, theirs) { self.supersede(&key, theirs) } else { theirs.run.clone() };
+            has_conflict |= self.keep_conflicting_work(&key, &loser);
         }
         has_conflict
     }
 
     /// Stores `program` as the newest edition under `key`, and returns the text that it replaces.
-    fn supersede(&mut self, key: &str, program: &SavedUserProgram) -> String {
-        let stored = self.programs.entry(key.to_owned()).or_default();
+    fn supersede(&mut self, key: &Key, program: &SavedUserProgram) -> String {
+        let stored = self.entry_mut(key);
         stored.edition = program.edition.max(stored.edition.saturating_add(1));
         std::mem::replace(&mut stored.run, program.run.clone())
     }
 
     /// Keeps `text` as a conflicting copy if it is work that would otherwise be lost, and returns whether it is.
-    fn keep_conflicting_work(&mut self, key: &str, text: &str) -> bool {
-        let is_kept = is_work(key) && !text.is_empty() && self.text_of(key) != Some(text);
+    fn keep_conflicting_work(&mut self, key: &Key, text: &str) -> bool {
+        let is_kept = MergeRule::of(key) == MergeRule::KeepBoth && !text.is_empty() && self.text_of(key) != Some(text);
         if is_kept {
             self.keep_copy(CopyKind::Conflict, key, text);
         }
@@ -141,25 +164,32 @@ impl SavedState {
     }
 
     /// Returns the keys that conflict.
-    fn apply_programs(&mut self, base: &SavedState, ours: &SavedState) -> Vec<String> {
+    fn apply_programs(&mut self, base: &SavedState, ours: &SavedState) -> Vec<Key> {
         let mut conflicts = Vec::new();
-        for (key, program) in ours.originals() {
-            let (old, old_text) = (base.programs.get(key), base.text_of(key));
-            let is_changed = if is_work(key) { old_text != ours.text_of(key) } else { old != Some(program) };
+        for (key, program) in ours.entries() {
+            let old = base.entry(&key);
+            let old_text = base.text_of(&key);
+            let is_changed = match MergeRule::of(&key) {
+                MergeRule::KeepBoth => old_text != Some(program.run.as_str()),
+                MergeRule::KeepLater => old != Some(program),
+                MergeRule::CombineCopies => continue,
+            };
             // Browsers do not lock their storage, so another tab may have overwritten our last save without seeing it.
-            let is_lost = self.programs.get(key).map(|it| it.edition) < old.map(|it| it.edition);
+            let is_lost = self.entry(&key).map(|stored| stored.edition) < old.map(|old| old.edition);
             if !is_changed && !is_lost {
                 continue;
             }
+
             // Our text continues this copy. Keeping it would let two windows that take turns fill every slot.
-            if let Some(slot) = old_text.and_then(|text| self.find_copy(CopyKind::Conflict, key, text)) {
-                self.programs.remove(&slot);
+            if let Some(slot) = old_text.and_then(|text| self.find_copy(CopyKind::Conflict, &key, text)) {
+                self.remove_entry(&slot);
             }
-            let replaced = self.supersede(key, program);
-            if old_text != Some(replaced.as_str()) && self.keep_conflicting_work(key, &replaced) {
-                conflicts.push(key.clone());
+            let replaced = self.supersede(&key, program);
+            if old_text != Some(replaced.as_str()) && self.keep_conflicting_work(&key, &replaced) {
+                conflicts.push(key);
             }
         }
+
         self.programs.retain(|key, stored| {
             ours.programs.contains_key(key) || base.programs.get(key) != Some(&*stored)
         });
@@ -208,21 +238,20 @@ impl State {
     ///
     /// Work that is open here stays as it is on screen, so a later edit to it is recognised as a conflict.
     pub(crate) fn adopt(&mut self, merge: Merge) {
-        let SavedState { progress, field_guide, mut programs, .. } = merge.saved;
-        let mut open = Vec::from_iter(
-            self.editor_draft_storage_key().into_iter().flat_map(|key| [ancestors_key(&key), key]),
-        );
-        open.extend(self.assignment.as_ref().map(ActiveAssignment::work_key));
-        for key in open {
-            match self.saved.programs.remove(&key) {
-                Some(ours) => programs.entry(key).or_default().run = ours.run,
-                None => _ = programs.remove(&key),
+        let Merge { saved: mut merged, conflicts } = merge;
+        let draft = self.draft_id().into_iter().flat_map(|id| [Key::DraftAncestors(id.clone()), Key::Draft(id)]);
+        for key in draft.chain(self.assignment.as_ref().map(ActiveAssignment::work_key)) {
+            match self.saved.remove_entry(&key) {
+                Some(ours) => merged.entry_mut(&key).run = ours.run,
+                None => _ = merged.remove_entry(&key),
             }
         }
-        (self.saved.progress, self.saved.field_guide, self.saved.programs) =
-            (progress, field_guide, programs);
-        for key in merge.conflicts {
-            self.toasts.show_message(if key.starts_with(DRAFT_KEY_PREFIX) {
+        self.saved.progress = merged.progress;
+        self.saved.field_guide = merged.field_guide;
+        self.saved.programs = merged.programs;
+
+        for key in conflicts {
+            self.toasts.show_message(if matches!(key, Key::Draft(_)) {
                 "You also edited this program in another tab or window. Both versions are saved: the editor's menu has the other one"
             } else {
                 "You also worked on this problem in another tab or window. Both versions are saved"

@@ -1,8 +1,9 @@
 //! What is saved, restored or downloaded.
 
 pub mod backup;
-pub(super) mod copies;
+mod copies;
 pub mod deferred;
+pub(crate) mod keys;
 pub(crate) mod merge;
 pub(crate) mod progress_file;
 pub mod run_navigation;

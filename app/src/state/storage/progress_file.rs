@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 use sim::ordered::SortedMap;
 
-use super::copies::CopyKind;
+use super::keys::{CopyKind, Key};
 use super::saved_state::{
     LessonProgress, MAX_SAVED_BYTES, SavedState, SavedUserProgram, UserCausedViolation,
 };
@@ -113,7 +113,7 @@ impl SavedState {
     /// Returns the contents of a progress file.
     pub(crate) fn to_progress_file(&self) -> Vec<u8> {
         let mut programs = self.programs.clone();
-        programs.retain(|key, _| !matches!(CopyKind::of_slot(key), Some((CopyKind::Backup, _))));
+        programs.retain(|key, _| !matches!(Key::parse(key), Key::Copy { kind: CopyKind::Backup, .. }));
         let file = ProgressFile {
             potholes: KIND.to_owned(),
             version: VERSION,

@@ -271,8 +271,9 @@ pub struct SavedState {
     pub lesson: Option<(String, usize)>,
     /// The part of the page's URL after `#`, at the time of saving.
     pub address: Option<String>,
-    /// The code that the user has written. A lab's latest program is stored under the lab's ID. The editor's text for a lesson
-    /// step or an assignment is stored under `draft of EXERCISE_ID`.
+    /// The user's programs and other texts, such as test results. A lab's latest program is stored under the lab's ID. The editor's
+    /// text for a lesson step or an assignment is stored under `draft of EXERCISE_ID`.
+    // The app itself uses the typed keys in `keys.rs`.
     pub programs: SortedMap<String, SavedUserProgram>,
     /// The user-written lessons that were opened last. The open lesson may be one of them.
     pub folder: Option<lessons::LessonFolder>,

@@ -287,7 +287,7 @@ fn damaged_work_wins_nothing() {
             let entry =
                 serde_json::json!({ "start": start, "shown": RunPosition::START, "choices": choices });
             let key = open(&state).work_key();
-            state.saved.store_program(&key, entry.to_string());
+            state.saved.store_text(&key, entry.to_string());
             open_in(&mut state, text);
             assert_eq!((open(&state).is_passed(), state.playback.run().lab_id()), (false, "raft"), "{entry}");
         }
