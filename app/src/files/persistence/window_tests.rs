@@ -6,8 +6,8 @@ use proptest::test_runner::RngSeed;
 
 use super::tests::Shelf;
 use super::*;
-use crate::state::storage::keys::Key;
 use crate::action::{RunEdit, UiAction};
+use crate::state::storage::keys::Key;
 use crate::state::storage::saved_state::{MAX_SAVED_BYTES, ThemeChoice};
 
 struct Window {

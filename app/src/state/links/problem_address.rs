@@ -72,7 +72,7 @@ impl State {
             (ProblemAddress::parse(address), &self.assignment)
         {
             let key = Key::AssignmentLink(name);
- let link = open.unanswered_link_param();
+            let link = open.unanswered_link_param();
             if self.saved.text_of(&key) != Some(link.as_str()) {
                 self.saved.store_text(&key, link);
             }

@@ -74,7 +74,8 @@ impl State {
     /// Returns the run to show when the user opens `lab`. If the user has saved a program for this lab, the run has that program
     /// and the settings saved with it. Otherwise it is the lab's default run, in the learner's language.
     pub(in crate::state) fn saved_or_default_run(&self, lab: &'static dyn Lab) -> Run {
-        let saved = self.saved.latest_program_run(lab.about().id).filter(|run| run.parameters.code().is_some());
+        let saved =
+            self.saved.latest_program_run(lab.about().id).filter(|run| run.parameters.code().is_some());
         saved.unwrap_or_else(|| {
             let mut run = Run::new(lab);
             if lab.code(&run.parameters).is_some() {
@@ -111,7 +112,9 @@ impl State {
         }
         let mut run = Run::new(self.lab());
         run.parameters = self.playback.run().parameters.clone();
-        if let Some(old) = self.saved.latest_program_run(id).filter(|old| language_of(old) != language_of(&run)) {
+        if let Some(old) =
+            self.saved.latest_program_run(id).filter(|old| language_of(old) != language_of(&run))
+        {
             self.saved.store_text(&inactive_program_key(id, language_of(&old)), old.to_text(None, None));
         }
         self.saved.store_text(&Key::LabProgram(id.to_owned()), run.to_text(None, None));

@@ -193,8 +193,7 @@ impl State {
         let is_provided = course.lesson().programs.iter().any(|(_, text)| text == code.text());
         let is_own =
             self.saved_program_draft() == Some(code.text()) || self.restorable_program_draft().is_some();
-        if let Some(id) = self.draft_id().filter(|_| is_own && self.passed_search().is_some())
-        {
+        if let Some(id) = self.draft_id().filter(|_| is_own && self.passed_search().is_some()) {
             self.saved.store_text(&Key::PassedProgram(id), code.text().to_owned());
         }
         let Some(course) = &self.lesson else { return };

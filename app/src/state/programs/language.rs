@@ -99,7 +99,8 @@ impl State {
         };
         self.saved.store_text(&Key::LatestLanguage, language.name().to_owned());
         if let Some(open) = &self.lesson {
-            self.saved.store_text(&Key::LessonLanguage(open.lesson_id().to_owned()), language.name().to_owned());
+            self.saved
+                .store_text(&Key::LessonLanguage(open.lesson_id().to_owned()), language.name().to_owned());
             self.begin_lesson(&open.step_permalink_id());
         } else {
             self.load_lab_program_in(language);

@@ -49,13 +49,15 @@ impl SavedState {
         let newest = self.copies_of(key).iter().map(|copy| copy.edition).max().unwrap_or(0);
         let oldest = || kind.slots(key).min_by_key(|slot| self.entry(slot).map(|copy| copy.edition));
         if let Some(slot) = self.find_copy(kind, key, text).or_else(oldest) {
-            *self.entry_mut(&slot) = SavedUserProgram { run: text.to_owned(), edition: newest.saturating_add(1) };
+            *self.entry_mut(&slot) =
+                SavedUserProgram { run: text.to_owned(), edition: newest.saturating_add(1) };
         }
     }
 
     /// Adds the copies that `other` has and `base` lacks, whichever slots they are in.
     pub(super) fn add_copies(&mut self, other: &SavedState, base: &SavedState) {
-        let mut added = Vec::from_iter(other.entries().filter(|(slot, copy)| base.entry(slot) != Some(*copy)));
+        let mut added =
+            Vec::from_iter(other.entries().filter(|(slot, copy)| base.entry(slot) != Some(*copy)));
         added.order_by(|(_, copy)| copy.edition);
         for (slot, copy) in added {
             // A copy that `other` has renewed since `base` becomes the newest here too.

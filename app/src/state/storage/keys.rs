@@ -118,7 +118,8 @@ impl Key {
     fn parse_lab_program(text: &str) -> Option<Self> {
         let Some((lab, rest)) = text.split_once(' ') else { return Some(Self::LabProgram(text.to_owned())) };
         let name = rest.strip_prefix("in ")?;
-        let language = [Language::Python, Language::Rhai].into_iter().find(|language| language.name() == name)?;
+        let language =
+            [Language::Python, Language::Rhai].into_iter().find(|language| language.name() == name)?;
         Some(Self::InactiveLabProgram { lab: lab.to_owned(), language })
     }
 }
@@ -177,7 +178,10 @@ mod tests {
             (Key::Student("Echo".to_owned()), "student of Echo"),
             (Key::Source("81abdd89".to_owned()), "source of 81abdd89"),
             (copy(CopyKind::Backup, 3, Key::Draft(draft())), "backup 3 of draft of lesson abd#rule"),
-            (copy(CopyKind::Conflict, 0, Key::Work(name())), "conflict 0 of work on Work of art in Python by ada"),
+            (
+                copy(CopyKind::Conflict, 0, Key::Work(name())),
+                "conflict 0 of work on Work of art in Python by ada",
+            ),
         ] {
             assert_eq!(key.to_string(), text);
             assert_eq!(Key::parse(text), key);
@@ -187,8 +191,20 @@ mod tests {
     #[test]
     fn any_text_is_formatted_as_it_was_parsed() {
         let parts = [
-            "", " ", "é", "backup ", "conflict 1 of ", "01", "+1", "4294967296", " of ", "draft of ", "passed ", "language",
-            " in ", "Python",
+            "",
+            " ",
+            "é",
+            "backup ",
+            "conflict 1 of ",
+            "01",
+            "+1",
+            "4294967296",
+            " of ",
+            "draft of ",
+            "passed ",
+            "language",
+            " in ",
+            "Python",
         ];
         let mut texts = vec![String::new()];
         for _ in 0..4 {

@@ -134,7 +134,8 @@ impl SavedState {
         self.add_progress(other, &nothing);
         self.add_copies(other, &nothing);
         let mut has_conflict = false;
-        for (key, theirs) in other.entries().filter(|(key, _)| MergeRule::of(key) != MergeRule::CombineCopies) {
+        for (key, theirs) in other.entries().filter(|(key, _)| MergeRule::of(key) != MergeRule::CombineCopies)
+        {
             let ours = self.programs.entry(key.to_string()).or_insert_with(|| theirs.clone());
             if ours.run == theirs.run {
                 ours.edition = ours.edition.max(theirs.edition);
@@ -156,7 +157,8 @@ impl SavedState {
 
     /// Keeps `text` as a conflicting copy if it is work that would otherwise be lost, and returns whether it is.
     fn keep_conflicting_work(&mut self, key: &Key, text: &str) -> bool {
-        let is_kept = MergeRule::of(key) == MergeRule::KeepBoth && !text.is_empty() && self.text_of(key) != Some(text);
+        let is_kept =
+            MergeRule::of(key) == MergeRule::KeepBoth && !text.is_empty() && self.text_of(key) != Some(text);
         if is_kept {
             self.keep_copy(CopyKind::Conflict, key, text);
         }
@@ -239,7 +241,8 @@ impl State {
     /// Work that is open here stays as it is on screen, so a later edit to it is recognised as a conflict.
     pub(crate) fn adopt(&mut self, merge: Merge) {
         let Merge { saved: mut merged, conflicts } = merge;
-        let draft = self.draft_id().into_iter().flat_map(|id| [Key::DraftAncestors(id.clone()), Key::Draft(id)]);
+        let draft =
+            self.draft_id().into_iter().flat_map(|id| [Key::DraftAncestors(id.clone()), Key::Draft(id)]);
         for key in draft.chain(self.assignment.as_ref().map(ActiveAssignment::work_key)) {
             match self.saved.remove_entry(&key) {
                 Some(ours) => merged.entry_mut(&key).run = ours.run,
