@@ -5,20 +5,11 @@
 
 #[path = "../../protocols/sim/tests/support/fuzz.rs"]
 mod random;
-#[path = "cli_support/mod.rs"]
 mod support;
 
 mod authoring;
 mod class;
 mod cli;
-mod cli_adapter;
-mod cli_check_reported;
-mod cli_external;
-mod cli_node;
-mod cli_overwrite;
-mod cli_process;
-mod cli_random;
-mod cli_wasi;
 mod controls;
 mod first_lesson;
 mod gossip_glomers;

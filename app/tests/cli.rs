@@ -2,18 +2,26 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 
+mod adapter;
 mod aliases;
 mod check;
+mod check_reported;
+mod external;
 mod faults;
 mod general;
 mod images;
 mod inspect;
 mod lab;
+mod node;
+mod overwrite;
+mod process;
 mod project;
+mod random;
 mod runs;
 mod search;
 mod sweep;
 mod text;
+mod wasi;
 
 use crate::support;
 

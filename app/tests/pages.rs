@@ -260,7 +260,7 @@ fn for_those_who_test_a_library() {
 fn every_page_with_commands_is_followed() {
     let here = "index workbench command-line practice first-node python algorithms course lectures lessons assignments problems grading \
                 maelstrom mit-6.5840 libraries histories project";
-    // By `cli_external` and `own_lab`.
+    // By `cli::external` and `own_lab`.
     let elsewhere = "programs rust-lab";
     let followed = Vec::from_iter(here.split(' ').chain(elsewhere.split(' ')));
     for file in std::fs::read_dir(format!("{ROOT}/web/manual")).unwrap() {

@@ -1,16 +1,10 @@
 //! UI tests of the whole window. They find widgets by their accessible names, act on them and check the resulting state.
 
-#[path = "window/budgets.rs"]
 mod budgets;
-#[path = "window/cards.rs"]
 mod cards;
-#[path = "window/debugger.rs"]
 mod debugger;
-#[path = "window/instruments.rs"]
 mod instruments;
-#[path = "window/labels.rs"]
 mod labels;
-#[path = "window/layout.rs"]
 mod layout;
 
 use eframe::egui::accesskit::Role;

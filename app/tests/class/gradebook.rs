@@ -265,7 +265,7 @@ fn a_bad_roster_or_download_writes_nothing() {
 #[test]
 fn a_module_is_preferred_to_its_source_and_never_run_natively() {
     let task = "---\ntitle: IDs\nlab: yours workload=unique-ids nodes=1\nfor: 10s\nsurvives: 1\n---\n";
-    let module = wat::parse_str(include_str!("../cli_wasi/ids.wat")).unwrap();
+    let module = wat::parse_str(include_str!("../cli/wasi/ids.wat")).unwrap();
     let files = [
         ("ada/node.wasm", module),
         ("ada/main.rs", b"fn request() {}".into()),

@@ -4,7 +4,6 @@
 mod beside;
 mod breaking;
 mod coverage;
-mod debugging_lesson;
 mod drafts;
 mod editor;
 mod exercises;
@@ -18,9 +17,7 @@ mod overview;
 mod practice;
 mod problems;
 mod rules;
-mod stepping;
 mod teachers;
-mod values;
 
 use eframe::egui::{Color32, Theme, Vec2, vec2};
 use egui_kittest::Harness;
@@ -44,7 +41,7 @@ fn harness(size: Vec2, state: State) -> Harness<'static, App> {
 }
 
 /// A lab at its start, with these settings and all panels revealed.
-fn lab(id: &str, seconds: u64, settings: &[&str]) -> State {
+pub fn lab(id: &str, seconds: u64, settings: &[&str]) -> State {
     let mut run = Run::new(catalog::lab(id).expect("it is in the catalogue"));
     run.end = Time::millis(seconds * 1_000);
     for setting in settings {

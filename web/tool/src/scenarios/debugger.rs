@@ -1,4 +1,4 @@
-//! Debugs “Raft: replicas that disagree” without `print`. `app/tests/window/debugger.rs` makes the same clicks without a browser.
+//! Debugs “Raft: replicas that disagree” without `print`. `app/tests/window/debugger` makes the same clicks without a browser.
 
 use std::time::Duration;
 

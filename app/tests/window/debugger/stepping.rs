@@ -2,19 +2,13 @@
 
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, MouseWheelSource, MouseWheelUnit, TouchPhase, Vec2, vec2};
-use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use potholes::App;
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
 use run::Playback;
 use sim::{RunPosition, Time};
 
-use super::{PHONE, harness};
-
-type Window = Harness<'static, App>;
-
-const LAPTOP: Vec2 = vec2(1366.0, 768.0);
+use super::{LAPTOP, PHONE, Window, harness, settle};
 
 /// The debugger at a stale read in “Raft: replicas that disagree”, whose bug is on line 250.
 fn at_failure(size: Vec2) -> Window {
@@ -46,12 +40,6 @@ fn at_reply(size: Vec2) -> Window {
     let mut window = at_failure(size);
     click(&mut window, "Trace the response to c1");
     window
-}
-
-fn settle(window: &mut Window) {
-    window.run_steps(2);
-    window.state_mut().state_mut().run_frames_until_idle();
-    window.run_steps(3);
 }
 
 fn press(window: &mut Window, modifiers: Modifiers, key: Key) {

@@ -6,9 +6,6 @@ use potholes::action::{RunEdit, ViolationSearchAction};
 
 use super::*;
 
-type Window = Harness<'static, App>;
-
-const LAPTOP: Vec2 = vec2(1366.0, 768.0);
 /// Each node gives out the same ID twice, because of line 6.
 const REPEATS_IDS: &str = "class Node:
     def start(self, disk):
@@ -45,14 +42,6 @@ fn is_debugging(window: &Window) -> bool {
 
 fn shown_time(window: &Window) -> Time {
     window.state().state().playback.shown_moment().at
-}
-
-pub fn problem(id: &str) -> State {
-    let text = lessons::assignment::practice::built_in_text(id).unwrap();
-    let mut state = State::at_welcome_screen(SavedState::default());
-    state.open_assignment(lessons::Assignment::parse("problem.md", text).unwrap());
-    state.apply_action(UiAction::Open(None));
-    state
 }
 
 /// Runs frames until an element's name starts with `name`, and returns the element's area.

@@ -1,18 +1,14 @@
 //! The debugger's values: states, disks, messages, output, histories and watches.
 
-use super::{PHONE, harness, lab};
+use super::{LAPTOP, PHONE, Window, harness, settle};
+use crate::instruments::lab;
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Modifiers, Shape, Vec2, vec2};
-use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use potholes::App;
 use potholes::action::{RunEdit, Selection, SidePanelTab, UiAction};
 use potholes::state::State;
 use sim::{ActorId, MessageId, RunPosition, Time};
 
-type Window = Harness<'static, App>;
-
-const LAPTOP: Vec2 = vec2(1366.0, 768.0);
 /// Every 100 ms, n1 appends an entry on line 11 and sends it to n2, which keeps another.
 const PROGRAM: &str = "from potholes import *
 
@@ -33,12 +29,6 @@ class Node:
     def request(self, r):
         pass
 ";
-
-fn settle(window: &mut Window) {
-    window.run_steps(2);
-    window.state_mut().state_mut().run_frames_until_idle();
-    window.run_steps(3);
-}
 
 fn apply(window: &mut Window, action: UiAction) {
     window.state_mut().state_mut().apply_action(action);

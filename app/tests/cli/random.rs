@@ -1,8 +1,6 @@
 //! Random command lines must not panic, must give a known exit code, and must print nothing to standard output if they are
 //! invalid.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
-
 use crate::random as fuzz;
 use crate::support;
 

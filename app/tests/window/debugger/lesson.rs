@@ -1,20 +1,11 @@
 //! The lesson on the debugger, followed by its own instructions.
 
-use eframe::egui::vec2;
-use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use potholes::App;
 use potholes::action::{LessonAction, UiAction};
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
 
-type Window = Harness<'static, App>;
-
-fn settle(window: &mut Window) {
-    window.run_steps(2);
-    window.state_mut().state_mut().run_frames_until_idle();
-    window.run_steps(3);
-}
+use super::{LAPTOP, Window, harness, settle};
 
 #[track_caller]
 fn click(window: &mut Window, label: &str) {
@@ -50,7 +41,7 @@ fn follow_step(window: &mut Window, labels: &[&str]) {
 fn the_controls_that_the_lesson_names_lead_from_the_wrong_value_to_the_bug() {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.apply_action(UiAction::Lesson(LessonAction::Begin("follow-the-value~values".to_owned())));
-    let mut window = super::harness(vec2(1366.0, 768.0), state);
+    let mut window = harness(LAPTOP, state);
     settle(&mut window);
     follow_step(&mut window, &["Expand counts"]);
     follow_step(&mut window, &[r#"n1: counts["n2"] = 5"#, "n1: 5, line 33"]);
