@@ -56,7 +56,7 @@ fn site_title(site: &SiteView, earlier_sites: &[SiteGroup]) -> Arc<str> {
 pub fn actors_matching_selectors(view: &ClusterView, selectors: &[ActorSelector]) -> Vec<ActorId> {
     let is = |actor: &ActorView| {
         let at = |name: &Arc<str>| actor.site.as_ref().is_some_and(|site| site.name == *name);
-        selectors.iter().any(|selectors| match selectors {
+        selectors.iter().any(|selector| match selector {
             ActorSelector::Actor(id) => *id == actor.id,
             ActorSelector::Site(name) => at(name),
             ActorSelector::Role(_) | ActorSelector::RoleAt(..) => false,

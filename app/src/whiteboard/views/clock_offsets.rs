@@ -62,7 +62,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
         let max_scroll_offset = vec2(0.0, (rows * row_height - rows_area.height()).max(0.0));
         let offset_range_nanos = axis_range_nanos(chart);
         let mut legend_labels: Vec<&str> = Vec::new();
-        for mark in chart.rows.iter().flat_map(|row_height| &row_height.marks) {
+        for mark in chart.rows.iter().flat_map(|row| &row.marks) {
             if !legend_labels.contains(&&*mark.name) {
                 legend_labels.push(&mark.name);
             }

@@ -1,8 +1,6 @@
 //! Reads histories that are lists of events: Jepsen's EDN and JSON, Porcupine's format, and Potholes' JSON Lines.
 
-use crate::isolation::{
-    HistoryFormatAssumptions, InitialValue, KeyDataType as Held, LevelsRequiringSessionOrder,
-};
+use crate::isolation::{HistoryFormatAssumptions, InitialValue, KeyDataType, LevelsRequiringSessionOrder};
 use crate::kafka;
 use crate::names::{DataModelName, Guarantee};
 use crate::value::{Value, Values};
@@ -328,8 +326,8 @@ impl<'o> EventListReader<'o> {
             return HistoryCollector::SingleObjectOps(OperationCollector::default());
         }
         let held = match named {
-            Some(DataModelName::ListAppend) => Some(Held::Lists),
-            Some(DataModelName::RwRegister) => Some(Held::Registers),
+            Some(DataModelName::ListAppend) => Some(KeyDataType::Lists),
+            Some(DataModelName::RwRegister) => Some(KeyDataType::Registers),
             _ => None,
         };
         HistoryCollector::Transactions(Box::new(TransactionCollector::new(
@@ -379,7 +377,7 @@ impl<'o> EventListReader<'o> {
             HistoryCollector::Transactions(transactions) => {
                 let (history, origins) = transactions.into_history_and_sources()?;
                 let initial = self.options.initial.as_ref().filter(|value| **value != Value::Nil);
-                if let Some(value) = initial.filter(|_| history.data_type() == Held::Lists) {
+                if let Some(value) = initial.filter(|_| history.data_type() == KeyDataType::Lists) {
                     let cause = format!(
                         "--initial {value} does not apply to list-append, whose keys start as empty lists; it \
                          applies to registers, key-value stores, counters and rw-register"

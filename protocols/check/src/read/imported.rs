@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::history::{History, HistoryError, Operation};
-use crate::isolation::{InitialValue, KeyDataType as Held, TransactionHistory};
+use crate::isolation::{InitialValue, KeyDataType, TransactionHistory};
 use crate::names::{DataModelName, Guarantee};
 use crate::value::Value;
 
@@ -209,8 +209,8 @@ impl ImportedHistory {
         lane_names: Vec<Arc<str>>,
     ) -> Result<Self, ReadError> {
         let is = match history.data_type() {
-            Held::Lists => DataModelName::ListAppend,
-            Held::Registers => DataModelName::RwRegister,
+            KeyDataType::Lists => DataModelName::ListAppend,
+            KeyDataType::Registers => DataModelName::RwRegister,
         };
         if let Some(model) = requested_model.filter(|model| *model != is) {
             let found = format!("{is} transactions");
