@@ -6,8 +6,11 @@
 //!
 //! This crate's manifest has a second job: it makes every `cargo test -p CRATE` use the same features of shared dependencies.
 
+mod sample;
+
 use std::ffi::OsStr;
 
+pub use sample::sample_unless_deep;
 pub use test_needs::needs;
 
 /// The environment variable that selects the depth.
@@ -40,23 +43,6 @@ pub fn every_nth_unless_deep<I: IntoIterator>(items: I, stride: usize) -> impl I
     items.into_iter().step_by(pick_by_test_depth(stride, 1))
 }
 
-/// Returns all items at full depth, and those that `sample` names at quick depth.
-///
-/// # Panics
-/// If a name matches no item, so that renaming one cannot empty a test.
-pub fn sample_unless_deep<T>(
-    items: impl IntoIterator<Item = T>,
-    sample: &[&str],
-    has_name: impl Fn(&T, &str) -> bool,
-) -> Vec<T> {
-    let mut items = Vec::from_iter(items);
-    for name in sample {
-        assert!(items.iter().any(|item| has_name(item, name)), "no item is named “{name}”");
-    }
-    items.retain(|item| is_deep_test_run() || sample.iter().any(|name| has_name(item, name)));
-    items
-}
-
 /// Pauses a loop that polls a background thread, so that polling does not take the processor from the work it waits for.
 pub fn sleep_between_polls() {
     std::thread::sleep(std::time::Duration::from_millis(20));
@@ -71,12 +57,6 @@ mod tests {
         assert!(!env_value_selects_deep_tests(None));
         assert!(!env_value_selects_deep_tests(Some("quick".as_ref())));
         assert!(env_value_selects_deep_tests(Some("deep".as_ref())));
-    }
-
-    #[test]
-    #[should_panic(expected = "no item is named “c”")]
-    fn a_sample_cannot_name_a_missing_item() {
-        sample_unless_deep(["a", "b"], &["a", "c"], |item, name| *item == name);
     }
 
     #[test]
