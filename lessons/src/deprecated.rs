@@ -20,7 +20,7 @@ macro_rules! aliases {
     (assignment::grading) => { sim::renamed! {
         impl Grader { fn mark(&self) -> &Grade => grade; fn judge(self) -> Grade => grade_to_completion; }
         impl Assignment {
-            fn seems_done(&self, playback: &Playback) -> bool => appears_to_meet_requirements;
+            fn seems_done(&self, playback: &run::Playback) -> bool => appears_to_meet_requirements;
             fn check_goal(&self) -> Result<(), String> => check_not_already_solved;
             fn mark_of_the_solution(&self) -> Option<Grade> => grade_solution;
         }

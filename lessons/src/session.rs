@@ -4,13 +4,15 @@
 //! ([`StepPhase::AwaitingPrediction`]), waits for the learner to act ([`StepPhase::AwaitingLearnerAction`]) and then is done ([`StepPhase::Done`]). The start of
 //! each step is a checkpoint. This module never reads a clock: the caller supplies the learner's idle time.
 
+use crate::assignment::judge::Judge;
+use crate::assignment::task::Task;
 use crate::command::StepCommand;
 use crate::condition::{Condition, ConditionEventWindow, ConditionValue};
 use crate::file::{AnswerChoice, HintKind, Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::header::LabRunSpec;
 use crate::prose::{Paragraph, RenderedProseSpan};
-use run::failure_search::{FailureSearch, SearchBudget};
+use run::failure_search::SearchBudget;
 use run::sorting::SharedSort;
 use run::{Playback, Run};
 use serde::{Deserialize, Serialize};
@@ -733,15 +735,14 @@ impl LessonSession {
                 playback.record_violation_free_runs(&playback.parameters().clone(), *runs);
             }
             StepAction::Search(runs) => {
-                let mut base = self
-                    .base_run_for_testing_program(playback.run())
-                    .unwrap_or_else(|| playback.run().clone());
-                base.commands.clear();
-                let mut search = FailureSearch::for_challenge(&base, SearchBudget::Tests(*runs));
-                while !search.poll_verdict(u64::MAX) {}
-                playback
-                    .record_violation_free_runs(&playback.parameters().clone(), search.passed_test_count());
-                if let Some((_, violation, _)) = search.smallest_failure() {
+                let base = self.base_run_for_testing_program(playback.run());
+                let task = Task::challenge(
+                    base.unwrap_or_else(|| playback.run().clone()),
+                    SearchBudget::Tests(*runs),
+                );
+                let verdict = Judge::new(task).finish();
+                playback.record_violation_free_runs(&playback.parameters().clone(), verdict.passed_trials);
+                if let Some((_, violation)) = verdict.counterexample() {
                     let reason =
                         format!("the search found a run that violates a guarantee: {}", violation.sentence);
                     return Err(self.solution_error(format!("search {runs}"), &reason));

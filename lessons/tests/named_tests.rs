@@ -1,8 +1,10 @@
 //! Assignments with named tests, several files and a lab of their own.
 
 use lessons::Assignment;
-use lessons::assignment::scheme::{Score, finish};
-use lessons::assignment::test_runner::{FailureReason, TestOutcome, TestResult, TestRunner};
+use lessons::assignment::judge::{SearchOutcome, Status};
+use lessons::assignment::named_tests::NamedTest;
+use lessons::assignment::score::{Score, finish};
+use lessons::assignment::test_result::{FailureReason, TestOutcome};
 use lessons::assignment::{Grader, audit, includes, link};
 use lessons::condition::{Condition, ConditionEventWindow, ConditionValue};
 use run::Playback;
@@ -30,12 +32,12 @@ fn edited_solution(assignment: &Assignment, from: &str, to: &str) -> ProgramSour
     ProgramSource::new(&solution.text().replace(from, to))
 }
 
-fn runner(assignment: &Assignment, name: &str, program: &ProgramSource) -> TestRunner {
-    TestRunner::new(assignment.tests().iter().find(|test| test.name == name).unwrap(), program)
+fn test(assignment: &Assignment, name: &str) -> NamedTest {
+    assignment.tests().into_iter().find(|test| test.name == name).unwrap()
 }
 
 fn reason(assignment: &Assignment, name: &str, program: &ProgramSource) -> FailureReason {
-    let result = runner(assignment, name, program).finish();
+    let result = test(assignment, name).run(program);
     result.failure().unwrap_or_else(|| panic!("{result:?}")).reason.clone()
 }
 
@@ -82,9 +84,10 @@ fn a_failure_opens_at_its_violation_however_the_work_is_sliced() {
     let store = parse(&store_text());
     let forgetful = edited_solution(&store, "disk.get(\"state\", [{}, {}])", "{}, {}");
     for name in ["restart", "any-faults"] {
-        let whole = runner(&store, name, &forgetful).finish();
-        let mut sliced = runner(&store, name, &forgetful);
-        assert_eq!(std::iter::repeat_with(|| sliced.advance(7)).find_map(|it| it).as_ref(), Some(&whole));
+        let whole = test(&store, name).run(&forgetful);
+        let mut sliced = test(&store, name).judge(&forgetful);
+        while sliced.advance(7) != Status::Done {}
+        assert_eq!(test(&store, name).result_of(sliced.verdict()), whole);
         let failure = whole.failure().unwrap();
         assert!(
             matches!(&failure.reason, FailureReason::Violation { guarantee, .. } if guarantee == "linearizable"),
@@ -104,7 +107,7 @@ fn errors_and_unmet_requirements_have_their_own_reasons() {
         matches!(&invalid, FailureReason::InvalidProgram { message } if message.contains("line 14 of main.py")),
         "{invalid}"
     );
-    let raised = runner(&store, "basic", &edited_solution(&store, "flush()", "1 // 0")).finish();
+    let raised = test(&store, "basic").run(&edited_solution(&store, "flush()", "1 // 0"));
     assert!(raised.message().unwrap().contains("ZeroDivisionError") && raised.events < 500, "{raised:?}");
     let greedy = parse(&store_text().replace("successes(*) >= 20", "up(n1) and failures(*, write) > 0"));
     assert_eq!(
@@ -119,10 +122,11 @@ fn errors_and_unmet_requirements_have_their_own_reasons() {
 #[test]
 fn the_caller_can_run_the_search() {
     let store = parse(&store_text());
-    let mut delegating = runner(&store, "any-faults", &solution_of(&store));
-    assert_eq!(delegating.advance(1), None);
-    assert_eq!(delegating.take_search().unwrap().budget_used(), Some((0, 5_000)));
-    assert!(matches!(delegating.finish_search(None, true, 5_000).outcome, TestOutcome::Undecided(_)));
+    let mut judge = test(&store, "any-faults").judge(&solution_of(&store));
+    assert_eq!(judge.take_search().unwrap().budget_used(), Some((0, 5_000)));
+    assert_eq!(judge.advance(1), Status::AwaitingSearch);
+    judge.finish_search(SearchOutcome { has_undecided_run: true, ..SearchOutcome::default() });
+    assert!(matches!(judge.finish().outcome, TestOutcome::Undecided(_)));
 }
 
 #[test]
@@ -146,23 +150,6 @@ fn grading_takes_only_the_students_own_files() {
 }
 
 #[test]
-fn known_results_are_not_computed_again() {
-    let store = parse(&store_text());
-    let result = |name: &str| TestResult {
-        name: name.to_owned(),
-        sentence: String::new(),
-        points: 1.0,
-        events: 1,
-        outcome: TestOutcome::Passed,
-    };
-    let known = ["basic", "restart", "small-disk", "any-faults"].map(result);
-    let mut grader = Grader::new(&store, &store.given.as_ref().unwrap().run, RunPosition::START);
-    grader.reuse_test_results(&known);
-    finish(&mut grader);
-    assert_eq!((grader.test_results(), grader.grade().done), (&known[..], Some(true)));
-}
-
-#[test]
 fn a_students_copy_has_everything_but_the_solution() {
     let store = parse(&format!("{}```solution extra.py\nSECRET = 1\n```\n", store_text()));
     assert_eq!(files::split(solution_of(&store).text()).len(), 3);
@@ -182,7 +169,7 @@ fn an_older_assignment_has_one_test() {
     assert!(echo.tests_program() && !echo.has_named_tests() && echo.tests()[0].points == 5.0);
     let passes = |body: &str| {
         let program = ProgramSource::new(&format!("fn request(r) {{ reply(r, #{{ echo: {body} }}); }}"));
-        runner(&echo, "survives", &program).finish().is_passed()
+        test(&echo, "survives").run(&program).is_passed()
     };
     assert!(passes("r.echo") && !passes("0"));
 }

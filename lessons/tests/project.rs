@@ -3,7 +3,7 @@
 use crate::wrong_repairs::apply;
 use lessons::Assignment;
 use lessons::assignment::includes;
-use lessons::assignment::test_runner::{FailureReason, TestResult, TestRunner};
+use lessons::assignment::test_result::{FailureReason, TestResult};
 use lessons::project::{self, STAGES, Stage};
 use sim::ProgramSource;
 
@@ -40,7 +40,7 @@ fn load(stage: &Stage) -> (Assignment, ProgramSource) {
 
 fn run_test(assignment: &Assignment, name: &str, program: &ProgramSource) -> TestResult {
     let test = assignment.tests().into_iter().find(|test| test.name == name).unwrap();
-    TestRunner::new(&test, program).finish()
+    test.run(program)
 }
 
 #[test]
@@ -49,20 +49,10 @@ fn each_solution_passes_and_each_starter_fails() {
         let (assignment, solution) = load(stage);
         let tests = assignment.tests();
         for test in tests.iter().take(if testkit::is_deep_test_run() { tests.len() } else { 2 }) {
-            assert_eq!(
-                TestRunner::new(test, &solution).finish().message(),
-                None,
-                "{} {}",
-                stage.id,
-                test.name
-            );
+            assert_eq!(test.run(&solution).message(), None, "{} {}", stage.id, test.name);
         }
         let starter = assignment.given.as_ref().unwrap().run.parameters.code().unwrap();
-        assert!(
-            tests.iter().any(|test| !TestRunner::new(test, starter).finish().is_passed()),
-            "{}",
-            stage.id
-        );
+        assert!(tests.iter().any(|test| !test.run(starter).is_passed()), "{}", stage.id);
     }
 }
 

@@ -1,12 +1,13 @@
-//! Runs one of an assignment's named tests in the background: its scripted runs, and then its search.
+//! Runs one of an assignment's named tests in the background. The judge makes its own checks, and its search runs on every core.
 
+use lessons::assignment::judge::{Judge, Status};
 use lessons::assignment::named_tests::NamedTest;
-use lessons::assignment::test_runner::{TestOutcome, TestResult, TestRunner};
+use lessons::assignment::test_result::{TestOutcome, TestResult};
 use run::failure_search::FailureSearch;
 use sim::ProgramSource;
 
 use super::BackgroundFailureSearch;
-use scripts::ScriptedRuns;
+use own_checks::OwnChecks;
 
 /// The number of events between checks of the clock, or of whether the test has been stopped.
 const EVENTS_PER_STEP: u64 = 2_000;
@@ -16,36 +17,35 @@ pub(crate) struct BackgroundTest {
     test: NamedTest,
     /// `None` once the result has been taken.
     phase: Option<Phase>,
+    /// The judge's search, until the judge waits for it.
+    search: Option<Box<FailureSearch>>,
     progress: f32,
 }
 
 enum Phase {
-    Scripts(ScriptedRuns),
-    Search(Box<TestRunner>, BackgroundFailureSearch),
+    OwnChecks(OwnChecks),
+    Search(Box<Judge>, BackgroundFailureSearch),
 }
 
-/// How the scripted runs have ended.
-enum ScriptsEnd {
-    Finished(Box<TestResult>),
-    SearchIsNext(Box<TestRunner>, Box<FailureSearch>),
-    #[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "a panic ends the web app"))]
-    Panicked,
-}
+/// The judge's thread has panicked.
+#[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "a panic ends the web app"))]
+struct Panicked;
 
-/// Advances the scripted runs by one step. Takes the runner if they have ended.
-fn step(slot: &mut Option<Box<TestRunner>>) -> Option<ScriptsEnd> {
-    let runner = slot.as_mut()?;
-    if let Some(result) = runner.advance(EVENTS_PER_STEP) {
-        return Some(ScriptsEnd::Finished(Box::new(result)));
-    }
-    let search = Box::new(runner.take_search()?);
-    Some(ScriptsEnd::SearchIsNext(slot.take()?, search))
+/// Advances the judge by one step. Takes it if it has no more to do on its own.
+fn step(slot: &mut Option<Box<Judge>>) -> Option<Box<Judge>> {
+    slot.take_if(|judge| judge.advance(EVENTS_PER_STEP) != Status::Working)
 }
 
 impl BackgroundTest {
     pub(crate) fn start(test: &NamedTest, program: &ProgramSource) -> Self {
-        let runner = Box::new(TestRunner::new(test, program));
-        Self { test: test.clone(), phase: Some(Phase::Scripts(ScriptedRuns::start(runner))), progress: 0.0 }
+        let mut judge = Box::new(test.judge(program));
+        let search = judge.take_search().map(Box::new);
+        Self {
+            test: test.clone(),
+            phase: Some(Phase::OwnChecks(OwnChecks::start(judge))),
+            search,
+            progress: 0.0,
+        }
     }
 
     /// The share of the test that has been done, from 0 to 1.
@@ -56,66 +56,68 @@ impl BackgroundTest {
     /// Returns the result, once. In a browser this also does a few milliseconds of the work, so call it in every frame.
     pub(crate) fn poll(&mut self) -> Option<TestResult> {
         let next = match self.phase.take()? {
-            Phase::Scripts(mut scripts) => match scripts.poll() {
+            Phase::OwnChecks(mut checks) => match checks.poll() {
                 None => {
-                    self.progress = scripts.progress();
-                    Phase::Scripts(scripts)
+                    self.progress = self.progress.max(checks.progress());
+                    Phase::OwnChecks(checks)
                 }
-                Some(ScriptsEnd::Finished(result)) => return Some(*result),
-                Some(ScriptsEnd::SearchIsNext(runner, search)) => {
-                    Phase::Search(runner, BackgroundFailureSearch::run(*search, None))
+                Some(Ok(mut judge)) => {
+                    match self.search.take_if(|_| judge.advance(0) == Status::AwaitingSearch) {
+                        Some(search) => Phase::Search(judge, BackgroundFailureSearch::run(*search, None)),
+                        None => return Some(self.test.result_of(judge.verdict())),
+                    }
                 }
-                Some(ScriptsEnd::Panicked) => return Some(self.crashed_result()),
+                Some(Err(Panicked)) => {
+                    let reason = "a bug in Potholes stopped the test".to_owned();
+                    return Some(self.test.result(TestOutcome::Undecided(reason)));
+                }
             },
-            Phase::Search(mut runner, mut search) => {
-                let (status, counts) = (search.poll_status(), search.coverage());
+            Phase::Search(mut judge, mut search) => {
+                let status = search.poll_status();
                 // Shrinking the failure would keep the other tests waiting.
                 if status.best.is_some() || status.ended {
-                    let found = status.best.map(|(run, violation, _)| (run, violation));
-                    return Some(runner.finish_search(found, counts.has_undecided_run, status.tried.1));
+                    judge.finish_search(search.outcome(&status));
+                    Phase::OwnChecks(OwnChecks::start(judge))
+                } else {
+                    let searched = search.coverage().share_of_budget().unwrap_or_default();
+                    self.progress = judge.progress() + (1.0 - judge.progress()) * searched;
+                    Phase::Search(judge, search)
                 }
-                let searched = counts.budget_used.map_or(0.0, |(used, all)| used as f32 / all.max(1) as f32);
-                self.progress = runner.progress() + (1.0 - runner.progress()) * searched;
-                Phase::Search(runner, search)
             }
         };
         self.phase = Some(next);
         None
     }
-
-    fn crashed_result(&self) -> TestResult {
-        self.test.result(0, TestOutcome::Undecided("a bug in Potholes stopped the test".to_owned()))
-    }
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-mod scripts {
+mod own_checks {
     use std::sync::mpsc::{self, Receiver, TryRecvError};
     use std::thread;
 
-    use super::{ScriptsEnd, TestRunner, step};
+    use super::{Judge, Panicked, step};
 
     enum Report {
         Progress(f32),
-        End(ScriptsEnd),
+        End(Box<Judge>),
     }
 
-    /// The scripted runs, on a thread that stops once nobody reads its reports.
-    pub(super) struct ScriptedRuns {
+    /// The judge's own checks, on a thread that stops once nobody reads its reports.
+    pub(super) struct OwnChecks {
         reports: Receiver<Report>,
         progress: f32,
     }
 
-    impl ScriptedRuns {
-        pub fn start(runner: Box<TestRunner>) -> Self {
+    impl OwnChecks {
+        pub fn start(judge: Box<Judge>) -> Self {
             let (sender, reports) = mpsc::channel();
             thread::spawn(move || {
-                let mut slot = Some(runner);
+                let mut slot = Some(judge);
                 loop {
                     if let Some(end) = step(&mut slot) {
                         return drop(sender.send(Report::End(end)));
                     }
-                    let progress = slot.as_ref().map_or(0.0, |runner| runner.progress());
+                    let progress = slot.as_ref().map_or(0.0, |judge| judge.progress());
                     if sender.send(Report::Progress(progress)).is_err() {
                         return;
                     }
@@ -128,13 +130,13 @@ mod scripts {
             self.progress
         }
 
-        pub fn poll(&mut self) -> Option<ScriptsEnd> {
+        pub fn poll(&mut self) -> Option<Result<Box<Judge>, Panicked>> {
             loop {
                 match self.reports.try_recv() {
                     Ok(Report::Progress(progress)) => self.progress = progress,
-                    Ok(Report::End(end)) => return Some(end),
+                    Ok(Report::End(end)) => return Some(Ok(end)),
                     Err(TryRecvError::Empty) => return None,
-                    Err(TryRecvError::Disconnected) => return Some(ScriptsEnd::Panicked),
+                    Err(TryRecvError::Disconnected) => return Some(Err(Panicked)),
                 }
             }
         }
@@ -142,32 +144,32 @@ mod scripts {
 }
 
 #[cfg(target_arch = "wasm32")]
-mod scripts {
-    use super::{ScriptsEnd, TestRunner, step};
+mod own_checks {
+    use super::{Judge, Panicked, step};
     use crate::background::spare::TimeSlicer;
 
-    /// The scripted runs, in slices between frames.
-    pub(super) struct ScriptedRuns {
-        runner: Option<Box<TestRunner>>,
+    /// The judge's own checks, in slices between frames.
+    pub(super) struct OwnChecks {
+        judge: Option<Box<Judge>>,
         time_slicer: TimeSlicer,
     }
 
-    impl ScriptedRuns {
-        pub fn start(runner: Box<TestRunner>) -> Self {
-            Self { runner: Some(runner), time_slicer: TimeSlicer::favouring_work() }
+    impl OwnChecks {
+        pub fn start(judge: Box<Judge>) -> Self {
+            Self { judge: Some(judge), time_slicer: TimeSlicer::favouring_work() }
         }
 
         pub fn progress(&self) -> f32 {
-            self.runner.as_ref().map_or(0.0, |runner| runner.progress())
+            self.judge.as_ref().map_or(0.0, |judge| judge.progress())
         }
 
-        pub fn poll(&mut self) -> Option<ScriptsEnd> {
-            let (runner, mut end) = (&mut self.runner, None);
+        pub fn poll(&mut self) -> Option<Result<Box<Judge>, Panicked>> {
+            let (judge, mut end) = (&mut self.judge, None);
             self.time_slicer.run_slice(|| {
-                end = step(runner);
+                end = step(judge);
                 end.is_some()
             });
-            end
+            end.map(Ok)
         }
     }
 }

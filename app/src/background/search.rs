@@ -1,5 +1,6 @@
 //! Runs a [`FailureSearch`] in the background on every core, with threads on the desktop and web workers in a browser.
 
+use lessons::assignment::judge::SearchOutcome;
 use run::Run;
 use run::failure_search::{
     CoveredCase, FailureSearch, FoundViolation, SearchGoal, SearchProgress, ShrinkStats, SingleFaultCoverage,
@@ -62,6 +63,11 @@ impl SearchAttemptCounts {
             has_undecided_run: search.has_undecided_run(),
         }
     }
+
+    /// The share of the budget that has been used, unless it is unlimited.
+    pub(crate) fn share_of_budget(&self) -> Option<f32> {
+        self.budget_used.map(|(used, whole)| used as f32 / whole.max(1) as f32)
+    }
 }
 
 /// A background search for a failing run. Dropping it stops the search.
@@ -86,6 +92,18 @@ impl BackgroundFailureSearch {
     /// The faults that the runs so far have injected, and the code that they have reached.
     pub(crate) fn exercised(&self) -> Coverage {
         self.0.exercised()
+    }
+
+    /// What the judge needs to know of a search that has reached `status`.
+    pub(crate) fn outcome(&self, status: &FailureSearchStatus) -> SearchOutcome {
+        let counts = self.coverage();
+        SearchOutcome {
+            failure: status.best.clone().map(|(run, violation, _)| (run, violation)),
+            has_undecided_run: counts.has_undecided_run,
+            passed_trials: counts.passed_test_count,
+            events: status.tried.1,
+            coverage: self.exercised(),
+        }
     }
 
     /// Returns the current status. In a browser this also does a few milliseconds of the work, so call it every frame.

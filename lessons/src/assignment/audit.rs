@@ -2,12 +2,12 @@
 
 use super::Assignment;
 use super::design_test::DesignTest;
-use super::named_tests::{NamedTest, nth_run};
+use super::grading::finish;
+use super::named_tests::NamedTest;
 use super::observations::{LogLine, Observations};
 use super::programs::LineError;
 use super::scenarios::with_settings;
-use super::scheme::{MilestoneTest, finish};
-use super::test_runner::TestRunner;
+use super::task::MilestoneTest;
 use super::variants::{expand, header_entries, personalize};
 use run::Playback;
 use run::ineffective_commands::IneffectiveCommand;
@@ -190,8 +190,8 @@ pub fn test_warnings(assignment: &Assignment) -> Vec<LineError> {
     let mut warnings = Vec::new();
     for test in &assignment.scheme().tests {
         let NamedTest { name, line, .. } = test;
-        let starter = test.run.parameters.code().filter(|_| test.points > 0.0);
-        if starter.is_some_and(|starter| TestRunner::new(test, starter).finish().is_passed()) {
+        let starter = test.task.run.parameters.code().filter(|_| test.points > 0.0);
+        if starter.is_some_and(|starter| test.run(starter).is_passed()) {
             warnings
                 .push((*line, format!("the starter program already earns the points of the test “{name}”")));
         }
@@ -208,15 +208,15 @@ pub fn test_warnings(assignment: &Assignment) -> Vec<LineError> {
 
 /// The commands of a test's script that have no effect in any of its runs of `program`.
 fn idle_commands(test: &NamedTest, program: &ProgramSource) -> Vec<IneffectiveCommand> {
-    let first = test.run_with(program);
-    let Some(last) = first.commands.last().filter(|_| test.seeds > 0) else { return Vec::new() };
+    let Ok(task) = test.task_for(program) else { return Vec::new() };
+    let Some(last) = task.run.commands.last().filter(|_| task.seeds > 0) else { return Vec::new() };
     let idle_in = |index| {
-        let mut playback = Playback::new(nth_run(&first, index));
+        let mut playback = Playback::new(task.scripted_run(index));
         playback.advance_to(last.at.at);
         playback.ineffective_commands()
     };
     let mut idle = idle_in(0);
-    for index in 1..test.seeds {
+    for index in 1..task.seeds {
         if !idle.is_empty() {
             let others = idle_in(index);
             idle.retain(|it| others.iter().any(|other| other.at == it.at && other.command == it.command));
@@ -230,7 +230,16 @@ pub fn milestone_warnings(assignment: &Assignment) -> Vec<String> {
     let mut warnings = Vec::new();
     for milestone in assignment.scheme().milestones {
         let MilestoneTest::Holds(condition) = &milestone.test else { continue };
-        let part = assignment.with_only_goal(condition);
+        let part = Assignment {
+            goal: Some(condition.clone()),
+            breaks: Vec::new(),
+            keeps: Vec::new(),
+            survives: 0,
+            smallest: false,
+            // Without its text, it has no milestones of its own.
+            text: String::new(),
+            ..assignment.clone()
+        };
         if part.check_not_already_solved().is_err() {
             warnings
                 .push(format!("the starting run already earns the partial credit for “{}”", milestone.text));

@@ -1,9 +1,8 @@
 //! Runs a design through an assignment's scenarios, a slice at a time, and reports how it did on each requirement.
 
-use super::grading::MAX_EXTRA_CHECKER_CALLS;
-use super::replay::guarantee_holds;
+use super::replay::{Replay, guarantee_holds};
 use super::scenarios::{Requirement, RequirementTest, Scenarios, with_unit};
-use run::{Playback, PlaybackProgress, Run};
+use run::{Playback, Run};
 use serde::Serialize;
 use sim::{EventId, RunPosition};
 
@@ -72,8 +71,7 @@ pub struct DesignTest {
     scenarios: Scenarios,
     design: Run,
     results: Vec<ScenarioResult>,
-    /// The run in progress, and how often its checkers have been given more time.
-    current: Option<(Box<Playback>, u32)>,
+    current: Option<Box<Replay>>,
 }
 
 /// How one run did on one requirement.
@@ -167,10 +165,10 @@ impl DesignTest {
         let Some((scenario, result)) = pairs.find(|(_, result)| result.runs < self.scenarios.seeds()) else {
             return true;
         };
-        let (mut playback, mut checker_calls) = match self.current.take() {
+        let mut replay = match self.current.take() {
             Some(current) => current,
             None => match scenario.run(&self.design, result.runs) {
-                Ok(run) => (start(run), 0),
+                Ok(run) => Box::new(Replay::whole(run, MAX_EVENTS_PER_RUN)),
                 Err(reason) => {
                     result.runs = self.scenarios.seeds();
                     for requirement in &mut result.requirements {
@@ -181,32 +179,24 @@ impl DesignTest {
                 }
             },
         };
-        let is_working = playback.advance_seek_and_checks(event_budget) != PlaybackProgress::Done;
-        checker_calls += u32::from(is_working && playback.seek_target().is_none());
-        if is_working && checker_calls < MAX_EXTRA_CHECKER_CALLS {
-            self.current = Some((playback, checker_calls));
+        if !replay.advance(event_budget) {
+            self.current = Some(replay);
             return false;
         }
+
+        let playback = replay.playback();
         result.runs += 1;
         for (requirement, result) in scenario.requirements.iter().zip(&mut result.requirements) {
-            let Outcome { excess, detail, value, shown } = evaluate(&requirement.test, &playback);
+            let Outcome { excess, detail, value, shown } = evaluate(&requirement.test, playback);
             result.missed_runs += u64::from(excess > 0.0);
             if excess > result.worst_excess {
                 (result.worst_excess, result.detail, result.worst_value) = (excess, detail, value);
-                result.quantity = Quantity::limited_by(&requirement.test, &playback);
+                result.quantity = Quantity::limited_by(&requirement.test, playback);
                 result.miss = shown.filter(|_| excess > 0.0).map(|shown| (playback.run().clone(), shown));
             }
         }
         false
     }
-}
-
-fn start(run: Run) -> Box<Playback> {
-    let end = RunPosition::end_of(run.end);
-    let mut playback = Box::new(Playback::new(run));
-    playback.set_max_events(MAX_EVENTS_PER_RUN);
-    playback.seek(end);
-    playback
 }
 
 /// Judges a finished run.

@@ -1,6 +1,6 @@
 //! The feedback on a run in which a student's program fails. Shrinking that run is a step after grading, so it cannot affect a mark.
 
-use super::Grade;
+use super::grade::Grade;
 use run::Run;
 use run::failure_search::{FoundViolation, ProgramShrinker};
 use sim::RunPosition;

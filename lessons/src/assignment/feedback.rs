@@ -6,8 +6,8 @@
 //! ```
 
 use super::Assignment;
-use super::grading::MAX_EVENTS_PER_RUN;
 use super::programs::LineError;
+use super::replay::MAX_EVENTS_PER_RUN;
 use super::scenarios::run_with_script;
 use super::variants::{expand, header_entries};
 use crate::condition::{Condition, ConditionEventWindow};

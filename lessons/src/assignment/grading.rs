@@ -1,288 +1,118 @@
-//! Grades a run against an assignment. The work is done in slices, so that the UI or a batch grader stays responsive.
+//! Grades a submission: checks it against the assignment's rules, and then asks the judge, once for the run or once for each named
+//! test. The work is done in slices, so that the UI or a batch grader stays responsive.
 
 use super::design_test::DesignTest;
 use super::failed_test::FailedTest;
+use super::grade::Grade;
+use super::judge::{EVENTS_PER_SLICE, Judge, SearchOutcome, Status};
 use super::named_tests::NamedTest;
-use super::replay::guarantee_holds;
-use super::test_runner::{TestOutcome, TestResult, TestRunner};
+use super::task::Task;
+use super::test_result::{TestOutcome, TestResult};
 use super::{Assignment, ReferenceSolution};
-use crate::condition::ConditionEventWindow;
-use run::failure_search::{CoverageReport, ExecutionUntilViolation, FailureSearch, SearchBudget, SearchGoal};
-use run::{Playback, PlaybackProgress, Run};
-use serde::{Deserialize, Serialize};
-use sim::coverage::Coverage;
-use sim::{EventId, RunPosition};
-use std::collections::VecDeque;
-
-/// Limits the work that the consistency checkers may do after playback has reached the position to be graded. The unit is calls
-/// to `Playback::advance_seek_and_checks`. A guarantee that is still unchecked at the limit counts as undecided.
-pub(super) const MAX_EXTRA_CHECKER_CALLS: u32 = 200;
-/// The maximum number of student commands when an assignment requires every command to be necessary. Each one is tested by
-/// replaying the run without it.
-const MAX_COMMANDS_FOR_MINIMALITY_CHECK: usize = 30;
-/// A submitted run is stopped after this many events.
-pub(super) const MAX_EVENTS_PER_RUN: u64 = 3_000_000;
-
-/// The result of grading a submission.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Grade {
-    /// The verdict: `Some(true)` if the submission passes and `Some(false)` if it fails. `None` if grading has no verdict yet, or
-    /// if a requirement could not be decided; [`Self::why`] then says which.
-    pub done: Option<bool>,
-    /// The unmet requirements and broken rules, one sentence each.
-    pub why: Vec<String>,
-    /// The number of faults that the student injected.
-    pub faults: u32,
-    /// The number of commands that the student added to the starting run.
-    pub commands: usize,
-    /// Notes on parts of the submission that were ignored, one sentence each.
-    pub remarks: Vec<String>,
-}
+use run::Run;
+use run::failure_search::CoverageReport;
+use sim::{ProgramSource, RunPosition};
 
 /// The grading of one submission, in progress.
 pub struct Grader {
-    assignment: Assignment,
     run: Run,
-    submitted_at: RunPosition,
-    pending_checks: VecDeque<GradingCheck>,
-    running_check: Option<GradingCheckInProgress>,
+    stage: Stage,
     grade: Grade,
-    has_undecided_check: bool,
-    failed_test: Option<Box<FailedTest>>,
-    /// The number of tests that the program has passed.
-    pub(super) survived_runs: u64,
-    /// What the tests of the program have exercised.
-    coverage: Coverage,
+    is_finished: bool,
+    /// The number of trials that the assignment asks for.
+    required_trials: u64,
     tests: Vec<NamedTest>,
     /// The results of the first of `tests`.
     test_results: Vec<TestResult>,
-    /// Results that the caller already has.
-    known_test_results: Vec<TestResult>,
 }
 
-/// One of the checks that grading performs in sequence.
-enum GradingCheck {
-    /// Check that the submitted run meets the goal, and that it violates or preserves the guarantees that the assignment lists.
-    MeetsRequirements,
-    /// Replay the run without the command at this index, and check that it no longer meets every requirement.
-    CommandIsNecessary(usize),
-    /// Check that the student's program violates no guarantee in the submitted run.
-    SubmittedRunHasNoViolation,
-    /// Check that the student's program survives the assignment's search for a failure.
-    SurvivesSearch,
-    /// Check that the settings meet the requirements of every scenario.
-    PassesScenarios,
-    /// Run the named test at this index.
-    PassesTest(usize),
-}
-
-enum GradingCheckInProgress {
-    GoalRequirements(Box<RequirementCheckingReplay>),
-    ViolationsInSubmittedRun(Box<ExecutionUntilViolation>),
-    Search(Box<FailureSearch>),
+/// An assignment has a goal, scenarios or named tests, but only one of them.
+enum Stage {
+    Refused,
+    Run(Box<Judge>),
     Scenarios(Box<DesignTest>),
-    Test(Box<TestRunner>),
-}
-
-/// A replay of a run that checks the assignment's goal and guarantees. It plays to the position where the student submitted the
-/// run, and then on to the end if the goal is not yet met or there are guarantees to check.
-struct RequirementCheckingReplay {
-    grading_check: GradingCheck,
-    playback: Playback,
-    /// Whether the assignment's goal held at the position in the run where the student submitted it. `None` until playback has
-    /// reached that position.
-    was_goal_met_at_submission: Option<bool>,
-    extra_checker_calls: u32,
-}
-
-/// The result of checking one run against an assignment: a message for each requirement that is unmet, and for each that could
-/// not be decided.
-struct GradingCheckOutcome {
-    unmet_requirements: Vec<String>,
-    undecided_requirements: Vec<String>,
+    /// The judge of the first test that has no result, once it has started.
+    NamedTests(Option<Box<Judge>>),
 }
 
 impl Grader {
     /// Starts grading the run `submitted`, which was submitted at the moment `submitted_at`.
     pub fn new(assignment: &Assignment, submitted: &Run, submitted_at: RunPosition) -> Self {
+        let scheme = assignment.scheme();
         let design = assignment.design_of(submitted);
         let judged = design.clone().or_else(|| assignment.run_for_named_tests(submitted));
         let checked = assignment.check_submission_rules(judged.as_ref().unwrap_or(submitted));
-        let tests = if assignment.has_named_tests() { assignment.tests() } else { Vec::new() };
+        let run = checked.normalized_run;
+        let grade = Grade {
+            done: None,
+            why: checked.broken_rules,
+            faults: checked.fault_count,
+            commands: checked.student_command_indices.len(),
+            remarks: checked.ignored_change_notes,
+        };
+
         let mut test_results = Vec::new();
-        let (faults, commands, remarks) =
-            (checked.fault_count, checked.student_command_indices.len(), checked.ignored_change_notes);
-        let mut grade = Grade { done: None, why: checked.broken_rules, faults, commands, remarks };
-        let mut pending_checks = VecDeque::new();
-        let plays =
-            assignment.goal.is_some() || !assignment.breaks.is_empty() || !assignment.keeps.is_empty();
-        if grade.why.is_empty() {
-            pending_checks.extend(design.is_some().then_some(GradingCheck::PassesScenarios));
-            pending_checks.extend(plays.then_some(GradingCheck::MeetsRequirements));
-            if assignment.smallest
-                && checked.student_command_indices.len() > MAX_COMMANDS_FOR_MINIMALITY_CHECK
-            {
-                let many = checked.student_command_indices.len();
-                grade.why.push(format!(
-                    "the run has {many} commands, but a minimal run can have at most {MAX_COMMANDS_FOR_MINIMALITY_CHECK}"
-                ));
-            } else if assignment.smallest {
-                pending_checks.extend(
-                    checked.student_command_indices.iter().map(|at| GradingCheck::CommandIsNecessary(*at)),
-                );
-            }
-            if assignment.survives > 0 && assignment.breaks.is_empty() && assignment.goal.is_none() {
-                pending_checks.push_back(GradingCheck::SubmittedRunHasNoViolation);
-            }
-            pending_checks.extend((assignment.survives > 0).then_some(GradingCheck::SurvivesSearch));
-            pending_checks.extend((0..tests.len()).map(GradingCheck::PassesTest));
-        } else {
+        let stage = if !grade.why.is_empty() {
             let refusal = TestOutcome::invalid_program(grade.why.join("; "));
-            test_results.extend(tests.iter().map(|test| test.result(0, refusal.clone())));
-        }
-        let submitted_at = submitted_at.min(RunPosition::end_of(checked.normalized_run.end));
+            test_results.extend(scheme.tests.iter().map(|test| test.result(refusal.clone())));
+            Stage::Refused
+        } else if design.is_some() {
+            Stage::Scenarios(Box::new(DesignTest::new(&scheme.scenarios, run.clone())))
+        } else if !scheme.tests.is_empty() {
+            Stage::NamedTests(None)
+        } else {
+            // A repair is judged on the whole of the problem's run, whichever moment the learner was looking at.
+            let end = RunPosition::end_of(run.end);
+            Stage::Run(Box::new(Judge::new(Task {
+                submitted_at: if assignment.is_repair() { end } else { submitted_at.min(end) },
+                necessary_commands: if assignment.smallest {
+                    checked.student_command_indices
+                } else {
+                    Vec::new()
+                },
+                milestones: scheme.milestones,
+                ..assignment.task(run.clone())
+            })))
+        };
+
         Self {
-            assignment: assignment.clone(),
-            run: checked.normalized_run,
-            submitted_at,
-            pending_checks,
-            running_check: None,
+            run,
+            stage,
             grade,
-            has_undecided_check: false,
-            failed_test: None,
-            survived_runs: 0,
-            coverage: Coverage::default(),
-            tests,
+            is_finished: false,
+            required_trials: assignment.survives,
+            tests: scheme.tests,
             test_results,
-            known_test_results: Vec::new(),
         }
-    }
-
-    /// Takes these results instead of running their tests. They must be those of the same program.
-    #[doc(hidden)]
-    pub fn reuse_test_results(&mut self, results: &[TestResult]) {
-        self.known_test_results = results.to_vec();
-    }
-
-    /// The results of the named tests so far, in the assignment's order.
-    #[doc(hidden)]
-    pub fn test_results(&self) -> &[TestResult] {
-        &self.test_results
-    }
-
-    /// A result for every named test, even if grading was stopped early.
-    pub(super) fn all_test_results(&self) -> Vec<TestResult> {
-        let stopped = TestOutcome::Undecided("grading stopped before this test had finished".to_owned());
-        let unfinished = self.tests.iter().skip(self.test_results.len());
-        let unfinished = unfinished.map(|test| test.result(0, stopped.clone()));
-        self.test_results.iter().cloned().chain(unfinished).collect()
-    }
-
-    /// Whether the submission passes. This stops at the first named test that does not.
-    pub(crate) fn passes(mut self) -> bool {
-        while self.grade.why.is_empty() && !self.advance(100_000) {}
-        self.grade.done == Some(true)
     }
 
     /// Leaves out the search for a failure, because the caller has seen the program survive that same search.
     #[doc(hidden)]
     pub fn skip_search(&mut self) {
-        self.pending_checks.retain(|check| !matches!(check, GradingCheck::SurvivesSearch));
-        self.survived_runs = self.assignment.survives;
+        if let Stage::Run(judge) = &mut self.stage {
+            judge.finish_search(SearchOutcome {
+                passed_trials: self.required_trials,
+                ..SearchOutcome::default()
+            });
+        }
     }
 
     /// Simulates about `event_budget` more events. Returns true when grading is complete.
     pub fn advance(&mut self, event_budget: u64) -> bool {
-        match self.running_check.take() {
-            Some(GradingCheckInProgress::GoalRequirements(mut played)) => {
-                match played.advance_toward_outcome(&self.assignment, self.submitted_at, event_budget) {
-                    Some(outcome) => self.record_outcome(played.grading_check, outcome),
-                    None => self.running_check = Some(GradingCheckInProgress::GoalRequirements(played)),
+        self.is_finished = self.is_finished
+            || match &mut self.stage {
+                Stage::Refused => {
+                    self.grade.done = Some(false);
+                    true
                 }
-            }
-            Some(GradingCheckInProgress::ViolationsInSubmittedRun(mut look)) => {
-                if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(GradingCheckInProgress::ViolationsInSubmittedRun(look));
-                } else if let Some(violation) = look.violation().cloned() {
-                    self.record_failed_test(FailedTest {
-                        run: self.run.clone(),
-                        violation,
-                        search_events: None,
-                    });
+                Stage::Run(judge) => Self::advance_run(judge, &mut self.grade, event_budget),
+                Stage::Scenarios(test) => Self::advance_scenarios(test, &mut self.grade, event_budget),
+                Stage::NamedTests(judge) => {
+                    let judge = judge.take();
+                    self.advance_named_tests(judge, event_budget)
                 }
-            }
-            Some(GradingCheckInProgress::Search(mut search)) => {
-                if search.poll_verdict(event_budget) {
-                    self.record_search_result(&search);
-                } else {
-                    self.running_check = Some(GradingCheckInProgress::Search(search));
-                }
-            }
-            Some(GradingCheckInProgress::Scenarios(mut test)) => {
-                if test.advance(event_budget) {
-                    test.describe_misses().into_iter().for_each(|reason| self.record_failure_reason(reason));
-                } else {
-                    self.running_check = Some(GradingCheckInProgress::Scenarios(test));
-                }
-            }
-            Some(GradingCheckInProgress::Test(mut runner)) => match runner.advance(event_budget) {
-                Some(result) => self.record_test_result(result),
-                None => self.running_check = Some(GradingCheckInProgress::Test(runner)),
-            },
-            None => {}
-        }
-        if self.running_check.is_some() {
-            return false;
-        }
-        match self.pending_checks.pop_front() {
-            Some(GradingCheck::SubmittedRunHasNoViolation) => {
-                self.running_check = Some(GradingCheckInProgress::ViolationsInSubmittedRun(Box::new(
-                    ExecutionUntilViolation::new(self.run.clone(), SearchGoal::AnyViolation),
-                )));
-                false
-            }
-            Some(GradingCheck::PassesScenarios) => {
-                let test = DesignTest::new(&self.assignment.scheme().scenarios, self.run.clone());
-                self.running_check = Some(GradingCheckInProgress::Scenarios(Box::new(test)));
-                false
-            }
-            Some(GradingCheck::PassesTest(index)) => {
-                self.start_test(index);
-                false
-            }
-            Some(GradingCheck::SurvivesSearch) => {
-                let mut base = self.run.clone();
-                base.commands.clear();
-                let search =
-                    FailureSearch::for_challenge(&base, SearchBudget::Tests(self.assignment.survives));
-                self.running_check = Some(GradingCheckInProgress::Search(Box::new(search)));
-                false
-            }
-            Some(check) => {
-                let mut run = self.run.clone();
-                if let GradingCheck::CommandIsNecessary(at) = check {
-                    run.commands.remove(at);
-                }
-                let mut playback = Playback::new(run);
-                playback.set_max_events(MAX_EVENTS_PER_RUN);
-                playback.seek(self.submitted_at);
-                self.running_check =
-                    Some(GradingCheckInProgress::GoalRequirements(Box::new(RequirementCheckingReplay {
-                        grading_check: check,
-                        playback,
-                        was_goal_met_at_submission: None,
-                        extra_checker_calls: 0,
-                    })));
-                false
-            }
-            None => {
-                if self.grade.done.is_none() {
-                    self.grade.done =
-                        Some(self.grade.why.is_empty()).filter(|done| *done || !self.has_undecided_check);
-                }
-                true
-            }
-        }
+            };
+        self.is_finished
     }
 
     /// The grade so far, which is final once grading is complete.
@@ -290,235 +120,109 @@ impl Grader {
         &self.grade
     }
 
-    /// What the tests covered, if the assignment has tests and the submission has passed.
-    pub(super) fn coverage_report(&self) -> Option<CoverageReport> {
-        (self.survived_runs > 0 && self.grade.done == Some(true))
-            .then(|| CoverageReport::new(&self.run, &self.coverage))
-    }
-
     /// Grades to completion and returns the result.
     pub fn grade_to_completion(mut self) -> Grade {
-        super::scheme::finish(&mut self);
+        finish(&mut self);
         self.grade
     }
 
     /// Takes the run in which the program failed, if there is one.
     #[doc(hidden)]
     pub fn take_failed_test(&mut self) -> Option<Box<FailedTest>> {
-        self.failed_test.take()
+        let Stage::Run(judge) = &mut self.stage else { return None };
+        judge.take_counterexample().map(Box::new)
     }
 
-    fn start_test(&mut self, index: usize) {
-        let test = &self.tests[index];
-        let known = self.known_test_results.iter().find(|result| result.name == test.name);
-        match (known.cloned(), self.run.parameters.code()) {
-            (Some(result), _) => self.record_test_result(result),
-            (None, Some(program)) => {
-                self.running_check =
-                    Some(GradingCheckInProgress::Test(Box::new(TestRunner::new(test, program))));
-            }
-            (None, None) => {
-                let outcome = TestOutcome::invalid_program("the run has no program of your own".to_owned());
-                self.record_test_result(test.result(0, outcome));
-            }
+    /// Whether the submission passes. This stops at the first named test that does not.
+    pub(crate) fn passes(mut self) -> bool {
+        while self.grade.why.is_empty() && !self.advance(EVENTS_PER_SLICE) {}
+        self.grade.done == Some(true)
+    }
+
+    /// A result for every named test, even if grading was stopped early.
+    pub(super) fn all_test_results(&self) -> Vec<TestResult> {
+        let stopped = TestOutcome::Undecided("grading stopped before this test had finished".to_owned());
+        let unfinished = self.tests.iter().skip(self.test_results.len());
+        let unfinished = unfinished.map(|test| test.result(stopped.clone()));
+        self.test_results.iter().cloned().chain(unfinished).collect()
+    }
+
+    /// The points for the milestones that a failing run has reached.
+    pub(super) fn partial_points(&self) -> f64 {
+        if let Stage::Run(judge) = &self.stage { judge.verdict().partial_points() } else { 0.0 }
+    }
+
+    /// What the search covered, if the assignment has one and the submission has passed.
+    pub(super) fn coverage_report(&self) -> Option<CoverageReport> {
+        let Stage::Run(judge) = &self.stage else { return None };
+        let verdict = judge.verdict();
+        (verdict.passed_trials > 0 && self.grade.done == Some(true))
+            .then(|| CoverageReport::new(&self.run, &verdict.coverage))
+    }
+
+    fn advance_run(judge: &mut Judge, grade: &mut Grade, events: u64) -> bool {
+        if judge.advance(events) != Status::Done {
+            return false;
         }
+        let verdict = judge.verdict();
+        grade.done = verdict.passes();
+        grade.why.clone_from(&verdict.reasons);
+        grade.remarks.extend(verdict.counterexample.iter().map(FailedTest::remark));
+        grade
+            .remarks
+            .extend(verdict.partial_credit.iter().map(|(_, text)| format!("partial credit: {text}")));
+        true
+    }
+
+    fn advance_scenarios(test: &mut DesignTest, grade: &mut Grade, events: u64) -> bool {
+        if !test.advance(events) {
+            return false;
+        }
+        grade.done = Some(test.is_passed());
+        grade.why = test.describe_misses();
+        true
     }
 
     /// A failure does not end grading, because each test has its own points.
-    fn record_test_result(&mut self, result: TestResult) {
+    fn advance_named_tests(&mut self, judge: Option<Box<Judge>>, events: u64) -> bool {
+        let Some(test) = self.tests.get(self.test_results.len()) else {
+            let is_undecided = |result: &TestResult| matches!(result.outcome, TestOutcome::Undecided(_));
+            self.grade.done =
+                (!self.test_results.iter().any(is_undecided)).then_some(self.grade.why.is_empty());
+            return true;
+        };
+
+        let mut judge = judge.unwrap_or_else(|| Box::new(judge_of(test, self.run.parameters.code())));
+        if judge.advance(events) != Status::Done {
+            self.stage = Stage::NamedTests(Some(judge));
+            return false;
+        }
+
+        let result = test.result_of(judge.verdict());
         let name = &result.name;
-        match &result.outcome {
-            TestOutcome::Passed => {}
-            TestOutcome::Failed(it) => self.grade.why.push(format!("the test “{name}” fails: {}", it.reason)),
-            TestOutcome::Undecided(reason) => {
-                self.record_undecided(&format!("in the test “{name}”, {reason}"))
-            }
-        }
+        self.grade.why.extend(match &result.outcome {
+            TestOutcome::Passed => None,
+            TestOutcome::Failed(failure) => Some(format!("the test “{name}” fails: {}", failure.reason)),
+            TestOutcome::Undecided(reason) => Some(format!("undecided: in the test “{name}”, {reason}")),
+        });
         self.test_results.push(result);
-    }
-
-    fn record_failed_test(&mut self, test: FailedTest) {
-        self.record_failure_reason(test.reason());
-        self.grade.remarks.push(test.remark());
-        self.failed_test = Some(Box::new(test));
-    }
-
-    fn record_search_result(&mut self, search: &FailureSearch) {
-        self.survived_runs = search.passed_test_count();
-        self.coverage.merge(search.coverage());
-        if let Some((run, violation, _)) = search.smallest_failure() {
-            let search_events = Some(search.total_runs_and_events().1);
-            self.record_failed_test(FailedTest { run, violation, search_events });
-        } else if search.has_undecided_run() {
-            self.record_undecided(
-                "the checker could not tell whether another run of the same program violates a guarantee",
-            );
-        }
-    }
-
-    fn record_undecided(&mut self, reason: &str) {
-        self.has_undecided_check = true;
-        self.grade.why.push(format!("not decided: {reason}"));
-    }
-
-    fn record_failure_reason(&mut self, reason: String) {
-        self.grade.done = Some(false);
-        self.grade.why.push(reason);
-        self.pending_checks.clear();
-    }
-
-    fn record_outcome(&mut self, check: GradingCheck, outcome: GradingCheckOutcome) {
-        match check {
-            GradingCheck::CommandIsNecessary(at) => {
-                // The command was necessary unless the run still meets every requirement without it.
-                if outcome.unmet_requirements.is_empty() && outcome.undecided_requirements.is_empty() {
-                    let spell = |timed: &sim::TimedCommand| {
-                        format!("{} {}", timed.at, self.run.lab().names().format_with_aliases(&timed.command))
-                    };
-                    let command = self.run.commands.get(at).map(spell).unwrap_or_default();
-                    self.grade.done = Some(false);
-                    self.grade.why.push(format!("the command “{command}” is not needed"));
-                }
-            }
-            _ => {
-                let is_wrong = !outcome.unmet_requirements.is_empty();
-                if is_wrong || !outcome.undecided_requirements.is_empty() {
-                    self.pending_checks.clear();
-                    self.grade.done = is_wrong.then_some(false);
-                }
-                self.grade.why.extend(outcome.unmet_requirements);
-                outcome.undecided_requirements.iter().for_each(|reason| self.record_undecided(reason));
-            }
-        }
+        false
     }
 }
 
-impl RequirementCheckingReplay {
-    /// Continues the replay for about `event_budget` events. The replay runs to `submitted_at`, and on to the end of the run if
-    /// the goal is not met there or the assignment lists guarantees. Returns `None` until it has finished, and then the
-    /// requirements that failed or could not be decided.
-    fn advance_toward_outcome(
-        &mut self,
-        assignment: &Assignment,
-        submitted_at: RunPosition,
-        event_budget: u64,
-    ) -> Option<GradingCheckOutcome> {
-        let working = self.playback.advance_seek_and_checks(event_budget) != PlaybackProgress::Done;
-        self.extra_checker_calls += u32::from(working && self.playback.seek_target().is_none());
-        if working && self.extra_checker_calls < MAX_EXTRA_CHECKER_CALLS {
-            return None;
-        }
-        let holds = || {
-            assignment
-                .goal
-                .as_ref()
-                .is_none_or(|goal| goal.holds(&self.playback, ConditionEventWindow::default()))
-        };
-        let end = RunPosition::end_of(self.playback.run().end);
-        let Some(held_at_submission) = self.was_goal_met_at_submission else {
-            let held_at_submission = holds();
-            self.was_goal_met_at_submission = Some(held_at_submission);
-            let goes_on =
-                !held_at_submission || !assignment.breaks.is_empty() || !assignment.keeps.is_empty();
-            if goes_on && submitted_at < end {
-                self.extra_checker_calls = 0;
-                self.playback.seek(end);
-                return None;
-            }
-            return Some(self.evaluate_requirements(assignment, held_at_submission));
-        };
-        Some(self.evaluate_requirements(assignment, held_at_submission || holds()))
+fn judge_of(test: &NamedTest, program: Option<&ProgramSource>) -> Judge {
+    match program {
+        Some(program) => test.judge(program),
+        None => Judge::refusing(test.task.run.clone(), "the run has no program of your own".to_owned()),
     }
+}
 
-    /// Lists the assignment's requirements that are unmet or undecided. Guarantees are checked at the playback's current
-    /// position, while the result for the goal is passed in as `is_goal_met`.
-    fn evaluate_requirements(&self, assignment: &Assignment, is_goal_met: bool) -> GradingCheckOutcome {
-        let mut outcome =
-            GradingCheckOutcome { unmet_requirements: Vec::new(), undecided_requirements: Vec::new() };
-        if let Some(goal) = assignment.goal_text().filter(|_| !is_goal_met) {
-            outcome
-                .unmet_requirements
-                .push(format!("the goal was not met. It requires the following, at submission or at the end of the run: {goal}"));
-        }
-        for id in &assignment.breaks {
-            let name = assignment.guarantee_title(id);
-            match guarantee_holds(&self.playback, id) {
-                Ok(Some(false)) => {}
-                Ok(Some(true)) => outcome.unmet_requirements.push(format!("“{name}” is not violated")),
-                Ok(None) => outcome
-                    .undecided_requirements
-                    .push(format!("the checker could not tell whether “{name}” is violated")),
-                // A guarantee that cannot be checked yet is not violated.
-                Err(_) => outcome.unmet_requirements.push(format!("“{name}” is not violated")),
-            }
-        }
-        for id in &assignment.keeps {
-            let name = assignment.guarantee_title(id);
-            match guarantee_holds(&self.playback, id) {
-                Ok(Some(true)) => {}
-                Ok(Some(false)) => outcome.unmet_requirements.push(format!("“{name}” is violated")),
-                Ok(None) => outcome
-                    .undecided_requirements
-                    .push(format!("the checker could not tell whether “{name}” holds")),
-                Err(reason) => {
-                    outcome.unmet_requirements.push(format!("“{name}” cannot be checked, because {reason}"))
-                }
-            }
-        }
-        if let Some(stopped) = self.playback.stop_reason() {
-            outcome.undecided_requirements.push(stopped.to_owned());
-        }
-        outcome
-    }
+/// Advances a grader without a time limit.
+pub fn finish(grader: &mut Grader) {
+    while !grader.advance(EVENTS_PER_SLICE) {}
 }
 
 impl Assignment {
-    /// A cheap pre-check for grading: whether the run appears to meet the requirements and rules at the playback's current
-    /// position. It uses only results that are already computed, so a full grading can still fail.
-    pub fn appears_to_meet_requirements(&self, playback: &Playback) -> bool {
-        let broken = |name: &&str| playback.violation_time_and_event(name).is_some();
-        !self.has_scenarios()
-            && !self.has_named_tests()
-            && self
-                .goal
-                .as_ref()
-                .is_none_or(|goal| goal.holds(playback, ConditionEventWindow { since: EventId(0) }))
-            && self.breaks.iter().all(&broken)
-            && !self.keeps.iter().any(broken)
-            && playback.violation_free_search_run_count() >= self.survives
-            && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
-    }
-
-    /// Returns `(current, target)` for a numeric goal that has not been reached yet.
-    #[doc(hidden)]
-    pub fn goal_progress(&self, playback: &Playback) -> Option<(i64, i64)> {
-        self.goal.as_ref()?.progress(playback)
-    }
-
-    /// What keeps the run from passing at the playback's current position, one clause each.
-    #[doc(hidden)]
-    pub fn describe_shortfalls(&self, playback: &Playback) -> Vec<String> {
-        let is_unmet =
-            self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));
-        let goal = is_unmet.then(|| match self.goal_progress(playback) {
-            _ if self.goal.as_ref().is_some_and(|goal| goal.has_exceeded_a_count(playback)) => {
-                "the run has more requests or other events than the goal allows. Press “Undo” or start again"
-                    .to_owned()
-            }
-            Some((number, target)) if let Some(text) = self.goal_text() => {
-                format!("this goal is not met: “{text}” (you have reached {number} of {target})")
-            }
-            Some((number, target)) => format!("the goal is not met: you have reached {number} of {target}"),
-            None if let Some(text) = self.goal_text().filter(|_| !self.breaks.is_empty()) => {
-                format!("this goal is not met: “{text}”")
-            }
-            None => "the goal is not met".to_owned(),
-        });
-        let intact = self.breaks.iter().filter(|id| playback.violation_time_and_event(id).is_none());
-        let intact = intact.map(|id| format!("“{}” has not been violated", self.guarantee_title(id)));
-        self.broken_rules(playback.run()).into_iter().chain(goal).chain(intact).collect()
-    }
-
     /// Checks that a student cannot pass by submitting the starting run unchanged. It grades that run twice: as if submitted at
     /// the very beginning, and as if submitted when the goal first holds.
     ///
@@ -547,19 +251,6 @@ impl Assignment {
     pub(super) fn grade_as_submitted(&self, run: &Run, shown: Option<RunPosition>) -> Grade {
         let shown = shown.or_else(|| self.goal_reached_at(run)).unwrap_or(RunPosition::START);
         Grader::new(self, run, shown).grade_to_completion()
-    }
-
-    /// Replays `run` and returns the first position at which the assignment's goal holds. Returns `None` if there is no goal, or
-    /// if it is not reached by the end of the run or within `MAX_EVENTS_PER_RUN` events.
-    pub(super) fn goal_reached_at(&self, run: &Run) -> Option<RunPosition> {
-        let goal = self.goal.as_ref()?;
-        let mut playback = Playback::new(run.clone());
-        let is_met = playback.run_until(
-            &|now| goal.holds(now, ConditionEventWindow::default()),
-            run.end,
-            MAX_EVENTS_PER_RUN,
-        );
-        is_met.then(|| playback.shown_moment())
     }
 }
 

@@ -14,11 +14,15 @@ pub mod failed_test;
 #[doc(hidden)]
 pub mod feedback;
 mod file;
+mod goal;
+mod grade;
 mod grading;
 #[doc(hidden)]
 pub mod incident;
 #[doc(hidden)]
 pub mod includes;
+#[doc(hidden)]
+pub mod judge;
 #[doc(hidden)]
 pub mod leaks;
 #[doc(hidden)]
@@ -39,18 +43,27 @@ mod rules;
 pub mod scenarios;
 #[doc(hidden)]
 pub mod scheme;
+#[doc(hidden)]
+pub mod score;
+mod script;
 pub mod similarity;
 mod supplied;
+#[doc(hidden)]
+pub mod task;
 #[doc(hidden)]
 pub mod test_result;
 #[doc(hidden)]
 pub mod test_runner;
-mod unmet;
+#[doc(hidden)]
+pub mod unmet;
 #[doc(hidden)]
 pub mod variants;
+#[doc(hidden)]
+pub mod verdict;
 
 pub use crate::header::ASSIGNMENT_REQUIREMENT_KEYS;
-pub use grading::{Grade, Grader};
+pub use grade::Grade;
+pub use grading::Grader;
 pub use rules::fault_count;
 
 use crate::condition::Condition;
@@ -82,7 +95,7 @@ pub struct Assignment {
     pub breaks: Vec<&'static str>,
     /// The IDs of the guarantees that must hold until the end of the run.
     pub keeps: Vec<&'static str>,
-    /// The number of generated runs, besides the submitted one, in which the student's program must not violate any guarantee.
+    /// The number of trials, besides the submitted run, in which the student's program must not violate any guarantee.
     /// Zero if the assignment has no such requirement.
     pub survives: u64,
     /// The maximum number of faults that the student may inject. `None` means no limit.
@@ -154,21 +167,11 @@ impl Assignment {
 
     /// Describes the requirements and rules, one sentence each.
     pub fn describe_requirements(&self) -> Vec<String> {
-        let mut asks = Vec::new();
-        asks.extend(
-            self.breaks.iter().map(|name| format!("The run violates “{}”", self.guarantee_title(name))),
-        );
-        let label = if self.breaks.is_empty() { "Goal" } else { "Also required" };
-        asks.extend(self.goal_text().map(|goal| format!("{label}: {goal}")));
-        asks.extend(
-            self.keeps
-                .iter()
-                .map(|name| format!("“{}” holds until the end of the run", self.guarantee_title(name))),
-        );
+        let mut asks = goal::Goal::of(self).map(|goal| goal.describe()).unwrap_or_default();
         if self.survives > 0 {
             asks.push(format!(
-                "Your program passes {} tests, which inject faults and check every guarantee",
-                self.survives
+                "Your program passes {}, which inject faults and check every guarantee",
+                pluralize(self.survives, "trial")
             ));
         }
         if self.has_named_tests() {

@@ -9,15 +9,17 @@
 //!   seeds: 3                                            the number of runs of the script
 //!   require: disk_bytes(*) <= 4000 | Disks stay small   what must hold at the end of each of those runs (repeatable)
 //!   search: 200k                                        the events that a search for a violation may simulate
-//!   survives: 10                                        or the number of that search's own tests
+//!   survives: 10                                        or the number of that search's trials
 //! ```
 
-use super::Assignment;
+use super::judge::Judge;
 use super::programs::LineError;
 use super::scenarios::{Requirement, with_settings};
+use super::task::Task;
 use super::test_result::{TestOutcome, TestResult};
 use super::variants::{self, HeaderLine};
-use run::Run;
+use super::verdict::Verdict;
+use super::{Assignment, AssignmentStartingRun};
 use run::failure_search::SearchBudget;
 use run::text_format::{parse_chaos_level, parse_run_length, parse_seed, parse_timed_command};
 use sim::chaos::ChaosLevel;
@@ -30,8 +32,8 @@ const MAX_TESTS: usize = 50;
 const MAX_NAME_CHARS: usize = 40;
 const MAX_SEEDS: u64 = 100;
 const MAX_SEARCH_EVENTS: u64 = 20_000_000;
-/// The limit on `survives:`. Each of those tests is simulated for every student.
-const MAX_SURVIVED_TESTS: u64 = 1_000;
+/// The limit on `survives:`. Each of those trials is simulated for every student.
+const MAX_TRIALS: u64 = 1_000;
 
 /// One test of a program. It passes if the program raises no error, every guarantee holds, and so does every requirement.
 #[derive(Clone, Debug)]
@@ -43,63 +45,87 @@ pub struct NamedTest {
     pub sentence: String,
     /// The number of its first line in the file, from 1.
     pub line: usize,
-    /// The first run of the script, with the starter program.
-    pub(super) run: Run,
-    /// The number of runs of the script.
-    pub(super) seeds: u64,
-    pub(super) requirements: Vec<Requirement>,
-    pub(super) search: Option<SearchBudget>,
-    /// The random faults that the search starts from.
-    pub(super) search_chaos: ChaosLevel,
+    /// What the judge is asked, with the starter program.
+    pub(super) task: Task,
+    pub(super) start: AssignmentStartingRun,
 }
 
 impl NamedTest {
-    /// The first run of the test's script, with `program`.
-    pub fn run_with(&self, program: &ProgramSource) -> Run {
-        let restored = super::supplied::restore(self.run.parameters.code(), program);
-        let mut run = self.run.clone();
-        run.parameters.set_code(Some(restored.unwrap_or_else(|_| program.clone())));
-        run
+    /// Starts testing `program`, together with the assignment's supplied files.
+    pub fn judge(&self, program: &ProgramSource) -> Judge {
+        match self.task_for(program) {
+            Ok(task) => Judge::new(task),
+            Err(message) => Judge::refusing(self.task.run.clone(), message),
+        }
     }
 
-    /// The test's result, if it ended with `outcome` after `events` events.
-    pub fn result(&self, events: u64, outcome: TestOutcome) -> TestResult {
+    /// Tests `program` to the end.
+    pub fn run(&self, program: &ProgramSource) -> TestResult {
+        self.result_of(&self.judge(program).finish())
+    }
+
+    /// The test's result, given the final verdict of its [judge](Self::judge).
+    pub fn result_of(&self, verdict: &Verdict) -> TestResult {
+        TestResult {
+            events: verdict.events,
+            partial_points: verdict.partial_points(),
+            ..self.result(verdict.outcome.clone())
+        }
+    }
+
+    /// The test's result, if nothing was simulated.
+    pub fn result(&self, outcome: TestOutcome) -> TestResult {
         TestResult {
             name: self.name.clone(),
             sentence: self.sentence.clone(),
             points: self.points,
-            events,
+            events: 0,
             outcome,
             partial_points: 0.0,
         }
     }
 
+    pub(super) fn task_for(&self, program: &ProgramSource) -> Result<Task, String> {
+        let mut task = self.task.clone();
+        task.run.parameters.set_code(Some(self.start.admit(program)?));
+        Ok(task)
+    }
+
     /// Describes how the test runs and what it requires, one sentence each.
     pub fn describe(&self) -> Vec<String> {
+        let Task { run, seeds, goal, requirements, search, milestones, .. } = &self.task;
+        let runs = (*seeds).max(u64::from(self.task.forbids_violations || goal.is_some()));
         let mut lines = Vec::new();
-        if self.seeds > 0 {
-            let chaos = if self.run.chaos == ChaosLevel::None { "" } else { " with random faults" };
-            lines.push(format!("{} of {}{chaos}", pluralize(self.seeds, "run"), Span(self.run.end.0)));
-            let names = self.run.lab().names();
-            lines.extend(self.run.commands.iter().map(|timed| {
+        if runs > 0 {
+            let chaos = if run.chaos == ChaosLevel::None { "" } else { " with random faults" };
+            lines.push(format!("{} of {}{chaos}", pluralize(runs, "run"), Span(run.end.0)));
+            let names = run.lab().names();
+            lines.extend(run.commands.iter().map(|timed| {
                 format!("At {}: {}", Span(timed.at.at.0), names.format_with_aliases(&timed.command))
             }));
         }
-        lines.extend(self.requirements.iter().map(|it| format!("Required at the end: {}", it.text)));
-        lines.extend(self.search.map(|budget| match budget {
-            SearchBudget::Tests(tests) => {
-                format!("A search for a violation, in {}", pluralize(tests, "round"))
+
+        lines.extend(goal.iter().flat_map(|goal| goal.describe()));
+        lines.extend(requirements.iter().map(|it| format!("Required at the end: {}", it.text)));
+        lines.extend(search.map(|budget| match budget {
+            SearchBudget::Tests(trials) => {
+                format!("A search for a violation, in {}", pluralize(trials, "trial"))
             }
             SearchBudget::Events(events) => {
                 format!("A search for a violation, in {}", pluralize(events, "event"))
             }
             SearchBudget::Unlimited => "A search for a violation".to_owned(),
         }));
+        lines.extend(milestones.iter().map(|milestone| format!("Partial credit: {}", milestone.text)));
         lines
     }
 
     /// Reads a `test:` line and its own `lines`. `start` is the assignment's starting run.
-    fn parse(first: &HeaderLine<'_>, lines: &[HeaderLine<'_>], start: &Run) -> Result<Self, LineError> {
+    fn parse(
+        first: &HeaderLine<'_>,
+        lines: &[HeaderLine<'_>],
+        start: &AssignmentStartingRun,
+    ) -> Result<Self, LineError> {
         let mut test = Self::from_first_line(first, start).map_err(|reason| (first.number, reason))?;
         let has = |key: &str| lines.iter().any(|line| line.key == key);
         for (index, line) in lines.iter().enumerate() {
@@ -110,25 +136,25 @@ impl NamedTest {
             }
             test.read_setup(&line.key, line.value).map_err(|reason| (line.number, reason))?;
         }
-        let end = test.run.end;
-        test.run.commands.retain(|timed| timed.at.at <= end);
+        let end = test.task.run.end;
+        test.task.run.commands.retain(|timed| timed.at.at <= end);
         // Commands and conditions are checked against the settings, wherever those are given.
         for line in lines {
             test.read_script(&line.key, line.value).map_err(|reason| (line.number, reason))?;
         }
-        test.run.resolve_command_aliases();
-        test.run.sort_commands();
+        test.task.run.resolve_command_aliases();
+        test.task.run.sort_commands();
         let has_script = has("at") || has("chaos") || has("require");
         if !has("seeds") {
-            test.seeds = u64::from(has_script || test.search.is_none());
-        } else if test.seeds == 0 && (has_script || test.search.is_none()) {
+            test.task.seeds = u64::from(has_script || test.task.search.is_none());
+        } else if test.task.seeds == 0 && (has_script || test.task.search.is_none()) {
             let reason = "only a test that is just a search can have “seeds: 0”. Remove that line";
             return Err((first.number, reason.to_owned()));
         }
         Ok(test)
     }
 
-    fn from_first_line(line: &HeaderLine<'_>, start: &Run) -> Result<Self, String> {
+    fn from_first_line(line: &HeaderLine<'_>, start: &AssignmentStartingRun) -> Result<Self, String> {
         let parts: Vec<&str> = line.value.splitn(3, '|').map(str::trim).collect();
         let usage = "“test:” needs a name, points and a sentence, as in “test: restart | 2 | Writes survive a restart.”";
         let [name, points, sentence] = parts[..] else { return Err(usage.to_owned()) };
@@ -153,11 +179,8 @@ impl NamedTest {
             points,
             sentence: sentence.to_owned(),
             line: line.number,
-            run: start.clone(),
-            seeds: 1,
-            requirements: Vec::new(),
-            search: None,
-            search_chaos: start.chaos,
+            task: Task::new(start.run.clone()),
+            start: start.clone(),
         })
     }
 
@@ -166,26 +189,30 @@ impl NamedTest {
             "set" => {
                 for assignment in value.split_whitespace() {
                     match assignment.strip_prefix("seed=") {
-                        Some(seed) => self.run.seed = parse_seed(seed).map_err(|error| error.to_string())?,
-                        None => self.run.parameters = with_settings(&self.run.parameters, assignment)?,
+                        Some(seed) => {
+                            self.task.run.seed = parse_seed(seed).map_err(|error| error.to_string())?
+                        }
+                        None => {
+                            self.task.run.parameters = with_settings(&self.task.run.parameters, assignment)?
+                        }
                     }
                 }
             }
-            "for" => self.run.end = parse_run_length(value).map_err(|error| error.to_string())?,
+            "for" => self.task.run.end = parse_run_length(value).map_err(|error| error.to_string())?,
             "chaos" => {
                 let wrong = || format!("“{value}” is not a chaos level. Use none, low, medium or high");
-                self.run.chaos = parse_chaos_level(value).ok_or_else(wrong)?;
+                self.task.run.chaos = parse_chaos_level(value).ok_or_else(wrong)?;
             }
             "seeds" => {
                 let seeds = value.parse().ok().filter(|seeds| *seeds <= MAX_SEEDS);
-                self.seeds =
+                self.task.seeds =
                     seeds.ok_or_else(|| format!("“seeds: {value}” must be a number up to {MAX_SEEDS}"))?;
             }
-            "search" | "survives" if self.search.is_some() => {
+            "search" | "survives" if self.task.search.is_some() => {
                 return Err("a test has one search. Remove either “search:” or “survives:”".to_owned());
             }
-            "search" => self.search = Some(SearchBudget::Events(parse_event_count(value)?)),
-            "survives" => self.search = Some(SearchBudget::Tests(parse_survives(value)?)),
+            "search" => self.task.search = Some(SearchBudget::Events(parse_event_count(value)?)),
+            "survives" => self.task.search = Some(SearchBudget::Tests(parse_survives(value)?)),
             "at" | "require" => {}
             _ => {
                 let unknown = crate::unknown_word_message("key", key, KEYS);
@@ -196,9 +223,9 @@ impl NamedTest {
     }
 
     fn read_script(&mut self, key: &str, value: &str) -> Result<(), String> {
-        let run = &mut self.run;
+        let run = &mut self.task.run;
         if key == "require" {
-            self.requirements.push(Requirement::parse(value, run)?);
+            self.task.requirements.push(Requirement::parse(value, run)?);
         } else if key == "at" {
             let timed = parse_timed_command(value).map_err(|error| error.to_string())?;
             if timed.at.at > run.end {
@@ -211,11 +238,6 @@ impl NamedTest {
         }
         Ok(())
     }
-}
-
-/// Run number `index`, from 0, of the script whose first run is `first`.
-pub(super) fn nth_run(first: &Run, index: u64) -> Run {
-    first.with_seed((first.seed + index) % run::run::SEED_UPPER_BOUND)
 }
 
 /// Parses a number such as `5000`, `200k` or `2M`.
@@ -233,13 +255,12 @@ fn parse_event_count(text: &str) -> Result<u64, String> {
 
 /// Parses the value of a `survives:` line.
 pub(super) fn parse_survives(value: &str) -> Result<u64, String> {
-    let tests = value.parse().ok().filter(|tests| (1..=MAX_SURVIVED_TESTS).contains(tests));
-    tests
-        .ok_or_else(|| format!("“survives: {value}” must be a number of runs from 1 to {MAX_SURVIVED_TESTS}"))
+    let tests = value.parse().ok().filter(|tests| (1..=MAX_TRIALS).contains(tests));
+    tests.ok_or_else(|| format!("“survives: {value}” must be a number of trials from 1 to {MAX_TRIALS}"))
 }
 
 /// Reads the tests in `text`, whose variables have been filled in. `start` is the assignment's starting run.
-pub(super) fn parse_all(text: &str, start: &Run) -> Result<Vec<NamedTest>, LineError> {
+pub(super) fn parse_all(text: &str, start: &AssignmentStartingRun) -> Result<Vec<NamedTest>, LineError> {
     let header = variants::header_lines(text);
     let mut tests = Vec::<NamedTest>::new();
     for lines in header.chunk_by(|_, next| next.is_in_test) {
@@ -259,25 +280,6 @@ pub(super) fn parse_all(text: &str, start: &Run) -> Result<Vec<NamedTest>, LineE
 }
 
 impl Assignment {
-    /// The assignment's tests. A `survives:` line outside any test counts as one test.
-    #[doc(hidden)]
-    pub fn tests(&self) -> Vec<NamedTest> {
-        let scheme = self.scheme();
-        let Some(given) = self.given.as_ref().filter(|_| self.survives > 0) else { return scheme.tests };
-        vec![NamedTest {
-            name: "survives".to_owned(),
-            points: scheme.run_points(),
-            sentence: "The program violates no guarantee, whatever faults are injected.".to_owned(),
-            line: 1,
-            run: given.run.clone(),
-            // As in grading, a starting run that has to meet a goal is not a test.
-            seeds: u64::from(self.breaks.is_empty() && self.goal.is_none()),
-            requirements: Vec::new(),
-            search: Some(SearchBudget::Tests(self.survives)),
-            search_chaos: given.run.chaos,
-        }]
-    }
-
     /// Whether the header has `test:` lines.
     #[doc(hidden)]
     pub fn has_named_tests(&self) -> bool {
@@ -288,5 +290,12 @@ impl Assignment {
     #[doc(hidden)]
     pub fn tests_program(&self) -> bool {
         self.survives > 0 || self.has_named_tests()
+    }
+
+    /// Whether this is a practice problem that asks only for a repaired program.
+    #[doc(hidden)]
+    pub fn is_repair(&self) -> bool {
+        let is_debrief = |(_, key, value): &(usize, String, &str)| key == "debrief" && !value.is_empty();
+        self.tests_program() && variants::header_entries(&self.text).iter().any(is_debrief)
     }
 }

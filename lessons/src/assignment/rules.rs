@@ -5,7 +5,7 @@ use run::Run;
 use sim::command::ActorSelector;
 use sim::kit::pluralize;
 use sim::names::NameKind;
-use sim::{Command, Parameters, Span, TimedCommand};
+use sim::{Command, Parameters, ProgramSource, Span, TimedCommand};
 
 /// Counts the faults that a run's enabled commands inject, such as crashes and partitions. Reseeding the run (`redraw`), adding
 /// latency between sites (`apart`) and enabling a planted bug also count as faults.
@@ -108,7 +108,7 @@ impl Assignment {
     pub fn base_run_for_grading_program(&self, learner_run: &Run) -> Option<Run> {
         let mut run = self.starting_run_with_learner_program(learner_run).filter(|_| self.survives > 0)?;
         let checked = self.check_submission_rules(learner_run);
-        if checked.broken_rules.is_empty() {
+        if checked.broken_rules.is_empty() && !self.is_repair() {
             run = checked.normalized_run;
         }
         run.commands.clear();
@@ -118,7 +118,8 @@ impl Assignment {
     /// Returns the run to submit for grading, which is normally `learner_run`.
     ///
     /// If the assignment grades only the program and `learner_run` breaks the assignment's rules, this returns the starting run
-    /// with the learner's program instead. That happens, for example, when the learner is viewing a minimised counterexample.
+    /// with the learner's program instead. That happens, for example, when the learner is viewing a minimised counterexample. A
+    /// practice problem that asks for a repair always gets its starting run.
     pub fn run_to_submit(&self, learner_run: &Run) -> Run {
         if let Some(design) = self.design_of(learner_run) {
             return design;
@@ -128,7 +129,8 @@ impl Assignment {
         }
         let only_program =
             self.survives > 0 && self.goal.is_none() && self.breaks.is_empty() && self.keeps.is_empty();
-        let replaced = only_program && !self.check_submission_rules(learner_run).broken_rules.is_empty();
+        let replaced = self.is_repair()
+            || only_program && !self.check_submission_rules(learner_run).broken_rules.is_empty();
         replaced
             .then(|| self.starting_run_with_learner_program(learner_run))
             .flatten()
@@ -165,17 +167,7 @@ impl Assignment {
     /// Checks a submitted run against the assignment's limits on faults, commands and settings. The report includes the run as it
     /// will be graded: without disabled commands, with aliases resolved, and ending when the starting run does.
     pub(super) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleReport {
-        let mut normalized_run = submitted.clone();
-        normalized_run.commands.retain(|timed| !timed.disabled);
-        normalized_run.resolve_command_aliases();
-        let student_command_indices = (0..normalized_run.commands.len()).collect();
-        let mut checked = SubmissionRuleReport {
-            student_command_indices,
-            fault_count: 0,
-            broken_rules: Vec::new(),
-            ignored_change_notes: Vec::new(),
-            normalized_run,
-        };
+        let mut checked = SubmissionRuleReport::new(submitted);
         let allowed_changes = match &self.given {
             Some(given) => {
                 checked.record_deviations_from_starting_run(given);
@@ -230,7 +222,38 @@ impl Assignment {
     }
 }
 
+impl AssignmentStartingRun {
+    /// Returns a bare `program` as it is judged, with the supplied files, or says why it cannot be run or does not count.
+    pub(super) fn admit(&self, program: &ProgramSource) -> Result<ProgramSource, String> {
+        let starter = self.run.parameters.code();
+        let program = super::supplied::restore(starter, program).map_err(|error| error.to_string())?;
+        if !program.is_external() {
+            self.run.lab().read_code(program.text()).map_err(|error| error.describe_in(program.text()))?;
+        }
+
+        let mut run = self.run.clone();
+        run.parameters.set_code(Some(program.clone()));
+        let mut checked = SubmissionRuleReport::new(&run);
+        checked.record_deviations_from_starting_run(self);
+        if checked.broken_rules.is_empty() { Ok(program) } else { Err(checked.broken_rules.join("; ")) }
+    }
+}
+
 impl SubmissionRuleReport {
+    /// A report before any rule has been checked, in which every enabled command counts as the student's.
+    fn new(submitted: &Run) -> Self {
+        let mut normalized_run = submitted.clone();
+        normalized_run.commands.retain(|timed| !timed.disabled);
+        normalized_run.resolve_command_aliases();
+        Self {
+            student_command_indices: (0..normalized_run.commands.len()).collect(),
+            fault_count: 0,
+            broken_rules: Vec::new(),
+            ignored_change_notes: Vec::new(),
+            normalized_run,
+        }
+    }
+
     /// Compares the run with the starting run, records forbidden changes and identifies the student's own commands.
     fn record_deviations_from_starting_run(&mut self, starting: &AssignmentStartingRun) {
         let SubmissionRuleReport {

@@ -1,5 +1,6 @@
 //! An assignment's marking scheme: its points, partial credit, exercises and deadline.
 
+use super::Assignment;
 use super::deadline::{Penalty, parse_timestamp};
 use super::feedback::Feedback;
 use super::incident::Incident;
@@ -7,16 +8,13 @@ use super::named_tests::{self, NamedTest};
 use super::practice::Practice;
 use super::programs::LineError;
 use super::scenarios::Scenarios;
-use super::test_runner::TestResult;
+pub use super::score::{Score, finish};
+use super::task::{Milestone, MilestoneTest, Task};
 use super::variants::{self, Variants};
-use super::{Assignment, Grade, Grader};
 use crate::condition::Condition;
 use crate::exercise::{Exercise, Spec};
-use run::Run;
-use run::failure_search::CoverageReport;
 use run::story::hints::HintStage;
 use serde::{Deserialize, Serialize};
-use sim::RunPosition;
 
 /// What an assignment without a `points:` line is worth.
 pub const DEFAULT_POINTS: f64 = 100.0;
@@ -60,52 +58,6 @@ pub struct ExerciseMarks {
     pub mistakes: Vec<String>,
     /// Whether one of them could not be read, and so may be right.
     pub needs_review: bool,
-}
-
-/// The result of grading a run and the answers that came with it.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct Score {
-    pub run: Grade,
-    /// The share of the assignment's points that the run earns, from 0 to 1.
-    pub run_credit: f64,
-    pub exercises: ExerciseMarks,
-    /// What the tests covered, if a program has passed them.
-    pub coverage: Option<CoverageReport>,
-    /// The result of each named test.
-    #[serde(default)]
-    pub tests: Vec<TestResult>,
-}
-
-impl Score {
-    /// The grade of the whole submission.
-    pub fn grade(&self) -> Grade {
-        let ExerciseMarks { mistakes, needs_review, .. } = &self.exercises;
-        Grade {
-            done: self.run.done.filter(|_| !needs_review).map(|passed| passed && mistakes.is_empty()),
-            why: [&self.run.why[..], mistakes].concat(),
-            ..self.run.clone()
-        }
-    }
-
-    /// The share of the points that the submission earns, from 0 to 1.
-    pub fn credit(&self) -> f64 {
-        self.run_credit + self.exercises.credit
-    }
-}
-
-/// Partial credit for a run that follows the rules but does not pass.
-#[derive(Clone, Debug)]
-pub(super) struct Milestone {
-    points: f64,
-    pub test: MilestoneTest,
-    pub text: String,
-}
-
-#[derive(Clone, Debug)]
-pub(super) enum MilestoneTest {
-    Holds(Condition),
-    /// The program passes the first so many generated runs.
-    Survives(u64),
 }
 
 /// Formats points with at most two decimals.
@@ -156,7 +108,7 @@ impl Scheme {
             .and(scheme.incident.validate(has_scenarios))
             .map_err(|reason| (header_end, reason))?;
         if let Some(given) = &assignment.given {
-            scheme.tests = named_tests::parse_all(&text, &given.run)?;
+            scheme.tests = named_tests::parse_all(&text, given)?;
         }
         scheme
             .add_up_tests()
@@ -360,6 +312,25 @@ impl Assignment {
         Scheme::parse(&self.text, self).unwrap_or_default()
     }
 
+    /// The assignment's tests. With a `survives:` line outside any test, all that it asks of a bare program counts as one test.
+    #[doc(hidden)]
+    pub fn tests(&self) -> Vec<NamedTest> {
+        let scheme = self.scheme();
+        let Some(given) = self.given.as_ref().filter(|_| self.survives > 0) else { return scheme.tests };
+        let sentence = match self.goal.is_some() || !self.breaks.is_empty() {
+            true => "The program meets the goal, and violates no guarantee in any trial.",
+            false => "The program violates no guarantee, whatever faults are injected.",
+        };
+        vec![NamedTest {
+            name: "survives".to_owned(),
+            points: scheme.run_points(),
+            sentence: sentence.to_owned(),
+            line: 1,
+            task: Task { milestones: scheme.milestones, ..self.task(given.run.clone()) },
+            start: given.clone(),
+        }]
+    }
+
     /// Whether the assignment asks for a run or a program, and not only for answers to exercises.
     #[doc(hidden)]
     pub fn has_run_task(&self) -> bool {
@@ -370,79 +341,4 @@ impl Assignment {
     pub(super) fn has_goal(&self) -> bool {
         self.goal.is_some() || !self.breaks.is_empty() || !self.keeps.is_empty() || self.survives > 0
     }
-
-    /// Grades a run together with the answers in this copy of the assignment. `finish` advances a grader; if it stops early, the
-    /// grade is undecided.
-    #[doc(hidden)]
-    pub fn score(&self, run: &Run, shown: RunPosition, finish: &dyn Fn(&mut Grader)) -> Score {
-        let scheme = self.scheme();
-        Score {
-            exercises: scheme.mark_exercises(&scheme.answers),
-            ..self.score_run(&scheme, run, shown, finish)
-        }
-    }
-
-    pub(super) fn score_run(
-        &self,
-        scheme: &Scheme,
-        run: &Run,
-        shown: RunPosition,
-        finish: &dyn Fn(&mut Grader),
-    ) -> Score {
-        let score = |run, points: f64| Score { run, run_credit: points / scheme.total(), ..Score::default() };
-        if !self.has_run_task() {
-            return score(Grade { done: Some(true), ..Grade::default() }, 0.0);
-        }
-        let grade_as = |assignment: &Assignment| {
-            let mut grader = Grader::new(assignment, run, shown);
-            finish(&mut grader);
-            grader
-        };
-        let grader = grade_as(self);
-        let mut grade = grader.grade().clone();
-        if !scheme.tests.is_empty() {
-            let tests = grader.all_test_results();
-            let earned = tests.iter().map(TestResult::earned).sum();
-            return Score { tests, ..score(grade, earned) };
-        } else if grade.done != Some(false) {
-            let earned = grade.done.map_or(0.0, |_| scheme.run_points());
-            return Score { coverage: grader.coverage_report(), ..score(grade, earned) };
-        }
-        let mut earned = 0.0;
-        for Milestone { points, test, text } in &scheme.milestones {
-            let reached = match test {
-                MilestoneTest::Holds(condition) => grade_as(&self.with_only_goal(condition)).grade().done,
-                MilestoneTest::Survives(runs) => Some(grader.survived_runs >= *runs),
-            };
-            match reached {
-                Some(true) => {
-                    earned += points;
-                    grade.remarks.push(format!("partial credit: {text}"));
-                }
-                Some(false) => {}
-                None => {
-                    grade.done = None;
-                    grade.why.push(format!("not decided: {text}"));
-                }
-            }
-        }
-        score(grade, earned)
-    }
-
-    /// The same starting run and limits, with `goal` as the only requirement.
-    pub(super) fn with_only_goal(&self, goal: &Condition) -> Self {
-        Self {
-            goal: Some(goal.clone()),
-            breaks: Vec::new(),
-            keeps: Vec::new(),
-            survives: 0,
-            smallest: false,
-            ..self.clone()
-        }
-    }
-}
-
-/// Advances a grader without a time limit.
-pub fn finish(grader: &mut Grader) {
-    while !grader.advance(100_000) {}
 }

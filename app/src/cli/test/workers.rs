@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::mpsc::{self, RecvTimeoutError, Sender};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
+use ::lessons::assignment::judge::Status;
 use ::lessons::assignment::named_tests::NamedTest;
-use ::lessons::assignment::test_runner::{TestResult, TestRunner};
+use ::lessons::assignment::test_result::TestResult;
 use console::{CliError, Console};
+use rayon::ThreadPoolBuilder;
 use sim::ProgramSource;
 
 /// The number of events that a worker simulates before it reports its progress and checks whether to stop.
@@ -30,16 +32,18 @@ pub(super) fn run_in_order(
     out: &mut Console<'_>,
     mut receive: impl FnMut(TestResult, Duration, &mut Console<'_>) -> Result<bool, CliError>,
 ) -> Result<bool, CliError> {
-    let jobs = jobs.or_else(|| std::thread::available_parallelism().ok()).map_or(1, usize::from);
-    let (next_test, interrupted) = (AtomicUsize::new(0), out.interrupt_flag());
-    std::thread::scope(|scope| {
-        // The workers stop once the receiver has been dropped.
+    let pool = ThreadPoolBuilder::new().num_threads(jobs.map_or(0, usize::from).min(tests.len())).build();
+    let interrupted = out.interrupt_flag();
+    pool.map_err(CliError::from_display)?.in_place_scope_fifo(|scope| {
+        // The tests stop once the receiver has been dropped.
         let (sender, updates) = mpsc::channel();
-        for _ in 0..jobs.min(tests.len()) {
-            let (sender, next_test, interrupted) = (sender.clone(), &next_test, &*interrupted);
-            scope.spawn(move || work(tests, program, next_test, interrupted, &sender));
+        for (index, test) in tests.iter().enumerate() {
+            let (sender, interrupted) = (sender.clone(), &*interrupted);
+            let report = move |update| sender.send((index, update)).is_ok();
+            scope.spawn_fifo(move |_| run_test(test, program, interrupted, &report));
         }
         drop(sender);
+
         let mut latest = BTreeMap::new();
         for (index, test) in tests.iter().enumerate() {
             let (result, duration) = loop {
@@ -66,26 +70,23 @@ pub(super) fn run_in_order(
     })
 }
 
-/// Runs tests until none is left or nobody wants the results.
-fn work(
-    tests: &[NamedTest],
+/// Runs a test for as long as `report` says that somebody wants its updates.
+fn run_test(
+    test: &NamedTest,
     program: &ProgramSource,
-    next_test: &AtomicUsize,
     interrupted: &AtomicBool,
-    updates: &Sender<(usize, Update)>,
-) -> Option<()> {
-    loop {
-        let index = next_test.fetch_add(1, Ordering::Relaxed);
-        let (mut runner, began) = (TestRunner::new(tests.get(index)?, program), Instant::now());
-        let result = loop {
-            if interrupted.load(Ordering::Relaxed) {
-                return None;
-            }
-            match runner.advance(EVENTS_PER_SLICE) {
-                Some(result) => break result,
-                None => updates.send((index, Update::Progress(runner.progress()))).ok()?,
-            }
-        };
-        updates.send((index, Update::Finished(Box::new(result), began.elapsed()))).ok()?;
+    report: &dyn Fn(Update) -> bool,
+) {
+    if !report(Update::Progress(0.0)) {
+        return;
     }
+
+    let began = Instant::now();
+    let mut judge = test.judge(program);
+    while judge.advance(EVENTS_PER_SLICE) != Status::Done {
+        if interrupted.load(Ordering::Relaxed) || !report(Update::Progress(judge.progress())) {
+            return;
+        }
+    }
+    report(Update::Finished(Box::new(test.result_of(judge.verdict())), began.elapsed()));
 }

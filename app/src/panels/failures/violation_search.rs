@@ -2,6 +2,7 @@
 //! target, progress and result.
 
 use eframe::egui::{CollapsingHeader, ProgressBar, Ui};
+use lessons::assignment::test_result::TestOutcome;
 use run::Playback;
 use run::failure_search::{self, FoundViolation, SearchGoal, ShrinkStats};
 use run::{Run, guarantees};
@@ -240,11 +241,11 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
     ui.add_space(spacing::STANDARD_GAP);
     if search.passes_earlier_failures() {
         ui.label(theme::body_text(
-            "The runs that failed before now pass. The tests are looking for other failures.",
+            "The runs that failed before now pass. The trials are looking for other failures.",
         ));
     }
     let note = if search.is_test() {
-        "The tests run in the background, and can take a few minutes. They start again if you run a new program."
+        "The trials run in the background, and can take a few minutes. They start again if you run a new program."
     } else {
         "The search runs in the background. It starts again if you change a setting or run a new program."
     };
@@ -266,12 +267,9 @@ fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, acti
         Some((run, violation, shrink_stats)) => {
             show_failing_run(ui, state, search, (run, violation, shrink_stats), actions)
         }
-        // A pass says nothing about the program that has replaced the tested one.
-        None if search.is_test() && search.has_passed() && state.passed_search().is_none() => {
+        // A verdict says nothing about the program that has replaced the tested one.
+        None if search.is_test() && search.outcome().is_some() && !state.is_search_current(search) => {
             ui.label(theme::body_text("This version has not been tested. Press “Test”."));
-        }
-        None if state.assignment.as_ref().is_some_and(|open| open.is_repair() && open.is_being_graded()) => {
-            ui.label(theme::body_text("One check remains: replaying the starting run with your program …"));
         }
         None => show_no_violation_found(ui, state, search, actions),
     }
@@ -413,15 +411,21 @@ fn show_no_violation_found(
     actions: &mut Vec<UiAction>,
 ) {
     let progress = search.describe_progress();
-    let (verdict, heading, text) = match (search.is_test(), search.has_passed()) {
-        (true, true) => (
+    let (verdict, heading, text) = match (search.is_test(), search.outcome()) {
+        (true, Some(TestOutcome::Passed)) => (
             Verdict::Holds,
             "Your program passed",
             format!("{progress}. That is strong evidence, but not a proof."),
         ),
-        (true, false) => (
+        (true, Some(TestOutcome::Failed(failure))) => {
+            (Verdict::Violated, "The goal is not met", clause_to_sentence(&failure.reason.to_string()))
+        }
+        (true, Some(TestOutcome::Undecided(reason))) => {
+            (Verdict::Undecided, "Undecided", format!("No trial failed, but {reason}."))
+        }
+        (true, None) => (
             Verdict::Undecided,
-            "The tests were stopped",
+            "The trials were stopped",
             format!("{progress}. Press “Test” to start again."),
         ),
         (false, _) => (

@@ -3,6 +3,10 @@
 //! The search runs in the background. Its first failure is described at once, and can be opened while it is being shrunk. Otherwise
 //! the shrunk run opens at the moment of the violation. The learner's own run is kept as a branch, and Undo returns to it.
 
+use std::sync::{Mutex, PoisonError};
+
+use lessons::assignment::judge::{Judge, Status};
+use lessons::assignment::test_result::{TestFailure, TestOutcome};
 use run::failure_search::{
     CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
     SingleFaultCoverage, Variation, describe_coverage, relevant_potholes,
@@ -15,13 +19,15 @@ use crate::action::{self, Answer, Selection, SidePanelTab};
 use crate::background::{self, FailureSearchStatus};
 use crate::command::Command as Key;
 use crate::state::State;
-use crate::state::programs::challenge::{ExerciseFailingRuns, FailingRunRetests};
+use crate::state::programs::challenge::ExerciseFailingRuns;
 use crate::text_format::format_count_with_noun;
 
 /// When a failing run that the search found is played, playback starts this long before the run's first fault or other command.
 const PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 /// The interval for polling a background search, in seconds.
 pub(in crate::state) const POLL_INTERVAL_SECONDS: f64 = 0.1;
+/// The number of events that a challenge's judge simulates per frame.
+const JUDGED_EVENTS_PER_FRAME: u64 = 4_000;
 
 /// A built-in protocol without potholes is unlikely to fail, so its search budget is divided by this to give a quick answer.
 const CORRECT_LAB_BUDGET_DIVISOR: u64 = 10;
@@ -41,7 +47,14 @@ pub struct ViolationSearch {
     background_task: Option<background::BackgroundFailureSearch>,
     status: FailureSearchStatus,
     was_stopped: bool,
-    earlier_failure_replays: FailingRunRetests,
+    /// In a challenge, the judge whose search this is, until it has a verdict. The mutex is never contended. It is there because
+    /// a running simulation is not `Sync`, and this type must be.
+    judge: Option<Mutex<Judge>>,
+    /// Whether the judge has yet to finish the checks that come before its search.
+    is_judge_busy: bool,
+    has_earlier_failures: bool,
+    /// The judge's verdict, unless a run has violated a guarantee.
+    outcome: Option<TestOutcome>,
     coverage: background::SearchAttemptCounts,
     /// The failure that the learner was first told of.
     announced_failure: Option<(Run, FoundViolation, ShrinkStats)>,
@@ -51,20 +64,13 @@ pub struct ViolationSearch {
 
 impl ViolationSearch {
     fn start_in_background(
+        search: FailureSearch,
         base_run: Run,
         goal: SearchGoal,
         budget: SearchBudget,
-        earlier_failure_replays: FailingRunRetests,
     ) -> Self {
-        let search = match budget {
-            SearchBudget::Events(_) => {
-                FailureSearch::within(&base_run, goal, Variation::around(&base_run, &[]), budget)
-            }
-            _ if goal == SearchGoal::AnyViolation => FailureSearch::for_challenge(&base_run, budget),
-            _ => FailureSearch::new(&base_run, goal),
-        };
         let mut background_task = background::BackgroundFailureSearch::run(search, None);
-        // The result is not read until the earlier failures have been replayed.
+        // Only a poll may end the search, because a judge may have other checks to make first.
         let status = FailureSearchStatus { ended: false, ..background_task.poll_status() };
         let background_task = Some(background_task);
         Self {
@@ -76,7 +82,10 @@ impl ViolationSearch {
             background_task,
             status,
             was_stopped: false,
-            earlier_failure_replays,
+            judge: None,
+            is_judge_busy: false,
+            has_earlier_failures: false,
+            outcome: None,
             coverage: background::SearchAttemptCounts::default(),
             announced_failure: None,
             was_opened_early: false,
@@ -128,22 +137,27 @@ impl ViolationSearch {
 
     /// Whether the search has used its whole budget without finding a failure.
     pub(crate) fn has_passed(&self) -> bool {
-        self.coverage.has_passed && self.status.best.is_none()
+        self.coverage.has_passed && self.status.best.is_none() && !self.is_judge_busy
     }
 
-    /// Whether the search is the set of tests that a lesson or an assignment asks for.
+    /// Whether the search is the set of trials that a lesson or an assignment asks for.
     pub(crate) fn is_test(&self) -> bool {
         matches!(self.budget, SearchBudget::Tests(_))
     }
 
     /// Whether the program passes the runs in which its earlier versions failed, and has failed no other yet.
     pub(crate) fn passes_earlier_failures(&self) -> bool {
-        self.earlier_failure_replays.has_replayed_all() && self.status.best.is_none()
+        self.has_earlier_failures && !self.is_judge_busy && self.status.best.is_none()
     }
 
     /// The fraction of the budget that has been used.
     pub(crate) fn share_done(&self) -> Option<f32> {
-        self.coverage.budget_used.map(|(used, whole)| used as f32 / whole.max(1) as f32)
+        self.coverage.share_of_budget()
+    }
+
+    /// The verdict on a challenge, once there is one, unless a run has violated a guarantee.
+    pub(crate) fn outcome(&self) -> Option<&TestOutcome> {
+        self.outcome.as_ref()
     }
 
     /// Says what the search has tried exhaustively, once it has ended.
@@ -157,7 +171,7 @@ impl ViolationSearch {
             self.coverage.budget_used.filter(|_| self.is_test() && self.status.best.is_none())
         {
             let so_far = if passed < all { " so far" } else { "" };
-            return format!("Passed {passed} of {}{so_far}", format_count_with_noun(all, "test"));
+            return format!("Passed {passed} of {}{so_far}", format_count_with_noun(all, "trial"));
         }
         let (attempts, events) = self.status.tried;
         let tried = format!(
@@ -187,30 +201,62 @@ impl ViolationSearch {
 
     /// Polls the background search and updates `status`. Returns true only from the call that sees the search end.
     fn poll_for_completion(&mut self) -> bool {
-        let Some(running) = &mut self.background_task else { return false };
-        if let Some((run, violation)) = self.earlier_failure_replays.poll_failing_run() {
-            let shrink_stats =
-                ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 1 };
-            let best = Some((run, violation, shrink_stats));
-            self.status =
-                FailureSearchStatus { progress: SearchProgress::Done, best, ended: true, ..self.status };
-        } else if self.earlier_failure_replays.is_done() || self.was_stopped {
-            // Read first, so that it never counts a run whose failure the status does not show yet.
-            self.coverage = running.coverage();
-            self.status = running.poll_status();
-            if self.status.ended {
-                self.coverage = running.coverage();
-                self.exhaustive_coverage = describe_coverage(&self.base_run, &running.covered_cases());
-                let mut exercised = running.exercised();
-                exercised.merge(&self.earlier_failure_replays.coverage);
-                self.coverage_report =
-                    self.status.best.is_none().then(|| CoverageReport::new(&self.base_run, &exercised));
-            }
+        if !self.is_running() {
+            return false;
+        }
+        if self.is_judge_busy && !self.was_stopped {
+            self.poll_judge();
+        }
+        if !self.status.ended && (!self.is_judge_busy || self.was_stopped) {
+            self.poll_background_task();
         }
         if self.status.ended {
-            self.background_task = None;
+            (self.background_task, self.judge) = (None, None);
         }
         self.status.ended
+    }
+
+    /// Does one frame's work on the checks that come before the search. If one of them fails, the search ends.
+    fn poll_judge(&mut self) {
+        let Some(judge) = &mut self.judge else { return };
+        let judge = judge.get_mut().unwrap_or_else(PoisonError::into_inner);
+        let status = judge.advance(JUDGED_EVENTS_PER_FRAME);
+        self.is_judge_busy = status == Status::Working;
+        if status != Status::Done {
+            return;
+        }
+
+        let best = judge.verdict().counterexample().map(|(run, violation)| {
+            let stats = ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 1 };
+            (run.clone(), violation.clone(), stats)
+        });
+        self.outcome = best.is_none().then(|| judge.verdict().outcome.clone());
+        self.status =
+            FailureSearchStatus { progress: SearchProgress::Done, best, ended: true, ..self.status };
+    }
+
+    fn poll_background_task(&mut self) {
+        let Some(running) = &mut self.background_task else { return };
+        // Read first, so that it never counts a run whose failure the status does not show yet.
+        self.coverage = running.coverage();
+        self.status = running.poll_status();
+        if !self.status.ended {
+            return;
+        }
+
+        self.coverage = running.coverage();
+        self.exhaustive_coverage = describe_coverage(&self.base_run, &running.covered_cases());
+        if self.status.best.is_some() {
+            return;
+        }
+        let mut exercised = running.exercised();
+        if let Some(judge) = self.judge.take().filter(|_| self.coverage.has_passed && !self.is_judge_busy) {
+            let mut judge = judge.into_inner().unwrap_or_else(PoisonError::into_inner);
+            judge.finish_search(running.outcome(&self.status));
+            let verdict = judge.finish();
+            (self.outcome, exercised) = (Some(verdict.outcome), verdict.coverage);
+        }
+        self.coverage_report = Some(CoverageReport::new(&self.base_run, &exercised));
     }
 
     fn stop(&mut self) {
@@ -350,13 +396,24 @@ impl State {
     }
 
     fn start_violation_search(&mut self) {
-        let earlier_failure_replays = self.regression_replays(&self.search.earlier_exercise_failures);
-        self.search.latest_search = Some(ViolationSearch::start_in_background(
-            self.base_run_for_search(),
-            self.search_goal(),
-            self.search_budget(),
-            earlier_failure_replays,
-        ));
+        let (base_run, goal, budget) = (self.base_run_for_search(), self.search_goal(), self.search_budget());
+        let Some(task) = self.challenge_task(&base_run, budget) else {
+            let search = FailureSearch::within(&base_run, goal, Variation::around(&base_run, &[]), budget);
+            self.search.latest_search =
+                Some(ViolationSearch::start_in_background(search, base_run, goal, budget));
+            return;
+        };
+
+        // The search starts at once, while the judge makes its other checks.
+        let earlier_failures = self.earlier_failures(&self.search.earlier_exercise_failures);
+        let has_earlier_failures = !earlier_failures.is_empty();
+        let mut judge = Judge::new(task.with_earlier_failures(earlier_failures));
+        self.search.latest_search = judge.take_search().map(|search| ViolationSearch {
+            judge: Some(Mutex::new(judge)),
+            is_judge_busy: true,
+            has_earlier_failures,
+            ..ViolationSearch::start_in_background(search, base_run, goal, budget)
+        });
     }
 
     fn search_budget(&self) -> SearchBudget {
@@ -381,23 +438,25 @@ impl State {
         }
     }
 
+    /// Whether `search` used the current settings and program.
+    pub(crate) fn is_search_current(&self, search: &ViolationSearch) -> bool {
+        search.base_run == self.base_run_for_search()
+    }
+
     /// The latest search, if it used the current settings and program, and found no failure within its budget.
     pub(crate) fn passed_search(&self) -> Option<&ViolationSearch> {
-        self.search
-            .latest_search
-            .as_ref()
-            .filter(|it| it.has_passed() && it.base_run == self.base_run_for_search())
+        self.search.latest_search.as_ref().filter(|it| it.has_passed() && self.is_search_current(it))
     }
 
     /// What the latest search covered, if it used the current settings and program, and ended without a failure.
     pub(crate) fn coverage_report(&self) -> Option<&CoverageReport> {
         let search = self.search.latest_search.as_ref()?;
-        search.coverage_report.as_ref().filter(|_| search.base_run == self.base_run_for_search())
+        search.coverage_report.as_ref().filter(|_| self.is_search_current(search))
     }
 
-    /// Whether the current program has passed the search that grading would make, with a verdict for every run.
+    /// Whether the judge has passed the current program.
     pub(in crate::state) fn has_passed_conclusively(&self) -> bool {
-        self.passed_search().is_some_and(|it| it.is_test() && !it.coverage.has_undecided_run)
+        self.passed_search().is_some_and(|it| it.outcome == Some(TestOutcome::Passed))
     }
 
     /// The guarantee that a search tries to violate. In a challenge that is any guarantee, whatever the learner has selected.
@@ -470,6 +529,9 @@ impl State {
         {
             return self.show_passed_program(tested);
         }
+        if let Some(TestOutcome::Failed(failure)) = search.outcome().cloned() {
+            return self.show_missed_goal(&failure);
+        }
         if let (Some((run, ..)), Some(exercise)) = (search.smallest_failing_run(), self.exercise_id()) {
             self.search.earlier_exercise_failures.record_failure(exercise, run);
         }
@@ -503,9 +565,7 @@ impl State {
     /// this count to decide whether the learner's program passes. During such an exercise, a search counts only if it used the
     /// exercise's own settings and looked for any violation.
     fn record_passing_run_count(&mut self) {
-        let Some(search) =
-            self.search.latest_search.as_ref().filter(|search| search.earlier_failure_replays.is_done())
-        else {
+        let Some(search) = self.search.latest_search.as_ref().filter(|search| !search.is_judge_busy) else {
             return;
         };
         if search.smallest_failing_run().is_some()
@@ -522,7 +582,7 @@ impl State {
         };
         let (has_passed, passed) = (search.has_passed(), search.coverage.passed_test_count);
         let count = match search.budget {
-            // The budget grows to include all of a lab's fault scripts, and the last test counts only after those.
+            // The budget grows to include all of a lab's fault scripts, and the last trial counts only after those.
             SearchBudget::Tests(tests) if !has_passed => passed.min(tests.saturating_sub(1)),
             _ => passed,
         };
@@ -537,6 +597,18 @@ impl State {
             self.record_passing_run_count();
         }
         self.check_lesson_goal();
+    }
+
+    /// Opens the starting run at the moment that shows why the program misses the challenge's goal.
+    fn show_missed_goal(&mut self, failure: &TestFailure) {
+        let Some(missed) = failure.open().filter(|_| self.page.is_none() && self.home.is_none()) else {
+            return;
+        };
+        if missed.run != *self.playback.run() {
+            self.playback.open_on_new_branch(missed.run, missed.shown, "missed goal");
+        }
+        self.pause_playback();
+        self.seek(missed.shown);
     }
 
     /// Replaces a failure that was opened early with the shrunk run, so that one undo still leads back to the learner's own run.

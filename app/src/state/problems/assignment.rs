@@ -151,7 +151,8 @@ impl ActiveAssignment {
         ProblemKind::of(&self.definition, &self.scheme)
     }
 
-    pub(crate) fn is_being_graded(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_being_graded(&self) -> bool {
         matches!(self.status, GradingStatus::Grading(..))
             || self.suite.as_ref().is_some_and(TestSuite::is_running)
     }
@@ -224,12 +225,6 @@ impl ActiveAssignment {
         self.scheme.practice.is_problem() && self.kind() == ProblemKind::FindTheBug
     }
 
-    /// A repair is judged on the problem's own run, whichever failure the learner is looking at.
-    fn run_to_grade(&self, shown: &Run) -> Run {
-        let repaired = self.is_repair().then(|| self.definition.starting_run_with_learner_program(shown));
-        repaired.flatten().unwrap_or_else(|| self.definition.run_to_submit(shown))
-    }
-
     /// The number of commands for which `run` is scored.
     pub(crate) fn command_count(&self, run: &Run) -> usize {
         self.definition.learner_command_count(run) + super::practice::timed_fault_count(&self.definition, run)
@@ -256,6 +251,15 @@ impl ActiveAssignment {
         if was_passed || self.needs_student() || !self.definition.has_run_task() {
             return (false, false);
         }
+        // The test of a repair is all that grading would do.
+        if self.is_repair() {
+            if has_survived {
+                let run = self.definition.run_to_submit(playback.run());
+                let end = RunPosition::end_of(run.end);
+                self.pass(run, end, saved);
+            }
+            return (has_survived, false);
+        }
         match std::mem::replace(&mut self.status, GradingStatus::Unsolved) {
             GradingStatus::Grading(run, shown, mut grader) if run == *playback.run() => {
                 if !grader.advance(GRADING_EVENTS_PER_FRAME) {
@@ -264,7 +268,7 @@ impl ActiveAssignment {
                 }
                 let mark = grader.grade();
                 if mark.done == Some(true) {
-                    self.pass(self.run_to_grade(&run), shown, saved);
+                    self.pass(self.definition.run_to_submit(&run), shown, saved);
                     return (true, false);
                 }
                 self.unmet_requirements.clone_from(&mark.why);
@@ -272,14 +276,10 @@ impl ActiveAssignment {
                 (false, false)
             }
             _ if self.last_failed_run.as_ref() == Some(playback.run()) => (false, false),
-            _ if !(has_survived && self.is_repair()
-                || self.definition.appears_to_meet_requirements(playback)) =>
-            {
-                (false, false)
-            }
+            _ if !self.definition.appears_to_meet_requirements(playback) => (false, false),
             _ => {
                 let (run, shown) = (playback.run().clone(), playback.shown_moment());
-                let mut grader = Grader::new(&self.definition, &self.run_to_grade(&run), shown);
+                let mut grader = Grader::new(&self.definition, &self.definition.run_to_submit(&run), shown);
                 if has_survived {
                     grader.skip_search();
                 }

@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn a_repair_is_graded_in_the_frame_in_which_its_tests_pass() {
+    fn a_repair_wins_in_the_frame_in_which_its_trials_pass() {
         let text = find("bug-duplicate-id").unwrap().assignment.text.replace("survives: 10", "survives: 2");
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_assignment(
@@ -305,7 +305,7 @@ mod tests {
             state.tick(0.1);
         }
         assert!(state.has_passed_conclusively());
-        assert!(state.assignment.unwrap().is_being_graded());
+        assert!(state.assignment.unwrap().is_passed());
     }
 
     #[test]

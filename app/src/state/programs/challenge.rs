@@ -1,20 +1,16 @@
 //! Challenges: lesson steps and assignments that a learner passes by writing a program that survives a search.
 //!
 //! The run on screen is often a shrunken failure, with fewer nodes and no load. A challenge therefore never searches from that
-//! run. It uses its own settings, and first replays the failures found so far with the new program.
+//! run. It sets the judge its own task, to which it adds the failures found so far.
 
-use std::sync::{Mutex, PoisonError};
-
+use lessons::assignment::task::Task;
 use run::Run;
-use run::failure_search::{ExecutionUntilViolation, FoundViolation, SearchGoal, is_excused_by_load};
-use sim::coverage::Coverage;
+use run::failure_search::SearchBudget;
 
 use crate::state::State;
 
 /// The maximum number of failing runs that are kept for an exercise, to be replayed against each new program.
 const MAX_REMEMBERED_FAILURES: usize = 8;
-/// The number of events simulated per frame when an earlier failing run is replayed with a new program.
-const REPLAY_EVENTS_PER_FRAME: u64 = 4_000;
 
 /// Returns the ID under which a lesson step's drafts and failing runs are stored: `lesson LESSON#STEP`.
 pub(in crate::state) fn step_exercise_id(lesson: &str, step: &str) -> String {
@@ -52,42 +48,6 @@ impl ExerciseFailingRuns {
     }
 }
 
-/// Earlier failing runs that are being replayed with a new program. The mutex is never contended. It is there because a running
-/// simulation is not `Sync`, and the public types that contain this one must be.
-#[derive(Default)]
-pub(in crate::state) struct FailingRunRetests {
-    replays: Mutex<Vec<ExecutionUntilViolation>>,
-    has_any: bool,
-    /// What the finished replays have exercised.
-    pub coverage: Coverage,
-    challenge_settings: Option<sim::Parameters>,
-}
-
-impl FailingRunRetests {
-    pub fn is_done(&self) -> bool {
-        self.replays.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
-    }
-
-    /// Whether there were failing runs, and all have been replayed.
-    pub fn has_replayed_all(&self) -> bool {
-        self.has_any && self.is_done()
-    }
-
-    /// Advances the current replay by one frame's worth of events. Returns its run and violation if it has just finished and
-    /// still fails.
-    pub fn poll_failing_run(&mut self) -> Option<(Run, FoundViolation)> {
-        let replay = self
-            .replays
-            .get_mut()
-            .unwrap_or_else(PoisonError::into_inner)
-            .pop_if(|replay| replay.advance_and_check_done(REPLAY_EVENTS_PER_FRAME))?;
-        self.coverage.merge(replay.coverage());
-        let (run, violation) = replay.into_run_and_violation();
-        let settings = self.challenge_settings.as_ref()?;
-        violation.filter(|it| !is_excused_by_load(settings, &run, it)).map(|violation| (run, violation))
-    }
-}
-
 impl State {
     /// The number of tests that the open assignment or lesson step asks for.
     pub(crate) fn required_test_count(&self) -> Option<u64> {
@@ -122,33 +82,20 @@ impl State {
         self.test_suite().is_some() || self.base_run_for_violation_search().is_some()
     }
 
-    /// Prepares regression tests for the learner's current program: replays of the run on screen, if it has a violation, then
-    /// of this exercise's earlier failing runs, and then of the run that a find-the-bug problem describes.
-    pub(in crate::state) fn regression_replays(&self, failures: &ExerciseFailingRuns) -> FailingRunRetests {
-        let (Some(challenge), Some(exercise_id)) = (self.base_run_for_violation_search(), self.exercise_id())
-        else {
-            return FailingRunRetests::default();
-        };
-        let on_screen = self.playback.has_violation().then_some(self.playback.run());
-        let problem = self.assignment.as_ref().filter(|open| open.is_repair());
-        let reported = problem.and_then(|open| open.definition().given.as_ref()).map(|given| &given.run);
-        let retest = |run: &Run| {
-            let mut run = run.clone();
-            run.parameters.set_code(challenge.parameters.code().cloned());
-            ExecutionUntilViolation::new(run, SearchGoal::AnyViolation)
-        };
-        let replays: Vec<_> = reported
-            .into_iter()
-            .chain(failures.runs_for_exercise(&exercise_id))
-            .chain(on_screen)
-            .map(retest)
-            .collect();
-        FailingRunRetests {
-            has_any: !replays.is_empty(),
-            coverage: Coverage::default(),
-            replays: Mutex::new(replays),
-            challenge_settings: Some(challenge.parameters),
+    /// What the open assignment or lesson step asks of the learner's program, or `None` for a search in free play.
+    pub(in crate::state) fn challenge_task(&self, base_run: &Run, budget: SearchBudget) -> Option<Task> {
+        match (&self.assignment, budget) {
+            (Some(open), _) => open.definition().program_task(self.playback.run()),
+            (None, SearchBudget::Events(_)) => None,
+            (None, _) => Some(Task::challenge(base_run.clone(), budget)),
         }
+    }
+
+    /// The runs in which the learner has seen this exercise's program fail. The last is the run on screen, if it has a violation.
+    pub(in crate::state) fn earlier_failures(&self, failures: &ExerciseFailingRuns) -> Vec<Run> {
+        let remembered = self.exercise_id().map(|id| failures.runs_for_exercise(&id)).unwrap_or_default();
+        let on_screen = self.playback.has_violation().then_some(self.playback.run());
+        remembered.iter().chain(on_screen).cloned().collect()
     }
 }
 
@@ -242,7 +189,7 @@ mod tests {
         assert!(!passed(&reloaded(&state)));
         let right = "fn request(r) { reply(r, #{ echo: r.echo }); }";
         search_with(&mut state, right);
-        assert_eq!(state.search.latest_search().unwrap().describe_progress(), "Passed 5 of 5 tests");
+        assert_eq!(state.search.latest_search().unwrap().describe_progress(), "Passed 5 of 5 trials");
         let state = reloaded(&state);
         assert!(passed(&state) && state.program_text() == Some(right));
     }
