@@ -8,6 +8,8 @@ use console::Console;
 
 /// The width at which a story is wrapped, in characters.
 const WIDTH: usize = 100;
+const ABOUT_RERUN: &str = "The link, --watch and --state-at show the original run. To get the rerun's run file, use \
+                           `potholes replay` with --export story.md.";
 
 /// Investigates what went wrong in a finished run. Returns `None` if nothing did.
 pub(super) fn investigate(run: &Run, execution: &RunExecution, out: &mut Console<'_>) -> Option<Story> {
@@ -21,6 +23,7 @@ pub(super) fn format_story(story: &Story, verdict: &str) -> Vec<String> {
     let mut lines = vec![story.headline.clone(), verdict.to_owned()];
     lines.extend(story.introduction().next().map(|_| String::new()));
     lines.extend(story.introduction().flat_map(|paragraph| wrap("", paragraph)));
+    lines.extend(story.smaller_run.iter().flat_map(|_| wrap("", ABOUT_RERUN)));
     lines.extend(story.steps.first().map(|_| String::new()));
     for (number, step) in (1..).zip(&story.steps) {
         lines.extend(wrap(&format!("{number:>3}. {:>9}  ", step.at.to_string()), &step.text));
@@ -34,7 +37,7 @@ pub(super) fn format_story(story: &Story, verdict: &str) -> Vec<String> {
 /// A line that points to `potholes hint`, if a learner's own program has broken a guarantee.
 pub(super) fn offer_of_hints(run: &Run, story: Option<&Story>) -> Option<String> {
     (Hints::apply_to(run) && story.is_some_and(|story| story.promised)).then(|| {
-        "For help finding the faulty line, use `potholes hint` with the same program and settings.".to_owned()
+        "For help finding the bug, use `potholes hint` with the same program and settings.".to_owned()
     })
 }
 

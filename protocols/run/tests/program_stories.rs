@@ -1,13 +1,19 @@
 //! Checks that the story of a program shows the decisive events and lines, and only what the run shows.
 
 use crate::stories::{parse, read, says, tell};
+use run::Run;
 use run::debug::{SourceLine, Stepper};
 use run::story::Story;
+use sim::ordered::SortedSet;
 use sim::{ProgramSource, Time};
+
+const MAX_STEPS: usize = 12;
+/// A story that quotes more of a program's lines than this, or more than half of them, does not point at anything.
+const MAX_QUOTED_LINES: usize = 22;
 
 /// Each run in `learner_bugs`, the lines of which its story must quote one, and a fact that it must state. These are the faulty lines
 /// or, if the bug is an omission, the lines beside the gap. There are none if the story does not reach the faulty line.
-const LEARNER_BUGS: [(&str, &[u32], &str); 38] = [
+const LEARNER_BUGS: [(&str, &[u32], &str); 39] = [
     ("cursor-overshoots", &[25], "`pull{start: 4}` from n3"),
     ("decrement-merged-away", &[18], "`N[n2]` goes from `-5` to `0`"),
     ("epoch-not-compared", &[83], "rec[1] = 1 → False"),
@@ -42,13 +48,14 @@ const LEARNER_BUGS: [(&str, &[u32], &str); 38] = [
     ("two-values-lost", &[33], "`broadcast{message: 1}`"),
     ("version-reset", &[7], ""),
     ("vote-counted-twice", &[], "self.supporters = [n3, n4, n4]"),
+    ("vote-not-recorded", &[34, 35], "n3 has now sent `vote` to both n1 and n2"),
     ("write-buffer-ignored", &[7], ""),
     ("write-instead-of-cas", &[23], "`lock[holder]` goes from `c1` to `c3`"),
     ("wrong-parent", &[6], ""),
     ("wrong-value-stored", &[14], ""),
 ];
 
-fn learner_bug(name: &str) -> String {
+pub(crate) fn learner_bug(name: &str) -> String {
     read(&format!("protocols/run/tests/learner_bugs/{name}.txt"))
 }
 
@@ -59,20 +66,141 @@ fn text_of(story: &Story) -> String {
     Vec::from_iter(lines.cloned()).join("\n")
 }
 
+/// The lines of the program of `run` that have code, each with its number.
+fn code_of(run: &Run) -> Vec<(u32, String)> {
+    let lines = (1..).zip(run.parameters.code().unwrap().text().lines().map(str::to_owned));
+    lines.filter(|(_, line)| !line.trim().is_empty() && !line.trim_start().starts_with('#')).collect()
+}
+
+/// Checks that the story of `run` is short, quotes one of the `faulty` lines among few others, and states `fact`.
+fn check_story(run: &Run, story: &Story, faulty: &[u32], fact: &str) -> Result<(), String> {
+    let quoted = SortedSet::from_iter(story.steps.iter().flat_map(|step| &step.code).map(|(line, _)| *line));
+    let text = text_of(story);
+    let fault = if story.steps.len() > MAX_STEPS {
+        format!("has {} steps", story.steps.len())
+    } else if quoted.len() > MAX_QUOTED_LINES.min(code_of(run).len() / 2) {
+        format!("quotes {} lines", quoted.len())
+    } else if !faulty.is_empty() && !faulty.iter().any(|line| quoted.contains(line)) {
+        format!("misses the lines {faulty:?}")
+    } else if !text.contains(fact) {
+        format!("lacks “{fact}”")
+    } else {
+        return Ok(());
+    };
+    Err(format!("the story {fault}:\n{text}"))
+}
+
 #[test]
 fn a_learners_bug_gets_a_short_story_with_its_faulty_line_and_its_decisive_event() {
     let mut wrong = Vec::new();
     for (name, lines, fact) in testkit::every_nth_unless_deep(LEARNER_BUGS, 4) {
-        let story = tell(&parse(&learner_bug(name)));
-        let mut quoted = story.steps.iter().flat_map(|step| &step.code);
-        let is_quoted = lines.is_empty() || quoted.any(|(line, _)| lines.contains(line));
-        let text = text_of(&story);
+        let run = parse(&learner_bug(name));
         wrong.extend(
-            (!is_quoted || !text.contains(fact) || story.steps.len() > 12)
-                .then(|| format!("{name}:\n{text}")),
+            check_story(&run, &tell(&run), lines, fact).err().map(|error| format!("{name}: {error}")),
         );
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+#[test]
+fn a_story_that_quotes_every_line_or_misses_the_faulty_one_is_caught() {
+    let run = parse(&learner_bug("wrong-value-stored"));
+    let mut story = tell(&run);
+    assert_eq!(check_story(&run, &story, &[14], ""), Ok(()));
+
+    story.steps.iter_mut().for_each(|step| step.code.retain(|(line, _)| *line != 14));
+    assert!(check_story(&run, &story, &[14], "").unwrap_err().starts_with("the story misses"));
+
+    story.steps[0].code = code_of(&run);
+    assert!(check_story(&run, &story, &[14], "").unwrap_err().starts_with("the story quotes"));
+}
+
+/// A key-value store that n1 replicates through a log. Its duplicate check knows a client as `CLIENT`.
+const REPLICATED_STORE: &str = r#"class Store:
+    def __init__(self):
+        self.values, self.sessions = {}, {}
+
+    def apply(self, command):
+        key, client = str(command["key"]), CLIENT
+        if command["type"] == "read":
+            return {"value": self.values.get(key, 0)}
+        if command["msg_id"] > self.sessions.get(client, -1):
+            self.sessions[client] = command["msg_id"]
+            self.values[key] = command["value"]
+        return {}
+
+class Node:
+    def start(self, disk):
+        self.store, self.log, self.applied = Store(), [], 0
+
+    def request(self, r):
+        if me() != "n1":
+            return send("n1", {"type": "forward", "request": r})
+        self.log.append(r)
+        send("n2", {"type": "entry", "index": len(self.log), "command": r})
+
+    def message(self, m):
+        if m["type"] == "forward":
+            self.request(m["request"])
+        elif m["type"] == "entry":
+            self.log.append(m["command"])
+            send("n1", {"type": "stored", "index": m["index"]})
+        else:
+            self.commit(m["index"])
+
+    def commit(self, index):
+        while self.applied < index:
+            command = self.log[self.applied]
+            self.applied += 1
+            result = self.store.apply(command)
+            reply(command, result)
+"#;
+
+/// A run of `program` in which the write of 777 has an ID that another client has used.
+fn writes(program: &str) -> Run {
+    let header = "potholes 1\nlab yours\nset workload=lin-kv\nset load=off\nfor 3s\n";
+    let script = "at 1s write c1 0 41\nat 1.2s write c1 0 42\nat 1.5s write c2 0 777\nat 2s read c3 0\n";
+    let mut run = parse(&format!("{header}{script}"));
+    run.parameters.set_code(Some(ProgramSource::new(program)));
+    run
+}
+
+pub(crate) fn replicated_store(client: &str) -> Run {
+    writes(&REPLICATED_STORE.replace("CLIENT", client))
+}
+
+#[test]
+fn a_value_that_stays_in_a_log_is_followed_to_the_check_that_drops_it() {
+    let as_block = r#"if command["msg_id"] > self.sessions.get(client, -1):"#;
+    let as_guard =
+        "if command['msg_id'] <= self.sessions.get(client, -1):\n            return {}\n        else:";
+    for check in [as_block, as_guard] {
+        let run = writes(&REPLICATED_STORE.replace("CLIENT", "command['src'][0]").replace(as_block, check));
+        let story = tell(&run);
+        let step = story.steps.iter().find(|step| step.text.contains("would use `777`"));
+        assert!(step.is_some_and(|step| step.code.iter().any(|(line, _)| *line == 9)), "{}", text_of(&story));
+        assert_eq!(check_story(&run, &story, &[9], ""), Ok(()));
+    }
+}
+
+#[test]
+fn a_check_that_lets_the_value_through_is_not_said_to_drop_it() {
+    let program =
+        REPLICATED_STORE.replace("CLIENT", "command['src']").replace("self.values.get(key, 0)", "42");
+    let story = tell(&writes(&program));
+    assert!(says(&story, "`777` is in its") && !says(&story, "would use"), "{}", text_of(&story));
+}
+
+#[test]
+fn both_leaders_of_a_term_are_shown_with_the_node_that_voted_for_both() {
+    let run = parse(&learner_bug("vote-not-recorded"));
+    let story = tell(&run);
+    let nodes_at = |line: u32| {
+        let steps = story.steps.iter().filter(|step| step.code.iter().any(|it| it.0 == line));
+        Vec::from_iter(steps.map(|step| step.actors[0].to_string()))
+    };
+    assert_eq!(nodes_at(35), ["n3", "n3"], "{}", text_of(&story));
+    assert_eq!(nodes_at(39), ["n2", "n1"], "{}", text_of(&story));
 }
 
 #[test]
@@ -148,6 +276,7 @@ fn a_lost_message_is_not_said_to_bring_a_value_that_its_receiver_has() {
 fn the_faults_that_lose_one_value_are_not_blamed_for_another() {
     let story = tell(&parse(&learner_bug("two-values-lost")));
     assert!(story.smaller_run.is_some() && !says(&story, "broadcast{message: 0}"), "{story:#?}");
+    assert!(story.introduction().any(|paragraph| paragraph.contains("times may differ")), "{story:#?}");
 }
 
 /// The story of the run with which a find-the-bug problem opens.

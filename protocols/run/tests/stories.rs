@@ -454,6 +454,15 @@ fn a_handoff_is_told_before_the_request_that_ignores_it() {
 }
 
 #[test]
+fn the_delivery_that_takes_effect_is_told_and_not_its_harmless_repeat() {
+    let story = story_of(
+        "sharding",
+        "set load=off; set epoch_unchecked=on; for 8s; at 0.5s put c1 k1=tea; at 1s leave n2; at 4s get c1 k1",
+    );
+    assert!(says(&story, "n3 takes over shard k0–k3") && !says(&story, "redundant"), "{story:#?}");
+}
+
+#[test]
 fn a_crash_that_an_algorithm_does_not_assume_is_no_bug_in_potholes() {
     let story = story_of(
         "mapreduce",

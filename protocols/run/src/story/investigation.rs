@@ -144,8 +144,10 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
                 0 => "no faults".to_owned(),
                 count => format!("{count} of its {total_faults} faults and repairs"),
             };
-            let mut sentence =
-                format!("The steps describe a rerun with {faults}, which fails at {}.", found.harm.at);
+            let mut sentence = format!(
+                "The steps describe a rerun with {faults}, so their times may differ from this run's. The rerun fails at {}.",
+                found.harm.at
+            );
             sentence.extend(
                 (found.harm.sentence != failure.harm.sentence).then(|| format!(" {}", found.harm.sentence)),
             );

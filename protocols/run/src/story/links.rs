@@ -7,10 +7,12 @@ use super::failure::Failure;
 use super::faults::{Counterfactual, REACH, SLACK};
 use super::fix::Remedy;
 use super::mechanism::Misfire;
+use super::replay::Replay;
 use super::reruns::Meter;
 use super::steps::{Beat, Narrator, Purpose};
 use super::topic::{MAX_FACTS_READ, actor_of, subjects_of_facts, subjects_of_operation};
 use crate::causal_cone::{EventSet, compute_causal_past};
+use crate::debug::{Root, read};
 use crate::sorting::SharedSort;
 use sim::digest::hash_of;
 use sim::ids::{ActorId, EventId};
@@ -307,6 +309,28 @@ impl<'a> Judge<'a> {
         distances.min().unwrap_or(self.narrator.failure.harm.event.0 - event.0)
     }
 
+    /// If `clue` is about a message that was sent again, and it leads to no told event, returns the index of the clue about an earlier copy.
+    fn original_of(&self, clue: &Clue<'_>, clues: &[Clue<'_>]) -> Option<usize> {
+        let Narrator { failure, evidence, .. } = self.narrator;
+        let paths = [&self.chains, &self.witness_chains, &self.receipts];
+        let is_on_path = paths.iter().any(|events| events.contains(&clue.event));
+        if is_on_path || failure.is_deadline() || self.misfire.strike_in(clue.event).is_some() {
+            return None;
+        }
+
+        let message_of = |event: EventId| {
+            let (id, arrow) = failure.delivered(event)?;
+            Some((arrow.from, arrow.to, arrow.kind, &evidence.message(id)?.subjects))
+        };
+        let message = message_of(clue.event)?;
+        clues.iter().position(|other| {
+            other.event < clue.event
+                && other.kind != clue.kind
+                && matches!(other.source, Source::Fact(_))
+                && message_of(other.event) == Some(message)
+        })
+    }
+
     /// `is_current_election` says whether the clue is its actor's last election before the harm.
     fn score(&self, clue: &Clue<'_>, is_current_election: bool) -> i32 {
         let (Narrator { failure, topic, .. }, event) = (self.narrator, clue.event);
@@ -374,6 +398,15 @@ impl<'a> Judge<'a> {
     }
 }
 
+/// Whether `event` leaves the state of `actor` as it was.
+async fn changes_nothing(failure: &Failure, meter: &Meter, actor: ActorId, event: EventId) -> bool {
+    let mut replay = Replay::new(&failure.run, meter);
+    replay.skip_to(event).await;
+    let before = read(&*replay.simulation, Root::State(actor), &[], None);
+    replay.skip_to(EventId(event.0 + 1)).await;
+    before.is_some() && before == read(&*replay.simulation, Root::State(actor), &[], None)
+}
+
 /// What the reruns have found.
 #[derive(Clone, Copy)]
 pub(super) struct Findings<'a> {
@@ -438,14 +471,22 @@ pub(super) async fn add_links(
                         .iter()
                         .any(|it| actor_of(it).is_some_and(ActorId::is_client) && clue.subjects.contains(it))
         };
-        let score = |at: &usize| clues[*at].score + 4 * i32::from(is_news(&clues[*at]));
-        // Of two clues with the same score, the earlier one is told, but in a busy run that may belong to another incident.
-        let rank =
-            |at: &usize| (score(at), failure.is_busy().then(|| Reverse(judge.distance(clues[*at].event))));
-        let Some(index) = (0..clues.len()).filter(|at| score(at) >= needed).max_by_key(rank) else {
-            break;
+        let chosen = {
+            let score = |at: &usize| clues[*at].score + 4 * i32::from(is_news(&clues[*at]));
+            // Of two clues with the same score, the earlier one is told, but in a busy run that may belong to another incident.
+            let rank = |at: &usize| {
+                (score(at), failure.is_busy().then(|| Reverse(judge.distance(clues[*at].event))))
+            };
+            (0..clues.len()).filter(|at| score(at) >= needed).max_by_key(rank)
         };
-        let best = clues.remove(index);
+        let Some(index) = chosen else { break };
+
+        let mut best = clues.remove(index);
+        if let Some(original) = judge.original_of(&best, &clues)
+            && changes_nothing(failure, meter, best.actor, best.event).await
+        {
+            best = clues.remove(original);
+        }
         beats.extend(
             narrator.odd_arrival_beat(best.event).filter(|_| beats.iter().all(|it| it.event != best.event)),
         );

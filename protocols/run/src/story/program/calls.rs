@@ -86,7 +86,7 @@ impl Call {
     }
 
     pub fn changes_same_field_as(&self, other: &Self) -> bool {
-        self.changes.iter().any(|own| other.changes.iter().any(|it| it.path.first() == own.path.first()))
+        self.changes.iter().any(|own| other.changes.iter().any(|it| it.field() == own.field()))
     }
 
     pub fn sender(&self) -> Option<ActorId> {

@@ -1,6 +1,6 @@
 //! Finds the entries of a program's state that a handler changed, and looks for a value by exact equality.
 
-use crate::debug::{Key, Path, Tree, TreeWriter};
+use crate::debug::{Key, Path, Tree, TreeWriter, changed_paths};
 
 /// Maps and objects are compared entry by entry down to this depth, and as a whole below it.
 const MAX_PATH_LENGTH: usize = 4;
@@ -20,6 +20,12 @@ pub(super) struct Change {
 }
 
 impl Change {
+    /// The path of the field that has the entry, such as `raft.next_index` for `raft.next_index[n2]`.
+    pub fn field(&self) -> &[Key] {
+        let nested = self.path.iter().skip(1).take_while(|key| matches!(key, Key::Field(_))).count();
+        &self.path[..self.path.len().min(1 + nested)]
+    }
+
     /// Whether a number goes down, or something is removed.
     pub fn is_regression(&self) -> bool {
         match (&self.was, &self.now) {
@@ -57,7 +63,7 @@ impl Change {
 pub(super) fn compare(path: &mut Path, was: Option<&Tree>, now: Option<&Tree>, all: &mut Vec<Change>) {
     let mut add = |was, now, index| all.push(Change { path: path.clone(), was, now, index });
     match (was, now) {
-        (Some(was), Some(now)) if was.is_same_as(now) || was == now => {}
+        (Some(was), Some(now)) if is_equal(was, now) => {}
         (
             Some(Tree::Map(old) | Tree::Record { fields: old, .. }),
             Some(Tree::Map(new) | Tree::Record { fields: new, .. }),
@@ -94,9 +100,14 @@ pub(super) fn compare(path: &mut Path, was: Option<&Tree>, now: Option<&Tree>, a
     }
 }
 
+/// Whether two values are equal to a program, for which the order of a dictionary's entries does not count.
+fn is_equal(old: &Tree, new: &Tree) -> bool {
+    old.is_same_as(new) || old == new || changed_paths(old, new, 1).is_empty()
+}
+
 /// The length of the common prefix of two lists, and what is left of each without that prefix and their common suffix.
 fn trim_common_ends<'a>(old: &'a [Tree], new: &'a [Tree]) -> (usize, [&'a [Tree]; 2]) {
-    let is_same = |(old, new): &(&Tree, &Tree)| old.is_same_as(new) || old == new;
+    let is_same = |(old, new): &(&Tree, &Tree)| is_equal(old, new);
     let start = old.iter().zip(new).take_while(is_same).count();
     let (old, new) = (&old[start..], &new[start..]);
     let end = old.iter().rev().zip(new.iter().rev()).take_while(is_same).count();
@@ -137,7 +148,7 @@ fn is_key_for(key: &Key, value: &Tree) -> bool {
 }
 
 /// Whether `value` is `tree` or a part of it. If `as_key` is set, a dictionary's key counts too.
-pub(super) fn contains(tree: &Tree, value: &Tree, as_key: bool) -> bool {
+pub(in crate::story) fn contains(tree: &Tree, value: &Tree, as_key: bool) -> bool {
     tree == value
         || contents(tree)
             .any(|(key, part)| as_key && is_key_for(&key, value) || contains(part, value, as_key))

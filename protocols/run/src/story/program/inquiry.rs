@@ -4,6 +4,7 @@ use super::super::steps::Narrator;
 use super::super::topic::actor_of;
 use super::calls::{Call, Calls, Input};
 use super::changes::Change;
+use super::drops::Stranded;
 use super::source::Source;
 use super::trail::Distance;
 use super::value::written_values;
@@ -29,6 +30,8 @@ pub(super) enum Lead {
     Error,
     /// The last conditions that it tested, which are why it did no more.
     LastConditions,
+    /// The test in this step of its event.
+    Test { step: u32, outcome: Option<bool> },
     /// The message that it received.
     Message,
     /// Its request to this node, if that times out.
@@ -82,6 +85,8 @@ pub(super) struct Inquiry<'a> {
     pub requests: Vec<&'a OperationRecord>,
     /// The values that those requests write, or that the violation names.
     pub values: Vec<Tree>,
+    /// A lost value that a test may have dropped.
+    pub stranded: Option<Stranded>,
 }
 
 impl<'a> Inquiry<'a> {
@@ -99,7 +104,7 @@ impl<'a> Inquiry<'a> {
                 _ => {}
             }
         }
-        Self { narrator, source, calls, notes: Vec::new(), requests, values }
+        Self { narrator, source, calls, notes: Vec::new(), requests, values, stranded: None }
     }
 
     pub fn call(&self, index: usize) -> &'a Call {
@@ -253,7 +258,9 @@ impl<'a> Inquiry<'a> {
         let changed = last(&|it| !it.changes.is_empty() && !matches!(it.input, Input::Start));
         let is_stored = |change: &Change| self.values.iter().any(|value| change.gains(value, false));
         let stored = last(&|call| call.changes.iter().any(is_stored));
-        let found = logged.or_else(|| last(&is_contested));
+        let counterpart = detection.and_then(|it| self.counterpart(it)).map(|(_, index)| index);
+        let counterpart = counterpart.filter(|index| self.call(*index).node == node);
+        let found = logged.or(counterpart).or_else(|| last(&is_contested));
         self.follow(found.or(stored), Lead::Changes);
         // If a node has not done what it should have, the story shows the last thing that it did.
         let changed = changed.filter(|_| found.is_none());

@@ -15,11 +15,16 @@ const MAX_LAST_CONDITIONS: usize = 3;
 const MAX_LINES_AFTER_TIMEOUT: usize = 3;
 
 impl Trail<'_, '_> {
-    /// Asks the first questions about each lead, including those of the notes that this adds.
+    /// Asks the first questions about each new lead, including those of the notes that this adds.
     pub async fn start(&mut self) {
         let mut next = 0;
         while let Some(note) = self.inquiry.notes.get(next) {
             for (lead, is_followed) in note.leads.clone() {
+                let started = (self.inquiry.notes[next].call, lead, is_followed);
+                if self.started.contains(&started) {
+                    continue;
+                }
+                self.started.push(started);
                 let questions = self.questions_about(next, lead).await;
                 self.queue.extend(questions.into_iter().map(|it| Question { is_followed, ..it }));
             }
@@ -55,6 +60,10 @@ impl Trail<'_, '_> {
                     let location = Location { root: Root::State(node), path: change.path[..length].to_vec() };
                     questions.push(ask(Subject::at(location, EventId(event.0 + 1))));
                 }
+            }
+            Lead::Test { step, outcome } => {
+                questions
+                    .push(Question { outcome, ..ask(Subject::step(Position { event, step: Some(step) })) });
             }
             Lead::Message => self.ask_about_message(index, Distance::default()),
             Lead::Error => {

@@ -6,6 +6,8 @@
 //! | `inquiry` | Find the calls in which the failure shows. |
 //! | `value` | Follow a value through states and messages, in any program. |
 //! | `leads`, `trail` | Follow the debugger's dependencies backwards, in a Python program. |
+//! | `drops` | Find the test at which a Python program drops a value. |
+//! | `rivals` | Explain both sides of a conflict between two nodes. |
 //! | `describe`, `printer`, `source` | Word the steps, and quote their lines. |
 //!
 //! The names that a program gives to its fields and functions are only ever output.
@@ -13,12 +15,16 @@
 mod calls;
 mod changes;
 mod describe;
+mod drops;
 mod inquiry;
 mod leads;
 mod printer;
+mod rivals;
 mod source;
 mod trail;
 mod value;
+
+pub(super) use changes::contains;
 
 use super::mechanism::Misfire;
 use super::reruns::Meter;
@@ -38,7 +44,7 @@ impl Narrator<'_> {
     /// The value of a witness that a program's message contains, unless its receiver has already received that value.
     pub fn news_in(&self, id: MessageId) -> Option<String> {
         let arrow = self.failure.trace.story.arrow(id)?;
-        let has = |message, value: &Tree| changes::contains(&Message::new(self, message).body, value, false);
+        let has = |message, value: &Tree| contains(&Message::new(self, message).body, value, false);
         self.witnesses.iter().filter(|it| it.invoked_by <= arrow.sent_by).find_map(|witness| {
             let earlier = self.failure.sent_between(witness.invoked, arrow.ended).take(MAX_EARLIER_MESSAGES);
             let received = earlier
@@ -67,6 +73,7 @@ pub(super) async fn add_handlers(
         Trail::follow(&mut inquiry, checkpoints, meter).await;
     } else {
         inquiry.follow_values_back();
+        inquiry.follow_rivals();
     }
     inquiry.find_forgetful_restart();
     add_requests(&inquiry, beats);

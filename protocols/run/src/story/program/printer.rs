@@ -1,7 +1,7 @@
 //! Shows a program's values briefly. What is left out depends on the number of parts, and never on their names.
 
 use super::changes::{Change, contains, contents, field, is_scalar, items, name_of};
-use crate::debug::{Key, Tree};
+use crate::debug::{Key, Tree, changed_paths};
 use crate::sorting::SharedSort;
 use sim::code::Language;
 
@@ -9,6 +9,8 @@ use sim::code::Language;
 const MAX_TEXT_CHARS: usize = 60;
 /// A list of at most this many items, with a single value among them, is a tuple, which would mislead if it were shortened.
 const MAX_TUPLE_LENGTH: usize = 3;
+/// Of two long values that start alike, this many characters are shown before the first difference.
+const CONTEXT_CHARS: usize = 12;
 /// The number of single values that are usually shown of one value.
 pub(super) const MAX_PARTS: usize = 6;
 
@@ -33,7 +35,13 @@ impl Printer<'_> {
     }
 
     /// Words a change as a clause, such as “`counts[n1]` goes from `5` to `3`”.
-    pub fn describe(&self, Change { path, was, now, index }: &Change) -> String {
+    pub fn describe(&self, change @ Change { path, was, now, index }: &Change) -> String {
+        if let (Some(was), Some(now)) = (was, now)
+            && self.plain(was) == self.plain(now)
+        {
+            return self.describe_hidden(change, was, now);
+        }
+
         let list = |tree: &Tree| self.show(if let [item] = items(tree) { item } else { tree });
         let how = match (was, now, index) {
             (Some(was), Some(now), Some(index)) => {
@@ -52,6 +60,21 @@ impl Printer<'_> {
             (None, None, _) => "is gone".to_owned(),
         };
         format!("{} {how}", show_path(path))
+    }
+
+    /// Words a change whose two sides look alike when they are abbreviated, by the first part in which they differ.
+    fn describe_hidden(&self, change: &Change, was: &Tree, now: &Tree) -> String {
+        let mut inner = changed_paths(was, now, 1).pop().unwrap_or_default();
+        if inner.is_empty() {
+            let [was, now] = contrast([was, now]);
+            return format!("{} goes from {was} to {now}", show_path(&change.path));
+        }
+
+        let [was, now] = [was, now].map(|side| side.get(&inner).cloned());
+        if let (Some(Key::Index(position)), Some(offset)) = (inner.first_mut(), change.index) {
+            *position += offset as u64;
+        }
+        self.describe(&Change { path: [&change.path[..], &inner].concat(), was, now, index: None })
     }
 
     fn write(&self, tree: &Tree, room: &mut usize) -> String {
@@ -102,6 +125,18 @@ impl Printer<'_> {
     }
 }
 
+/// Shows two values with their quotation marks, which tell `1` from `"1"`, from just before their first difference.
+fn contrast(values: [&Tree; 2]) -> [String; 2] {
+    let texts = values.map(Tree::to_string);
+    let common = texts[0].chars().zip(texts[1].chars()).take_while(|(one, other)| one == other).count();
+    let skipped = common.saturating_sub(CONTEXT_CHARS);
+    texts.map(|text| {
+        let rest =
+            String::from_iter((skipped > 0).then_some('…').into_iter().chain(text.chars().skip(skipped)));
+        quoted(&shorten::after(&rest, MAX_TEXT_CHARS))
+    })
+}
+
 fn quoted(text: &str) -> String {
     format!("`{}`", text.replace('`', "'"))
 }
@@ -143,6 +178,35 @@ mod tests {
         ];
         assert_eq!(Vec::from_iter(all.iter().map(|it| PRINTER.describe(it))), expected);
         assert_eq!(Vec::from_iter(all.iter().map(Change::is_regression)), [true, false, false, true, true]);
+    }
+
+    #[test]
+    fn a_value_never_goes_from_one_text_to_the_same_text() {
+        let describe = |before: &str, after: &str| {
+            let [before, after] = [before, after].map(|value| parse_json(&format!(r#"{{"x": {value}}}"#)));
+            let mut all = Vec::new();
+            compare(&mut Vec::new(), before.as_ref(), after.as_ref(), &mut all);
+            Vec::from_iter(all.iter().map(|change| PRINTER.describe(change)))
+        };
+        assert_eq!(describe("1", r#""1""#), [r#"`x` goes from `1` to `"1"`"#]);
+        assert_eq!(describe("[1,2,3,4,5,6,7,8]", "[1,2,3,4,5,6,7,9]"), ["`x[7]` goes from `8` to `9`"]);
+        assert_eq!(describe("[0, [1,2,3,4,5,6,7,8]]", "[0, [1,2,3,4,5,6,7,8,9]]"), ["`x[1][8]` becomes `9`"]);
+
+        let long = |end: &str| format!(r#""{}{end}""#, "a".repeat(100));
+        assert_eq!(
+            describe(&long("tea"), &long("milk")),
+            [r#"`x` goes from `…aaaaaaaaaaaatea"` to `…aaaaaaaaaaaamilk"`"#]
+        );
+    }
+
+    #[test]
+    fn reordering_a_dictionary_is_no_change() {
+        let entries = ["a", "b"].map(|key| (Key::text(key), Tree::Int(1)));
+        let reversed = entries.iter().rev().cloned().collect();
+        let [before, after] = [entries.into(), reversed].map(|it| Tree::List([Tree::Map(it)].into()));
+        let mut all = Vec::new();
+        compare(&mut Vec::new(), Some(&before), Some(&after), &mut all);
+        assert!(all.is_empty());
     }
 
     #[test]

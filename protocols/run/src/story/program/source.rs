@@ -30,6 +30,25 @@ impl<'a> Source<'a> {
         self.lines.get((number as usize).wrapping_sub(1)).copied().unwrap_or_default()
     }
 
+    /// The line without its comment.
+    pub fn code(&self, number: u32) -> &'a str {
+        self.line(number).split('#').next().unwrap_or_default()
+    }
+
+    /// The lines after this one in the innermost function that contains it.
+    pub fn rest_of_function(&self, number: u32) -> impl Iterator<Item = u32> {
+        let is_header = |line: &u32| matches!(self.first_word(*line), "def" | "async");
+        let header = (1..number).rev().filter(is_header).find(|line| self.encloses(*line, number));
+        let outer = header.and_then(|line| self.indent(line));
+        (number + 1..=self.lines.len() as u32)
+            .take_while(move |line| outer.is_some() && self.indent(*line).is_none_or(|it| Some(it) > outer))
+    }
+
+    /// It is `None` for a line without code.
+    fn indent(&self, number: u32) -> Option<usize> {
+        self.code(number).find(|letter: char| !letter.is_whitespace())
+    }
+
     pub fn first_word(&self, number: u32) -> &'a str {
         let code = self.line(number).trim_start();
         code.split(|it: char| !it.is_alphanumeric() && it != '_').next().unwrap_or_default()
@@ -41,7 +60,7 @@ impl<'a> Source<'a> {
 
     /// Whether the line is a `for` loop, or has a comprehension.
     pub fn has_loop(&self, number: u32) -> bool {
-        self.line(number).split('#').next().is_some_and(|code| code.contains(" for "))
+        self.code(number).contains(" for ")
     }
 
     /// Whether the line begins a statement that chooses between blocks by a condition or an exception.
@@ -51,7 +70,7 @@ impl<'a> Source<'a> {
 
     /// Whether line `inner` is in the block that line `outer` opens.
     fn encloses(&self, outer: u32, inner: u32) -> bool {
-        let indent = |number| self.line(number).find(|letter: char| !letter.is_whitespace());
+        let indent = |number| self.indent(number);
         outer < inner && (outer + 1..=inner).filter_map(indent).all(|it| Some(it) > indent(outer))
     }
 

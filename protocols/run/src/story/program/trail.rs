@@ -6,7 +6,7 @@
 use super::super::reruns::Meter;
 use super::calls::{Call, Checkpoints, Input};
 use super::changes::{contains, field, is_scalar, items};
-use super::inquiry::{Inquiry, MAX_CALLS, Note, Quote};
+use super::inquiry::{Inquiry, Lead, MAX_CALLS, Note, Quote};
 use crate::debug::{
     self, Condition, Hop, Location, Origin, Query, Root, Source, Stepper, Subject, Tree, changed_paths,
     origin, values_after,
@@ -19,6 +19,8 @@ use std::cmp::Reverse;
 /// The search ends after this many questions, or once it has cost as much as this many events.
 const MAX_QUESTIONS: usize = 100;
 const MAX_COST: u64 = 100_000;
+/// The other side of a conflict gets this many questions more.
+const MAX_QUESTIONS_ABOUT_RIVALS: usize = 20;
 /// After this many questions, conditions get their turn even if there are values left to follow.
 const MAX_DATA_QUESTIONS: usize = 65;
 /// A line that is more conditions away from the harm than this says too little about it.
@@ -104,6 +106,8 @@ struct Visit {
 pub(super) struct Trail<'a, 'i> {
     pub inquiry: &'i mut Inquiry<'a>,
     pub queue: Vec<Question>,
+    /// The leads that have been asked about, each with the index of its call and whether it is followed.
+    pub started: Vec<(usize, Lead, bool)>,
     recording: Checkpoints<'a>,
     meter: &'i Meter,
     /// By the index of the call.
@@ -119,23 +123,34 @@ impl<'a, 'i> Trail<'a, 'i> {
     /// Adds lines to the notes of `inquiry`, and notes for the calls that lead to them.
     pub async fn follow(inquiry: &'i mut Inquiry<'a>, recording: Checkpoints<'a>, meter: &'i Meter) {
         let (queue, visits, cost_limit) = (Vec::new(), SortedMap::new(), meter.used() + MAX_COST);
-        let mut trail = Self { inquiry, queue, recording, meter, visits, cost_limit };
-        trail.start().await;
+        let mut trail = Self { inquiry, queue, started: Vec::new(), recording, meter, visits, cost_limit };
+        trail.find_drop().await;
+        trail.search(MAX_QUESTIONS).await;
+        if trail.inquiry.follow_rivals().is_some() {
+            trail.cost_limit = meter.used() + MAX_COST;
+            trail.search(MAX_QUESTIONS_ABOUT_RIVALS).await;
+        }
+        trail.add_resumptions().await;
+    }
+
+    /// Follows the leads that are new, nearest question first, and adds what it finds to the notes.
+    async fn search(&mut self, max_questions: usize) {
+        self.queue.clear();
+        self.start().await;
         let mut asked = Vec::new();
-        while asked.len() < MAX_QUESTIONS {
+        while asked.len() < max_questions {
             let is_postponed = |it: &Question| asked.len() >= MAX_DATA_QUESTIONS && it.distance.controls == 0;
-            let ranks = trail.queue.iter().map(|it| (is_postponed(it), it.distance));
+            let ranks = self.queue.iter().map(|it| (is_postponed(it), it.distance));
             let Some((_, nearest)) = ranks.zip(0..).min() else { break };
-            let question = trail.queue.remove(nearest);
+            let question = self.queue.remove(nearest);
             if question.distance.controls <= MAX_CONTROLS && !asked.contains(&question.subject) {
                 asked.push(question.subject.clone());
-                if let Some(Some(answer)) = trail.complete(origin(question.subject.clone())).await {
-                    trail.record(&question, answer).await;
+                if let Some(Some(answer)) = self.complete(origin(question.subject.clone())).await {
+                    self.record(&question, answer).await;
                 }
             }
         }
-        trail.choose_calls();
-        trail.add_resumptions().await;
+        self.choose_calls();
     }
 
     /// Returns `None` if the budget runs out first.

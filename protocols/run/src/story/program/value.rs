@@ -6,16 +6,20 @@ use super::super::anomaly::find_missed_operation;
 use super::super::topic::written_steps;
 use super::calls::{Call, Input, Message};
 use super::changes::{Change, contains, contents, field, is_scalar, items};
+use super::drops::Stranded;
 use super::inquiry::{Inquiry, Lead, MAX_CALLS};
 use super::printer::show_path;
 use crate::debug::{Key, Path, Tree};
 use crate::outage::is_read;
+use crate::sorting::SharedSort;
 use sim::ids::ActorId;
 use sim::ordered::SortedSet;
 use sim::timeline_data::{OperationRecord, Value};
 
 /// How many of a counter's additions are tested for being the one that a read has missed.
 const MAX_ADDITIONS_FOLLOWED: usize = 50;
+/// How many calls are searched for a test that drops a value.
+const MAX_CALLS_SEARCHED: usize = 16;
 
 /// The values that `operation` writes.
 pub(super) fn written_values(operation: &OperationRecord) -> Vec<Tree> {
@@ -98,7 +102,40 @@ impl<'a> Inquiry<'a> {
             }
         }
         self.note_fate(&write, &fate, answer);
+        self.stranded = self.find_stranded(request, &write, &fate, answer);
         Some(())
+    }
+
+    /// If `write` reaches the node that makes the call at `answer`, finds the calls in which that node may have dropped it.
+    fn find_stranded(
+        &self,
+        request: &OperationRecord,
+        write: &Write,
+        fate: &Fate<'_>,
+        answer: usize,
+    ) -> Option<Stranded> {
+        let reader = self.call(answer).node;
+        let own = (write.origin..answer).filter(|index| self.call(*index).node == reader);
+        let gains = own.clone().flat_map(|index| self.call(index).changes.iter().map(move |it| (index, it)));
+        let gains = Vec::from_iter(gains.filter(|(_, change)| write.is_gained(change)));
+        // A value that was passed from one field to another and then removed was not dropped on the way.
+        let has_moved = gains.iter().any(|(_, change)| change.field() != gains[0].1.field());
+        if write.total.is_some() || has_moved && fate.losses.iter().any(|it| self.call(it.0).node == reader) {
+            return None;
+        }
+
+        let is_restart = |index: &usize| matches!(self.call(*index).input, Input::Restart);
+        let stored = gains.iter().map(|(index, _)| *index).rfind(|index| !is_restart(index));
+        let is_received = |index: &usize| self.call(*index).message().is_some_and(|it| write.is_in(it));
+        // A call that changes nothing at all is a refusal. A node that has the value is right to ignore another copy.
+        let active = own.filter(|index| !self.call(*index).changes.is_empty()).filter(|index| match stored {
+            Some(stored) => *index == stored || *index > stored && !is_received(index),
+            None => is_received(index),
+        });
+        let acknowledgement = self.responder(request);
+        let mut calls = Vec::from_iter(active.take(MAX_CALLS_SEARCHED));
+        calls.order_by(|index| (Some(*index) != acknowledgement, Some(*index) == stored));
+        Some(Stranded { value: write.value.clone(), calls, acknowledgement })
     }
 
     /// The changes that the calls which descend from `request` make.
