@@ -21,6 +21,10 @@ use crate::background::BackgroundFailureSearch;
 use crate::files::local_lessons::included_files;
 
 const EVENTS_PER_PROGRESS_UPDATE: u64 = 20_000;
+const FROM_SEARCH: &str = "The run that you gave does not fail, so the times below are those of a run that a search found. To \
+                           inspect that run, save it with `potholes break --save FILE` and the same program and settings.";
+const ONLY_QUESTION: &str =
+    "A program of several files gets no further hints, because they would often blame the wrong file.";
 
 pub(super) fn run_hint_command(args: &HintArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let given = run_spec::build_run_from_args(&args.what)?;
@@ -54,7 +58,16 @@ pub(super) fn run_hint_command(args: &HintArgs, out: &mut Console<'_>) -> Result
         return Ok(EXIT_VIOLATION);
     }
     let mut lines = [wrap("", &harm.sentence), vec![String::new()]].concat();
-    let next = if clues.is_empty() {
+    if clues.is_empty() && run != given {
+        lines.extend([wrap("", FROM_SEARCH), vec![String::new()]].concat());
+    }
+    let next = if clues.is_empty() && Hints::last_stage(&run) == HintStage::Question {
+        lines.extend(
+            [format_hints(&hints, HintStage::Question), vec![String::new()], wrap("", ONLY_QUESTION)]
+                .concat(),
+        );
+        None
+    } else if clues.is_empty() {
         lines.extend(format_hints(&hints, stage));
         stage.next().filter(|_| stage == HintStage::Question || hints.function.is_some())
     } else {

@@ -1,8 +1,9 @@
 //! Checks the stories and the hints that a learner gets for a bug of their own.
 
-use crate::stories::harm_of;
+use crate::program_stories::{REPLICATED_STORE, learner_bug, writes};
+use crate::stories::{harm_of, parse};
 use run::Run;
-use run::story::hints::{HintStage, Hints};
+use run::story::hints::{HintBuilder, HintStage, Hints};
 use run::story::{Harm, Story};
 use sim::ProgramSource;
 use sim::code::files::{self, ProgramFile};
@@ -56,18 +57,33 @@ fn hints_find_the_line_of_a_common_mistake() {
         ("retry-after-timeout", 34),
         ("tuple-comes-back-as-list", 22),
         ("version-reset", 7),
-        ("write-instead-of-cas", 23),
         ("wrong-value-stored", 14),
     ];
     for (name, line) in cases {
-        let path = format!("{}/tests/learner_bugs/{name}.txt", env!("CARGO_MANIFEST_DIR"));
-        let run = Run::parse(&std::fs::read_to_string(path).unwrap(), catalog::LABS).unwrap().run;
-        let hints = Hints::find(&run, &harm_of(&run).unwrap());
+        let hints = hints_for(name);
         let is_named = hints.lines.iter().any(|it| it.line == line && !it.evidence.is_empty());
-        // No edit that is tried repairs this one, so the hints must name no line at all.
-        let abstains = name == "write-instead-of-cas" && hints.lines.is_empty();
-        assert!(is_named || abstains, "{name}: {hints:#?}");
+        assert!(is_named && hints.lines.len() <= 3, "{name}: {hints:#?}");
     }
+}
+
+/// The repair needs a compare-and-set and a retry, which is more than a small edit.
+#[testkit::needs(deep)]
+#[test]
+fn hints_name_no_line_if_no_small_edit_repairs_the_program() {
+    let hints = hints_for("write-instead-of-cas");
+    assert!(hints.lines.is_empty() && hints.function.is_none(), "{hints:#?}");
+}
+
+fn hints_for(name: &str) -> Hints {
+    let run = parse(&learner_bug(name));
+    Hints::find(&run, &harm_of(&run).unwrap())
+}
+
+/// The hints for a failure, and the share of their budget that they use.
+fn hints_and_cost((run, harm): &(Run, Harm)) -> (Hints, f32) {
+    let mut builder = HintBuilder::new(run, harm);
+    while !builder.advance(u64::MAX) {}
+    (builder.hints().unwrap().clone(), builder.share_done())
 }
 
 #[test]
@@ -85,13 +101,8 @@ fn counter_in(file: fn(&str, &str) -> ProgramFile) -> String {
 }
 
 #[test]
-fn a_story_and_its_hints_name_the_file() {
+fn a_story_names_the_file() {
     let (run, harm) = failure(&counter_in(ProgramFile::new));
-    let hints = serde_json::to_value(Hints::find(&run, &harm)).unwrap();
-    let lines = hints["lines"].as_array().unwrap();
-    assert!(lines.iter().any(|it| it["line"] == 19 && it["file"] == "counter.py"), "{hints}");
-    assert_eq!(hints["function"], serde_json::json!({ "name": "message", "line": 15, "file": "counter.py" }));
-
     let story = Story::tell(&run, harm);
     let loss = story.steps.iter().find(|step| step.text.contains("goes from `5` to `0`")).unwrap();
     let index = loss.labelled_code().position(|(label, _)| label == "counter.py:19").unwrap();
@@ -100,9 +111,42 @@ fn a_story_and_its_hints_name_the_file() {
 }
 
 #[test]
-fn hints_never_blame_a_supplied_file() {
-    let (run, harm) = failure(&counter_in(ProgramFile::supplied));
-    assert_eq!(Hints::find(&run, &harm).lines, []);
+fn hints_for_several_files_name_a_value_and_try_no_edit() {
+    for file in [ProgramFile::new, ProgramFile::supplied] {
+        let (hints, cost) = hints_and_cost(&failure(&counter_in(file)));
+        assert!(hints.question.contains("self.counts"), "{hints:#?}");
+        assert_eq!((hints.function, hints.lines, cost), (None, Vec::new(), 0.0));
+    }
+}
+
+#[test]
+fn the_question_follows_a_result_through_the_code_that_passes_it_on() {
+    let program = REPLICATED_STORE.replace("CLIENT", "command['src'][0]");
+    let with_alias = program
+        .replace("        key, client =", "        table = self.values\n        key, client =")
+        .replace("self.values.get(key, 0)", "table[key]");
+    for (program, state) in [(program, "self.values"), (with_alias, "table[key]")] {
+        let run = writes(&program);
+        let mut builder = HintBuilder::new(&run, &harm_of(&run).unwrap());
+        while !builder.advance_to(HintStage::Question, u64::MAX) {}
+        let question = &builder.hints_up_to(HintStage::Question).unwrap().question;
+        assert!(question.contains(state), "{question}");
+    }
+}
+
+#[test]
+fn hints_give_up_early_on_a_failure_that_no_search_finds() {
+    let program = "class Node:\n    def start(self, disk):\n        self.total = 0\n    def request(self, r):\n        \
+                   if r['type'] == 'read':\n            return reply(r, {'value': self.total})\n        \
+                   self.total += r['delta'] if r['delta'] != 987654 else 0\n        reply(r)\n";
+    let mut run = parse(
+        "potholes 1\nlab yours\nset workload=g-counter\nset nodes=1\nset fault_model=no-crashes-or-duplicates\n\
+         set load=off\nfor 4s\nat 200ms add c1 987654\nat 3s read c1\n",
+    );
+    run.parameters.set_code(Some(ProgramSource::new(program)));
+    let harm = harm_of(&run).unwrap();
+    let (hints, cost) = hints_and_cost(&(run, harm));
+    assert!(hints.lines.is_empty() && cost < 0.1, "{cost}: {hints:#?}");
 }
 
 #[test]

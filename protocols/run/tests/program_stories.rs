@@ -116,7 +116,7 @@ fn a_story_that_quotes_every_line_or_misses_the_faulty_one_is_caught() {
 }
 
 /// A key-value store that n1 replicates through a log. Its duplicate check knows a client as `CLIENT`.
-const REPLICATED_STORE: &str = r#"class Store:
+pub(crate) const REPLICATED_STORE: &str = r#"class Store:
     def __init__(self):
         self.values, self.sessions = {}, {}
 
@@ -157,16 +157,12 @@ class Node:
 "#;
 
 /// A run of `program` in which the write of 777 has an ID that another client has used.
-fn writes(program: &str) -> Run {
+pub(crate) fn writes(program: &str) -> Run {
     let header = "potholes 1\nlab yours\nset workload=lin-kv\nset load=off\nfor 3s\n";
     let script = "at 1s write c1 0 41\nat 1.2s write c1 0 42\nat 1.5s write c2 0 777\nat 2s read c3 0\n";
     let mut run = parse(&format!("{header}{script}"));
     run.parameters.set_code(Some(ProgramSource::new(program)));
     run
-}
-
-pub(crate) fn replicated_store(client: &str) -> Run {
-    writes(&REPLICATED_STORE.replace("CLIENT", client))
 }
 
 #[test]

@@ -55,6 +55,7 @@ impl State {
         };
         let last =
             self.assignment.as_ref().and_then(|open| open.scheme.last_hint).unwrap_or(HintStage::Lines);
+        let last = last.min(Hints::last_stage(self.playback.run()));
         let has_failed = self.story().is_some_and(|story| story.harm().is_failure());
         next.filter(|stage| *stage <= last && has_failed && Hints::apply_to(self.playback.run()))
     }
@@ -106,9 +107,13 @@ mod tests {
                                reply(r, {'id': f'{r[\"src\"]}-{number}'})\n";
 
     fn failing_program() -> State {
+        failing(REPEATS_IDS)
+    }
+
+    fn failing(program: &str) -> State {
         let mut run = Run::new(catalog::lab("yours").unwrap());
         run.parameters.assign("workload=unique-ids").unwrap();
-        run.parameters.set_code(Some(sim::ProgramSource::new(REPEATS_IDS)));
+        run.parameters.set_code(Some(sim::ProgramSource::new(program)));
         run.end = sim::Time::millis(2_000);
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
@@ -133,6 +138,13 @@ mod tests {
             ask(&mut state);
         }
         assert_eq!((state.next_hint_stage(), state.suspect_lines().first()), (None, Some(&3)));
+    }
+
+    #[test]
+    fn a_program_of_several_files_is_offered_only_the_question() {
+        let mut state = failing(&format!("# ==> main.py <==\n{REPEATS_IDS}# ==> other.py <==\nLIMIT = 1\n"));
+        ask(&mut state);
+        assert_eq!((state.hints().unwrap().stage, state.next_hint_stage()), (HintStage::Question, None));
     }
 
     #[test]

@@ -4,6 +4,8 @@
 //! "Metallaxis-FL", 2015). The program is edited in many small ways (`edits`), and each edit is tried on several failing and passing runs
 //! (`suite`). A line is named only if an edit of it repairs the program (`repairs`). The edits are never shown, and no correct program is
 //! consulted.
+//!
+//! A program of several files gets only the question. It has so many edits that one of them is likely to mask the bug, often in another file.
 
 mod edits;
 mod question;
@@ -18,7 +20,7 @@ use crate::failure_search::expand_random_faults_to_commands;
 use crate::on_demand::complete;
 use crate::run::Run;
 use serde::Serialize;
-use sim::code::Language;
+use sim::code::{Language, files};
 use std::sync::Arc;
 use syntax::{Statement, statements};
 
@@ -103,6 +105,14 @@ impl Hints {
     /// Whether hints can be given for `run`, which requires the source of a learner's own program.
     pub fn apply_to(run: &Run) -> bool {
         run.parameters.code().is_some_and(|code| !code.is_external())
+    }
+
+    /// The last stage that can say anything about the program of `run`.
+    pub fn last_stage(run: &Run) -> HintStage {
+        match run.parameters.code() {
+            Some(code) if files::spans(code.text()).len() > 1 => HintStage::Question,
+            _ => HintStage::Lines,
+        }
     }
 
     /// Finds the hints for `harm`, which happened in `run`.
@@ -190,10 +200,15 @@ async fn find_suspects(
     failed_at: sim::Time,
     meter: Arc<Meter>,
 ) -> (Option<SuspectFunction>, Vec<SuspectLine>) {
+    if Hints::last_stage(&run) == HintStage::Question {
+        return (None, Vec::new());
+    }
+
     // Random faults depend on the run's length, so they must become commands before it is cut short.
     let mut own = expand_random_faults_to_commands(&run).unwrap_or(run);
     own.end = own.end.min(failed_at + suite::MARGIN);
-    let suite = suite::Suite::gather(&meter, own).await;
+    let Some(suite) = suite::Suite::gather(&meter, own).await else { return (None, Vec::new()) };
+
     let (program, language) = (suite.program(), Language::of(suite.program()));
     let statements = statements(program, language);
     let repairs = repairs::find(&meter, &suite, &statements, language).await;

@@ -6,15 +6,12 @@ use super::suite::{Case, Suite};
 use super::syntax::Statement;
 use crate::sorting::SharedSort;
 use sim::ProgramSource;
-use sim::code::{Language, files};
+use sim::code::Language;
 use std::cmp::Reverse;
 
 const MAX_LINES: usize = 3;
 /// Compiling a program takes about as long as this many events.
 const COMPILATION_COST: u64 = 800;
-/// A repair must survive a search of this many times the events in which the original fails.
-const SEARCH_FACTOR: u64 = 6;
-const SEARCH_EVENTS: std::ops::RangeInclusive<u64> = 40_000..=400_000;
 
 /// Returns a repair for each line that has one, most convincing first. It returns none if they do not single out a few lines.
 pub(super) async fn find(
@@ -23,13 +20,7 @@ pub(super) async fn find(
     statements: &[Statement<'_>],
     language: Language,
 ) -> Vec<Edit> {
-    // If failures are rare, a search that finds none proves nothing.
-    let events = suite.events_per_failure.map(|it| (SEARCH_FACTOR * it).max(*SEARCH_EVENTS.start()));
-    let Some(search_events) = events.filter(|it| SEARCH_EVENTS.contains(it) && !suite.failing.is_empty())
-    else {
-        return Vec::new();
-    };
-    let mut judge = Judge { meter, suite, search_events, counterexamples: Vec::new() };
+    let mut judge = Judge { meter, suite, counterexamples: Vec::new() };
     let mut candidates = Vec::new();
     for edit in propose(meter, suite, statements, language).await {
         if meter.used() > meter.budget() / 3 * 2 {
@@ -68,11 +59,8 @@ async fn propose(
     let editor = Editor::new(statements, language);
     let count = |cases: &[Case], index| cases.iter().filter(|case| runs_in(case, statements, index)).count();
     let always_runs = |index| count(&suite.failing, index) == suite.failing.len();
-    let files = files::spans(suite.program());
-    let is_supplied =
-        |line| files.iter().rfind(|file| file.lines_before < line).is_some_and(|file| file.is_supplied);
     let mut edits = Vec::new();
-    for (index, statement) in statements.iter().enumerate().filter(|(_, it)| !is_supplied(it.line())) {
+    for (index, statement) in statements.iter().enumerate() {
         let is_constant = super::function_around(statements, index).is_none();
         let is_candidate = match is_constant {
             true => statement.target().is_some() && statement.word(0) != "DRAW",
@@ -107,7 +95,6 @@ fn runs_in(case: &Case, statements: &[Statement<'_>], index: usize) -> bool {
 struct Judge<'a> {
     meter: &'a Meter,
     suite: &'a Suite,
-    search_events: u64,
     /// The runs that have refuted earlier edits. Trying them is much cheaper than a search.
     counterexamples: Vec<Case>,
 }
@@ -140,8 +127,9 @@ impl Judge<'_> {
                 return false;
             }
         }
-        let Some(case) = self.suite.find_failure(self.meter, program, self.search_events).await else {
-            return true;
+        let Some(case) = self.suite.find_failure(self.meter, program).await else {
+            // A search that the budget has cut short proves nothing.
+            return self.meter.used() < self.meter.budget();
         };
         self.counterexamples.push(case);
         false

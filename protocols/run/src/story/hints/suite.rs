@@ -19,8 +19,15 @@ const MAX_FAILING_RUNS: usize = 7;
 /// The learner's run is tried with this many seeds, including its own.
 const OWN_VARIATIONS: u64 = 3;
 const MAX_PASSING_RUNS: usize = 8;
-/// The events that the search for more failing runs may simulate.
-const SEARCH_EVENTS: u64 = 400_000;
+/// A repair must survive a search of this many times the events in which the original fails, within these bounds.
+const SEARCH_FACTOR: u64 = 6;
+const MIN_SEARCH_EVENTS: u64 = 40_000;
+const MAX_SEARCH_EVENTS: u64 = 400_000;
+/// If failures are rarer than this, a search that finds none proves nothing.
+const MAX_EVENTS_PER_FAILURE: u64 = MAX_SEARCH_EVENTS / SEARCH_FACTOR;
+/// A trial advances by the work of this many typical events at a time. Up to a few of its slices only move it to its next phase.
+const SLICE: u64 = 100;
+const IDLE_SLICES: u64 = 4;
 /// The length of the passing runs that are not variations of a failing one.
 const PASSING_RUN_LENGTH: Time = Time::millis(4_000);
 /// How long a failing run goes on after its violation, so that an edit which only postpones it does not pass.
@@ -47,13 +54,13 @@ pub(super) struct Case {
 }
 
 pub(super) struct Suite {
-    /// The learner's own run comes first. The list is empty if that run does not fail again.
+    /// The learner's own run comes first.
     pub failing: Vec<Case>,
     pub passing: Vec<Case>,
     /// Where searches start.
     base: Run,
-    /// The number of events that the search needs for each failure, if it finds any.
-    pub events_per_failure: Option<u64>,
+    /// The length of the search that a repair must survive.
+    search_events: u64,
 }
 
 async fn execute(meter: &Meter, run: &Run, max_events: u64) -> Outcome {
@@ -62,8 +69,11 @@ async fn execute(meter: &Meter, run: &Run, max_events: u64) -> Outcome {
     loop {
         let before = execution.event_count().0;
         let has_ended = execution.poll_run_ended(meter.chunk());
-        meter.charge(if has_ended { execution.event_count().0 - before + 50 } else { meter.chunk() }).await;
+        // An edit may make a loop endless, so that one event ends the run at a great cost.
+        let last = execution.event_count().0 - before + execution.simulation().extra_cost() + 50;
+        meter.charge(if has_ended { last } else { meter.chunk() }).await;
         if has_ended
+            || meter.used() >= meter.budget()
             || !execution.trace().violations.is_empty() && execution.harm().is_some_and(|it| it.is_failure())
         {
             break;
@@ -72,7 +82,9 @@ async fn execute(meter: &Meter, run: &Run, max_events: u64) -> Outcome {
     execution.poll_verdicts_done(DEFAULT_CHECKER_STEP_BUDGET / 100);
     let operations = execution.trace().story.operations.iter();
     Outcome {
-        fails: execution.stop_reason().is_some() || execution.harm().is_some_and(|harm| harm.is_failure()),
+        fails: meter.used() >= meter.budget()
+            || execution.stop_reason().is_some()
+            || execution.harm().is_some_and(|harm| harm.is_failure()),
         digest: execution.trace_digest(),
         successes: operations.filter(|it| it.outcome == OperationOutcome::Ok).count(),
         events: execution.event_count().0,
@@ -103,24 +115,32 @@ impl Case {
     }
 }
 
-/// Searches around `base` until it has `wanted` failing runs or has simulated `max_events`. Returns them and the events used.
-async fn search(meter: &Meter, base: &Run, wanted: usize, max_events: u64) -> (Vec<Run>, u64) {
+/// Searches around `base` until it has `wanted` failing runs, or has simulated more than `events_per_failure` events for each that it
+/// has and for the next. Returns the runs and the events used.
+async fn search(meter: &Meter, base: &Run, wanted: usize, events_per_failure: u64) -> (Vec<Run>, u64) {
     // The program may rely on the number of nodes.
     let variation = Variation { nodes: None, ..Variation::around(base, &[]) };
     let mut search =
         FailureSearch::within(base, SearchGoal::AnyViolation, variation, SearchBudget::Unlimited);
     let (mut found, mut events) = (Vec::new(), 0);
     while found.len() < wanted
-        && events < max_events
+        && events < events_per_failure * (found.len() as u64 + 1)
+        && meter.used() < meter.budget()
         && let Some(mut job) = search.next_job()
     {
-        while !job.advance_and_check_done(meter.chunk()) {
-            meter.charge(0).await;
+        // Slices measure the work of slow handlers, which the number of events does not.
+        let mut slices = 0;
+        while !job.advance_and_check_done(SLICE) {
+            slices += 1;
+            meter.charge(if slices > IDLE_SLICES { SLICE } else { 0 }).await;
+            if meter.used() >= meter.budget() {
+                return (found, events);
+            }
         }
         let mut result = job.run_to_completion();
         let attempt = result.attempt_mut();
         events += attempt.events;
-        meter.charge(attempt.events).await;
+        meter.charge(attempt.events.saturating_sub(slices.saturating_sub(IDLE_SLICES) * SLICE)).await;
         // The search would stop to shrink a failure that it learnt of.
         found.extend(attempt.found.take().map(|(run, violation)| {
             let mut run = expand_random_faults_to_commands(&run).unwrap_or(run);
@@ -133,8 +153,9 @@ async fn search(meter: &Meter, base: &Run, wanted: usize, max_events: u64) -> (V
 }
 
 impl Suite {
-    /// Finds more runs that fail like `own`, and similar ones that pass.
-    pub async fn gather(meter: &Meter, own: Run) -> Self {
+    /// Finds more runs that fail like `own`, and similar ones that pass. Returns `None` as soon as it is clear that they could not
+    /// confirm a repair.
+    pub async fn gather(meter: &Meter, own: Run) -> Option<Self> {
         let mut base = own.clone();
         (base.commands, base.end) = (Vec::new(), Run::new(own.lab()).end);
         // A shrunk run usually has its requests as commands.
@@ -143,9 +164,17 @@ impl Suite {
         {
             base.parameters.set_value(index, spec.default);
         }
-        let (found, events) =
-            search(meter, &base, MAX_FAILING_RUNS - OWN_VARIATIONS as usize, SEARCH_EVENTS).await;
-        let events_per_failure = events.checked_div(found.len() as u64);
+
+        let wanted = MAX_FAILING_RUNS - OWN_VARIATIONS as usize;
+        let (found, events) = search(meter, &base, wanted, MAX_EVENTS_PER_FAILURE).await;
+        let events_per_failure = events.checked_div(found.len() as u64)?;
+        let search_events = (SEARCH_FACTOR * events_per_failure).clamp(MIN_SEARCH_EVENTS, MAX_SEARCH_EVENTS);
+        // A program with slow handlers may use up the budget within one such search.
+        let cost_of_search = search_events.saturating_mul(meter.used()) / events.max(1);
+        if found.len() < wanted || meter.used() + cost_of_search > meter.budget() {
+            return None;
+        }
+
         let reseeded = |run: &Run, step: u64| run.with_seed((run.seed + step) % SEED_UPPER_BOUND);
         let short = |step, chaos| {
             let mut run = reseeded(&base, step);
@@ -158,16 +187,16 @@ impl Suite {
         others.extend(found.iter().cloned().chain([2, 3].map(|step| short(step, ChaosLevel::High))));
         others.extend((1..=3).flat_map(|step| found.iter().take(2).map(move |run| reseeded(run, step))));
         others.extend((4..12).map(|step| short(step, ChaosLevel::High)));
-        let mut suite = Self { failing: Vec::new(), passing: Vec::new(), base, events_per_failure };
+        let mut suite = Self { failing: Vec::new(), passing: Vec::new(), base, search_events };
         suite.add_cases(meter, variations).await;
         if suite.failing.is_empty() {
-            return suite;
+            return None;
         }
         suite.add_cases(meter, others).await;
         // Most edits fail, and should do so cheaply.
         suite.failing[1..].order_by(|it| it.outcome.events);
         suite.passing.order_by(|it| it.outcome.events);
-        suite
+        Some(suite)
     }
 
     async fn add_cases(&mut self, meter: &Meter, runs: Vec<Run>) {
@@ -189,11 +218,11 @@ impl Suite {
         self.base.parameters.code().map_or("", ProgramSource::text)
     }
 
-    /// Searches `events` events for a failure of `program`.
-    pub async fn find_failure(&self, meter: &Meter, program: &ProgramSource, events: u64) -> Option<Case> {
+    /// Searches for a failure of `program`.
+    pub async fn find_failure(&self, meter: &Meter, program: &ProgramSource) -> Option<Case> {
         let mut base = self.base.clone();
         base.parameters.set_code(Some(program.clone()));
-        let run = search(meter, &base, 1, events).await.0.pop()?;
+        let run = search(meter, &base, 1, self.search_events).await.0.pop()?;
         let outcome = Outcome { successes: 0, ..execute(meter, &run, MAX_EXPLAINED_EVENTS).await };
         Some(Case { run, outcome, lines: SortedSet::new() })
     }
