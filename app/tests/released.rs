@@ -11,9 +11,9 @@ use potholes::state::saved_state::SavedState;
 use run::Run;
 use serde_json::Value;
 
-use crate::support::{Said, say_if};
+use crate::support::{Folder, Said, say_if};
 
-const RELEASES: [&str; 5] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8", "a61b44f"];
+const RELEASES: [&str; 6] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8", "a61b44f", "c4d5c14"];
 
 /// The verdicts that a release got wrong, each as its run file and the ID of the guarantee.
 const CORRECTED: &[(&str, &str)] = &[
@@ -235,6 +235,35 @@ fn hand_ins_keep_their_mark() {
     }
 }
 
+/// The quick tests leave out the stage's search.
+#[test]
+fn a_solved_stage_folder_keeps_its_marks() {
+    // Testing a folder writes to it.
+    let folder = Folder::new();
+    for file in files("c4d5c14", "stage-1", "", "") {
+        std::fs::copy(&file, folder.0.join(file.file_name().unwrap())).unwrap();
+    }
+
+    let (filter, points) =
+        testkit::pick_by_test_depth((["-k", "not any-faults"].as_slice(), 14.0), ([].as_slice(), 16.0));
+    let (report, _) = potholes_json(&[&["test", folder.0.to_str().unwrap()], filter].concat());
+    assert_eq!(report["points"].as_f64(), Some(points), "{report}");
+    assert_eq!(report["points"], report["max_points"]);
+}
+
+#[test]
+fn a_run_of_a_program_of_several_files_keeps_its_verdicts_and_keys() {
+    let old = read_json(&path("c4d5c14", "stage-1-run.json"));
+    let file = path("c4d5c14", "stage-1-run.potholes");
+    let link = format!("#{}", old["link"].as_str().unwrap().trim_start_matches('#'));
+    for source in [file.to_str().unwrap(), &link] {
+        let (new, warnings) = potholes_json(&["replay", source]);
+        assert!(new["trace_hash"] == old["trace_hash"] || warnings.contains("revision"), "{source}");
+        assert_eq!(changed_verdicts(&old, &new), [""; 0], "{source}");
+        assert_eq!(missing_keys(&old, &new, ""), [""; 0], "{source}");
+    }
+}
+
 #[test]
 fn a_student_keeps_the_same_variant() {
     let goals = |text: &str| text.lines().filter(|line| line.starts_with("goal:")).collect::<String>();
@@ -256,10 +285,10 @@ fn lesson_files_still_hold() {
     }
 }
 
-/// There is one problem of each kind. The quick tests open them all, and check only the puzzle.
+/// There are problems of each kind. The quick tests open them all, and check only the puzzle.
 #[test]
 fn problem_files_still_open_and_hold() {
-    for file in files("a61b44f", "practice", "", ".md") {
+    for file in ["a61b44f", "c4d5c14"].into_iter().flat_map(|release| files(release, "practice", "", ".md")) {
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_file("problem.md", read(&file).as_bytes());
         assert!(state.assignment.is_some(), "{}", file.display());
