@@ -19,6 +19,7 @@ mod icon;
 mod instruments;
 mod libraries;
 mod notes;
+mod one_judge;
 mod pages;
 mod pasted;
 mod recording;
