@@ -22,6 +22,7 @@ mod live;
 mod malformed;
 mod oracle;
 mod outcome_fields;
+mod proofs;
 mod reported;
 mod search;
 mod sentences;

@@ -19,6 +19,8 @@ use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeW
 const MAX_SUBSET_SUM_MERGES: usize = 4_000_000;
 /// The maximum number of ranges of valid sums that the counterexample for a counter lists.
 const MAX_SUM_RANGES_IN_MESSAGE: usize = 6;
+/// The maximum number of additions that the counterexample for a counter lists.
+const MAX_LISTED_ADDITIONS: usize = 15;
 
 /// The additions to one counter, and its successful reads with their indexes in the history.
 #[derive(Default)]
@@ -79,7 +81,13 @@ pub(super) fn check_counters_converge(
             if !sums.iter().any(|(low, high)| (*low..=*high).contains(&i128::from(read_value))) {
                 return GuaranteeResult::violated(
                     Guarantee::Convergent,
-                    wrong_sum_counterexample(imported, op_index, read_value, &sums),
+                    wrong_sum_counterexample(
+                        imported,
+                        op_index,
+                        read_value,
+                        &sums,
+                        &counter.additions_before(history, read),
+                    ),
                 );
             }
             cached = Some(sums).filter(|_| is_after);
@@ -137,6 +145,13 @@ impl<'h> CounterOperations<'h> {
         last.into_values().collect()
     }
 
+    /// The history indexes of the additions that `read` must or may include.
+    fn additions_before(&self, history: &History, read: &Operation) -> Vec<u32> {
+        let additions = self.additions_with_amounts.iter().map(|(addition, _)| addition);
+        let earlier = additions.filter(|addition| !read.precedes_in_real_time(addition));
+        earlier.filter_map(|addition| history.index_of(addition.id)).collect()
+    }
+
     /// Returns the counter values that `read` could correctly return, as sorted inclusive ranges. The work done is deducted from
     /// the budget `merges_left`, and the result is `None` if that runs out.
     fn possible_sums(&self, read: &Operation, merges_left: &mut usize) -> Option<Vec<(i128, i128)>> {
@@ -174,6 +189,7 @@ fn wrong_sum_counterexample(
     op_index: u32,
     read_value: i64,
     sums: &[(i128, i128)],
+    additions: &[u32],
 ) -> Counterexample {
     let range = |(low, high): &(i128, i128)| match low == high {
         true => low.to_string(),
@@ -182,17 +198,29 @@ fn wrong_sum_counterexample(
     let listed: Vec<String> = sums.iter().take(MAX_SUM_RANGES_IN_MESSAGE).map(range).collect();
     let more = if sums.len() > MAX_SUM_RANGES_IN_MESSAGE { ", among other possibilities" } else { "" };
     let read = CounterexampleOperation::from_history_index(imported, op_index);
+
+    let mut because = vec![
+        "A final read must include every acknowledged addition. An addition whose outcome is unknown counts in full or \
+         not at all."
+            .to_owned(),
+    ];
+    let mut proof = vec![op_index];
+    if additions.len() <= MAX_LISTED_ADDITIONS {
+        proof.extend(additions);
+    } else {
+        because.push(format!("The sum covers {} additions, which are too many to list.", additions.len()));
+    }
+
     Counterexample {
         sentence: format!(
             "{}'s final read returned {read_value}, but the additions sum to {}{more}.",
             read.client,
             listed.join(" or ")
         ),
-        operations: vec![read],
-        because: vec![
-            "A final read must include every acknowledged addition. An addition whose outcome is unknown counts in full or \
-             not at all."
-                .to_owned(),
-        ],
+        operations: proof
+            .into_iter()
+            .map(|index| CounterexampleOperation::from_history_index(imported, index))
+            .collect(),
+        because,
     }
 }

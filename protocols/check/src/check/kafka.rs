@@ -1,5 +1,6 @@
 //! The job for Kafka histories. [`crate::kafka`] checks all their guarantees in one go.
 
+use crate::history::Outcome;
 use crate::kafka::{KafkaAnomaly, KafkaReport, check_kafka_history};
 use crate::names::Guarantee;
 use crate::read::{HistoryContents, ImportedHistory};
@@ -73,10 +74,20 @@ fn anomaly_counterexample(imported: &ImportedHistory, case: &KafkaAnomaly) -> Co
     if case.occurrence_count > 1 {
         because.push(format!("This is the first of {} such anomalies.", case.occurrence_count));
     }
-    let operations = case
-        .op_indexes
-        .iter()
-        .map(|op_index| CounterexampleOperation::from_history_index(imported, *op_index))
-        .collect();
+    let operations = case.op_indexes.iter().map(|op_index| proof_operation(imported, *op_index)).collect();
     Counterexample { sentence: case.description.clone(), operations, because }
+}
+
+/// Describes an operation of a proof. What an aborted transaction polled is evidence too, so its label includes that.
+fn proof_operation(imported: &ImportedHistory, op_index: u32) -> CounterexampleOperation {
+    let mut shown = CounterexampleOperation::from_history_index(imported, op_index);
+    if let HistoryContents::Objects(history) = &imported.subject
+        && let operation = &history.operations()[op_index as usize]
+        && operation.outcome == Outcome::Failed
+        && operation.output != operation.input
+        && let Some(output) = operation.output.first()
+    {
+        shown.label += &format!(": {output}");
+    }
+    shown
 }

@@ -68,22 +68,31 @@ pub(super) fn check_at_least_once(imported: &ImportedHistory, history: &History)
     };
     // Each dequeue with an unknown result may have taken one element, and such a drain any number.
     let capacity = |operation: &Operation| if operation.function == "drain" { due.len() } else { 1 };
-    if operations.iter().filter(|it| is_unknown_removal(it)).map(capacity).sum::<usize>() >= due.len() {
+    let unknown_removals = || (0..).zip(operations).filter(|(_, operation)| is_unknown_removal(operation));
+    let excused: usize = unknown_removals().map(|(_, operation)| capacity(operation)).sum();
+    if excused >= due.len() {
         return undecided("a dequeue or a drain with an unknown result may have taken the missing elements");
     }
-    let [first, second] =
-        [*index, last].map(|index| CounterexampleOperation::from_history_index(imported, index));
-    let element = enqueue.input.first().map(ToString::to_string).unwrap_or_default();
-    let evidence = Counterexample {
-        sentence: format!(
-            "{}'s enqueue of {element} was acknowledged, but the element was never delivered.",
-            first.client
-        ),
-        because: vec![
-            format!("{} emptied the queue after that enqueue had completed.", second.client),
-            format!("Acknowledged elements that no response contains: {}.", due.len()),
-        ],
-        operations: vec![first, second],
+
+    // The proof needs one more missing element than the unknown removals can account for.
+    let describe = |index| CounterexampleOperation::from_history_index(imported, index);
+    let enqueues = due[..=excused].iter().map(|(index, _)| *index);
+    let proof: BTreeSet<u32> =
+        enqueues.chain(unknown_removals().map(|(index, _)| index)).chain([last]).collect();
+    let which = if excused == 0 { "that enqueue" } else { "these enqueues" };
+    let mut because = vec![
+        format!("{} emptied the queue after {which} had completed.", describe(last).client),
+        format!("Acknowledged elements that no response contains: {}.", due.len()),
+    ];
+    let sentence = if excused == 0 {
+        let element = enqueue.input.first().map(ToString::to_string).unwrap_or_default();
+        let client = describe(*index).client;
+        format!("{client}'s enqueue of {element} was acknowledged, but the element was never delivered.")
+    } else {
+        because.push(format!("Dequeues with an unknown result can have taken at most {excused} of them."));
+        "An acknowledged element was never delivered.".to_owned()
     };
+    let evidence =
+        Counterexample { sentence, because, operations: proof.into_iter().map(describe).collect() };
     GuaranteeResult::violated(Guarantee::NoLostWrite, evidence)
 }

@@ -30,6 +30,7 @@ mod cycles;
 mod parse;
 mod session_order;
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -96,8 +97,8 @@ struct LogMessage {
     attempted_send_ops: Vec<u32>,
     /// The history index of the first operation that is known to have sent this message.
     first_definite_send_op: Option<u32>,
-    /// The log offsets at which operations reported this message.
-    offsets: BTreeSet<i64>,
+    /// The log offsets at which this message appeared, each with the history index of the first operation that reported it there.
+    offsets: BTreeMap<i64, u32>,
     /// The history index of the first successful operation that polled this message.
     first_poll_op: Option<u32>,
 }
@@ -107,6 +108,14 @@ struct LogMessage {
 struct MessageObservation {
     message_index: usize,
     offset: Option<i64>,
+}
+
+/// An offset that a consumer reached, with the history indexes of its poll and of an operation that shows the offset.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct PolledOffset {
+    offset: i64,
+    poll: u32,
+    witness: u32,
 }
 
 /// An operation that sends or polls.
@@ -134,6 +143,8 @@ struct KafkaChecker<'a> {
     /// The history index of the last successful poll that is marked `:final? true`. Such a poll is treated as having polled every
     /// log.
     final_poll_op_index: Option<u32>,
+    /// For each send whose outcome is unknown but that took effect, the poll that shows this. Both are history indexes.
+    confirming_polls: BTreeMap<u32, u32>,
     report: KafkaReport,
 }
 
@@ -154,6 +165,7 @@ pub(crate) fn check_kafka_history(
         known_offsets_by_log: Vec::new(),
         last_poll_op_by_log: BTreeMap::new(),
         final_poll_op_index: None,
+        confirming_polls: BTreeMap::new(),
         report: KafkaReport::default(),
     };
     let mut steps = Vec::new();
@@ -264,23 +276,17 @@ impl KafkaChecker<'_> {
         MessageObservation { message_index, offset }
     }
 
-    /// Whether an operation's sends definitely took effect.
-    fn sends_definitely_took_effect(&self, step: &SendOrPollOperation) -> bool {
-        match self.history.operations()[step.op_index as usize].outcome {
-            Outcome::Ok => true,
-            Outcome::Failed => false,
-            Outcome::Pending | Outcome::Unknown => {
-                step.sends.iter().any(|sent| self.messages[sent.message_index].first_poll_op.is_some())
-            }
-        }
-    }
-
     /// Records the offsets at which the send and poll operations in `steps` reported each message. It first clears an operation's
     /// `sends` unless they definitely took effect.
     fn record_observed_offsets(&mut self, steps: &mut [SendOrPollOperation]) {
         for step in steps {
-            if !self.sends_definitely_took_effect(step) {
-                step.sends.clear();
+            let poll = step.sends.iter().find_map(|sent| self.messages[sent.message_index].first_poll_op);
+            match (self.history.operations()[step.op_index as usize].outcome, poll) {
+                (Outcome::Ok, _) => {}
+                (Outcome::Pending | Outcome::Unknown, Some(poll)) => {
+                    self.confirming_polls.insert(step.op_index, poll);
+                }
+                _ => step.sends.clear(),
             }
             for sent in &step.sends {
                 self.messages[sent.message_index].first_definite_send_op.get_or_insert(step.op_index);
@@ -288,7 +294,8 @@ impl KafkaChecker<'_> {
             for MessageObservation { message_index, offset } in step.sends.iter().chain(&step.polls) {
                 let Some(offset) = offset else { continue };
                 let known = &mut self.messages[*message_index];
-                if known.offsets.insert(*offset) {
+                if let Entry::Vacant(entry) = known.offsets.entry(*offset) {
+                    entry.insert(step.op_index);
                     self.messages_by_log_and_offset[known.log_index]
                         .entry(*offset)
                         .or_default()
@@ -302,6 +309,7 @@ impl KafkaChecker<'_> {
         self.report.has_any_message_offset = self.known_offsets_by_log.iter().any(|log| !log.is_empty());
     }
 
+    /// Records an anomaly. Its proof consists of `op_indexes`, and the polls which show that their sends took effect.
     fn report_anomaly(&mut self, violated: G, op_indexes: &[u32], description: impl FnOnce(&Self) -> String) {
         if let Some(case) = self.report.anomalies.iter_mut().find(|case| case.violated_guarantee == violated)
         {
@@ -309,12 +317,14 @@ impl KafkaChecker<'_> {
             return;
         }
         let description = format!("{}: {}", anomaly_title(violated), description(self));
-        let (op_indexes, dependency_explanations) = (op_indexes.to_vec(), Vec::new());
+        let confirming = op_indexes.iter().filter_map(|op_index| self.confirming_polls.get(op_index));
+        let mut listed = BTreeSet::new();
+        let proof = op_indexes.iter().chain(confirming).copied().filter(|op_index| listed.insert(*op_index));
         self.report.anomalies.push(KafkaAnomaly {
             violated_guarantee: violated,
             description,
-            op_indexes,
-            dependency_explanations,
+            op_indexes: proof.collect(),
+            dependency_explanations: Vec::new(),
             occurrence_count: 1,
         });
     }
@@ -334,7 +344,17 @@ impl KafkaChecker<'_> {
     }
 
     fn known_offset(&self, occurrence: MessageObservation) -> Option<i64> {
-        occurrence.offset.or_else(|| self.messages[occurrence.message_index].offsets.first().copied())
+        occurrence.offset.or_else(|| self.messages[occurrence.message_index].offsets.keys().next().copied())
+    }
+
+    /// The history index of the first operation that reported a message at its [known offset](Self::known_offset).
+    fn offset_witness(&self, occurrence: MessageObservation) -> Option<u32> {
+        self.messages[occurrence.message_index].offsets.get(&self.known_offset(occurrence)?).copied()
+    }
+
+    /// Like [`Self::offset_witness`], but only if the operation behind `occurrence` did not report an offset itself.
+    fn witness_of_missing_offset(&self, occurrence: MessageObservation) -> Option<u32> {
+        self.offset_witness(occurrence).filter(|_| occurrence.offset.is_none())
     }
 
     /// Returns the signed distance from `from` to `to` in their log, counting only offsets that are known to hold a message: 1 if
@@ -351,10 +371,11 @@ impl KafkaChecker<'_> {
     /// inconsistent offsets.
     fn check_session_independent_anomalies(&mut self, steps: &[SendOrPollOperation]) {
         // For each log, the highest offset that was polled and by whom, and the polls that name a starting offset.
-        let mut highest: Vec<Option<(i64, u32)>> = vec![None; self.messages_by_log_and_offset.len()];
-        for message_index in &self.messages {
-            let polled = message_index.offsets.first().copied().zip(message_index.first_poll_op);
-            highest[message_index.log_index] = highest[message_index.log_index].max(polled);
+        let mut highest: Vec<Option<PolledOffset>> = vec![None; self.messages_by_log_and_offset.len()];
+        for message in &self.messages {
+            let first = message.offsets.first_key_value().zip(message.first_poll_op);
+            let polled = first.map(|((&offset, &witness), poll)| PolledOffset { offset, poll, witness });
+            highest[message.log_index] = highest[message.log_index].max(polled);
         }
         let mut ranges: Vec<Vec<(i64, i64, u32)>> = vec![Vec::new(); self.messages_by_log_and_offset.len()];
         for step in steps {
@@ -363,18 +384,15 @@ impl KafkaChecker<'_> {
                 ranges[*log_index].extend(end.map(|end| (*from, end, step.op_index)));
             }
         }
-        let mut lost = BTreeSet::new();
+        // The lost messages, each with the poll that passed it.
+        let mut lost = BTreeMap::new();
         for (log_index, (last, mut ranges)) in highest.into_iter().zip(ranges).enumerate() {
             ranges.sort_unstable();
             let mut ranges = ranges.into_iter().peekable();
-            let mut reached: Option<(i64, u32)> = None;
+            let mut reached: Option<PolledOffset> = None;
             for offset in self.known_offsets_by_log[log_index].clone() {
                 if let [one, other, ..] = self.messages_by_log_and_offset[log_index][&offset][..] {
-                    let op_indexes: BTreeSet<u32> = [one, other]
-                        .iter()
-                        .flat_map(|message_index| self.first_send_and_poll_ops(*message_index))
-                        .collect();
-                    let op_indexes: Vec<u32> = op_indexes.into_iter().collect();
+                    let op_indexes = [one, other].map(|message| self.messages[message].offsets[&offset]);
                     self.report_anomaly(G::NoInconsistentOffsets, &op_indexes, |checker| {
                         let value = |message_index: usize| &checker.messages[message_index].value;
                         let (one, other, log_index) =
@@ -385,16 +403,18 @@ impl KafkaChecker<'_> {
                     });
                 }
                 while let Some((_, end, op_index)) = ranges.next_if(|(from, ..)| *from <= offset) {
-                    if reached.is_none_or(|(furthest, _)| end > furthest) {
-                        reached = Some((end, op_index));
+                    if reached.is_none_or(|furthest| end > furthest.offset) {
+                        reached = Some(PolledOffset { offset: end, poll: op_index, witness: op_index });
                     }
                 }
                 // A poll that names its starting offset only passes the messages from there on.
                 let is_keyed = |op_index: u32| self.history.operations()[op_index as usize].key.is_some();
-                let passed = last.and_then(|last| if is_keyed(last.1) { reached } else { Some(last) });
+                let passed = last.and_then(|last| if is_keyed(last.poll) { reached } else { Some(last) });
                 for message_index in self.messages_by_log_and_offset[log_index][&offset].clone() {
-                    if self.report_if_lost(message_index, offset, passed) {
-                        lost.insert(message_index);
+                    if let Some(passed) = passed
+                        && self.report_if_lost(message_index, offset, passed)
+                    {
+                        lost.insert(message_index, passed);
                     }
                 }
             }
@@ -409,8 +429,8 @@ impl KafkaChecker<'_> {
                 attempted_send_ops.iter().copied().find(|op_index| outcome(op_index) == Outcome::Ok);
             let (failed, first_poll_op) = (attempted_send_ops.first().copied(), *first_poll_op);
             if offsets.len() > may_be.max(1) {
-                let all = join_with_and(&offsets.iter().map(ToString::to_string).collect::<Vec<_>>());
-                let op_indexes = self.first_send_and_poll_ops(message_index);
+                let all = join_with_and(&offsets.keys().map(ToString::to_string).collect::<Vec<_>>());
+                let op_indexes = Vec::from_iter(attempted_send_ops.iter().chain(offsets.values()).copied());
                 self.report_anomaly(G::NoDuplicateMessage, &op_indexes, |checker| {
                     let LogMessage { value, log_index, .. } = &checker.messages[message_index];
                     format!(
@@ -420,7 +440,8 @@ impl KafkaChecker<'_> {
                 });
             }
             if let Some(first_poll_op) = first_poll_op.filter(|_| may_be == 0) {
-                let op_indexes: Vec<u32> = failed.into_iter().chain([first_poll_op]).collect();
+                let attempts = self.messages[message_index].attempted_send_ops.iter().copied();
+                let op_indexes = Vec::from_iter(attempts.chain([first_poll_op]));
                 self.report_anomaly(G::NoG1a, &op_indexes, |checker| {
                     let (consumer, message_index) = (checker.client_name(first_poll_op), checker.describe_message(occurrence));
                     match failed {
@@ -436,11 +457,14 @@ impl KafkaChecker<'_> {
             }
             if let Some(sender) = acknowledged.filter(|_| first_poll_op.is_none()) {
                 let poll = self.find_poll_after_send(self.messages[message_index].log_index, sender);
-                if poll.is_none() && !lost.contains(&message_index) {
-                    self.report.unpolled_message_count += 1;
-                    continue;
-                }
-                let op_indexes: Vec<u32> = [sender].into_iter().chain(poll).collect();
+                let op_indexes = match (poll, lost.get(&message_index)) {
+                    (Some(poll), _) => vec![sender, poll],
+                    (None, Some(passed)) => self.proof_of_loss(message_index, sender, *passed),
+                    (None, None) => {
+                        self.report.unpolled_message_count += 1;
+                        continue;
+                    }
+                };
                 self.report_anomaly(G::NoUnpolledMessage, &op_indexes, |checker| {
                     let (client, what) = (checker.client_name(sender), checker.describe_message(occurrence));
                     format!(
@@ -460,34 +484,28 @@ impl KafkaChecker<'_> {
         operations[sender as usize].precedes_in_real_time(&operations[poll as usize]).then_some(poll)
     }
 
-    /// The history indexes of the first operation that tried to send `message` and the first that polled it, where they exist.
-    fn first_send_and_poll_ops(&self, message: usize) -> Vec<u32> {
-        let LogMessage { attempted_send_ops, first_poll_op, .. } = &self.messages[message];
-        attempted_send_ops.first().copied().into_iter().chain(*first_poll_op).collect()
+    /// The operations which show that `sender` sent a message, where it is, and that a consumer passed it.
+    fn proof_of_loss(&self, message_index: usize, sender: u32, passed: PolledOffset) -> Vec<u32> {
+        let witness = self.messages[message_index].offsets.values().next_back().copied();
+        [sender, passed.poll, passed.witness].into_iter().chain(witness).collect()
     }
 
     /// Reports a message as lost, and returns true, if it was definitely sent but never polled although a later offset was. It
-    /// does so only if `offset` is the highest offset at which the message appears. `highest_polled` is the log's highest polled
-    /// offset and the history index of that poll.
-    fn report_if_lost(
-        &mut self,
-        message_index: usize,
-        offset: i64,
-        highest_polled: Option<(i64, u32)>,
-    ) -> bool {
+    /// does so only if `offset` is the highest offset at which the message appears. `passed` is the log's highest polled offset.
+    fn report_if_lost(&mut self, message_index: usize, offset: i64, passed: PolledOffset) -> bool {
         let LogMessage { first_definite_send_op, offsets, first_poll_op, .. } = &self.messages[message_index];
-        let (Some((end, by)), Some(sender)) =
-            (highest_polled.filter(|(end, _)| *end > offset), *first_definite_send_op)
-        else {
-            return false;
-        };
-        let is_lost = first_poll_op.is_none() && offsets.last() == Some(&offset);
+        let Some(sender) = first_definite_send_op.filter(|_| passed.offset > offset) else { return false };
+        let is_lost = first_poll_op.is_none() && offsets.keys().next_back() == Some(&offset);
         if is_lost {
-            self.report_anomaly(G::NoLostWrite, &[sender, by], |checker| {
-                let (client, what) = (checker.client_name(sender), checker.describe_message(MessageObservation { message_index, offset: Some(offset) }));
-                let by = checker.client_name(by);
-                format!("{client} sent {what}, but no poll ever returned that message, although {by} polled the later \
-                     offset {end}.")
+            let proof = self.proof_of_loss(message_index, sender, passed);
+            self.report_anomaly(G::NoLostWrite, &proof, |checker| {
+                let what = checker.describe_message(MessageObservation { message_index, offset: Some(offset) });
+                format!(
+                    "{} sent {what}, but no poll ever returned that message, although {} polled the later offset {}.",
+                    checker.client_name(sender),
+                    checker.client_name(passed.poll),
+                    passed.offset
+                )
             });
         }
         is_lost

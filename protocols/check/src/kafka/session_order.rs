@@ -61,7 +61,11 @@ impl KafkaChecker<'_> {
             } else {
                 "polled"
             };
-        let op_indexes = if earlier == later { vec![later] } else { vec![earlier, later] };
+        if distance == 1 {
+            return;
+        }
+        let mut op_indexes = vec![earlier, later];
+        op_indexes.extend([from, to].into_iter().filter_map(|it| self.witness_of_missing_offset(it)));
         let told = move |judge: &Self| {
             let (client, first_message, second_message) =
                 (judge.client_name(later), judge.describe_message(from), judge.describe_message(to));
@@ -72,18 +76,23 @@ impl KafkaChecker<'_> {
                 let how = if distance == 0 { "at the same offset" } else { "at an earlier offset" };
                 format!("{}, {how}.", told(judge))
             });
-        } else if let Some(skip_guarantee) = skip_guarantee.filter(|_| distance > 1) {
+        } else if let Some(skip_guarantee) = skip_guarantee {
+            let log = self.messages[from.message_index].log_index;
+            let after = self.known_offset(from).unwrap_or_default() + 1;
+            let Some(skipped) = self.first_message_from(log, after) else { return };
+            op_indexes.extend(self.offset_witness(skipped));
             self.report_anomaly(skip_guarantee, &op_indexes, |judge| {
-                let log = judge.messages[from.message_index].log_index;
-                let between = judge.known_offset(from).unwrap_or_default() + 1
-                    ..judge.known_offset(to).unwrap_or_default();
-                let missed =
-                    judge.messages_by_log_and_offset[log].range(between).next().map(|(offset, messages)| {
-                        format!(", skipping message {} at offset {offset}", judge.messages[messages[0]].value)
-                    });
-                format!("{}{}.", told(judge), missed.unwrap_or_default())
+                let value = &judge.messages[skipped.message_index].value;
+                let offset = skipped.offset.unwrap_or_default();
+                format!("{}, skipping message {value} at offset {offset}.", told(judge))
             });
         }
+    }
+
+    /// The first known message of `log` at or after `offset`.
+    fn first_message_from(&self, log: usize, offset: i64) -> Option<MessageObservation> {
+        let (offset, messages) = self.messages_by_log_and_offset[log].range(offset..).next()?;
+        Some(MessageObservation { message_index: messages[0], offset: Some(*offset) })
     }
 
     /// Reports polls that skip messages or go backwards, and sends whose offsets do not increase, from one of a client's
@@ -113,17 +122,10 @@ impl KafkaChecker<'_> {
                     .polls
                     .iter()
                     .find(|occurrence| self.messages[occurrence.message_index].log_index == *log);
-                let known = self.messages_by_log_and_offset[*log]
-                    .range(*offset..)
-                    .next()
-                    .map(|(_, messages)| messages[0]);
-                if let (Some(first), Some(message_index)) = (first.copied(), known) {
-                    self.check_poll_start_offset(
-                        step.op_index,
-                        *offset,
-                        MessageObservation { message_index, offset: None },
-                        first,
-                    );
+                if let (Some(first), Some(expected)) =
+                    (first.copied(), self.first_message_from(*log, *offset))
+                {
+                    self.check_poll_start_offset(step.op_index, *offset, expected, first);
                 }
             }
             for (all, last, skip, back) in [
@@ -161,7 +163,10 @@ impl KafkaChecker<'_> {
             return;
         };
         let broken = if distance < 0 { G::NoNonmonotonicPoll } else { G::NoPollSkip };
-        self.report_anomaly(broken, &[op_index], |judge| {
+        let mut op_indexes = vec![op_index];
+        op_indexes
+            .extend(self.offset_witness(expected).into_iter().chain(self.witness_of_missing_offset(first)));
+        self.report_anomaly(broken, &op_indexes, |judge| {
             let (client, first, expected) =
                 (judge.client_name(op_index), judge.describe_message(first), judge.describe_message(expected));
             format!(
