@@ -118,6 +118,13 @@ fn a_wiped_disk_voids_the_guarantees() {
     );
 }
 
+#[test]
+fn only_a_fault_that_the_lab_does_not_tolerate_is_outside_the_fault_model() {
+    let after = |fault| headline_of("dynamo", &["load=off"], &[fault], 2);
+    assert_eq!(after("1s crash n1"), (Verdict::Holds, "Guarantees hold so far".to_owned()));
+    assert_eq!(after("1s disk n1 wipe"), (Verdict::NotGuaranteed, "Outside the fault model".to_owned()));
+}
+
 /// Withdrawing 300 coins out of 200 must be reported, even though snapshot isolation allows it.
 #[test]
 fn an_anomaly_is_reported_even_if_the_isolation_level_allows_it() {

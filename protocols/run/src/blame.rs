@@ -98,8 +98,8 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
     let after = EventId(event.0 + 1);
     let terms = offered_guarantees::guarantees_after_events(lab, &run.parameters, trace, after);
     let term = terms.iter().find(|term| term.claimed_by_lab.guarantee == guarantee);
-    if let Some(sentence) = term.and_then(|term| term.not_guaranteed_reason.clone()) {
-        return ViolationCause::NotPromised { sentence };
+    if let Some(GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason: Some(reason) }) = term {
+        return ViolationCause::NotPromised { sentence: reason.sentence(lab, claimed_by_lab.guarantee) };
     }
     if term.is_none() && lab.invariants().iter().all(|invariant| invariant.name != guarantee) {
         return ViolationCause::NotPromised {
@@ -229,11 +229,6 @@ fn is_part_of_crash(trace: &Trace, mark: &ExecutedCommand) -> bool {
 /// Finds the first of `commands` that injects a fault which `claim` does not tolerate, and returns it as a
 /// [`ViolationCause::Outside`]. A claim pairs a guarantee with its fault model. `guarantee` is the ID of the guarantee or
 /// invariant being judged, and `checked_guarantees` holds all of the lab's claims.
-///
-/// Liveness guarantees assume the lab's default latencies, so added latency between sites is outside their fault model.
-///
-/// A lab-specific command such as `leave n1` is outside the fault model if another of the lab's claims tolerates it and
-/// this one does not.
 pub(crate) fn find_command_outside_fault_model(
     run: &Run,
     claim: &GuaranteeClaim,
@@ -241,10 +236,58 @@ pub(crate) fn find_command_outside_fault_model(
     checked_guarantees: &[GuaranteeToCheck],
     commands: &[(Command, &ExecutedCommand)],
 ) -> Option<ViolationCause> {
+    let mark = first_command_outside(run, &claim.stands, guarantee, checked_guarantees, commands)?;
+    let outside_lab = first_command_outside_lab_model(run, claim, guarantee, checked_guarantees, commands);
+    let model =
+        if outside_lab.is_some_and(|other| other.event == mark.event) { "the" } else { "this guarantee's" };
+    Some(ViolationCause::Outside {
+        command: mark.text.clone(),
+        event: mark.event,
+        sentence: format!("outside {model} fault model: {}", mark.describe(run.lab().names())),
+    })
+}
+
+/// Finds the first of `commands` that neither `claim` nor the lab as a whole tolerates. The lab tolerates the faults that it
+/// would inject at random under every version of the run's settings.
+pub(crate) fn first_command_outside_lab_model<'a>(
+    run: &Run,
+    claim: &GuaranteeClaim,
+    guarantee: &str,
+    checked_guarantees: &[GuaranteeToCheck],
+    commands: &[(Command, &'a ExecutedCommand)],
+) -> Option<&'a ExecutedCommand> {
+    let mut parameters = run.parameters.clone();
+    let mut tolerated = run.lab().faults(&parameters);
+    for (command, _) in commands {
+        if let Command::Set { parameter, value } = command
+            && parameters.set(parameter, value).is_ok()
+        {
+            let still = run.lab().faults(&parameters);
+            tolerated.retain(|fault| still.contains(fault));
+        }
+    }
+
+    tolerated.extend(claim.stands.iter().cloned());
+    first_command_outside(run, &tolerated, guarantee, checked_guarantees, commands)
+}
+
+/// Finds the first of `commands` that is outside the fault model `tolerated` of `guarantee`.
+///
+/// Liveness guarantees assume the lab's default latencies, so added latency between sites is outside their fault model.
+///
+/// A lab-specific command such as `leave n1` is outside the fault model if another of the lab's claims tolerates it and
+/// this one does not.
+fn first_command_outside<'a>(
+    run: &Run,
+    tolerated: &[FaultClass],
+    guarantee: &str,
+    checked_guarantees: &[GuaranteeToCheck],
+    commands: &[(Command, &'a ExecutedCommand)],
+) -> Option<&'a ExecutedCommand> {
     let lab = run.lab();
     let claimed = checked_guarantees.iter().filter(|term| term.not_guaranteed_reason.is_none());
     let elsewhere =
-        claimed.flat_map(|term| &term.claimed_by_lab.stands).filter(|class| !claim.stands.contains(class));
+        claimed.flat_map(|term| &term.claimed_by_lab.stands).filter(|class| !tolerated.contains(class));
     let word = |class: &FaultClass| match class {
         FaultClass::Verb(text) => text.split(' ').next(),
         _ => None,
@@ -260,13 +303,7 @@ pub(crate) fn find_command_outside_fault_model(
         _ => false,
     };
     let never = |command: &Command| is_late(command) || is_beyond(command);
-    let mark = first_untolerated_command(commands, &claim.stands, &excluded_verbs, never)?;
-    let fault = mark.describe(lab.names());
-    Some(ViolationCause::Outside {
-        command: mark.text.clone(),
-        event: mark.event,
-        sentence: format!("outside the fault model: {fault}"),
-    })
+    first_untolerated_command(commands, tolerated, &excluded_verbs, never)
 }
 
 /// Returns the lab's planted bugs ("potholes") that were enabled at any time up to `event`. Those still enabled at that event

@@ -6,7 +6,7 @@ pub use crate::breach::GuaranteeViolation;
 
 use crate::blame;
 use crate::live_checker::{LiveChecker, LiveVerdict};
-use crate::offered_guarantees::{self, GuaranteeToCheck};
+use crate::offered_guarantees::{self, GuaranteeToCheck, NotOffered};
 use crate::run::Run;
 use check::names::Guarantee;
 use sim::ids::EventId;
@@ -89,10 +89,7 @@ pub(crate) fn guarantee_statuses(
     for guarantee in checker.checked_guarantees() {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != guarantee.name()) {
             let claimed_by_lab = offered_guarantees::placeholder_claim(guarantee.name());
-            terms.push(GuaranteeToCheck {
-                claimed_by_lab,
-                not_guaranteed_reason: Some(offered_guarantees::NEVER_GUARANTEED_MESSAGE.to_owned()),
-            });
+            terms.push(GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason: Some(NotOffered::Never) });
         }
     }
     let commands = blame::commands_that_took_effect(trace, event_count);
@@ -139,7 +136,7 @@ pub(crate) fn guarantee_statuses(
             ),
         };
         let promised = match not_offered_reason {
-            Some(why) => GuaranteeOfferStatus::No(why.clone()),
+            Some(why) => GuaranteeOfferStatus::No(why.sentence(lab, claimed_by_lab.guarantee)),
             None => match outside() {
                 Some(ViolationCause::Outside { sentence, .. }) => {
                     GuaranteeOfferStatus::Outside(sim::kit::capitalized(&sentence) + ".")
@@ -161,6 +158,19 @@ pub(crate) fn guarantee_statuses(
         GuaranteeStatus { guarantee: claimed_by_lab.guarantee, holds, broken, promised }
     };
     terms.iter().map(status).collect()
+}
+
+/// Whether a fault so far has voided a guarantee and is one that the lab as a whole does not tolerate. A tolerated fault does not
+/// count, even if it voids a guarantee with a narrower fault model, such as “Fresh reads without faults”.
+#[doc(hidden)]
+pub fn is_outside_fault_model(playback: &crate::Playback) -> bool {
+    let (run, trace, event_count) = (playback.run(), playback.trace(), playback.view().events);
+    let terms = offered_guarantees::guarantees_after_events(run.lab(), &run.parameters, trace, event_count);
+    let commands = blame::commands_that_took_effect(trace, event_count);
+    terms.iter().filter(|term| term.not_guaranteed_reason.is_none()).any(|term| {
+        let claim = &term.claimed_by_lab;
+        blame::first_command_outside_lab_model(run, claim, claim.guarantee, &terms, &commands).is_some()
+    })
 }
 
 /// Whether the lab's monitor judges `guarantee`, although it has the ID of a standard one. A textbook algorithm may define its

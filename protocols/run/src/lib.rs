@@ -63,6 +63,7 @@ mod liveness;
 mod loss_cause;
 mod lost_writes;
 mod measures;
+mod missing_claims;
 mod offered_guarantees;
 #[doc(hidden)]
 pub mod on_demand;
@@ -72,6 +73,8 @@ pub mod playback;
 pub mod plot;
 pub mod randomize;
 pub mod report;
+#[doc(hidden)]
+pub mod responses;
 pub mod run;
 #[doc(hidden)]
 pub use check::sorting;

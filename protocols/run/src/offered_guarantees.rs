@@ -1,10 +1,10 @@
 //! Determines which guarantees a lab offers under a run's settings, including settings changed during the run.
 
+use crate::missing_claims::MissingClaim;
 use sim::command::Command;
 use sim::ids::EventId;
 use sim::lab::{FaultClass, GuaranteeClaim, Lab};
 use sim::parameter::Parameters;
-use sim::relation::Relation;
 use sim::trace::Trace;
 
 /// A guarantee to check in a run, with the terms on which the lab promises it. It is checked even if the run's settings mean that
@@ -14,9 +14,29 @@ pub(crate) struct GuaranteeToCheck {
     /// The terms on which the lab promises this guarantee: the faults that it tolerates and any time limit. If the settings
     /// changed during the run, this holds the faults tolerated under every version of the settings, and the longest time limit.
     pub claimed_by_lab: GuaranteeClaim,
-    /// Why the lab does not promise this guarantee under the run's settings, such as `Not guaranteed with acks=1.` It is `None` if
-    /// the lab does promise it.
-    pub not_guaranteed_reason: Option<String>,
+    /// Why the lab does not promise this guarantee under the run's settings. It is `None` if the lab does promise it.
+    pub not_guaranteed_reason: Option<NotOffered>,
+}
+
+/// Why a lab does not offer a guarantee.
+#[derive(Clone, Debug)]
+pub(crate) enum NotOffered {
+    /// No settings offer it.
+    Never,
+    /// These settings do not offer it, but others do.
+    WithSettings(Parameters),
+}
+
+impl NotOffered {
+    /// The reason as a sentence, such as `Not guaranteed with acks=1.`
+    pub fn sentence(&self, lab: &'static dyn Lab, guarantee: &'static str) -> String {
+        match self {
+            Self::Never => NEVER_GUARANTEED_MESSAGE.to_owned(),
+            Self::WithSettings(parameters) => {
+                MissingClaim { lab, parameters: parameters.clone(), guarantee }.explain()
+            }
+        }
+    }
 }
 
 /// Returns the guarantees to check at the start of a run: first those that the lab offers under `parameters`, then those that it
@@ -25,19 +45,11 @@ pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<
     let promised = |claimed_by_lab| GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason: None };
     let mut terms: Vec<GuaranteeToCheck> = lab.claims(parameters).into_iter().map(promised).collect();
     let default_claims = lab.claims(&Parameters::defaults(lab.parameters()));
-    for claimed_by_lab in default_claims {
+    let others = lab.only_claimed().iter().copied().map(placeholder_claim);
+    for claimed_by_lab in default_claims.into_iter().chain(others) {
         if terms.iter().all(|term| term.claimed_by_lab.guarantee != claimed_by_lab.guarantee) {
-            let not_offered_reason = Some(explain_not_offered(lab, parameters, claimed_by_lab.guarantee));
-            terms.push(GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason: not_offered_reason });
-        }
-    }
-    for name in lab.only_claimed() {
-        if terms.iter().all(|term| term.claimed_by_lab.guarantee != *name) {
-            terms.push(GuaranteeToCheck {
-                claimed_by_lab: placeholder_claim(name),
-                not_guaranteed_reason: explain_failed_relation(lab, parameters, name)
-                    .or_else(|| Some(NEEDS_OTHER_SETTINGS_MESSAGE.to_owned())),
-            });
+            let not_guaranteed_reason = Some(NotOffered::WithSettings(parameters.clone()));
+            terms.push(GuaranteeToCheck { claimed_by_lab, not_guaranteed_reason });
         }
     }
     terms
@@ -58,10 +70,7 @@ pub(crate) fn guarantees_after_events(
         for term in terms.iter_mut().filter(|term| term.not_guaranteed_reason.is_none()) {
             match now.iter().find(|claim| claim.guarantee == term.claimed_by_lab.guarantee) {
                 Some(claim) => intersect_tolerated_faults(&mut term.claimed_by_lab, claim),
-                None => {
-                    term.not_guaranteed_reason =
-                        Some(explain_not_offered(lab, &parameters, term.claimed_by_lab.guarantee))
-                }
+                None => term.not_guaranteed_reason = Some(NotOffered::WithSettings(parameters.clone())),
             }
         }
     }
@@ -105,47 +114,5 @@ fn intersect_tolerated_faults(claim: &mut GuaranteeClaim, other: &GuaranteeClaim
     claim.partial_heal &= other.partial_heal;
 }
 
-/// Returns a sentence about the first inequality that `guarantee` needs and `parameters` violate, if there is one.
-fn explain_failed_relation(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) -> Option<String> {
-    let failure = lab.relations(parameters, guarantee).iter().find_map(Relation::describe_failure)?;
-    Some(format!("Not guaranteed unless {failure}."))
-}
-
-/// Returns a sentence that says why the lab does not offer `guarantee` under `parameters`, such as `Not guaranteed with acks=1.` It
-/// names the inequality that fails, or else a minimal set of settings that would have to be reset to their defaults.
-fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) -> String {
-    if let Some(sentence) = explain_failed_relation(lab, parameters, guarantee) {
-        return sentence;
-    }
-    let specs = parameters.specs();
-    let changed = |index: &usize| parameters.value_at(*index) != Some(specs[*index].default);
-    let is_claimed_without = |indices: &[usize]| {
-        let mut without = parameters.clone();
-        indices.iter().for_each(|index| without.set_value(*index, specs[*index].default));
-        lab.claims(&without).iter().any(|claim| claim.guarantee == guarantee)
-    };
-    let mut indices: Vec<usize> = (0..specs.len()).filter(changed).collect();
-    if !is_claimed_without(&indices) {
-        return NEVER_GUARANTEED_MESSAGE.to_owned();
-    }
-    for index in indices.clone() {
-        let fewer: Vec<usize> = indices.iter().copied().filter(|other| *other != index).collect();
-        if is_claimed_without(&fewer) {
-            indices = fewer;
-        }
-    }
-    let set = |index: &usize| {
-        let value = parameters.value_at(*index).unwrap_or(specs[*index].default);
-        lab.names().format_setting_with_aliases(&format!(
-            "{}={}",
-            specs[*index].id,
-            specs[*index].format_value(value)
-        ))
-    };
-    format!("Not guaranteed with {}.", indices.iter().map(set).collect::<Vec<_>>().join(" and "))
-}
-
-/// The reason given for a guarantee that the lab offers only under other settings.
-const NEEDS_OTHER_SETTINGS_MESSAGE: &str = "Guaranteed only with other settings.";
 /// The reason given for a guarantee that the lab never offers.
 pub(crate) const NEVER_GUARANTEED_MESSAGE: &str = "This lab does not offer this guarantee.";

@@ -5,6 +5,7 @@ use crate::guarantee_status::{self, GuaranteeStatus, InvariantGuaranteeStatus, V
 use crate::ineffective_commands::{self, IncompleteCommand, IneffectiveCommand};
 use crate::live_checker::{CounterexampleOperation, LiveChecker, LiveVerdict};
 use crate::measures;
+use crate::responses;
 use crate::run::Run;
 use crate::story::{Harm, Violated};
 use serde::{Serialize, Serializer};
@@ -335,15 +336,13 @@ impl RunExecution {
         let leaders = view.actors.iter().filter_map(leads).collect();
         let clients = view.actors.iter().filter(|actor| actor.id.is_client());
         let told = clients.filter_map(|client| {
-            let operations = self.trace.story.operations.iter();
-            let answered = operations.filter(|one| one.client == client.id && one.answered_by.is_some());
-            let last = answered.max_by_key(|one| one.completed_by)?;
-            let answer = match (last.outcome, last.output.is_empty()) {
-                (OperationOutcome::Ok, true) => format!("{}: ok", last.label),
-                (OperationOutcome::Ok, false) => last.result_label(),
-                _ => format!("{}: failed", last.label),
-            };
-            Some(LastClientResponse { client: client.id.to_string(), answer, at_ns: last.completed?.0 })
+            let operation = responses::last_answered_operation(&self.trace, client.id)?;
+            let (event, response) = responses::last_response(&self.trace, self.run.lab().names(), operation)?;
+            Some(LastClientResponse {
+                client: client.id.to_string(),
+                answer: response.with_request(operation),
+                at_ns: self.trace.event(event)?.at.0,
+            })
         });
         FinalClusterState { leaders, told: told.collect() }
     }
@@ -585,7 +584,7 @@ pub struct SelfDeclaredLeader {
 pub struct LastClientResponse {
     /// The client's ID, such as `c1`.
     pub client: String,
-    /// The request and its result, such as `get list: tea`.
+    /// The request and its result, such as `get list: tea`, or the reason why it failed or was refused.
     pub answer: String,
     /// When the response arrived, in nanoseconds of virtual time.
     pub at_ns: u64,

@@ -24,6 +24,7 @@ mod program_bugs;
 mod program_shrinking;
 mod program_stories;
 mod released;
+mod responses;
 mod siblings;
 mod stories;
 mod text_format;

@@ -135,6 +135,75 @@ fn a_guarantee_that_is_not_offered_names_the_relation_that_fails() {
     }
 }
 
+fn reason_not_offered(setup: &str, guarantee: &str) -> String {
+    let report = execute_run(&crate::incomplete_commands::scripted(setup, "", 1));
+    report.claims.into_iter().find(|claim| claim.guarantee == guarantee).unwrap().why_not.unwrap()
+}
+
+#[test]
+fn only_the_settings_that_matter_are_blamed() {
+    let fresh = "a read covers all acknowledged before it";
+    let wide = "dynamo n=5 r=3 w=3 conflicts=cassandra";
+    let strict = format!("{wide} quorum=strict");
+    assert_eq!(reason_not_offered(&strict, fresh), "Not guaranteed with conflicts=cassandra.");
+    assert_eq!(reason_not_offered("dynamo", fresh), "Not guaranteed with quorum=sloppy (use quorum=strict).");
+    let delayed = reason_not_offered("training", "as with delayed gradients");
+    assert!(delayed.ends_with("staleness=1)."), "{delayed}");
+    let both = reason_not_offered(wide, fresh);
+    assert!(
+        both.contains("quorum=sloppy") && both.contains("conflicts=cassandra") && !both.contains("=5"),
+        "{both}"
+    );
+}
+
+/// In every lab, a second setting that changes no guarantee must change no explanation either.
+#[test]
+fn a_harmless_setting_is_never_blamed() {
+    use sim::parameter::{ParameterKind, ParameterValue};
+    let reasons = |run: &Run| {
+        let statuses = run::report::RunExecution::new(run).guarantee_statuses();
+        Vec::from_iter(statuses.into_iter().map(|status| (status.guarantee, status.promised)))
+    };
+    let mut compared = 0;
+    for lab in catalog::LABS {
+        let mut idle = Run::new(*lab);
+        if idle.parameters.assign("load=off").is_err() || reasons(&idle) != reasons(&Run::new(*lab)) {
+            continue;
+        }
+        for (index, spec) in lab.parameters().iter().enumerate().filter(|(_, spec)| spec.id != "load") {
+            let ParameterKind::Choice(words) = spec.kind else { continue };
+            let [with_load, without] = [Run::new(*lab), idle.clone()].map(|mut run| {
+                run.parameters.set_value(index, ParameterValue::Choice(words.len() as u8 - 1));
+                reasons(&run)
+            });
+            assert_eq!(with_load, without, "{} {}", lab.about().id, spec.id);
+            compared += 1;
+        }
+    }
+    assert!(compared > 20, "{compared}");
+}
+
+#[test]
+fn a_fault_that_the_lab_tolerates_is_outside_only_a_narrower_guarantees_model() {
+    let after = |script| at(&crate::incomplete_commands::scripted("dynamo", script, 2_000), 2_000);
+    let crashed = after("1s crash n1");
+    let mut reasons = crashed.guarantee_statuses().iter().filter_map(|it| it.promised.not_offered_reason());
+    assert!(reasons.any(|reason| reason == "Outside this guarantee's fault model: n1 crashes."));
+    assert!(!run::guarantee_status::is_outside_fault_model(&crashed));
+    assert!(run::guarantee_status::is_outside_fault_model(&after("1s crash n1; 1.5s disk n2 wipe")));
+}
+
+#[test]
+fn random_faults_are_never_outside_a_labs_fault_model() {
+    for lab in catalog::LABS {
+        for seed in 0..testkit::pick_by_test_depth(1, 10) {
+            let mut run = crate::incomplete_commands::scripted(lab.about().id, "", 4_000).with_seed(seed);
+            run.chaos = sim::chaos::ChaosLevel::High;
+            assert!(!run::guarantee_status::is_outside_fault_model(&at(&run, 4_000)), "{}", lab.about().id);
+        }
+    }
+}
+
 #[test]
 fn no_lab_claims_a_guarantee_whose_relation_fails() {
     use sim::parameter::{ParameterKind, ParameterValue};

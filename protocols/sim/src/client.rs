@@ -27,6 +27,13 @@ const MAX_QUEUED_REQUESTS: usize = 100;
 /// The goal of a user's request in this client's queue: the client must send it.
 struct Sending(ActorId);
 
+/// The annotation that [`Context::describe_response`] records.
+#[doc(hidden)]
+pub struct ResponseNote {
+    pub operation: OperationId,
+    pub text: String,
+}
+
 /// The three timers that a [`Client`] sets and handles, as values of the lab's timer type `T`.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientTimers<T> {
@@ -188,6 +195,12 @@ impl<M: Requests> Client<M> {
     /// The first request in the queue.
     pub fn next_queued_request(&self) -> Option<&M::Request> {
         self.queued_requests.front()
+    }
+
+    /// The requests in the queue, in the order in which the client will send them.
+    #[doc(hidden)]
+    pub fn queued_requests(&self) -> impl Iterator<Item = &M::Request> {
+        self.queued_requests.iter()
     }
 
     /// The number of requests in the queue.

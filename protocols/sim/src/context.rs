@@ -297,6 +297,15 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
+    /// Records, outside the trace hash, what the response that this client is handling says about `operation`. Use it where the
+    /// operation's output does not tell: for an empty result, the reason for a failure, or a refusal that the client will retry.
+    #[doc(hidden)]
+    pub fn describe_response(&mut self, operation: OperationId, text: impl std::fmt::Display) {
+        if self.recorder.trace.is_some() {
+            self.annotate(crate::client::ResponseNote { operation, text: text.to_string() });
+        }
+    }
+
     /// Records that the user's command, which this handler accepts, is incomplete until `goal` is [settled](Self::settle_goals).
     /// `missing` says what is true until then, such as `n2 has not become the leader`.
     #[doc(hidden)]

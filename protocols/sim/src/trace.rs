@@ -406,6 +406,18 @@ impl Trace {
         self.facts.annotation(event)
     }
 
+    /// The [annotations](Self::annotation) of type `T` among `events`, in order.
+    #[doc(hidden)]
+    pub fn annotations_in<T: 'static>(
+        &self,
+        events: std::ops::Range<EventId>,
+    ) -> impl DoubleEndedIterator<Item = (EventId, &T)> {
+        let all = &self.facts.annotations;
+        let before_end = &all[..all.partition_point(|(event, _)| *event < events.end)];
+        let within = &before_end[before_end.partition_point(|(event, _)| *event < events.start)..];
+        within.iter().filter_map(|(event, value)| Some((*event, value.downcast_ref()?)))
+    }
+
     /// The approximate memory use, in bytes.
     pub fn size_bytes(&self) -> u64 {
         let operations =

@@ -11,6 +11,7 @@ use super::value_conversion::summarize_json_for_trace;
 use super::{Context, Timer, UserProgramProtocol};
 use serde_json::Value as Json;
 use sim::client::{ClientTimers, RequestPacing, excerpt};
+use sim::debug::{Container, TreeWriter};
 use sim::prelude::*;
 use workload::{RequestOutcome, Workload, WorkloadOptions, WorkloadRequest};
 
@@ -77,6 +78,16 @@ pub enum PlannedRequest {
     Words { verb: &'static str, words: Arc<[Arc<str>]> },
 }
 
+impl PlannedRequest {
+    /// The request as a user would write it, such as `put milk 3`.
+    pub(crate) fn label(&self) -> String {
+        match self {
+            Self::Own(request) => displayed_label(&request_label(request), request),
+            Self::Words { verb, words } => format!("{verb} {}", words.join(" ")).trim_end().to_owned(),
+        }
+    }
+}
+
 /// A client's workload generator and its pending request.
 #[derive(Clone, Debug, Serialize)]
 pub struct WorkloadClient {
@@ -86,6 +97,9 @@ pub struct WorkloadClient {
     /// The [`request_label`] of the latest request.
     #[serde(skip)]
     label: Arc<str>,
+    /// The latest request as it was planned and as it was sent, for the debugger.
+    #[serde(skip)]
+    latest: Option<(PlannedRequest, SharedRequest, ActorId)>,
     /// Whether the client has just committed offsets, and should now list them.
     must_list_commits: bool,
     /// The latest response that this client received. The monitor reads it here, because the events that the client reports
@@ -118,6 +132,7 @@ impl WorkloadClient {
             generator,
             pending_request: None,
             label: Arc::default(),
+            latest: None,
             must_list_commits: false,
             last_reply: None,
             timed: TimedClient::start(context),
@@ -154,14 +169,48 @@ impl WorkloadClient {
         let parsed = algorithm.parse_request(verb, words).ok()?;
         let (node, request) = (parsed.target.unwrap_or(algorithm.contact(context.me())), parsed.request);
         let input: Vec<Value> = request.input.iter().map(json_to_value).collect();
-        let label = format!("{verb} {}", words.join(" ")).trim_end().to_owned();
         let key = if parsed.is_admin { ADMIN_KEY } else { request.key.as_str() };
-        let id = context.invoke_operation(request.function, key, input, label);
+        let id = context.invoke_operation(request.function, key, input, planned.label());
         (self.scripted.last_request, self.last_reply) = (Some((request.body.clone(), node)), None);
         self.label = request_label(&request).into();
         self.pending_request = Some(Arc::new(request));
         Some((id, node))
     }
+}
+
+/// Describes a client to the debugger: its latest request, the bodies of that request and its response, and its queue.
+pub(super) fn write_state(client: &Client<WorkloadClient>, writer: &mut TreeWriter<'_>) {
+    let WorkloadClient { latest, pending_request, last_reply, .. } = &client.memory;
+    writer.open(Container::Record("Client"));
+    if let Some((planned, request, node)) = latest {
+        if writer.field("request") {
+            writer.symbol(&planned.label());
+        }
+        if writer.field("to") {
+            writer.symbol(&node.to_string());
+        }
+        if writer.field("body") {
+            writer.serialize(&request.body);
+        }
+        if writer.field("response") {
+            match last_reply {
+                _ if client.outstanding_request().is_some() => writer.symbol("waiting"),
+                Some(reply) if pending_request.is_none() => writer.serialize(&*reply.body),
+                _ => writer.symbol("timed out"),
+            }
+        }
+    }
+
+    if writer.field("queued") {
+        writer.open(Container::List);
+        for request in client.queued_requests() {
+            if writer.item() {
+                writer.symbol(&request.label());
+            }
+        }
+        writer.close();
+    }
+    writer.close();
 }
 
 /// The node to which `client` sends its requests. Clients are spread across the nodes.
@@ -230,6 +279,43 @@ fn response_label(request: &WorkloadRequest, output: &[Json]) -> String {
         }
         ("txn", _) => format_txn(output),
         (_, Some(value)) => summarize_json_for_trace(value),
+    }
+}
+
+/// Describes a successful response that the history's form of `output` would obscure. `is_standard` is whether the request
+/// belongs to one of Maelstrom's workloads.
+fn describe_result(function: &str, output: &[Json], is_standard: bool) -> Option<String> {
+    let result = output.first()?;
+    match function {
+        "send" if is_standard => Some(format!("offset {}", result[0][2][0])),
+        "poll" if is_standard => Some(describe_polled_messages(&result[0][1])),
+        "txn" => None,
+        _ => is_altered_in_history(result).then(|| result.to_string()),
+    }
+}
+
+/// Lists the first few messages in `logs`, which maps each log to its `[offset, message]` pairs.
+fn describe_polled_messages(logs: &Json) -> String {
+    const MAX_LISTED: usize = 5;
+    let mut messages = logs.as_object().into_iter().flatten().flat_map(|(log, entries)| {
+        entries.as_array().into_iter().flatten().map(move |entry| (log, &entry[0], &entry[1]))
+    });
+    let describe = |(log, offset, message)| format!("{message} (log {log}, offset {offset})");
+    let listed = Vec::from_iter(messages.by_ref().take(MAX_LISTED).map(describe));
+    match messages.count() {
+        _ if listed.is_empty() => "no messages".to_owned(),
+        0 => listed.join(", "),
+        more => format!("{} and {more} more", listed.join(", ")),
+    }
+}
+
+/// Whether [`json_to_value`] turns a part of `json` into something that reads differently, such as `true` into 1.
+fn is_altered_in_history(json: &Json) -> bool {
+    match json {
+        Json::Null | Json::String(_) => false,
+        Json::Number(number) => !number.is_i64(),
+        Json::Array(list) => list.iter().any(is_altered_in_history),
+        Json::Bool(_) | Json::Object(_) => true,
     }
 }
 
@@ -364,6 +450,7 @@ impl Requests for WorkloadClient {
     ) -> Option<Span> {
         let question = self.pending_request.clone()?;
         let message = Message::client_request(question.function, &question.body, open.number);
+        self.latest = Some((open.request.clone(), Arc::clone(&question), open.node));
         context.report_fact(Fact::Asked { text: Arc::clone(&self.label), node: open.node, question });
         context.rule("client", || format!("sends its request {} to {}", open.number, open.node));
         context.send(open.node, message);
@@ -405,17 +492,22 @@ impl Requests for WorkloadClient {
                     _ => json_to_value(result),
                 };
                 let values: Vec<Value> = output.iter().map(to_value).collect();
+                if let Some(result) = describe_result(question.function, &output, algorithm.is_none()) {
+                    context.describe_response(open.id, result);
+                }
                 context.report_fact(Fact::Answered { text, answer, node, question, output: output.into() });
                 (OperationOutcome::Ok, values)
             }
             Ok(RequestOutcome::Failed(code, why)) => {
                 let why = error_text(code, &why);
+                context.describe_response(open.id, &why);
                 // "The lock is taken" is a meaningful result. A failed compare-and-set does not reveal the value that it saw.
                 let output = (question.function != "cas").then(|| Value::Text(Arc::clone(&why)));
                 report_failure(&question, |text| Fact::Refused { text, why: why.clone(), node }, context);
                 (OperationOutcome::Failed, output.into_iter().collect())
             }
             Ok(RequestOutcome::Unknown(code, why)) => {
+                context.describe_response(open.id, error_text(code, &why));
                 report_failure(
                     &question,
                     |text| Fact::Refused { text, why: error_text(code, &why), node },
@@ -424,6 +516,7 @@ impl Requests for WorkloadClient {
                 (OperationOutcome::Unknown, Vec::new())
             }
             Err(why) => {
+                context.describe_response(open.id, format_args!("invalid response: {why}"));
                 report_failure(
                     &question,
                     |text| Fact::Nonsense { text, why: why.as_str().into(), node },

@@ -19,7 +19,7 @@ pub(crate) fn write_actor(actor: &Actor, writer: &mut TreeWriter<'_>) {
             }
             other => write(&other, writer),
         },
-        Actor::Client(client) => writer.serialize(client),
+        Actor::Client(client) => crate::client::write_state(client, writer),
         Actor::Service(service) => {
             writer.open(Container::Map);
             for (key, value) in service.0.entries(usize::MAX) {

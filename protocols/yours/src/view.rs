@@ -1,6 +1,6 @@
 //! Shows each node's state in the inspector and the strip, using the program's own field names.
 
-use super::client::{PlannedRequest, displayed_label, request_label};
+use super::client::PlannedRequest;
 use super::node::Node;
 use super::value_conversion::{describe_value, summarize_json_for_display};
 use super::{Actor, ServiceActor, Storage, UserProgramProtocol};
@@ -22,12 +22,7 @@ pub(super) const STATE_LINE_HINT: &str =
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &Storage, view: &mut ActorView) {
     match state {
         Some(Actor::Node(node)) => describe_node(node, disk, view),
-        Some(Actor::Client(workload_client)) => workload_client.fill_view(view, |planned| match planned {
-            PlannedRequest::Own(request) => displayed_label(&request_label(request), request),
-            PlannedRequest::Words { verb, words } => {
-                format!("{verb} {}", words.join(" ")).trim_end().to_owned()
-            }
-        }),
+        Some(Actor::Client(workload_client)) => workload_client.fill_view(view, PlannedRequest::label),
         Some(Actor::Service(service)) => describe_service(service, view),
         None => {}
     }

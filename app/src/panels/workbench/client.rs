@@ -2,6 +2,7 @@
 
 use eframe::egui::{Key, Popup, Ui};
 use run::Playback;
+use run::responses::{Response, last_response};
 use sim::ActorId;
 use sim::kit::capitalized;
 use sim::names::NameKind;
@@ -12,6 +13,9 @@ use crate::action::UiAction;
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
+
+/// The maximum length of the result in a client's card.
+const MAX_OUTCOME_CHARS: usize = 160;
 
 /// The state of the "Send a request" form, in which the learner makes a simulated client send an operation.
 #[derive(Default)]
@@ -180,14 +184,18 @@ fn describe_last_result(playback: &Playback, actor: &ActorView) -> Option<String
     let invoked = operations[..operations.partition_point(|it| it.invoked_by < now)].iter();
     let last = invoked.rev().take(MAX_OPERATIONS_SEARCHED).find(|it| it.client == actor.id)?;
     last.completed_by.filter(|event| *event < now)?;
-    let outcome = match last.outcome {
-        OperationOutcome::Pending => return None,
-        OperationOutcome::Ok => {
-            last.result_text().map_or_else(|| "succeeded".to_owned(), |it| format!("returned {it}"))
-        }
-        OperationOutcome::Failed => "failed".to_owned(),
-        OperationOutcome::Unknown => "has an unknown outcome".to_owned(),
+    let response =
+        last_response(playback.trace(), playback.lab().names(), last).map(|(_, response)| response);
+    let outcome = match (&response, last.outcome) {
+        (Some(Response::Returned(result)), _) => format!("returned {result}"),
+        (Some(Response::Read(values)), _) => format!("read {values}"),
+        (_, OperationOutcome::Pending) => return None,
+        (_, OperationOutcome::Ok) => "succeeded".to_owned(),
+        (_, OperationOutcome::Failed) => "failed".to_owned(),
+        (_, OperationOutcome::Unknown) => "has an unknown outcome".to_owned(),
     };
+    let reason = response.as_ref().and_then(Response::reason).map(|reason| format!(" ({reason})"));
+    let outcome = shorten::to_fit(&(outcome + reason.as_deref().unwrap_or_default()), MAX_OUTCOME_CHARS);
     Some(format!("“{}” {outcome}", last.label))
 }
 

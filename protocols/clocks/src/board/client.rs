@@ -145,6 +145,7 @@ None => "attaches no timestamps to its post".to_owned(),
         let Message::Reply { number, answer } = message else { return };
         if let Response::NotMine(holder) = answer {
             let Some(open) = client.outstanding_request_for_response(number, context) else { return };
+            context.describe_response(open.id, format_args!("{from} does not hold the lease"));
             if open.node == from {
                 retry_at_leaseholder(open, holder, context);
             }

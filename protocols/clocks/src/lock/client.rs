@@ -278,11 +278,15 @@ impl Requests for LockClient {
         match message {
             Message::Granted { asked, pass } => on_grant(client, from, asked, pass, context),
             Message::Taken { asked } => {
+                let operation = client.outstanding_request().map(|open| open.id);
                 let (memory, settings) = (&mut client.memory, context.settings());
                 let max_refusals = settings.lock_nodes().count() - settings.lock_quorum_size();
                 if memory.step == AcquiringLock && asked == memory.last_lock_requested_at {
                     memory.refusing_lock_nodes.insert(from);
                     if memory.refusing_lock_nodes.len() > max_refusals {
+                        if let Some(operation) = operation {
+                            context.describe_response(operation, "the lock is taken");
+                        }
                         memory.retry_after_backoff("others have it", context);
                     }
                 }
@@ -342,7 +346,7 @@ fn on_store_response(
     context: &mut Context<'_>,
 ) {
     use StoreResponse::{Refused, Shown, Stored};
-    let Some(OutstandingRequest { request, .. }) = client.outstanding_request() else { return };
+    let Some(&OutstandingRequest { ref request, id, .. }) = client.outstanding_request() else { return };
     let (day, writes) = (request.day, request.put.is_some());
     let memory = &mut client.memory;
     let (outcome, output, result) = match (memory.step, answer) {
@@ -353,6 +357,7 @@ fn on_store_response(
         }
         (WritingList, Stored) => (OperationOutcome::Ok, None, "ok".to_owned()),
         (ReadingList | WritingList, Refused(refusal @ RejectionReason::Newer(_))) => {
+            context.describe_response(id, &refusal);
             return memory.retry_after_backoff(&refusal.to_string(), context);
         }
         (ReadingList | WritingList, Refused(refusal)) => {

@@ -23,6 +23,7 @@ impl RaftClient {
         let Some(open) = client.outstanding_request() else { return };
         let from = open.node;
         let leader = leader.filter(|leader| *leader != from);
+        context.describe_response(open.id, format_args!("{from} is not the leader"));
         context.report_fact(Fact::Redirected { node: from, text: open.request.label(), leader });
         let leader = leader.filter(|_| open.request.only.is_none());
         match client.memory.leader_search.follow_redirect(leader) {

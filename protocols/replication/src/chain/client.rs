@@ -95,6 +95,7 @@ impl Requests for ClientState {
         if let ClientResponse::Elsewhere(target) = answer {
             // If the redirect names no node, or after too many redirects, the client waits for its retry timeout.
             let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
+            context.describe_response(pending.id, format_args!("{from} cannot serve this request"));
             let (previous_node, target) = (pending.node, target.filter(|_| pending.request.only.is_none()));
             let Some(node) = client.memory.leader_search.follow_redirect(target) else { return };
             context.rule("request", || format!("is redirected from {previous_node} to {node}"));

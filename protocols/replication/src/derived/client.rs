@@ -226,6 +226,7 @@ impl Requests for ClientState {
                 let (text, answer) = (open.request.short_label().into(), "there is nothing to delete".into());
                 context.report_fact(Fact::Answered { text, answer, node: from, document, source: document });
                 // The request got a response, but it wrote nothing.
+                context.describe_response(open.id, "there is nothing to delete");
                 client.complete_request(open.id, OperationOutcome::Failed, Some(Value::Nil), from, context);
             }
             Message::Done { version: Some(version), .. } => {

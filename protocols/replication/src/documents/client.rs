@@ -106,7 +106,10 @@ impl Requests for UserState {
         let (outcome, output) = match answer {
             DeviceResponse::Done { .. } => (OperationOutcome::Ok, None),
             DeviceResponse::Shows { list } => (OperationOutcome::Ok, Some(list.as_ref().to_value())),
-            DeviceResponse::Full { .. } => (OperationOutcome::Failed, None),
+            DeviceResponse::Full { .. } => {
+                context.describe_response(pending.id, "the list is full");
+                (OperationOutcome::Failed, None)
+            }
         };
         context.report_fact(Fact::Answered { text, answer: answer_label, node: from });
         client.complete_request(pending.id, outcome, output, from, context);

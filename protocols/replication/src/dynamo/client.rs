@@ -234,6 +234,7 @@ impl Requests for ClientState {
         if let ClientResponse::Unavailable { .. } = answer {
             let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
             context.report_fact(Fact::Refused { text: pending.request.label().into(), node: from });
+            context.describe_response(pending.id, answer.detail());
             // Some nodes may have stored the write, so it has not definitely failed. Retry on another node.
             return context.set_timer(Timer::ClientRetry, context.settings().patience);
         }

@@ -245,6 +245,14 @@ fn on_error_response(
     let Some(pending) = client.outstanding_request() else { return };
     let (answer_label, text) = (answer.label().into(), pending.request.label().into());
     context.report_fact(Fact::Refused { text, answer: answer_label, node: from });
+    let reason = match answer {
+        BrokerResponse::NotLeader { .. } => "is not the partition's leader",
+        BrokerResponse::NotEnoughReplicas => "has too few in-sync replicas",
+        BrokerResponse::TransactionPending => "is still ending the previous transaction",
+        _ => "expects another sequence number",
+    };
+    context.describe_response(pending.id, format_args!("{from} {reason}"));
+
     let memory = &mut client.memory;
     memory.retry_target = match answer {
         BrokerResponse::NotLeader { leader } => leader.filter(|leader| *leader != from),
@@ -271,7 +279,8 @@ fn on_send_or_poll_response(
     context: &mut Context<'_>,
 ) {
     let Some(pending) = client.outstanding_request().cloned() else { return };
-    let (text, answer_label) = (pending.request.label().into(), answer.label().into());
+    let text = pending.request.label().into();
+    let answer_label: Arc<str> = answer.label().into();
     let memory = &mut client.memory;
     let (number, partition) = memory.pending_request_id_with_partition;
     memory.known_leader_by_partition.insert(partition, from);
@@ -294,7 +303,14 @@ fn on_send_or_poll_response(
             vec![Value::Text(value), offset.into()]
         }
         // An empty poll proves nothing, because the leader may not yet know that a record is committed.
-        _ => Vec::new(),
+        BrokerResponse::NoVisibleRecord => {
+            context.describe_response(pending.id, "no record yet");
+            Vec::new()
+        }
+        _ => {
+            context.describe_response(pending.id, &answer_label);
+            Vec::new()
+        }
     };
     context.report_fact(Fact::Answered { text, answer: answer_label, node: from, learned });
     client.complete_request(pending.id, outcome, output, from, context);
@@ -331,6 +347,9 @@ fn on_transaction_response(
             });
             let outcome = if committed { OperationOutcome::Ok } else { OperationOutcome::Failed };
             let output = committed.then(|| Value::List(places.collect()));
+            if !committed {
+                context.describe_response(pending.id, answer.label());
+            }
             let (text, answer) = (pending.request.label().into(), answer.label().into());
             let began = transaction.begin_request_id;
             context.report_fact(Fact::Transacted { text, answer, node: from, began, committed });

@@ -119,7 +119,13 @@ impl Requests for ClientState {
         let (outcome, output, id) = match answer {
             ClientResponse::Done { id } => (OperationOutcome::Ok, None, id),
             ClientResponse::Found(value) => (OperationOutcome::Ok, Some(value.to_value()), no_write),
-            ClientResponse::ReplicaTooStale => (OperationOutcome::Failed, None, no_write),
+            ClientResponse::ReplicaTooStale => {
+                context.describe_response(
+                    pending.id,
+                    format_args!("{node} is too stale, and knows of no leader"),
+                );
+                (OperationOutcome::Failed, None, no_write)
+            }
         };
         let (wrote, eu_only_write) = if is_open { (id, no_write) } else { (no_write, id) };
         context.report_fact(Fact::Answered { text, answer: answer_label, node, wrote, eu_only_write });

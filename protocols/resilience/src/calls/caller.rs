@@ -248,6 +248,9 @@ impl OutboundCallManager {
             return self.finish_call(call_id, ResponseStatus::Ok, context);
         }
         call.last_error = answer;
+        if let CallPurpose::Wish(operation) = call.purpose {
+            context.describe_response(operation, format_args!("{from} responded “{error}”"));
+        }
         generation.as_ref()?;
         self.record_outcome_in_overload_guard(from, generation, false, context);
         // An overdue attempt had its chance of a retry when it timed out.

@@ -176,8 +176,18 @@ impl Client {
             Message::Accepted { request } => (request, None),
             Message::Found { request, word } => (request, Some(word.to_value())),
             // A count says nothing about any single order, so there is no value to check.
-            Message::Answer { number, answer: DatabaseResponse::Counted(_), .. } => (number, None),
-            Message::Refused { full, .. } => return context.report_fact(Fact::TurnedAway { full }),
+            Message::Answer { number, answer: DatabaseResponse::Counted(count), .. } => {
+                self.open_loop_client.describe_response(number, count, context);
+                (number, None)
+            }
+            Message::Answer { number, answer: DatabaseResponse::ConnectionRefused, .. } => {
+                let reason = "the database is at its connection limit";
+                return self.open_loop_client.describe_response(number, reason, context);
+            }
+            Message::Refused { request, full } => {
+                self.open_loop_client.describe_response(request, message.detail(), context);
+                return context.report_fact(Fact::TurnedAway { full });
+            }
             _ => return,
         };
         self.open_loop_client.complete(request, OperationOutcome::Ok, seen, sender, context);

@@ -102,6 +102,7 @@ impl Requests for ClientState {
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
+        let mut failure = None;
         let (number, outcome, output) = match message {
             Message::Reply { number, end, paid } => {
                 let outcome = match (end, paid) {
@@ -111,6 +112,7 @@ impl Requests for ClientState {
                     (_, Some(_)) => OperationOutcome::Unknown,
                 };
                 context.rule("order", || format!("learns that {}", describe_outcome(end, paid)));
+                failure = (outcome != OperationOutcome::Ok).then(|| describe_outcome(end, paid));
                 // A clean failure is a definite result: nothing was appended to the ledger.
                 (number, outcome, (outcome == OperationOutcome::Failed).then_some(Value::Nil))
             }
@@ -121,6 +123,9 @@ impl Requests for ClientState {
             _ => return,
         };
         if let Some(open) = client.take_request_for_response(number, context) {
+            if let Some(reason) = failure {
+                context.describe_response(open.id, reason);
+            }
             client.complete_request(open.id, outcome, output, from, context);
         }
     }

@@ -194,6 +194,7 @@ impl Requests for ClientState {
             }
             ClientResponse::OrderRolledBack => {
                 context.report_fact(Fact::Refused { took, partner });
+                context.describe_response(open.id, "the order missed its deadline and was rolled back");
                 (OperationOutcome::Failed, None)
             }
         };

@@ -130,6 +130,19 @@ impl<R: Request> OpenLoopClient<R> {
         pending.next_attempt_timeout = pending.next_attempt_timeout * 2;
     }
 
+    /// Calls [`Context::describe_response`] for request `number`, if it is still in progress.
+    #[doc(hidden)]
+    pub fn describe_response(
+        &self,
+        number: u64,
+        text: impl std::fmt::Display,
+        context: &mut Context<'_, R::Protocol>,
+    ) {
+        if let Some(pending) = self.pending.get(&number) {
+            context.describe_response(pending.operation, text);
+        }
+    }
+
     /// Records the response of node `responder` to request `number`. A late or duplicate response is ignored.
     pub fn complete(
         &mut self,

@@ -72,7 +72,10 @@ impl Requests for TrainingClient {
         let (text, told) = (open.request.hashed_trace_text().into(), answer.hashed_trace_text().into());
         let (outcome, step) = match answer {
             ServerResponse::Saved { step, .. } => (OperationOutcome::Ok, step),
-            ServerResponse::TooManyPendingSteps => (OperationOutcome::Failed, 0),
+            ServerResponse::TooManyPendingSteps => {
+                context.describe_response(open.id, "too many steps are pending");
+                (OperationOutcome::Failed, 0)
+            }
         };
         context.report_fact(Fact::Answered { text, answer: told, node: from, step });
         let output = (open.request == ClientRequest::ReadTrainingProgress).then(|| Value::from(step));

@@ -84,8 +84,8 @@ impl HouseholdWorkload {
         let left = values_read.iter().map(|(_, cell)| balance(cell, mix.opening)).sum();
         let entry_count = values_read.iter().map(|(_, cell)| cell.len()).sum();
         self.switch_household_if_used_up(request, left, entry_count, mix);
-        let found = values_read.iter().map(|(name, cell)| format!("{name} {}", balance(cell, mix.opening)));
-        let response = if request.is_read_only() { join_with(found, ", ") } else { "ok".to_owned() };
+        let response =
+            if request.is_read_only() { mix.format_balances(values_read) } else { "ok".to_owned() };
         (request.to_history_ops(&self.what, Some(values_read)), response)
     }
 
@@ -130,6 +130,16 @@ impl HouseholdWorkload {
 pub fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let (verb, words) = TransactionRequest::command_from_history_ops(&operation.input)?;
     Some(format!("{verb} {} {words}", operation.client))
+}
+
+impl WorkloadMix {
+    /// The balances of the accounts that a transaction read, such as `ann 100, bob 50`.
+    pub(crate) fn format_balances(self, values_read: &[(Account, LedgerEntries)]) -> String {
+        join_with(
+            values_read.iter().map(|(name, cell)| format!("{name} {}", balance(cell, self.opening))),
+            ", ",
+        )
+    }
 }
 
 crate::deprecated::aliases!(household::generator);

@@ -92,11 +92,15 @@ impl Requests for HouseholdClient {
             // The worker has restarted, so the outcome of the request is unknown.
             client.memory.record_incarnation(from, life);
             client.memory.gave_up(&open, context);
+            context.describe_response(open.id, format_args!("{from} has restarted"));
             return client.complete_request(open.id, OperationOutcome::Unknown, None, from, context);
         }
         let (workload, mix) = (&mut client.memory.workload, context.settings().workload_mix());
         let (outcome, (output, response)) = match &answer {
-            Done { seen } => (OperationOutcome::Ok, workload.record_success(order, seen, mix)),
+            Done { seen } => {
+                context.describe_response(open.id, mix.format_balances(seen));
+                (OperationOutcome::Ok, workload.record_success(order, seen, mix))
+            }
             NotEnough { left, seen } => {
                 (OperationOutcome::Failed, workload.record_insufficient_funds(order, *left, seen, mix))
             }

@@ -167,6 +167,7 @@ impl Requests for HouseholdClient {
         use AttemptResponse::*;
         let Message::Reply { number, answer } = message else { return };
         let Some(open) = client.outstanding_request() else { return };
+        let operation = open.id;
         let order = open.request.ask.clone();
         let (groups, mix) = (context.settings().group_layout(), context.settings().workload_mix());
         let HouseholdClient { current_attempt, leader_cache, workload, .. } = &mut client.memory;
@@ -187,6 +188,7 @@ impl Requests for HouseholdClient {
                     let txn = &attempt.txn;
                     format!("retries transaction “{txn}” with its original age, because {from} aborted it")
                 });
+                context.describe_response(operation, format_args!("{from} aborted the attempt"));
                 return client.send_outstanding_request(false, context);
             }
             _ => return,
@@ -220,6 +222,7 @@ impl Requests for HouseholdClient {
                 (OperationOutcome::Failed, workload.record_insufficient_funds(&order, left, &seen, mix))
             }
             SnapshotRead(_) | Committing => {
+                context.describe_response(operation, mix.format_balances(&seen));
                 (OperationOutcome::Ok, workload.record_success(&order, &seen, mix))
             }
         };
