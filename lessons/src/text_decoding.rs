@@ -32,6 +32,28 @@ pub fn decode_text_file(bytes: &[u8]) -> Result<String, String> {
     Ok(if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text.to_owned() })
 }
 
+/// Like [`decode_text_file`], but reads text that is not Unicode as Windows-1252, which older editors write.
+///
+/// # Errors
+/// Fails if the file is not text.
+#[doc(hidden)]
+pub fn decode_program_file(bytes: &[u8]) -> Result<String, String> {
+    const FROM_0X80: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
+    decode_text_file(bytes).or_else(|error| {
+        let is_binary = BINARY_FILE_SIGNATURES.iter().any(|(begin, _)| bytes.starts_with(begin))
+            || bytes.iter().any(|byte| byte.is_ascii_control() && !byte.is_ascii_whitespace());
+        if is_binary {
+            return Err(error);
+        }
+
+        let special = |byte: u8| FROM_0X80.chars().nth(byte.checked_sub(0x80)?.into());
+        // Such an editor leaves the byte order mark of a file that was once UTF-8.
+        let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
+        let text: String = bytes.iter().map(|byte| special(*byte).unwrap_or(char::from(*byte))).collect();
+        decode_text_file(text.as_bytes())
+    })
+}
+
 fn decode_utf16_bytes(bytes: &[u8], to_code_unit: fn([u8; 2]) -> u16) -> Option<String> {
     let (pairs, rest) = bytes.as_chunks::<2>();
     let units = pairs.iter().map(|pair| to_code_unit(*pair));

@@ -2,8 +2,9 @@
 
 use crate::CliError;
 use sim::ProgramSource;
-use sim::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile};
-use sim::code::{Language, MAX_PROGRAM_BYTES, TokenKind};
+use sim::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile, may_be_main_file};
+pub use sim::code::files::{NoMainFile, choose_main_file};
+use sim::code::{Language, MAX_PROGRAM_BYTES};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
@@ -16,15 +17,6 @@ pub const PYTHON_MODULE_FILE: &str = "potholes.py";
 const MAX_FILE_BYTES: u64 = 2 * MAX_PROGRAM_BYTES as u64 + 2;
 /// The search for a folder's main file gives up if there are more Python files than this.
 const MAX_CANDIDATES: usize = 4 * files::MAX_FILES;
-
-/// Why none of some files can be chosen as the main one.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoMainFile {
-    #[error("there is no main.py, and no Python file defines “class Node”. Add the program's main file")]
-    Missing,
-    #[error("“class Node” is defined in {}. Rename the program's main file to main.py", .0.join(" and in "))]
-    Ambiguous(Vec<String>),
-}
 
 /// Keeps the errors of [`files::follow_imports`] apart, because only those of reading have a path.
 enum Failure {
@@ -119,36 +111,6 @@ pub fn main_file(folder: &Path) -> Result<PathBuf, CliError> {
     }
 }
 
-/// Picks `main.py`, or else the only Python file that defines `Node`. Tests and hidden files do not count.
-pub fn choose_main_file(files: &[ProgramFile]) -> Result<&ProgramFile, NoMainFile> {
-    if let Some(main) = files.iter().find(|file| file.name == DEFAULT_MAIN_FILE) {
-        return Ok(main);
-    }
-    let found =
-        Vec::from_iter(files.iter().filter(|it| may_be_main_file(&it.name) && defines_node(&it.text)));
-    match found[..] {
-        [] => Err(NoMainFile::Missing),
-        [only] => Ok(only),
-        _ => Err(NoMainFile::Ambiguous(found.iter().map(|file| file.name.clone()).collect())),
-    }
-}
-
-fn may_be_main_file(name: &str) -> bool {
-    name.strip_suffix(".py").is_some_and(|module| {
-        let is_test = module.starts_with("test_") || module.ends_with("_test") || module == "conftest";
-        !is_test && !module.starts_with('.') && module != "potholes"
-    })
-}
-
-fn defines_node(text: &str) -> bool {
-    Language::Python.tokenize(text).any(|(range, kind)| {
-        let is_class = kind == TokenKind::Keyword && &text[range.clone()] == "class";
-        let is_at_top_level = range.start == 0 || text[..range.start].ends_with('\n');
-        let rest = || text[range.end..].trim_start().strip_prefix("Node");
-        is_class && is_at_top_level && rest().is_some_and(|rest| rest.trim_start().starts_with([':', '(']))
-    })
-}
-
 fn file_names(folder: &Path) -> Result<impl Iterator<Item = String>, CliError> {
     let entries = std::fs::read_dir(folder).map_err(|error| CliError::from_file_io(folder, error))?;
     Ok(entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok()))
@@ -175,7 +137,8 @@ fn read_sibling(folder: &Path, name: &str) -> Result<Option<ProgramFile>, CliErr
     find_sibling(folder, name)?.as_deref().map(read_file).transpose()
 }
 
-fn read_file(path: &Path) -> Result<ProgramFile, CliError> {
+/// Reads one file of a program, without its imports.
+pub fn read_file(path: &Path) -> Result<ProgramFile, CliError> {
     let to_error = |error| CliError::from_file_io(path, error);
     let mut bytes = Vec::new();
     std::fs::File::open(path)
@@ -186,7 +149,7 @@ fn read_file(path: &Path) -> Result<ProgramFile, CliError> {
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(error_in(path, run::text_format::ParseRunErrorKind::ProgramTooLong));
     }
-    let text = lessons::text_decoding::decode_text_file(&bytes).map_err(|error| error_in(path, error))?;
+    let text = lessons::text_decoding::decode_program_file(&bytes).map_err(|error| error_in(path, error))?;
     Ok(ProgramFile::new(&path.file_name().unwrap_or_default().to_string_lossy(), &text))
 }
 
@@ -200,24 +163,14 @@ mod tests {
 
     const NODE: &str = "class Node:\n    pass\n";
 
-    /// A temporary folder.
-    struct Folder(PathBuf);
-
-    impl Folder {
-        fn with(test: &str, files: &[(&str, &str)]) -> Self {
-            let path = std::env::temp_dir().join(format!("potholes-{test}-{}", std::process::id()));
-            for (name, text) in files {
-                std::fs::create_dir_all(path.join(name).parent().unwrap()).unwrap();
-                std::fs::write(path.join(name), text).unwrap();
-            }
-            Self(path)
+    fn folder_with(files: &[(&str, &str)]) -> tempfile::TempDir {
+        let folder = tempfile::tempdir().unwrap();
+        for (name, text) in files {
+            let path = folder.path().join(name);
+            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+            std::fs::write(path, text).unwrap();
         }
-    }
-
-    impl Drop for Folder {
-        fn drop(&mut self) {
-            let _ = std::fs::remove_dir_all(&self.0);
-        }
+        folder
     }
 
     fn names(files: &[ProgramFile]) -> Vec<&str> {
@@ -236,34 +189,34 @@ mod tests {
             ("sub/c.py", ""),
             ("b.py", "import kv"),
         ];
-        let folder = Folder::with("siblings", &files);
+        let folder = folder_with(&files);
         let utf16: Vec<u8> = "\u{feff}import b".encode_utf16().flat_map(u16::to_le_bytes).collect();
-        std::fs::write(folder.0.join("a.py"), utf16).unwrap();
-        let program = load_program(&folder.0).unwrap();
+        std::fs::write(folder.path().join("a.py"), utf16).unwrap();
+        let program = load_program(folder.path()).unwrap();
         assert_eq!(names(&files::split(program.text())), ["kv.py", "a.py", "b.py"]);
-        assert_eq!(program, load_program(&folder.0.join("kv.py")).unwrap());
+        assert_eq!(program, load_program(&folder.path().join("kv.py")).unwrap());
 
-        std::fs::write(folder.0.join("saved.py"), program.text()).unwrap();
-        assert_eq!(program, load_program(&folder.0.join("saved.py")).unwrap());
+        std::fs::write(folder.path().join("saved.py"), program.text()).unwrap();
+        assert_eq!(program, load_program(&folder.path().join("saved.py")).unwrap());
 
         let supplied = [ProgramFile::supplied("z.py", ""), ProgramFile::supplied("a.py", "")];
-        let read = read_program_with(&folder.0.join("kv.py"), &supplied).unwrap();
+        let read = read_program_with(&folder.path().join("kv.py"), &supplied).unwrap();
         assert_eq!((names(&read), &read[1]), (vec!["kv.py", "a.py", "z.py"], &supplied[1]));
     }
 
     #[test]
     fn a_single_file_is_read_as_it_is() {
-        let folder = Folder::with("single", &[("node.txt", NODE)]);
-        assert_eq!(load_program(&folder.0.join("node.txt")).unwrap().text(), NODE);
+        let folder = folder_with(&[("node.txt", NODE)]);
+        assert_eq!(load_program(&folder.path().join("node.txt")).unwrap().text(), NODE);
     }
 
     #[cfg(unix)]
     #[test]
     fn a_link_cannot_lead_out_of_the_folder() {
-        let folder = Folder::with("links", &[("outside.py", NODE), ("work/kv.py", "import a")]);
-        let work = folder.0.join("work");
+        let folder = folder_with(&[("outside.py", NODE), ("work/kv.py", "import a")]);
+        let work = folder.path().join("work");
         for name in ["a.py", "main.py"] {
-            std::os::unix::fs::symlink(folder.0.join("outside.py"), work.join(name)).unwrap();
+            std::os::unix::fs::symlink(folder.path().join("outside.py"), work.join(name)).unwrap();
         }
         for error in [read_program(&work.join("kv.py")).unwrap_err(), main_file(&work).unwrap_err()] {
             assert!(error.to_string().contains("another folder"), "{error}");
@@ -273,22 +226,8 @@ mod tests {
     #[test]
     fn an_oversized_program_is_refused() {
         for bytes in [MAX_PROGRAM_BYTES, 3 * MAX_PROGRAM_BYTES] {
-            let folder = Folder::with("size", &[("main.py", "import a"), ("a.py", &" ".repeat(bytes))]);
-            assert!(load_program(&folder.0).unwrap_err().to_string().contains("256 kB"));
+            let folder = folder_with(&[("main.py", "import a"), ("a.py", &" ".repeat(bytes))]);
+            assert!(load_program(folder.path()).unwrap_err().to_string().contains("256 kB"));
         }
-    }
-
-    #[test]
-    fn the_main_file_is_main_py_or_the_one_with_the_class() {
-        let choose = |files: &[(&str, &str)]| {
-            let files = Vec::from_iter(files.iter().map(|(name, text)| ProgramFile::new(name, text)));
-            choose_main_file(&files).map(|file| file.name.clone())
-        };
-        assert_eq!(choose(&[("a.py", NODE), ("main.py", "")]), Ok("main.py".into()));
-        let lookalikes = "# class Node:\nclass NodeId: pass\nclass Tree:\n    class Node: pass";
-        assert_eq!(choose(&[("a.py", lookalikes), ("b.py", "class Node(Base): pass")]), Ok("b.py".into()));
-        assert_eq!(choose(&[("a.py", lookalikes)]), Err(NoMainFile::Missing));
-        let both = NoMainFile::Ambiguous(vec!["a.py".into(), "b.py".into()]);
-        assert_eq!(choose(&[("a.py", NODE), ("b.py", NODE)]), Err(both));
     }
 }

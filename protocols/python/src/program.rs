@@ -53,6 +53,21 @@ fn error_in(module: &str, error: &Error) -> Error {
     )
 }
 
+/// Why `import name` fails. If CPython would fail too, this is an exception that a program can catch. A standard module is refused
+/// instead, because catching that would hide a difference from CPython.
+pub(crate) fn import_error(name: &str, exists: impl Fn(&str) -> bool) -> Error {
+    let not_found = |message: String| Error::exception("ModuleNotFoundError", message);
+    match name.split('.').next().unwrap_or(name) {
+        "" => Error::exception(
+            "ImportError",
+            "attempted relative import with no known parent package. Import the file by its name, without a dot",
+        ),
+        top if library::is_standard_module(top) => Error::refusal(&format!("the module '{name}'")),
+        top if exists(top) => not_found(format!("No module named '{name}'; '{top}' is not a package")),
+        top => not_found(format!("No module named '{top}'")),
+    }
+}
+
 /// The built-ins and the embedder's modules, parsed once for any number of programs. They are far longer than most programs.
 pub struct Environment {
     prelude: Vec<ParsedModule>,
@@ -129,7 +144,7 @@ impl Program {
         };
         // Only the main file is certain to run.
         if let Some(import) = imports[0].iter().find(|it| it.is_unconditional && !exists(&it.module)) {
-            return Err(shift_line(*import.at.locate(compiled.missing_module(&import.module)), files[0].1));
+            return Err(shift_line(*import.at.locate(import_error(&import.module, exists)), files[0].1));
         }
         let mut imports: Vec<Import> = imports.into_iter().flatten().collect();
         for part in prelude {
@@ -231,15 +246,6 @@ impl Compiled {
     /// A line's number within its own file.
     pub fn line_in_file(&self, line: u32) -> u32 {
         line - self.files.iter().map(|file| file.lines_before).rfind(|before| *before < line).unwrap_or(0)
-    }
-
-    pub fn missing_module(&self, name: &str) -> Error {
-        match self.files.len() {
-            1 => Error::refusal(&format!("the module '{name}'")),
-            _ => Error::unsupported(format!(
-                "the module '{name}' is neither one of the program's files nor supported in this subset of Python"
-            )),
-        }
     }
 
     pub fn module(&self, name: &str) -> Option<CodeId> {

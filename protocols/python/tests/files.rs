@@ -67,8 +67,16 @@ fn errors_have_lines_of_the_whole_program() {
         ("import a\na.f", "", 2, "AttributeError: module 'a' has no attribute 'f'"),
         ("from a import f", "", 1, "ImportError: cannot import name 'f' from 'a'"),
         ("import a\nN = 1", "from main import N", 101, "ImportError: cannot import name 'N' from partially"),
-        ("import a", "\nimport b", 102, "the module 'b' is neither one of the program's files"),
-        ("\nimport b", "", 2, "the module 'b' is neither one of the program's files"),
+        ("import a", "\nimport b", 102, "ModuleNotFoundError: No module named 'b'"),
+        ("\nimport b", "", 2, "ModuleNotFoundError: No module named 'b'"),
+        ("import a.b", "", 1, "ModuleNotFoundError: No module named 'a.b'; 'a' is not a package"),
+        ("from .a import f", "", 1, "ImportError: attempted relative import"),
+        (
+            "import a",
+            "try: import os.path\nexcept ImportError: pass",
+            101,
+            "the module 'os.path' is not supported",
+        ),
     ];
     for (main, a, line, summary) in cases {
         let error = load(&[("main", main), ("a", a)]).err().unwrap();

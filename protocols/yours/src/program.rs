@@ -108,9 +108,18 @@ impl Program {
     /// the internal error text, which must never change because it can end up in a run's trace hash.
     pub fn validate(text: &str) -> Result<(), ProgramError> {
         let text = &*sim::code::without_markdown_fence(text);
-        if Language::of(text) == Language::Python {
-            return PythonProgram::load(text).map(|_| ());
+        if text.trim().is_empty() {
+            let text = "the program is empty. It needs at least a “request” handler for client requests";
+            return Err(ProgramError { line: 1, column: 0, text: text.to_owned() });
         }
+
+        match Language::detect(text) {
+            Some(Language::Python) => return PythonProgram::load(text).map(|_| ()),
+            // A fragment such as `x = 1` has no handler in either language. Without Rhai's punctuation, it gets Python's advice.
+            None if !text.contains(';') && !text.contains(") {") => _ = PythonProgram::load(text)?,
+            _ => {}
+        }
+
         let script = Script::parse(text)
             .map_err(|wrong| errors::syntax_error_for_display(text, &syntax_error(&wrong)))?;
         Self::from_script(script, text).map(|_| ()).map_err(|error| errors::error_for_display(&error))

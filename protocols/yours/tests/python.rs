@@ -135,6 +135,9 @@ fn an_invalid_program_is_refused_with_its_line() {
     for (code, line, words) in [
         ("class Node:\n  def request(self, r)\n    pass".to_owned(), 2, "SyntaxError"),
         ("def request(r): pass".to_owned(), 1, "needs a “class Node”"),
+        (" \n".to_owned(), 1, "is empty"),
+        ("print('hello')".to_owned(), 1, "needs a “class Node”"),
+        (format!("{node}from wire.shapes import answer"), 3, "must be in one folder"),
         ("\nclass Node: pass".to_owned(), 2, "no handler for client requests"),
         (format!("{node}  def start(self): pass"), 3, "def start(self, disk):"),
         (format!("{node}  def on_timer(self, name): pass"), 3, "“on_timer” is never called"),

@@ -30,6 +30,11 @@ pub fn source(module: &str) -> Option<&'static str> {
     }
 }
 
+/// Whether CPython has this top-level module on every platform, so that a program can count on it.
+pub fn is_standard_module(name: &str) -> bool {
+    include_str!("standard_modules.txt").split_ascii_whitespace().any(|module| module == name)
+}
+
 /// The modules and classes that have an attribute with this name in CPython, but not here.
 pub fn owners_lacking(attribute: &str) -> &'static [&'static str] {
     static OWNERS: LazyLock<BTreeMap<&str, Vec<&str>>> = LazyLock::new(|| {

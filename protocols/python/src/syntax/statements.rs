@@ -230,10 +230,14 @@ impl Parser<'_> {
     }
 
     fn import_from(&mut self) -> Parsed<Stmt> {
-        if self.sees(".") {
-            return self.at().unsupported("a relative import");
+        // A relative import keeps its dots, and fails only when it runs.
+        let mut module = String::new();
+        while self.eat(".") || self.eat("...") {
+            module.push('.');
         }
-        let module = self.separated(".", Self::name)?.join(".");
+        if module.is_empty() || !self.sees("import") {
+            module += &self.separated(".", Self::name)?.join(".");
+        }
         self.expect("import")?;
         let names = if self.eat("*") {
             Vec::new()

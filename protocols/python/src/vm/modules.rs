@@ -5,7 +5,7 @@ use crate::bytecode::CodeId;
 use crate::fault::{Outcome, raise, unsupported};
 use crate::heap::{Function, Object, Value};
 use crate::names::{Name, name};
-use crate::program::CompiledFile;
+use crate::program::{CompiledFile, import_error};
 use crate::{library, types};
 
 impl Vm<'_> {
@@ -64,7 +64,11 @@ impl Vm<'_> {
         match (program.file_named(text).filter(|_| self.frame.code.is_user), program.module(text)) {
             (Some(file), _) => self.import_file(name, file.code),
             (None, Some(code)) => self.run_module(name, code).map(|(module, _)| module),
-            (None, None) => Err(program.missing_module(text).into()),
+            (None, None) => {
+                let exists =
+                    |name: &str| program.file_named(name).is_some() || program.module(name).is_some();
+                Err(import_error(text, exists).into())
+            }
         }
     }
 

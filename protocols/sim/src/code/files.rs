@@ -76,6 +76,15 @@ pub enum FilesError {
     ContainsHeader { file: String, line: usize },
 }
 
+/// Why none of some files can be chosen as the main one.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NoMainFile {
+    #[error("there is no main.py, and no Python file defines “class Node”. Add the program's main file")]
+    Missing,
+    #[error("“class Node” is defined in {}. Rename the program's main file to main.py", .0.join(" and in "))]
+    Ambiguous(Vec<String>),
+}
+
 impl ProgramFile {
     /// One of the learner's own files. Line endings are normalised, and a byte order mark is dropped.
     pub fn new(name: &str, text: &str) -> Self {
@@ -200,6 +209,40 @@ pub fn check_names<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<(), F
     Ok(())
 }
 
+/// Picks `main.py`, or else the only Python file that defines `Node`. Tests and hidden files do not count.
+///
+/// # Errors
+/// No file qualifies, or several do.
+pub fn choose_main_file(files: &[ProgramFile]) -> Result<&ProgramFile, NoMainFile> {
+    if let Some(main) = files.iter().find(|file| file.name == DEFAULT_MAIN_FILE) {
+        return Ok(main);
+    }
+    let found =
+        Vec::from_iter(files.iter().filter(|it| may_be_main_file(&it.name) && defines_node(&it.text)));
+    match found[..] {
+        [] => Err(NoMainFile::Missing),
+        [only] => Ok(only),
+        _ => Err(NoMainFile::Ambiguous(found.iter().map(|file| file.name.clone()).collect())),
+    }
+}
+
+/// Whether a file with this name is Python, and is neither a test, a hidden file nor the `potholes` module.
+pub fn may_be_main_file(name: &str) -> bool {
+    name.strip_suffix(".py").is_some_and(|module| {
+        let is_test = module.starts_with("test_") || module.ends_with("_test") || module == "conftest";
+        !is_test && !module.starts_with('.') && module != "potholes"
+    })
+}
+
+fn defines_node(text: &str) -> bool {
+    Language::Python.tokenize(text).any(|(range, kind)| {
+        let is_class = kind == TokenKind::Keyword && &text[range.clone()] == "class";
+        let is_at_top_level = range.start == 0 || text[..range.start].ends_with('\n');
+        let rest = || text[range.end..].trim_start().strip_prefix("Node");
+        is_class && is_at_top_level && rest().is_some_and(|rest| rest.trim_start().starts_with([':', '(']))
+    })
+}
+
 /// Translates a line of the whole program. This scans the text, so use [`spans`] and [`locate_in`] for many lines.
 pub fn locate(program: &str, line: u32) -> Location<'_> {
     locate_in(&spans(program), line)
@@ -226,9 +269,11 @@ pub fn imported_modules(text: &str) -> Vec<&str> {
         EndOfStatement,
     }
     let (mut modules, mut expect) = (Vec::new(), Expect::Statement);
+    let mut previous = "";
     for (range, kind) in Language::Python.tokenize(text) {
-        let is_continuation = text[..range.start].ends_with('\\');
         let token = &text[range];
+        // A backslash at the end of a comment is part of that comment, and continues nothing.
+        let is_continuation = std::mem::replace(&mut previous, token) == "\\";
         expect = match (kind, expect) {
             (TokenKind::Comment, _) => expect,
             (TokenKind::Punctuation, _) if token.contains(['\n', ';', ':']) && !is_continuation => {
@@ -331,6 +376,10 @@ mod tests {
         let text = "import a, b.c as d, \\\n e\nfrom f import g, h # import i\n'import j'\nif x: import k\n\
                     def l():\n    yield from m\n    from n import (o,\n p); import q\nfrom . import r\nraise s from t";
         assert_eq!(imported_modules(text), ["a", "b", "e", "f", "k", "n", "q"]);
+        assert_eq!(
+            imported_modules("x = 1  # C:\\notes\\\nfrom a import b\nimport c # \\\nimport d"),
+            ["a", "c", "d"]
+        );
     }
 
     #[test]
@@ -345,5 +394,20 @@ mod tests {
         let endless =
             follow_imports(main, |name| Ok(Some(ProgramFile::new(name, &format!("import x{name}")))));
         assert_eq!(endless, Err(FilesError::TooMany));
+    }
+
+    #[test]
+    fn the_main_file_is_main_py_or_the_one_with_the_class() {
+        const NODE: &str = "class Node:\n    pass\n";
+        let choose = |files: &[(&str, &str)]| {
+            let files = Vec::from_iter(files.iter().map(|(name, text)| ProgramFile::new(name, text)));
+            choose_main_file(&files).map(|file| file.name.clone())
+        };
+        assert_eq!(choose(&[("a.py", NODE), ("main.py", "")]), Ok("main.py".into()));
+        let lookalikes = "# class Node:\nclass NodeId: pass\nclass Tree:\n    class Node: pass";
+        assert_eq!(choose(&[("a.py", lookalikes), ("b.py", "class Node(Base): pass")]), Ok("b.py".into()));
+        assert_eq!(choose(&[("a.py", lookalikes)]), Err(NoMainFile::Missing));
+        let both = NoMainFile::Ambiguous(vec!["a.py".into(), "b.py".into()]);
+        assert_eq!(choose(&[("a.py", NODE), ("b.py", NODE)]), Err(both));
     }
 }

@@ -42,6 +42,10 @@ fn message(error: &Error) -> String {
     let mut text = shorten::to_fit(&error.summary(), MAX_ERROR_CHARS);
     if error.kind == python::ErrorKind::Unsupported && text.contains("'asyncio") {
         text.push_str(". Use sleep(), rpc(), spawn() and gather(), which need no import");
+    } else if error.type_name == "ModuleNotFoundError" {
+        text.push_str(
+            ". Check the file's name, including its capitals. A program's files must be in one folder, and packages from pip are not available",
+        );
     }
     text
 }
