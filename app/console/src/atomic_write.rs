@@ -5,18 +5,51 @@ use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::Path;
 
 use super::CliError;
+use super::text::{escape_control_chars, escape_control_chars_in_json};
 
-/// Writes these bytes to a file, atomically.
+/// Writes these bytes to a file, atomically. Logs, diagrams and JSON reports quote programs, so their control characters are escaped.
 pub fn write_atomically(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), CliError> {
-    write_atomically_with(path, |file| file.write_all(bytes.as_ref()))
+    let bytes = bytes.as_ref();
+    let extension = path.extension().unwrap_or_default().to_string_lossy().to_lowercase();
+    let escaped = match (extension.as_str(), std::str::from_utf8(bytes)) {
+        ("log" | "mmd" | "shiviz" | "svg", Ok(text)) => Some(escape_control_chars(text)),
+        ("json", Ok(json)) => Some(escape_control_chars_in_json(json)),
+        _ => None,
+    };
+    replace_file(path, |file| file.write_all(escaped.as_ref().map_or(bytes, String::as_bytes)))
+        .map_err(|error| CliError::from_file_io(path, error))
 }
 
-/// Writes a file atomically, using a callback that streams its contents.
-pub fn write_atomically_with(
+/// Writes JSON, JSON Lines or EDN atomically, using a callback that streams it. Control characters are escaped.
+pub fn write_records_atomically(
     path: &Path,
-    write_contents: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>,
+    write_records: impl FnOnce(&mut RecordWriter<'_>) -> io::Result<()>,
 ) -> Result<(), CliError> {
-    replace_file(path, write_contents).map_err(|error| CliError::from_file_io(path, error))
+    replace_file(path, |file| write_records(&mut RecordWriter(file)))
+        .map_err(|error| CliError::from_file_io(path, error))
+}
+
+/// Escapes control characters in the form that JSON and EDN share.
+pub struct RecordWriter<'a>(&'a mut BufWriter<File>);
+
+impl Write for RecordWriter<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        // A history can be very long, and almost all of it needs no escapes.
+        let is_plain = bytes.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\n'));
+        if is_plain {
+            return self.0.write(bytes);
+        }
+
+        for chunk in bytes.utf8_chunks() {
+            self.0.write_all(escape_control_chars_in_json(chunk.valid()).as_bytes())?;
+            self.0.write_all(chunk.invalid())?;
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
+    }
 }
 
 /// The error message for a read-only file.
@@ -65,17 +98,26 @@ mod tests {
     use super::*;
 
     #[test]
+    fn records_are_escaped_but_a_program_is_not() {
+        let (folder, text) = (tempfile::tempdir().unwrap(), "\"é\u{9b}\u{202e}\"\n");
+        let [history, program] = ["history.edn", "main.py"].map(|name| folder.path().join(name));
+        write_records_atomically(&history, |file| file.write_all(text.as_bytes())).unwrap();
+        write_atomically(&program, text).unwrap();
+        assert_eq!(fs::read_to_string(history).unwrap(), "\"é\\u009b\\u202e\"\n");
+        assert_eq!(fs::read_to_string(program).unwrap(), text);
+    }
+
+    #[test]
     fn what_cannot_be_written_whole_leaves_what_was_there() {
-        let folder = std::env::temp_dir().join(format!("potholes-file-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
-        let path = folder.join("run.txt");
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("run.txt");
         write_atomically(&path, "good").unwrap();
         let full = |file: &mut BufWriter<File>| {
             file.write_all(b"half")?;
             file.flush()?;
             Err(io::Error::other("the disk is full"))
         };
-        assert!(write_atomically_with(&path, full).is_err());
+        assert!(replace_file(&path, full).is_err());
         assert_eq!(fs::read_to_string(&path).unwrap(), "good");
         write_atomically(&path, "better").unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "better");
@@ -88,6 +130,5 @@ mod tests {
         assert_eq!(fs::read_to_string(&path).unwrap(), "better");
         fs::set_permissions(&path, writable).unwrap();
         assert_eq!(fs::read_dir(&folder).unwrap().count(), 1, "nothing lies beside it");
-        fs::remove_dir_all(&folder).unwrap();
     }
 }

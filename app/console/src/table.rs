@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use crate::escape_control_chars;
+
 /// A longer cell overflows its column instead of widening every row.
 const MAX_COLUMN_WIDTH: usize = 200;
 
@@ -33,8 +35,9 @@ impl Table {
     }
 
     pub fn add_row(&mut self, cells: impl IntoIterator<Item = impl Into<String>>) {
-        self.rows
-            .push(TableRow { cells: cells.into_iter().map(Into::into).collect(), detail_lines: Vec::new() });
+        // The console would escape the cells anyway, but only after they had been measured.
+        let cells = cells.into_iter().map(|cell| escape_control_chars(&cell.into())).collect();
+        self.rows.push(TableRow { cells, detail_lines: Vec::new() });
     }
 
     /// Adds a line below the latest row. It does not affect the column widths.

@@ -1,5 +1,5 @@
 //! Writes results to standard output and diagnostics to standard error. A closed pipe is not an error: further output is dropped,
-//! and the exit code is unaffected.
+//! and the exit code is unaffected. Control characters are escaped, because almost any line can quote a program or a file.
 
 use std::io::{self, ErrorKind, Write};
 use std::sync::Arc;
@@ -7,7 +7,8 @@ use std::sync::atomic::AtomicBool;
 
 use serde::Serialize;
 
-use super::{CliError, escape_control_chars};
+use super::CliError;
+use super::text::{escape_control_chars, escape_control_chars_in_json};
 
 /// A command's access to standard output, standard error and Ctrl-C.
 pub struct Console<'a> {
@@ -32,6 +33,11 @@ impl<'a> Console<'a> {
 
     /// Prints a line to standard output.
     pub fn print_line(&mut self, text: &str) -> Result<(), CliError> {
+        self.print_verbatim(&escape_control_chars(text))
+    }
+
+    /// Prints a line with its control characters. Use it only for our own escape codes, or to copy the user's own document.
+    pub fn print_verbatim(&mut self, text: &str) -> Result<(), CliError> {
         self.clear_progress();
         if self.is_stdout_closed {
             return Ok(());
@@ -48,7 +54,7 @@ impl<'a> Console<'a> {
     /// Prints a JSON document.
     pub fn print_json(&mut self, document: &impl Serialize) -> Result<(), CliError> {
         let text = serde_json::to_string(document)?;
-        self.print_line(&text)
+        self.print_verbatim(&escape_control_chars_in_json(&text))
     }
 
     /// Prints one CSV row to standard output. Besides the usual cases, cells that contain a semicolon or tab are quoted, because
@@ -77,7 +83,7 @@ impl<'a> Console<'a> {
     pub fn show_progress(&mut self, text: &str) {
         if self.is_stderr_terminal {
             self.is_progress_shown = true;
-            let _ = self.write_progress_line(text);
+            let _ = self.write_progress_line(&escape_control_chars(text));
         }
     }
 

@@ -14,17 +14,26 @@ pub fn punctuate_as_sentence(text: &str) -> String {
     format!("{}{stop}", if starts_with_id { text.to_owned() } else { capitalized(text) })
 }
 
-/// Replaces control characters and Unicode text-direction controls with escapes such as `\u{1b}`, keeping newlines and tabs. This
-/// protects the terminal when a message quotes an untrusted file.
-pub fn escape_control_chars(text: &str) -> String {
-    let is_bidi_control = |c: char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+/// Whether a character can command a terminal, or change the direction of the text after it. Newlines and tabs are harmless.
+fn is_unsafe(c: char) -> bool {
+    (c.is_control() && !matches!(c, '\n' | '\t'))
+        || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+fn replace_unsafe_chars(text: &str, escape: fn(char) -> String) -> String {
     let mut safe = String::with_capacity(text.len());
     for c in text.chars() {
-        if (c.is_control() && !matches!(c, '\n' | '\t')) || is_bidi_control(c) {
-            safe.extend(c.escape_unicode());
-        } else {
-            safe.push(c);
-        }
+        if is_unsafe(c) { safe += &escape(c) } else { safe.push(c) }
     }
     safe
+}
+
+/// Replaces control characters and Unicode text-direction controls with escapes such as `\u{1b}`, keeping newlines and tabs.
+pub fn escape_control_chars(text: &str) -> String {
+    replace_unsafe_chars(text, |c| c.escape_unicode().to_string())
+}
+
+/// Escapes the same characters in a JSON document, whose value stays the same. `serde_json` escapes only those below a space.
+pub(crate) fn escape_control_chars_in_json(json: &str) -> String {
+    replace_unsafe_chars(json, |c| format!("\\u{:04x}", u32::from(c)))
 }

@@ -45,7 +45,7 @@ pub(super) fn print_variant(path: &Path, student: &str, out: &mut Console<'_>) -
     let solved = audit::solved_variant(&text, student)
         .map_err(|(_, reason)| CliError::Other(format!("{}: {reason}", path.display())))?;
     for line in solved.lines() {
-        out.print_line(line)?;
+        out.print_verbatim(line)?;
     }
     Ok(EXIT_OK)
 }

@@ -29,7 +29,7 @@ pub(super) fn write_history_file(
         (_, true) => OutputFormat::Json,
         _ => OutputFormat::JsonLines,
     };
-    atomic_write::write_atomically_with(path, |writer| {
+    atomic_write::write_records_atomically(path, |writer| {
         ::check::write::write_history_file(&file, form, writer)
     })
 }

@@ -14,7 +14,7 @@ use ::node::{
 use ::run::export::{ExportFormat, TimeRange};
 use check::check::CounterexampleOperation;
 use check::names::Guarantee;
-use console::{CliError, Console, Table, atomic_write, escape_control_chars};
+use console::{CliError, Console, Table, atomic_write};
 use sim::kit::{capitalized, pluralize};
 
 use super::check::verdicts;
@@ -50,7 +50,7 @@ pub(crate) fn run_node_command(args: &NodeArgs, out: &mut Console<'_>) -> Result
         if !args.json {
             print_test_heading(args, test_number, out)?;
             let has_history_file = args.history.is_some() || !args.no_store;
-            out.print_line(&escape_control_chars(&format_report(&finished_run, has_history_file)))?;
+            out.print_line(&format_report(&finished_run, has_history_file))?;
         } else if verdict != OverallVerdict::GuaranteesHeld || test_number == args.test_count {
             let mut document = json_report(&finished_run);
             if args.test_count > 1 {
@@ -131,12 +131,12 @@ fn write_output_files(
 ) -> Result<(), CliError> {
     let mut done = Vec::new();
     if let Some(path) = &args.history {
-        done.push(atomic_write::write_atomically_with(path, |file| {
+        done.push(atomic_write::write_records_atomically(path, |file| {
             finished_run.write_history(&path.to_string_lossy(), file)
         }));
     }
     if let Some(path) = &args.save {
-        done.push(atomic_write::write_atomically_with(path, |file| {
+        done.push(atomic_write::write_records_atomically(path, |file| {
             finished_run.write_run_as_json_lines(file)
         }));
     }

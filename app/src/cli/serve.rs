@@ -54,7 +54,7 @@ pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_>) -> Resu
     if out.is_stderr_terminal()
         && let Some(code) = addresses.first().and_then(|first| render_qr_code(&url(first)))
     {
-        out.print_line(&code)?;
+        out.print_verbatim(&code)?;
     }
     for address in &addresses {
         out.print_line(&url(address))?;

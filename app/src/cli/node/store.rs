@@ -19,10 +19,10 @@ const LATEST_SYMLINK_NAME: &str = "latest";
 pub(super) fn write_results_folder(folder: &Path, finished_run: &FinishedRun) -> Result<(), CliError> {
     let logs = folder.join("node-logs");
     std::fs::create_dir_all(&logs).map_err(|error| CliError::from_file_io(&logs, error))?;
-    atomic_write::write_atomically_with(&folder.join("history.edn"), |file| {
+    atomic_write::write_records_atomically(&folder.join("history.edn"), |file| {
         finished_run.write_history("history.edn", file)
     })?;
-    atomic_write::write_atomically_with(&folder.join("run.jsonl"), |file| {
+    atomic_write::write_records_atomically(&folder.join("run.jsonl"), |file| {
         finished_run.write_run_as_json_lines(file)
     })?;
     atomic_write::write_atomically(

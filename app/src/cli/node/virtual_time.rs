@@ -9,7 +9,7 @@ use ::node::{FinishedRun, OverallVerdict, RunConfig};
 use ::run::Run;
 use ::run::report::RunExecution;
 use ::run::story::Story;
-use console::{CliError, Console, atomic_write, escape_control_chars};
+use console::{CliError, Console, atomic_write};
 use sim::{RunPosition, Span, Time};
 use yours::invariants::Invariant;
 use yours::maelstrom::WORKLOAD_START;
@@ -53,7 +53,7 @@ pub(super) fn run_in_virtual_time(
         if !args.json {
             super::print_test_heading(args, number, out)?;
             let report = format_report(args, &test, &finished, story.as_ref(), &document.report.trace_hash);
-            out.print_line(&escape_control_chars(&report))?;
+            out.print_line(&report)?;
         } else if is_last {
             let mut document = serde_json::to_value(&document)?;
             document["maelstrom"] = super::json_report(&finished);
