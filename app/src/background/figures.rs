@@ -78,13 +78,12 @@ impl BackgroundFigureComputation {
 #[cfg(not(target_arch = "wasm32"))]
 mod workers {
     use std::panic::{AssertUnwindSafe, catch_unwind};
-    use std::sync::Arc;
-    use std::sync::atomic::{AtomicBool, Ordering};
-    use std::sync::mpsc::{self, Receiver};
+    use std::sync::mpsc::Receiver;
     use std::time::Duration;
 
-    use rayon::iter::{IndexedParallelIterator, IntoParallelIterator, ParallelIterator};
     use run::figure::{FigureComputation, FigurePlan, FigureTaskResult};
+
+    use crate::background::spawn_tasks;
 
     /// The longest that `wait_for_result` blocks, so that its caller can regularly check for cancellation.
     const WORKER_POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -92,27 +91,17 @@ mod workers {
     /// Runs the independent simulation tasks of one `FigurePlan` in parallel, on every core.
     pub(super) struct FigureWorkerPool {
         task_result_receiver: Receiver<(u64, FigureTaskResult)>,
-        stop_requested: Arc<AtomicBool>,
     }
 
     impl FigureWorkerPool {
         pub fn start(plan: &FigurePlan) -> Self {
-            let (send, task_result_receiver) = mpsc::channel();
-            let stop_requested = Arc::new(AtomicBool::new(false));
-            let (stopped, plan) = (Arc::clone(&stop_requested), plan.clone());
-            rayon::spawn(move || {
-                let pieces = usize::try_from(plan.task_count()).unwrap_or(usize::MAX);
-                (0..pieces).into_par_iter().with_max_len(1).for_each_with(send, |send, piece| {
-                    let piece = piece as u64;
-                    if !stopped.load(Ordering::Relaxed) {
-                        // A panic is a bug in Potholes. The figure loses one run, but the app keeps running.
-                        let result =
-                            catch_unwind(AssertUnwindSafe(|| plan.start_task(piece).run_to_completion()));
-                        let _ = send.send((piece, result.unwrap_or(FigureTaskResult::Value(f64::NAN))));
-                    }
-                });
+            let plan = plan.clone();
+            let task_result_receiver = spawn_tasks(plan.task_count(), None, move |task| {
+                // A panic is a bug in Potholes. The figure loses one run, but the app keeps running.
+                let result = catch_unwind(AssertUnwindSafe(|| plan.start_task(task).run_to_completion()));
+                (task, result.unwrap_or(FigureTaskResult::Value(f64::NAN)))
             });
-            Self { task_result_receiver, stop_requested }
+            Self { task_result_receiver }
         }
 
         pub fn drain_results_into(&self, computation: &mut FigureComputation) {
@@ -125,12 +114,6 @@ mod workers {
             if let Ok((piece, result)) = self.task_result_receiver.recv_timeout(WORKER_POLL_INTERVAL) {
                 computation.record_task_result(piece, result);
             }
-        }
-    }
-
-    impl Drop for FigureWorkerPool {
-        fn drop(&mut self) {
-            self.stop_requested.store(true, Ordering::Relaxed);
         }
     }
 }

@@ -73,58 +73,33 @@ impl BackgroundFailureForecast {
 #[cfg(not(target_arch = "wasm32"))]
 mod workers {
     use std::panic::{AssertUnwindSafe, catch_unwind};
-    use std::sync::Arc;
-    use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-    use std::sync::mpsc::{self, Receiver};
-    use std::thread;
+    use std::sync::mpsc::Receiver;
 
     use run::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
+
+    use crate::background::spawn_tasks;
 
     /// Worker threads, one per core, that replay a failing run from several points with new random seeds. The threads take the
     /// points in turn, so the failure probability estimates for all the points improve together.
     pub(super) struct ForecastWorkerPool {
         replay_outcome_receiver: Receiver<(u64, Option<bool>)>,
-        stop_requested: Arc<AtomicBool>,
     }
 
     impl ForecastWorkerPool {
         pub fn start(plan: &ForecastSamplingPlan) -> Self {
-            let (send, replay_outcome_receiver) = mpsc::channel();
-            let stop_requested = Arc::new(AtomicBool::new(false));
-            let next = Arc::new(AtomicU64::new(0));
-            let plan = Arc::new(plan.clone());
-            for _ in 0..thread::available_parallelism().map_or(1, std::num::NonZero::get) {
-                let (send, stop_requested, next, plan) =
-                    (send.clone(), stop_requested.clone(), next.clone(), plan.clone());
-                thread::spawn(move || {
-                    while !stop_requested.load(Ordering::Relaxed) {
-                        let number = next.fetch_add(1, Ordering::Relaxed);
-                        if number >= plan.continuation_count() {
-                            break;
-                        }
-                        // A panic is a bug in Potholes and says nothing about the run, so the attempt counts as inconclusive.
-                        let is_violated =
-                            catch_unwind(AssertUnwindSafe(|| plan.simulate_continuation(number)))
-                                .unwrap_or(None);
-                        if send.send((number, is_violated)).is_err() {
-                            break;
-                        }
-                    }
-                });
-            }
-            Self { replay_outcome_receiver, stop_requested }
+            let plan = plan.clone();
+            let replay_outcome_receiver = spawn_tasks(plan.continuation_count(), None, move |number| {
+                // A panic is a bug in Potholes and says nothing about the run, so the replay counts as undecided.
+                let is_violated = catch_unwind(AssertUnwindSafe(|| plan.simulate_continuation(number)));
+                (number, is_violated.unwrap_or(None))
+            });
+            Self { replay_outcome_receiver }
         }
 
         pub fn drain_results_into(&self, forecast: &mut FailureForecaster) {
             for (number, is_violated) in self.replay_outcome_receiver.try_iter() {
                 forecast.record_result(number, is_violated);
             }
-        }
-    }
-
-    impl Drop for ForecastWorkerPool {
-        fn drop(&mut self) {
-            self.stop_requested.store(true, Ordering::Relaxed);
         }
     }
 }

@@ -7,6 +7,8 @@ mod named_test;
 mod search;
 #[cfg(target_arch = "wasm32")]
 mod spare;
+#[cfg(not(target_arch = "wasm32"))]
+mod tasks;
 #[cfg(target_arch = "wasm32")]
 mod workers;
 
@@ -14,6 +16,8 @@ pub use figures::BackgroundFigureComputation;
 pub use forecast::BackgroundFailureForecast;
 pub(crate) use named_test::BackgroundTest;
 pub use search::{BackgroundFailureSearch, FailureSearchStatus, SearchAttemptCounts};
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) use tasks::spawn_tasks;
 #[cfg(target_arch = "wasm32")]
 #[doc(hidden)]
 pub use workers::offer_search_workers;

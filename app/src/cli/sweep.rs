@@ -4,10 +4,10 @@
 mod text;
 
 use std::collections::BTreeMap;
+use std::num::NonZero;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
 use ::run::sweep::{self, SeedRange, SeedResult, SweepSummary, SweepViolationRecord};
@@ -16,6 +16,7 @@ use console::{CliError, Console, truncate_for_error_message};
 use sim::Lab;
 
 use super::{EXIT_INCONCLUSIVE, EXIT_OK, external, run, wording};
+use crate::background::spawn_tasks;
 use args::{RunOutputOptions, SweepArgs};
 
 /// The pseudo-invariant ID under which a sweep reports that two runs with the same seed differed.
@@ -49,8 +50,9 @@ impl SeedShard {
         }
     }
 
-    fn nth_seed(self, index: u64) -> Option<u64> {
-        (index < self.seed_count).then(|| self.first_seed + index * self.seed_stride)
+    /// The seed at `index`, which must be below `seed_count`.
+    fn nth_seed(self, index: u64) -> u64 {
+        self.first_seed + index * self.seed_stride
     }
 }
 
@@ -100,10 +102,7 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_>) -> Resu
     let began = Instant::now();
     let interrupted = out.interrupt_flag();
     let mut reporter = SweepReporter::new(&plan.base_run, seed_shard.seed_count, args, out);
-    let workers = SweepWorkerPool::start(&plan, seed_shard, jobs);
-    let worked = reporter.receive_results(&workers.completed_seed_receiver, &interrupted);
-    workers.request_stop();
-    worked?;
+    reporter.receive_results(spawn_seeds(plan.clone(), seed_shard, jobs), &interrupted)?;
     let SweepReporter { summary, is_finished, first_failing_seed, .. } = reporter;
     if let Some(seed) = first_failing_seed {
         save_failing_seed(&plan, seed, &args.to, out)?;
@@ -161,37 +160,13 @@ fn save_failing_seed(
     run::write_output_files(&broken, &execution, None, output_options, out)
 }
 
-/// The worker threads. They are never joined, because each may be in a long run whose result is no longer needed.
-struct SweepWorkerPool {
-    completed_seed_receiver: Receiver<CompletedSeed>,
-    stop_requested: Arc<AtomicBool>,
-}
-
-impl SweepWorkerPool {
-    fn start(plan: &SweepRunTemplate, seed_shard: SeedShard, jobs: usize) -> Self {
-        let (send, completed_seed_receiver) = mpsc::channel();
-        let stop_requested = Arc::new(AtomicBool::new(false));
-        let next = Arc::new(AtomicU64::new(0));
-        let jobs = (jobs as u64).min(seed_shard.seed_count);
-        for _ in 0..jobs {
-            let (send, stop_requested, next, plan) =
-                (send.clone(), stop_requested.clone(), next.clone(), plan.clone());
-            std::thread::spawn(move || {
-                while !stop_requested.load(Ordering::Relaxed) {
-                    let index = next.fetch_add(1, Ordering::Relaxed);
-                    let Some(seed) = seed_shard.nth_seed(index) else { break };
-                    if send.send(run_seed(&plan, index, seed)).is_err() {
-                        break;
-                    }
-                }
-            });
-        }
-        Self { completed_seed_receiver, stop_requested }
-    }
-
-    fn request_stop(self) {
-        self.stop_requested.store(true, Ordering::Relaxed);
-    }
+/// Starts the shard's seeds on `jobs` threads. Dropping the receiver stops the sweep.
+fn spawn_seeds(plan: SweepRunTemplate, seed_shard: SeedShard, jobs: usize) -> Receiver<CompletedSeed> {
+    let threads = jobs.min(usize::try_from(seed_shard.seed_count).unwrap_or(usize::MAX));
+    let threads = NonZero::new(threads).unwrap_or(NonZero::<usize>::MIN);
+    spawn_tasks(seed_shard.seed_count, Some(threads), move |index| {
+        run_seed(&plan, index, seed_shard.nth_seed(index))
+    })
 }
 
 /// Runs one seed. A panic is a bug in the lab or in Potholes; it is reported with its seed, and the sweep continues.
@@ -303,7 +278,7 @@ impl<'t, 'a> SweepReporter<'t, 'a> {
     /// presses Ctrl-C or standard output is closed.
     fn receive_results(
         &mut self,
-        results: &Receiver<CompletedSeed>,
+        results: Receiver<CompletedSeed>,
         interrupted: &AtomicBool,
     ) -> Result<(), CliError> {
         while self.next_seed_index < self.total_seed_count
@@ -411,7 +386,7 @@ fn resolve_job_count(requested: Option<usize>) -> Result<usize, CliError> {
             Err(CliError::Other(format!("--jobs must be at most {MAX_PARALLEL_JOBS}")))
         }
         Some(jobs) => Ok(jobs),
-        None => Ok(std::thread::available_parallelism().map_or(1, std::num::NonZero::get)),
+        None => Ok(std::thread::available_parallelism().map_or(1, NonZero::get)),
     }
 }
 
@@ -439,7 +414,7 @@ mod tests {
             let mut all = Vec::new();
             for shard in 0..of {
                 let share = SeedShard::new(seeds, shard, of);
-                let mine: Vec<u64> = (0..).map_while(|place| share.nth_seed(place)).collect();
+                let mine: Vec<u64> = (0..share.seed_count).map(|index| share.nth_seed(index)).collect();
                 assert_eq!(
                     mine,
                     seeds.seeds_for_shard(shard, of).collect::<Vec<_>>(),

@@ -10,6 +10,7 @@ mod challenge;
 mod mutation;
 
 use challenge::Challenge;
+use rayon::iter::{ParallelBridge, ParallelIterator};
 use run::Run;
 use run::failure_search::{
     FailureSearch, SearchBudget, SearchGoal, Variation, is_excused_by_load, run_until_violation,
@@ -18,7 +19,6 @@ use sim::random::{KeyedRng, RandomPurpose};
 use sim::{ProgramSource, RunPosition};
 use std::error::Error;
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
 
 struct Mutant<'a> {
     challenge: &'a Challenge,
@@ -105,21 +105,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     let challenges = challenge::built_in()?;
     let mutants = draw(&challenges, seed, usize::try_from(count)?);
     println!("mutant\tchallenge\ttest runs\ttest events\tbreak runs\tbreak events\tline\tnew text");
-    let queue = Mutex::new(mutants.iter().enumerate());
-    let work = || {
-        let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
-        let survivors = std::iter::from_fn(next).filter_map(|(number, mutant)| {
+    let numbered = mutants.iter().enumerate().par_bridge();
+    let survivors: Vec<[Find; 2]> = numbered
+        .filter_map(|(number, mutant)| {
             hunt(mutant, events).inspect(|finds| report(number, mutant, *finds, arguments.get(3)))
-        });
-        survivors.collect::<Vec<_>>()
-    };
-    let survivors: Vec<[Find; 2]> = std::thread::scope(|scope| {
-        let cores = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
-        let workers = Vec::from_iter((0..cores).map(|_| scope.spawn(work)));
-        workers.into_iter().map(|worker| worker.join()).collect::<Result<Vec<_>, _>>()
-    })
-    .map_err(|_| "a search panicked")?
-    .concat();
+        })
+        .collect();
     let count = |is_found: fn(&[Find; 2]) -> bool| survivors.iter().filter(|finds| is_found(finds)).count();
     println!(
         "{} mutants, of which {} survive a plain run. Of those, {} fail some search: {} the challenge's tests, and {} `break`.",

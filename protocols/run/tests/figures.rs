@@ -2,6 +2,7 @@
 //! figures. `figure_tolerances.rs` compares the values with the references.
 
 #![allow(clippy::unwrap_used, reason = "helpers of tests: what fails here fails the test")]
+use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::{FigureComputation, FigurePlan, SimulatedCurve, provenance};
 use sim::figure::{CurveDataSource, Figure, FigureReproductionMethod};
@@ -20,19 +21,9 @@ pub fn figure(lab: &str, id: &str) -> (&'static dyn Lab, &'static Figure) {
 /// Computes a figure on all cores, with `runs` runs per point or the figure's default number.
 pub fn compute(lab: &'static dyn Lab, figure: &Figure, runs: Option<u64>) -> Vec<SimulatedCurve> {
     let mut making = FigureComputation::new(FigurePlan::for_figure(lab, figure, runs).unwrap());
-    let plan = making.plan().clone();
-    let cores = std::thread::available_parallelism().map_or(1, |cores| cores.get() as u64);
-    let parts = std::thread::scope(|scope| {
-        let part = |first: u64| {
-            let plan = &plan;
-            let pieces = (first..plan.task_count()).step_by(cores as usize);
-            scope.spawn(move || {
-                pieces.map(|piece| (piece, plan.start_task(piece).run_to_completion())).collect::<Vec<_>>()
-            })
-        };
-        let parts: Vec<_> = (0..cores).map(part).collect();
-        parts.into_iter().flat_map(|part| part.join().unwrap()).collect::<Vec<_>>()
-    });
+    let plan = making.plan();
+    let tasks = (0..plan.task_count()).into_par_iter();
+    let parts: Vec<_> = tasks.map(|task| (task, plan.start_task(task).run_to_completion())).collect();
     for (piece, made) in parts {
         making.record_task_result(piece, made);
     }
