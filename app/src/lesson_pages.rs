@@ -8,10 +8,10 @@ use lessons::condition::ConditionEventWindow;
 use lessons::notes::Note;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 use lessons::{Lesson, StepPhase};
+use run::export::escape_markup;
 use run::{Playback, Run};
 
 use crate::action::{LessonAction, UiAction};
-use crate::plot::svg::escape_xml;
 use crate::raster::{self, ScreenshotOptions};
 use crate::shell::App;
 use crate::state::State;
@@ -45,9 +45,9 @@ pub type PageFile = (String, Vec<u8>);
 
 fn spans_as_html(spans: &[RenderedProseSpan]) -> String {
     let html = spans.iter().map(|span| match span {
-        RenderedProseSpan::Plain(text) | RenderedProseSpan::Value(text) => escape_xml(text),
-        RenderedProseSpan::Strong(text) => format!("<strong>{}</strong>", escape_xml(text)),
-        RenderedProseSpan::Code(text) => format!("<code translate=\"no\">{}</code>", escape_xml(text)),
+        RenderedProseSpan::Plain(text) | RenderedProseSpan::Value(text) => escape_markup(text),
+        RenderedProseSpan::Strong(text) => format!("<strong>{}</strong>", escape_markup(text)),
+        RenderedProseSpan::Code(text) => format!("<code translate=\"no\">{}</code>", escape_markup(text)),
     });
     html.collect()
 }
@@ -61,7 +61,7 @@ fn paragraphs(all: &[Vec<RenderedProseSpan>]) -> String {
 
 /// Wraps `body` in a whole document. `head` has further tags for its head.
 fn document(title: &str, description: &str, head: &str, body: &str) -> Vec<u8> {
-    let (title, description) = (escape_xml(title), escape_xml(description));
+    let (title, description) = (escape_markup(title), escape_markup(description));
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -91,7 +91,7 @@ pub fn index_page(all: &[&Lesson]) -> PageFile {
         let _ = writeln!(
             body,
             "<h2>{}</h2>\n<ol>",
-            escape_xml(&crate::state::pages::home::learning_path_title(path))
+            escape_markup(&crate::state::pages::home::learning_path_title(path))
         );
         let mut on_path: Vec<_> = all.iter().filter(|lesson| lesson.path == path).collect();
         on_path.sort_by_key(|lesson| lesson.number);
@@ -100,7 +100,7 @@ pub fn index_page(all: &[&Lesson]) -> PageFile {
                 body,
                 "<li><a href=\"{}\">{}</a></li>",
                 page_name(lesson),
-                escape_xml(&lesson.title)
+                escape_markup(&lesson.title)
             );
         }
         body.push_str("</ol>\n");
@@ -112,9 +112,10 @@ pub fn index_page(all: &[&Lesson]) -> PageFile {
 fn instructions(course: &ActiveLesson, playback: &Playback) -> String {
     let mut html = paragraphs(&course.session().render_intro(playback));
     if let Some(prediction) = &course.current_step().predict {
-        let _ = writeln!(html, "<p><strong>Predict:</strong> {}</p>\n<ul>", escape_xml(&prediction.question));
+        let _ =
+            writeln!(html, "<p><strong>Predict:</strong> {}</p>\n<ul>", escape_markup(&prediction.question));
         for index in lessons::guessability::choice_display_order(course.lesson(), course.current_step()) {
-            let _ = writeln!(html, "<li>{}</li>", escape_xml(&prediction.choices[index].text));
+            let _ = writeln!(html, "<li>{}</li>", escape_markup(&prediction.choices[index].text));
         }
         html.push_str("</ul>\n");
     }
@@ -122,7 +123,7 @@ fn instructions(course: &ActiveLesson, playback: &Playback) -> String {
         let _ = writeln!(
             html,
             "<p><strong>Exercise:</strong> {}</p>",
-            escape_xml(&attempt.exercise.question()).replace('\n', "<br>\n")
+            escape_markup(&attempt.exercise.question()).replace('\n', "<br>\n")
         );
     }
     html
@@ -133,9 +134,9 @@ fn note_as_html(note: &Note, lesson: &Lesson, playback: &Playback) -> Result<Str
     let render = |text: &Paragraph| spans_as_html(&text.render(playback, ConditionEventWindow::default()));
     let mut html = "<aside>\n".to_owned();
     for id in &note.ids {
-        let _ = write!(html, "<span id=\"{}\"></span>", escape_xml(id));
+        let _ = write!(html, "<span id=\"{}\"></span>", escape_markup(id));
     }
-    let _ = writeln!(html, "<h3>{}</h3>", escape_xml(&note.title));
+    let _ = writeln!(html, "<h3>{}</h3>", escape_markup(&note.title));
     for block in &note.blocks {
         let number = block.number.map(|number| format!("<strong>{number}.</strong> ")).unwrap_or_default();
         let _ = writeln!(html, "<p>{number}{}</p>", render(&block.text));
@@ -143,8 +144,8 @@ fn note_as_html(note: &Note, lesson: &Lesson, playback: &Playback) -> Result<Str
         let _ = writeln!(
             html,
             "<p class=\"source\"><a href=\"./#{}\">{}</a>. {}</p>",
-            escape_xml(run::link::url_payload(&counterexample.play(lesson)?.shareable_link())),
-            escape_xml(&counterexample.cause(lesson)),
+            escape_markup(run::link::url_payload(&counterexample.play(lesson)?.shareable_link())),
+            escape_markup(&counterexample.cause(lesson)),
             render(&counterexample.then),
         );
     }
@@ -167,8 +168,12 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
             return Err(failed("the lesson is not open".to_owned()));
         };
         course.play_until_learner_must_act(playback).map_err(failed)?;
-        let _ =
-            writeln!(body, "<h2 id=\"{}\">{number}. {}</h2>", escape_xml(&step.id), escape_xml(&step.title));
+        let _ = writeln!(
+            body,
+            "<h2 id=\"{}\">{number}. {}</h2>",
+            escape_markup(&step.id),
+            escape_markup(&step.title)
+        );
         body.push_str(&instructions(course, playback));
         course.perform_solution(playback).map_err(failed)?;
         if course.phase() != StepPhase::Done {
@@ -180,11 +185,11 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
             reply.truth
         });
         let answer = answer.or_else(|| Some(course.attempt.as_ref()?.answer.clone()));
-        let answer = answer.map(|text| format!("<p><strong>Answer:</strong> {}</p>\n", escape_xml(&text)));
+        let answer = answer.map(|text| format!("<p><strong>Answer:</strong> {}</p>\n", escape_markup(&text)));
         let (name, [width, height]) = (format!("lesson-{id}-{number}.png"), PICTURE_SIZE);
         let alt = match step.exercise() {
             Some(_) => "The diagram of the exercise, with its solution.".to_owned(),
-            None => escape_xml(&format!("The cluster after this step. {}", app.state().narration_line())),
+            None => escape_markup(&format!("The cluster after this step. {}", app.state().narration_line())),
         };
         let _ = write!(
             body,
@@ -192,7 +197,7 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
              <p class=\"live\"><a href=\"./#lesson={id}.{number}&amp;step={}\">Try step {number} in the simulator</a></p>\n",
             answer.unwrap_or_default(),
             paragraphs(&outcome),
-            escape_xml(&step.id),
+            escape_markup(&step.id),
         );
         for note in step.notes() {
             body.push_str(&note_as_html(&note, lesson, &app.state().playback).map_err(failed)?);
@@ -205,16 +210,16 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
         }
     }
     if !lesson.say.is_empty() {
-        let _ = writeln!(body, "<h2>Takeaway</h2>\n<p>{}</p>", escape_xml(&lesson.say));
+        let _ = writeln!(body, "<h2>Takeaway</h2>\n<p>{}</p>", escape_markup(&lesson.say));
     }
     if !lesson.source.is_empty() {
-        let pieces = crate::text_format::split_at_addresses(&lesson.source).into_iter().map(escape_xml);
+        let pieces = crate::text_format::split_at_addresses(&lesson.source).into_iter().map(escape_markup);
         let linked = pieces
             .map(|it| if it.starts_with("https://") { format!("<a href=\"{it}\">{it}</a>") } else { it });
         let _ = writeln!(body, "<p class=\"source\">Sources: {}</p>", Vec::from_iter(linked).join(" "));
     }
     let preview =
-        format!("<meta property=\"og:image\" content=\"{}lesson-{id}-1.png\">\n", escape_xml(base_url));
+        format!("<meta property=\"og:image\" content=\"{}lesson-{id}-1.png\">\n", escape_markup(base_url));
     pictures.insert(0, (page_name(lesson), document(&lesson.title, &lesson.say, &preview, &body)));
     Ok(pictures)
 }
@@ -234,7 +239,7 @@ mod tests {
         for (index, step) in lesson.steps.iter().enumerate() {
             let (name, picture) = &files[index + 1];
             assert!(
-                page.contains(&escape_xml(&step.title))
+                page.contains(&escape_markup(&step.title))
                     && page.contains(name)
                     && picture.starts_with(b"\x89PNG")
             );

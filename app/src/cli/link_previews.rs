@@ -113,7 +113,7 @@ fn insert_preview_tags(
     let (_, tail) = rest.split_once(PREVIEW_TAGS_END_MARKER)?;
     let picture = format!("http://{host}/card.png?r={link}");
     let tag = |kind: &str, name: &str, text: &str| {
-        format!("<meta {kind}=\"{name}\" content=\"{}\">\n", escape_html_attribute(text))
+        format!("<meta {kind}=\"{name}\" content=\"{}\">\n", ::run::export::escape_markup(text))
     };
     let mut tags = format!("{PREVIEWS_SUPPORTED_HTML_TAG}\n");
     for (name, text) in [
@@ -136,22 +136,6 @@ fn insert_preview_tags(
         tags.push_str(&tag("name", name, text));
     }
     Some(format!("{head}{tags}{tail}"))
-}
-
-/// Escapes text for an HTML attribute.
-fn escape_html_attribute(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            '&' => safe.push_str("&amp;"),
-            '<' => safe.push_str("&lt;"),
-            '>' => safe.push_str("&gt;"),
-            '"' => safe.push_str("&quot;"),
-            c if c.is_control() => safe.push(' '),
-            c => safe.push(c),
-        }
-    }
-    safe
 }
 
 #[cfg(test)]

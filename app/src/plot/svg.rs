@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use eframe::egui::{Color32, Pos2, Rect, Vec2, pos2};
+use run::export::escape_markup;
 
 use super::chart::{Chart, ChartLayout, DataSourceByCurve, Series, Y_AXIS_LABEL_WIDTH};
 use super::scale::AxisScale;
@@ -35,7 +36,7 @@ pub fn chart_to_svg_with_sources(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {:.0} {height:.0}\" font-family=\"Inter, Helvetica, \
          sans-serif\" font-size=\"11\" role=\"img\" aria-label=\"{}\">",
         size.x,
-        escape_xml(chart.title)
+        escape_markup(chart.title)
     );
     let _ = writeln!(markup, "<rect width=\"100%\" height=\"100%\" fill=\"{ground}\"/>");
     write_axes(&mut markup, chart, &layout, palette);
@@ -93,10 +94,6 @@ fn hex_colour(colour: Color32) -> String {
     format!("#{:02x}{:02x}{:02x}", colour.r(), colour.g(), colour.b())
 }
 
-pub(crate) fn escape_xml(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
-}
-
 fn write_text(markup: &mut String, at: Pos2, anchor: &str, colour: Color32, text: &str) {
     let _ = writeln!(
         markup,
@@ -104,7 +101,7 @@ fn write_text(markup: &mut String, at: Pos2, anchor: &str, colour: Color32, text
         at.x,
         at.y + 4.0,
         hex_colour(colour),
-        escape_xml(text)
+        escape_markup(text)
     );
 }
 
