@@ -2,10 +2,12 @@
 
 use std::ffi::OsString;
 use std::io::Write;
+use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::AtomicBool;
 
 use potholes::cli::{CliEnvironment, run_with_environment};
+use tempfile::TempDir;
 
 /// The captured result of a command.
 pub struct Said {
@@ -45,26 +47,18 @@ pub fn sample_labs(labs: &sim::LabList, ids: &[&str]) -> Vec<&'static dyn sim::L
 }
 
 /// A temporary folder for one test, which is deleted when dropped.
-pub struct Folder(pub std::path::PathBuf);
+pub struct Folder(pub PathBuf, #[expect(dead_code, reason = "dropping it deletes the folder")] TempDir);
 
 impl Folder {
     /// Creates a folder with a unique name.
     pub fn new() -> Self {
-        static NEXT: AtomicU64 = AtomicU64::new(0);
-        let next = NEXT.fetch_add(1, Ordering::Relaxed);
-        let path = std::env::temp_dir().join(format!("potholes-cli-{}-{next}", std::process::id()));
-        std::fs::create_dir_all(&path).unwrap();
-        Self(path)
+        // The default prefix would make it a hidden folder.
+        let folder = TempDir::with_prefix("potholes-cli-").unwrap();
+        Self(folder.path().to_owned(), folder)
     }
 
     /// The path of a file in this folder.
     pub fn file(&self, name: &str) -> String {
         self.0.join(name).to_str().unwrap().to_owned()
-    }
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.0);
     }
 }

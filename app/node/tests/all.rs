@@ -22,7 +22,7 @@ fn program(words: &str) -> (PathBuf, Vec<String>) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/programs").join(&name);
     let program = match path.extension().and_then(|ending| ending.to_str()) {
         Some("c") => {
-            let built = std::env::temp_dir().join(format!("potholes-{}-{name}.run", std::process::id()));
+            let built = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.run"));
             assert!(Command::new("cc").arg("-o").arg(&built).arg(&path).status().unwrap().success());
             built
         }

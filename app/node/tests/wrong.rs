@@ -184,10 +184,10 @@ fn what_cannot_be_run_is_refused() {
     };
     let nothing = refused("/nowhere/program", &|_| {}).to_string();
     assert!(nothing.contains("cannot find the program /nowhere/program"), "{nothing}");
-    let file = std::env::temp_dir().join(format!("potholes-{}-no-program", std::process::id()));
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("no-program");
     std::fs::write(&file, "hello").unwrap();
     let plain = refused(file.to_str().unwrap(), &|_| {}).to_string();
-    std::fs::remove_file(&file).unwrap();
     assert!(plain.contains("cannot start") && (cfg!(not(unix)) || plain.contains("chmod +x")), "{plain}");
     let twice = refused("sh", &|plan| plan.nodes = vec!["n1".into(), "n1".into()]).to_string();
     assert!(twice.contains("must be unique"), "{twice}");

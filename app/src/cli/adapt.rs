@@ -2,13 +2,13 @@
 //!
 //! This unpacks the adapter into a temporary folder and runs its `setup` program, which is in Go so that it can parse Go.
 
-use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::{EXIT_INVALID_REQUEST, EXIT_OK};
 use args::adapt::AdaptArgs;
 use console::{CliError, Console};
+use tempfile::TempDir;
 
 macro_rules! embedded {
     ($($name:literal,)*) => { &[$(($name, include_str!(concat!("../../adapters/mit-6.5840/", $name))),)*] };
@@ -58,34 +58,15 @@ const ADAPTER_FILES: &[(&str, &str)] = embedded![
     "tester1/persister.go",
 ];
 
-/// A temporary copy of the adapter, which is deleted when dropped.
-struct UnpackedAdapter(PathBuf);
-
-impl UnpackedAdapter {
-    fn new() -> std::io::Result<Self> {
-        let mut attempt = 0;
-        let adapter = loop {
-            let folder =
-                std::env::temp_dir().join(format!("potholes-adapter-{}-{attempt}", std::process::id()));
-            match std::fs::create_dir(&folder) {
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => attempt += 1,
-                created => break created.map(|()| Self(folder))?,
-            }
-        };
-        for (name, text) in ADAPTER_FILES {
-            let file = adapter.0.join(name);
-            std::fs::create_dir_all(file.parent().unwrap_or(&adapter.0))?;
-            std::fs::write(file, text)?;
-        }
-        Ok(adapter)
+/// Writes the adapter to a temporary folder, which is deleted when it is dropped.
+fn unpack_adapter() -> std::io::Result<TempDir> {
+    let folder = TempDir::with_prefix("potholes-adapter-")?;
+    for (name, text) in ADAPTER_FILES {
+        let file = folder.path().join(name);
+        std::fs::create_dir_all(file.parent().unwrap_or(folder.path()))?;
+        std::fs::write(file, text)?;
     }
-}
-
-impl Drop for UnpackedAdapter {
-    fn drop(&mut self) {
-        // The system cleans up its temporary folder if this fails.
-        let _ = std::fs::remove_dir_all(&self.0);
-    }
+    Ok(folder)
 }
 
 /// Runs `potholes adapt`, and returns the exit code.
@@ -97,14 +78,13 @@ pub(super) fn run_adapt_command(args: &AdaptArgs, out: &mut Console<'_>) -> Resu
     if program.is_dir() {
         return Err(CliError::Other(format!("{} is a folder. Give --output a file name", program.display())));
     }
-    let adapter =
-        UnpackedAdapter::new().map_err(|error| CliError::from_file_io(&std::env::temp_dir(), error))?;
+    let adapter = unpack_adapter().map_err(|error| CliError::from_file_io(&std::env::temp_dir(), error))?;
     out.show_progress("Building with Go…");
     let setup = Command::new("go")
         .args(["run", "-trimpath", "./setup"])
         .args([absolute(&args.checkout)?, absolute(&program)?])
         .args(&args.node_options)
-        .current_dir(&adapter.0)
+        .current_dir(adapter.path())
         // The labs of 2020 need GO111MODULE=off, which students often set permanently.
         .envs([("GO111MODULE", "on"), ("GOWORK", "off"), ("CGO_ENABLED", "0"), ("GOOS", ""), ("GOARCH", "")])
         .output()
@@ -147,14 +127,14 @@ mod tests {
     #[test]
     fn every_source_file_of_the_adapter_is_embedded() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("adapters/mit-6.5840");
-        let adapter = UnpackedAdapter::new().unwrap();
+        let adapter = unpack_adapter().unwrap();
         let mut pending = vec![root.clone()];
         while let Some(path) = pending.pop() {
             let name = path.strip_prefix(&root).unwrap().to_str().unwrap();
             if path.is_dir() && name != "raft1" {
                 pending.extend(path.read_dir().unwrap().map(|entry| entry.unwrap().path()));
             } else if name.ends_with(".go") && !name.ends_with("_test.go") {
-                assert!(adapter.0.join(name).is_file(), "add {name} to ADAPTER_FILES");
+                assert!(adapter.path().join(name).is_file(), "add {name} to ADAPTER_FILES");
             }
         }
     }

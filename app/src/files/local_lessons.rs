@@ -151,12 +151,12 @@ mod tests {
 
     #[test]
     fn a_lesson_is_read_again_when_it_was_saved() {
-        let folder = std::env::temp_dir().join(format!("potholes-written-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path();
         let file = folder.join("a.md");
         fs::write(&file, LESSON).unwrap();
         assert!(matches!(load_lesson_content(&file), Ok(Some(UserLessonContent::Lessons(_)))));
-        assert!(matches!(load_lesson_content(&folder), Ok(Some(UserLessonContent::Lessons(_)))));
+        assert!(matches!(load_lesson_content(folder), Ok(Some(UserLessonContent::Lessons(_)))));
         let mut watched = FileWatcher::new(file.clone());
         assert!(watched.reload_if_changed(0.0).is_none(), "nothing was saved");
         fs::write(&file, LESSON.replace("title: T", "title: Another")).unwrap();
@@ -170,13 +170,12 @@ mod tests {
         assert!(wrong.starts_with("a.md:8: ") && wrong.contains("“until:”"), "{wrong}");
         fs::write(folder.join("b.md"), b"\x89PNG").unwrap();
         assert!(matches!(load_lesson_content(&folder.join("b.md")), Ok(None)));
-        fs::remove_dir_all(&folder).unwrap();
     }
 
     #[test]
     fn an_assignment_is_read_again_when_an_included_file_was_saved() {
-        let folder = std::env::temp_dir().join(format!("potholes-included-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path();
         let text = "---\ntitle: T\nlab: yours workload=echo\nsurvives: 1\n---\n```program main.py from a.py\n```\nEcho.\n";
         fs::write(folder.join("a.md"), text).unwrap();
         assert!(load_lesson_content(&folder.join("a.md")).unwrap_err().contains("a.py"));
@@ -187,6 +186,5 @@ mod tests {
             panic!("it was saved")
         };
         assert!(assignment.text.contains("answer = 42"));
-        fs::remove_dir_all(&folder).unwrap();
     }
 }

@@ -86,7 +86,9 @@ mod inner {
 
         #[test]
         fn saves_to_first_existing_folder() {
-            let (here, gone) = (env::temp_dir(), env::temp_dir().join("no such folder of potholes"));
+            let scratch = tempfile::tempdir().expect("a folder for the test");
+            let here = scratch.path().to_owned();
+            let gone = here.join("missing");
             let first =
                 |folders: [Option<&PathBuf>; 3]| first_existing_folder(folders.map(|folder| folder.cloned()));
             assert_eq!(first([Some(&gone), Some(&here), None]), Some(here.clone()));
@@ -96,8 +98,8 @@ mod inner {
 
         #[test]
         fn existing_files_are_not_overwritten() {
-            let folder = env::temp_dir().join(format!("potholes-files-{}", std::process::id()));
-            std::fs::create_dir_all(&folder).expect("a folder for the test");
+            let scratch = tempfile::tempdir().expect("a folder for the test");
+            let folder = scratch.path();
             let name = folder.join("a.perfetto.json");
             let name = name.to_string_lossy();
             assert!(save_user_file(&name, b"one").expect("it is new").ends_with("a.perfetto.json"));
@@ -108,7 +110,6 @@ mod inner {
             let wrong =
                 save_user_file(&folder.join("no/such/folder.svg").to_string_lossy(), b"").unwrap_err();
             assert!(wrong.contains("Could not write"), "{wrong}");
-            std::fs::remove_dir_all(&folder).expect("the test's own folder");
         }
     }
 }

@@ -188,16 +188,15 @@ fn a_harness_takes_pictures_with_it() {
 
 #[test]
 fn a_changed_word_fails_the_snapshot() {
-    let folder = std::env::temp_dir().join(format!("potholes-snapshot-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
+    let scratch = tempfile::tempdir().unwrap();
+    let folder = scratch.path();
     let shot = ScreenshotOptions { size: vec2(120.0, 30.0), ..ScreenshotOptions::default() };
     let said = |text: &str| kittest::to_rgba_image(&take_screenshot(shot, |ui| drop(ui.label(text))));
     said("n1 leads").save(folder.join("said.png")).unwrap();
-    let options = egui_kittest::SnapshotOptions::new().output_path(&folder);
+    let options = egui_kittest::SnapshotOptions::new().output_path(folder);
     let same = |text: &str| egui_kittest::try_image_snapshot_options(&said(text), "said", &options).is_ok();
     assert!(same("n1 leads"));
     // In update mode, every image is accepted.
     let updates = std::env::var_os("UPDATE_SNAPSHOTS").is_some();
     assert!(updates || !same("n2 leads"));
-    std::fs::remove_dir_all(&folder).unwrap();
 }

@@ -55,15 +55,14 @@ fn main() -> ExitCode {
         ("own_lab::bad_ids", bad_ids),
         ("own_lab::window", window),
     ];
-    let folder = std::env::temp_dir().join(format!("potholes-own-lab-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
+    let scratch = tempfile::tempdir().unwrap();
+    let folder = scratch.path();
     for (name, test) in tests {
         if filters.is_empty() || filters.iter().any(|filter| name.contains(filter)) {
-            test(&folder);
+            test(folder);
             println!("test {name} ... ok");
         }
     }
-    std::fs::remove_dir_all(folder).unwrap();
     ExitCode::SUCCESS
 }
 

@@ -124,8 +124,8 @@ fn a_run_is_exported_from_the_dialog() {
     window.run();
     window.key_press_modifiers(Modifiers::COMMAND, Key::S);
     window.run();
-    let folder = std::env::temp_dir().join(format!("potholes-export-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).expect("a folder for the test");
+    let scratch = tempfile::tempdir().expect("a folder for the test");
+    let folder = scratch.path();
     for format in ExportFormat::ALL {
         window.key_press_modifiers(Modifiers::COMMAND, Key::S);
         window.run();
@@ -155,7 +155,6 @@ fn a_run_is_exported_from_the_dialog() {
     assert!(!folder.join("backwards.svg").exists());
     let toasts = window.state().state().toasts.visible_toasts();
     assert!(toasts.iter().any(|toast| !toast.text.starts_with("Saved")), "{toasts:?}");
-    std::fs::remove_dir_all(&folder).expect("the test's own folder");
 }
 
 /// A run that loses a write: a leader that acknowledges without a majority is partitioned, and then the partition heals.

@@ -97,7 +97,8 @@ mod tests {
 
     #[test]
     fn seeds_and_hashes_can_be_recorded_in_a_new_folder() {
-        let folder = std::env::temp_dir().join(format!("potholes-records-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path();
         let records = GoldenFilesFolder::in_folder(folder.join("new").to_str().unwrap().to_owned().leak());
         let lab = catalog::lab("snapshot").unwrap();
         let pothole = &lab.potholes()[0];
@@ -107,6 +108,5 @@ mod tests {
         assert_eq!(records.read_bug_triggering_seed(lab, pothole), Some(7));
         crate::hashes::update_trace_hashes(&[lab], records);
         crate::hashes::assert_golden_trace_hashes_match(lab, records);
-        std::fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -171,9 +171,9 @@ mod tests {
     fn one_form_serves_all() {
         // “hello” as an uncompressed Brotli block.
         const SMALL: &[u8] = &[0x0b, 0x02, 0x80, b'h', b'e', b'l', b'l', b'o', 0x03];
-        let folder = std::env::temp_dir().join(format!("potholes-files-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
-        let files = StaticFiles::in_folder(&folder);
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path();
+        let files = StaticFiles::in_folder(folder);
         assert!(!files.has_index_html());
         fs::write(folder.join("index.html.br"), SMALL).unwrap();
         fs::write(folder.join("b.txt"), "plain").unwrap();
@@ -198,6 +198,5 @@ mod tests {
         flate2::read::GzDecoder::new(&*small).read_to_string(&mut plain).unwrap();
         assert_eq!((plain.as_str(), coding), ("hello", Some("gzip")));
         assert!(Arc::ptr_eq(&small, &form(false, true).0), "packed once");
-        fs::remove_dir_all(&folder).unwrap();
     }
 }

@@ -331,31 +331,28 @@ crate::deprecated::aliases!(crate);
 mod tests {
     use std::fs;
     use std::io::Read;
-    use std::path::PathBuf;
     use std::sync::atomic::AtomicU32;
 
     use super::*;
 
     /// A server on a temporary folder, with a secret file just outside that folder.
     struct Website {
-        base: PathBuf,
         server: Server,
+        base: tempfile::TempDir,
     }
 
     impl Website {
         fn new() -> Self {
-            static NEXT: AtomicU32 = AtomicU32::new(0);
-            let number = NEXT.fetch_add(1, Ordering::SeqCst);
-            let base = std::env::temp_dir().join(format!("potholes-http-{}-{number}", std::process::id()));
-            let folder = base.join("dist");
+            let base = tempfile::tempdir().unwrap();
+            let folder = base.path().join("dist");
             fs::create_dir_all(&folder).unwrap();
-            fs::write(base.join("secret.txt"), "secret").unwrap();
+            fs::write(base.path().join("secret.txt"), "secret").unwrap();
             fs::write(folder.join("index.html"), "<p>page").unwrap();
             fs::write(folder.join("a.wasm"), "plain").unwrap();
             fs::write(folder.join("a.wasm.br"), "small").unwrap();
             fs::write(folder.join(".hidden"), "hidden").unwrap();
             let server = Server::start_on_localhost(&folder, 0).unwrap();
-            Self { base, server }
+            Self { server, base }
         }
 
         fn ask(&self, request: &str) -> String {
@@ -368,12 +365,6 @@ mod tests {
 
         fn get(&self, target: &str, headers: &str) -> String {
             self.ask(&format!("GET {target} HTTP/1.1\r\nHost: localhost\r\n{headers}\r\n"))
-        }
-    }
-
-    impl Drop for Website {
-        fn drop(&mut self) {
-            let _ = fs::remove_dir_all(&self.base);
         }
     }
 
@@ -395,7 +386,7 @@ mod tests {
     fn only_the_manual_has_subfolders() {
         let site = Website::new();
         for file in ["manual/index.html", "manual/css/a.css", "manual/.hidden", "other/a.css"] {
-            let path = site.base.join("dist").join(file);
+            let path = site.base.path().join("dist").join(file);
             fs::create_dir_all(path.parent().unwrap()).unwrap();
             fs::write(path, file).unwrap();
         }
@@ -416,7 +407,8 @@ mod tests {
     #[test]
     fn only_the_current_version_is_cached_forever() {
         let site = Website::new();
-        fs::write(site.base.join("dist/index.html"), "<script src=\"page.js?v=0123\"></script>").unwrap();
+        fs::write(site.base.path().join("dist/index.html"), "<script src=\"page.js?v=0123\"></script>")
+            .unwrap();
         assert!(site.get("/a.wasm?v=0123", "").contains("immutable"));
         for target in
             ["/a.wasm?v=012", "/a.wasm?v=01234", "/a.wasm?v=", "/a.wasm", "/?v=0123", "/index.html?v=0123"]
@@ -435,7 +427,7 @@ mod tests {
         assert!(again.starts_with("HTTP/1.1 304") && again.ends_with("\r\n\r\n"), "{again}");
         let other_coding = site.get("/a.wasm", &format!("{condition}Accept-Encoding: br\r\n"));
         assert!(other_coding.ends_with("small"), "{other_coding}");
-        fs::write(site.base.join("dist/a.wasm"), "newer").unwrap();
+        fs::write(site.base.path().join("dist/a.wasm"), "newer").unwrap();
         assert!(site.get("/a.wasm", &condition).ends_with("newer"));
     }
 
@@ -535,7 +527,7 @@ mod tests {
     fn gzip_goes_to_whoever_takes_no_brotli() {
         let site = Website::new();
         let text = "let a = 1;\n".repeat(500);
-        fs::write(site.base.join("dist/a.js"), &text).unwrap();
+        fs::write(site.base.path().join("dist/a.js"), &text).unwrap();
         for _ in 0..2 {
             let mut stream = TcpStream::connect(site.server.address).unwrap();
             stream.write_all(b"GET /a.js HTTP/1.1\r\nAccept-Encoding: gzip, deflate\r\n\r\n").unwrap();
@@ -594,7 +586,7 @@ mod tests {
             let made = GeneratedResponse { name: "made.html".to_owned(), bytes: said.into_bytes() };
             asked.query.starts_with("r=2").then_some(made)
         };
-        let files = StaticFiles::in_folder(site.base.join("dist"));
+        let files = StaticFiles::in_folder(site.base.path().join("dist"));
         let made = super::Website { maker: Box::new(maker), ..super::Website::static_only(files) };
         let server = Server::start_on_address(made, Ipv4Addr::LOCALHOST, 0).unwrap();
         let get = |target: &str| {
@@ -652,7 +644,7 @@ mod tests {
     #[test]
     fn a_stopped_server_is_gone_and_another_takes_its_place() {
         let site = Website::new();
-        let folder = site.base.join("dist");
+        let folder = site.base.path().join("dist");
         let server = Server::start_on_localhost(&folder, 0).unwrap();
         let (address, port) = (server.address, server.port());
         drop(server);

@@ -257,9 +257,10 @@ mod tests {
 
     #[test]
     fn slow_work_is_done_once() {
-        let target = env::temp_dir().join(format!("potholes-kept-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let target = scratch.path();
         let workspace =
-            Workspace { root: target.clone(), target_dir: target.clone(), dist_dir: target.clone() };
+            Workspace { root: target.to_owned(), target_dir: target.to_owned(), dist_dir: target.to_owned() };
         let first = load_or_compute_bytes(&workspace, "br", "twice", b"ab", || Ok(b"abab".to_vec())).unwrap();
         let again =
             load_or_compute_bytes(&workspace, "br", "twice", b"ab", || panic!("worked again")).unwrap();
@@ -267,6 +268,5 @@ mod tests {
         let other =
             load_or_compute_bytes(&workspace, "br", "thrice", b"ab", || Ok(b"ababab".to_vec())).unwrap();
         assert_ne!(first, other);
-        fs::remove_dir_all(&target).unwrap();
     }
 }

@@ -5,6 +5,8 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::error::{Error, Result};
+
 /// The folders the tool works in.
 pub struct Workspace {
     /// The root of the workspace.
@@ -58,6 +60,12 @@ pub fn install_npm_package(npm: &Path, package: &str, folder: &Path) -> std::res
         .output()
         .map_err(|error| format!("cannot start npm: {error}"))?;
     if output.status.success() { Ok(()) } else { Err(format!("npm could not download {package}")) }
+}
+
+/// Creates a folder that is deleted when it is dropped. Its name starts with `potholes-` and `purpose`.
+pub fn temporary_folder(purpose: &str) -> Result<tempfile::TempDir> {
+    tempfile::TempDir::with_prefix(format!("potholes-{purpose}-"))
+        .map_err(Error::for_file_operation("making a folder in", &std::env::temp_dir()))
 }
 
 #[cfg(test)]

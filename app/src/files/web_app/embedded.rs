@@ -1,7 +1,7 @@
 //! The copy of the web app and the manual that is inside a packaged executable.
 //!
 //! Installers such as uv and `cargo binstall` copy the executable away from the files around it, so it carries its own. They are
-//! unpacked into the user's cache folder, because the browser opens the manual from disk.
+//! unpacked into the user's cache folder, because the browser and the server read them from disk.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
@@ -67,12 +67,14 @@ fn ensure_file(path: &Path, contents: &[u8]) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use tempfile::TempDir;
+
     use super::*;
 
     const APP: &[EmbeddedFile] = &[("index.html.br", b"page"), ("manual/css/book.css", b"style")];
 
-    fn cache_folder(test: &str) -> PathBuf {
-        std::env::temp_dir().join(format!("potholes café {test}-{}", std::process::id()))
+    fn cache_folder() -> TempDir {
+        TempDir::with_prefix("potholes café ").unwrap()
     }
 
     fn assert_unpacked(folder: &Path, files: &[EmbeddedFile]) {
@@ -83,44 +85,39 @@ mod tests {
 
     #[test]
     fn missing_and_damaged_files_are_restored() {
-        let cache = cache_folder("restored");
-        let folder = unpack_under(&cache, APP).unwrap();
+        let cache = cache_folder();
+        let folder = unpack_under(cache.path(), APP).unwrap();
         assert_unpacked(&folder, APP);
         fs::write(folder.join("index.html.br"), "PAGE").unwrap();
         fs::remove_dir_all(folder.join("manual")).unwrap();
-        assert_eq!(unpack_under(&cache, APP).unwrap(), folder);
+        assert_eq!(unpack_under(cache.path(), APP).unwrap(), folder);
         assert_unpacked(&folder, APP);
         assert_eq!(fs::read_dir(&folder).unwrap().count(), 2, "no partial file is left");
-        fs::remove_dir_all(&cache).unwrap();
     }
 
     #[test]
     fn an_intact_file_is_not_written_again() {
-        let cache = cache_folder("intact");
-        let page = unpack_under(&cache, APP).unwrap().join("index.html.br");
+        let cache = cache_folder();
+        let page = unpack_under(cache.path(), APP).unwrap().join("index.html.br");
         let long_ago = std::time::UNIX_EPOCH + std::time::Duration::from_secs(1_000_000_000);
         fs::File::options().write(true).open(&page).unwrap().set_modified(long_ago).unwrap();
-        unpack_under(&cache, APP).unwrap();
+        unpack_under(cache.path(), APP).unwrap();
         assert_eq!(fs::metadata(&page).unwrap().modified().unwrap(), long_ago);
-        fs::remove_dir_all(&cache).unwrap();
     }
 
     #[test]
     fn two_builds_do_not_overwrite_each_other() {
-        let cache = cache_folder("builds");
+        let cache = cache_folder();
         let newer: &[EmbeddedFile] = &[("index.html.br", b"newer page"), APP[1]];
-        let folders = [APP, newer].map(|files| unpack_under(&cache, files).unwrap());
+        let folders = [APP, newer].map(|files| unpack_under(cache.path(), files).unwrap());
         assert_unpacked(&folders[0], APP);
         assert_unpacked(&folders[1], newer);
-        fs::remove_dir_all(&cache).unwrap();
     }
 
     #[test]
     fn a_cache_that_cannot_be_written_is_named_in_the_error() {
-        let cache = cache_folder("blocked");
-        fs::write(&cache, "a file, not a folder").unwrap();
-        let message = unpack_under(&cache, APP).unwrap_err().to_string();
-        fs::remove_file(&cache).unwrap();
-        assert!(message.contains(&cache.display().to_string()), "{message}");
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let message = unpack_under(file.path(), APP).unwrap_err().to_string();
+        assert!(message.contains(&file.path().display().to_string()), "{message}");
     }
 }

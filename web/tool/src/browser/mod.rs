@@ -14,14 +14,14 @@ use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::rc::Rc;
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
-use std::{env, fs, process, thread};
+use std::{env, fs, thread};
 
 use serde_json::{Value, json};
+use tempfile::TempDir;
 
 use crate::error::{Error, Result};
-use crate::workspace::find_on_path;
+use crate::workspace::{find_on_path, temporary_folder};
 use devtools::DevToolsConnection;
 use page::Page;
 
@@ -67,8 +67,7 @@ pub fn find_chromium() -> Option<PathBuf> {
 
 /// A running Chromium. Dropping it stops the process and deletes its profile.
 pub struct Browser {
-    chromium_process: Child,
-    profile_dir: PathBuf,
+    chromium: ChromiumProcess,
     connection: Rc<RefCell<DevToolsConnection>>,
 }
 
@@ -112,15 +111,12 @@ impl Browser {
     /// # Errors
     /// Fails if it does not start or the DevTools connection fails.
     pub fn start(chromium: &Path, extra_flags: &[&str]) -> Result<Self> {
-        static NEXT_PROFILE_NUMBER: AtomicU32 = AtomicU32::new(0);
-        let number = NEXT_PROFILE_NUMBER.fetch_add(1, Ordering::SeqCst);
-        let profile_dir = env::temp_dir().join(format!("potholes-browser-{}-{number}", process::id()));
-        fs::create_dir_all(&profile_dir).map_err(Error::for_file_operation("making", &profile_dir))?;
-        let chromium_process = Command::new(chromium)
+        let profile_dir = temporary_folder("browser")?;
+        let child = Command::new(chromium)
             .args(CHROMIUM_FLAGS)
             .args(extra_flags)
             .arg("--remote-debugging-port=0")
-            .arg(format!("--user-data-dir={}", profile_dir.display()))
+            .arg(format!("--user-data-dir={}", profile_dir.path().display()))
             .arg("about:blank")
             .stdin(Stdio::null())
             .stdout(Stdio::null())
@@ -130,12 +126,10 @@ impl Browser {
                 program: chromium.display().to_string(),
                 how: error.to_string(),
             })?;
-        // This guard kills the child if any of the following steps fails.
-        let mut starting = BrowserStartupGuard { chromium_process: Some(chromium_process), profile_dir };
-        let address = starting.wait_for_devtools_address()?;
+        let mut chromium = ChromiumProcess { child, profile_dir };
+        let address = chromium.wait_for_devtools_address()?;
         let wire = DevToolsConnection::connect(&address)?;
-        let (chromium_process, profile_dir) = starting.into_process_and_profile_dir()?;
-        Ok(Self { chromium_process, profile_dir, connection: Rc::new(RefCell::new(wire)) })
+        Ok(Self { chromium, connection: Rc::new(RefCell::new(wire)) })
     }
 
     /// Opens a tab with fresh storage, as for a first-time visitor.
@@ -179,29 +173,22 @@ impl Drop for Browser {
         // A graceful shutdown also stops Chromium's helper processes.
         let _ = self.call_devtools("Browser.close", json!({}));
         let deadline = Instant::now() + Duration::from_secs(5);
-        while Instant::now() < deadline && !matches!(self.chromium_process.try_wait(), Ok(Some(_))) {
+        while Instant::now() < deadline && !matches!(self.chromium.child.try_wait(), Ok(Some(_))) {
             thread::sleep(Duration::from_millis(20));
         }
-        clean_up_chromium_process(&mut self.chromium_process, &self.profile_dir);
     }
 }
 
-fn clean_up_chromium_process(chromium_process: &mut Child, profile_dir: &Path) {
-    let _ = chromium_process.kill();
-    let _ = chromium_process.wait();
-    let _ = fs::remove_dir_all(profile_dir);
+/// Chromium's process and its profile. Dropping it kills the process, and then deletes the profile.
+struct ChromiumProcess {
+    child: Child,
+    profile_dir: TempDir,
 }
 
-/// A Chromium that has not yet reported its DevTools address. Dropping it kills the process.
-struct BrowserStartupGuard {
-    chromium_process: Option<Child>,
-    profile_dir: PathBuf,
-}
-
-impl BrowserStartupGuard {
+impl ChromiumProcess {
     /// Waits for Chromium to write its DevTools port and path into its profile folder, and returns them as `127.0.0.1:port/path`.
     fn wait_for_devtools_address(&mut self) -> Result<String> {
-        let file = self.profile_dir.join("DevToolsActivePort");
+        let file = self.profile_dir.path().join("DevToolsActivePort");
         let deadline = Instant::now() + STARTUP_TIMEOUT;
         loop {
             if let Ok(text) = fs::read_to_string(&file)
@@ -210,9 +197,7 @@ impl BrowserStartupGuard {
             {
                 return Ok(format!("127.0.0.1:{port}{}", path.trim_end()));
             }
-            if let Some(child) = &mut self.chromium_process
-                && let Ok(Some(status)) = child.try_wait()
-            {
+            if let Ok(Some(status)) = self.child.try_wait() {
                 return Err(Error::BrowserTestFailed(format!(
                     "the browser exited during startup ({status})"
                 )));
@@ -226,20 +211,11 @@ impl BrowserStartupGuard {
             thread::sleep(Duration::from_millis(20));
         }
     }
-
-    fn into_process_and_profile_dir(mut self) -> Result<(Child, PathBuf)> {
-        let child = self
-            .chromium_process
-            .take()
-            .ok_or_else(|| Error::BrowserTestFailed("the browser is no longer running".to_owned()))?;
-        Ok((child, self.profile_dir.clone()))
-    }
 }
 
-impl Drop for BrowserStartupGuard {
+impl Drop for ChromiumProcess {
     fn drop(&mut self) {
-        if let Some(child) = &mut self.chromium_process {
-            clean_up_chromium_process(child, &self.profile_dir);
-        }
+        let _ = self.child.kill();
+        let _ = self.child.wait();
     }
 }

@@ -174,13 +174,12 @@ mod tests {
 
     #[test]
     fn a_page_without_small_forms_is_refused() {
-        let folder = std::env::temp_dir().join(format!("potholes-packed-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
-        assert!(matches!(collect_brotli_files(&folder), Err(Error::WebAppNotBuilt(_))));
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path();
+        assert!(matches!(collect_brotli_files(folder), Err(Error::WebAppNotBuilt(_))));
         fs::write(folder.join("index.html"), "page").unwrap();
-        assert!(collect_brotli_files(&folder).unwrap_err().to_string().contains("--quick"));
+        assert!(collect_brotli_files(folder).unwrap_err().to_string().contains("--quick"));
         fs::write(folder.join("index.html.br"), "small").unwrap();
-        assert_eq!(collect_brotli_files(&folder).unwrap().files().count(), 1);
-        fs::remove_dir_all(&folder).unwrap();
+        assert_eq!(collect_brotli_files(folder).unwrap().files().count(), 1);
     }
 }

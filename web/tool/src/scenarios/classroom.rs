@@ -3,7 +3,7 @@
 use std::io::{self, BufRead, BufReader};
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
-use std::process::{self, Child, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{env, fs};
 
@@ -104,15 +104,14 @@ pub(super) struct Class {
     _server: KillOnDropServerProcess,
     /// The server exits when its output is closed.
     _output: Option<BufReader<ChildStdout>>,
-    folder: TemporaryFolder,
+    folder: tempfile::TempDir,
 }
 
 impl Class {
     pub fn start(env: &TestEnvironment<'_>, assignment: &str) -> Result<Self> {
         let program = build_desktop_executable(env.workspace_root())?;
-        let folder = TemporaryFolder(env::temp_dir().join(format!("potholes-class-{}", process::id())));
-        let (homework, collected) = (folder.0.join(HOMEWORK_FILE), folder.0.join(COLLECTED_FOLDER));
-        fs::create_dir_all(&folder.0).map_err(Error::for_file_operation("making", &folder.0))?;
+        let folder = workspace::temporary_folder("class")?;
+        let (homework, collected) = (folder.path().join(HOMEWORK_FILE), folder.path().join(COLLECTED_FOLDER));
         fs::write(&homework, assignment).map_err(Error::for_file_operation("writing", &homework))?;
         let failed = |error: io::Error| Error::BrowserTestFailed(format!("{}: {error}", program.display()));
         let mut command = Command::new(&program);
@@ -130,22 +129,13 @@ impl Class {
     /// What `potholes grade --json` says about each submission.
     pub fn grade(&self) -> Result<Vec<Value>> {
         let mut grading = Command::new(&self.program);
-        grading.arg("grade").arg("--assignment").arg(self.folder.0.join(HOMEWORK_FILE));
-        grading.arg(self.folder.0.join(COLLECTED_FOLDER)).arg("--json");
+        grading.arg("grade").arg("--assignment").arg(self.folder.path().join(HOMEWORK_FILE));
+        grading.arg(self.folder.path().join(COLLECTED_FOLDER)).arg("--json");
         let marks = grading.output().map_err(Error::for_file_operation("running", &self.program))?.stdout;
         Ok(String::from_utf8_lossy(&marks)
             .lines()
             .filter_map(|line| serde_json::from_str(line).ok())
             .collect())
-    }
-}
-
-/// A folder that is deleted when this is dropped.
-struct TemporaryFolder(PathBuf);
-
-impl Drop for TemporaryFolder {
-    fn drop(&mut self) {
-        drop(fs::remove_dir_all(&self.0));
     }
 }
 

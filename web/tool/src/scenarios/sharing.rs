@@ -171,32 +171,26 @@ fn reports_storage_quota_exceeded(env: &TestEnvironment<'_>) -> Result<()> {
 
 fn export_downloads_file(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
-    let folder = std::env::temp_dir().join(format!("potholes-download-{}", std::process::id()));
-    fs::create_dir_all(&folder).map_err(Error::for_file_operation("making", &folder))?;
-    let arrived = || -> Result<()> {
-        page.set_download_folder(&folder)?;
-        page.press_key("s", CTRL_MODIFIER)?;
-        page.click_on("Save")?;
-        let deadline = std::time::Instant::now() + UI_RESPONSE_TIMEOUT;
-        while std::time::Instant::now() < deadline {
-            let files =
-                fs::read_dir(&folder).map_err(Error::for_file_operation("reading", &folder))?.flatten();
-            let whole =
-                |path: std::path::PathBuf| fs::read(path).is_ok_and(|bytes| bytes.ends_with(b"</svg>\n"));
-            if files
-                .map(|file| file.path())
-                .filter(|path| path.extension().is_some_and(|end| end == "svg"))
-                .any(whole)
-            {
-                return Ok(());
-            }
-            thread::sleep(Duration::from_millis(50));
+    let folder = crate::workspace::temporary_folder("download")?;
+    let folder = folder.path();
+    page.set_download_folder(folder)?;
+    page.press_key("s", CTRL_MODIFIER)?;
+    page.click_on("Save")?;
+
+    let deadline = std::time::Instant::now() + UI_RESPONSE_TIMEOUT;
+    while std::time::Instant::now() < deadline {
+        let files = fs::read_dir(folder).map_err(Error::for_file_operation("reading", folder))?.flatten();
+        let whole = |path: std::path::PathBuf| fs::read(path).is_ok_and(|bytes| bytes.ends_with(b"</svg>\n"));
+        if files
+            .map(|file| file.path())
+            .filter(|path| path.extension().is_some_and(|end| end == "svg"))
+            .any(whole)
+        {
+            return Ok(());
         }
-        Err(Error::BrowserTestFailed("no file arrived".to_owned()))
-    };
-    let outcome = arrived();
-    fs::remove_dir_all(&folder).map_err(Error::for_file_operation("removing", &folder))?;
-    outcome
+        thread::sleep(Duration::from_millis(50));
+    }
+    Err(Error::BrowserTestFailed("no file arrived".to_owned()))
 }
 
 fn respects_reduced_motion(env: &TestEnvironment<'_>) -> Result<()> {
