@@ -373,8 +373,9 @@ fn show_about_entry(ui: &mut Ui, actions: &mut Vec<UiAction>) {
 }
 
 fn show_manual_entry(ui: &mut Ui) {
-    if let Some(url) = web_app::manual_url()
+    if web_app::has_manual()
         && ui.button("Manual").clicked()
+        && let Some(url) = web_app::manual_url()
     {
         ui.ctx().open_url(OpenUrl::new_tab(url));
         ui.close();
@@ -487,6 +488,9 @@ pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &m
 
 /// Opens what the verdict badge reports. A failure that violates no guarantee is one that the open problem defines.
 fn details_action(state: &State, verdict: Verdict) -> UiAction {
+    if let Some((_, tab)) = state.failed_test_headline() {
+        return UiAction::ShowTab(tab);
+    }
     let is_about_task = match state.playback.harm() {
         None => verdict == Verdict::Violated && state.assignment.is_some(),
         Some(harm) => harm.is_failure() && state.is_puzzle_goal_unmet(),

@@ -186,17 +186,15 @@ fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<U
 }
 
 fn show_manual_link(ui: &mut Ui) {
-    match web_app::manual_url() {
-        Some(url) if widgets::text_link(ui, "Read the manual").clicked() => {
-            ui.ctx().open_url(OpenUrl::new_tab(url))
-        }
-        Some(_) => {}
-        None => {
-            ui.label(theme::muted_text(
-                ui,
-                "This build has no manual. Read it in web/manual in Potholes' source, or install a package.",
-            ));
-        }
+    if !web_app::has_manual() {
+        ui.label(theme::muted_text(
+            ui,
+            "This build has no manual. Read it in web/manual in Potholes' source, or install a package.",
+        ));
+    } else if widgets::text_link(ui, "Read the manual").clicked()
+        && let Some(url) = web_app::manual_url()
+    {
+        ui.ctx().open_url(OpenUrl::new_tab(url));
     }
 }
 
