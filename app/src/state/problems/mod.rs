@@ -2,6 +2,7 @@
 
 pub mod assignment;
 pub(crate) mod attempt;
+mod build_id;
 mod choices;
 pub(crate) mod handout;
 pub(crate) mod investigation;

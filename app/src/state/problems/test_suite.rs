@@ -4,12 +4,12 @@ use std::collections::VecDeque;
 
 use lessons::Assignment;
 use lessons::assignment::named_tests::NamedTest;
-use lessons::assignment::test_runner::{TestOutcome, TestResult};
+use lessons::assignment::test_result::{TestOutcome, TestResult};
 use run::Run;
-use run::failure_search::GENERATOR_VERSION;
 use serde::{Deserialize, Serialize};
 use sim::ProgramSource;
 
+use super::build_id::BUILD_ID;
 use super::record::digest;
 use crate::background::BackgroundTest;
 
@@ -28,7 +28,7 @@ pub(crate) struct TestSuite {
 #[derive(Clone)]
 struct Subject {
     program: ProgramSource,
-    /// A digest of all that a result depends on: the program, the assignment and the version of Potholes.
+    /// A digest of all that a result depends on: the program, the assignment and the build of Potholes.
     stamp: String,
 }
 
@@ -99,7 +99,7 @@ impl TestSuite {
     pub(super) fn set_program(&mut self, edited: ProgramSource, assignment: &Assignment, task: &str) {
         // If the files exceed a limit, each test reports that.
         let program = assignment.with_supplied_files(&edited).unwrap_or_else(|_| edited.clone());
-        let stamp = digest(&(env!("CARGO_PKG_VERSION"), GENERATOR_VERSION, task, program.text()));
+        let stamp = digest(&(BUILD_ID.as_str(), task, program.text()));
         (self.subject, self.edited) = (Subject { program, stamp }, Some(edited));
     }
 

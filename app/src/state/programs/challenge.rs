@@ -102,6 +102,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use lessons::{Assignment, StepPhase};
+    use run::failure_search::SearchGoal;
     use sim::{RunPosition, Time};
 
     use super::*;
