@@ -54,9 +54,9 @@ impl Requests for StatelessClient {
                 context.report_fact(Fact::Answered { node: from });
                 client.complete_request(pending.id, OperationOutcome::Ok, None, from, context);
             }
-            Message::OutOfService { number }
-                if client.outstanding_request_for_response(number, context).is_some() =>
-            {
+            Message::OutOfService { number } => {
+                let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
+                context.describe_response(pending.id, format_args!("{from} is out of service"));
                 context.report_fact(Fact::TurnedAway { node: from });
                 // Pause briefly, so that a client that every server rejects does not retry in a tight loop.
                 context.set_timer(Timer::ClientRetry, Span::millis(50));

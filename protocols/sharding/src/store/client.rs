@@ -129,6 +129,7 @@ impl Requests for ClientState {
                 // This attempt had no effect, but an earlier one may have, so retry with a newer map instead of failing.
                 let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
                 let text = pending.request.ask.to_string().into();
+                context.describe_response(pending.id, format_args!("{from} does not own the shard"));
                 context.report_fact(Fact::Astray { text, node: from });
                 client.memory.got_wrong_server_response = true;
                 context.rule("refresh", || {
