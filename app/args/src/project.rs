@@ -3,12 +3,12 @@
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 
 const INIT_ABOUT: &str =
     "Write a folder in which to work on a stage of the project, or on another assignment";
 const INIT_EXAMPLE: &str = "\
-It never overwrites a file.
+It never overwrites a file. If that keeps one of your own files from being copied, it exits with 2.
 
 Examples:
   potholes init exactly-once
@@ -17,12 +17,13 @@ Examples:
 const TEST_ABOUT: &str = "Run an assignment's tests on the program in a folder that `potholes init` wrote";
 const TEST_EXAMPLE: &str = "\
 Each failing run is saved in the folder's .potholes, with a command that opens it in the debugger.
+pytest's -s, -r, --capture, --color, --tb, --no-header and --disable-warnings are accepted, and have no effect.
 
 Exit codes:
   0  Every test passed
   1  A test failed
   2  The arguments or the input were invalid, or Ctrl-C stopped the tests
-  3  No test failed, but one was inconclusive
+  3  No test failed, but one was undecided
   5  No test was selected
 
 Examples:
@@ -65,6 +66,9 @@ pub struct TestArgs {
     /// Run only the tests that failed last time, or all of them if none did.
     #[arg(long, visible_alias = "lf")]
     pub last_failed: bool,
+    /// Run the tests that failed last time first, and then the others.
+    #[arg(long, visible_alias = "ff")]
+    pub failed_first: bool,
     /// Stop at the first failure.
     #[arg(short = 'x', long)]
     pub exitfirst: bool,
@@ -72,10 +76,10 @@ pub struct TestArgs {
     #[arg(long, value_name = "N", conflicts_with = "exitfirst")]
     pub maxfail: Option<NonZeroUsize>,
     /// Print only the failures and the summary.
-    #[arg(short, long, overrides_with = "quiet")]
+    #[arg(short, long)]
     pub quiet: bool,
     /// Also print each test's points and the number of events that it simulated.
-    #[arg(short, long, overrides_with = "verbose", conflicts_with = "quiet")]
+    #[arg(short, long, conflicts_with = "quiet")]
     pub verbose: bool,
     /// List the tests without running them. With -v, also describe what each one does.
     #[arg(long, visible_alias = "collect-only", alias = "co")]
@@ -86,9 +90,31 @@ pub struct TestArgs {
     /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
-    /// Number of tests to run in parallel [default: the number of CPU cores]
-    #[arg(short = 'n', long, value_name = "N")]
+    /// Number of tests to run in parallel [default: auto, the number of CPU cores]
+    #[arg(short = 'n', long, value_name = "N", value_parser = parse_jobs)]
     pub jobs: Option<NonZeroUsize>,
+}
+
+fn parse_jobs(text: &str) -> Result<NonZeroUsize, &'static str> {
+    match text {
+        "auto" => Ok(std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN)),
+        _ => text.parse().map_err(|_| "give a positive number, or auto"),
+    }
+}
+
+/// pytest's options for the look of its report. People type them out of habit, and they cannot change a result.
+fn ignored_pytest_options() -> [Arg; 7] {
+    let flag = |id| Arg::new(id).action(ArgAction::SetTrue);
+    [
+        flag("no-capture").short('s'),
+        flag("no-header").long("no-header"),
+        flag("disable-warnings").long("disable-warnings"),
+        Arg::new("capture").long("capture"),
+        Arg::new("color").long("color"),
+        Arg::new("report-chars").short('r'),
+        Arg::new("tb").long("tb"),
+    ]
+    .map(|option| option.hide(true))
 }
 
 impl InitArgs {
@@ -110,5 +136,10 @@ pub(crate) fn init_command() -> Command {
 }
 
 pub(crate) fn test_command() -> Command {
-    TestArgs::augment_args(Command::new("test")).about(TEST_ABOUT).long_about(None).after_help(TEST_EXAMPLE)
+    TestArgs::augment_args(Command::new("test"))
+        .args(ignored_pytest_options())
+        .args_override_self(true)
+        .about(TEST_ABOUT)
+        .long_about(None)
+        .after_help(TEST_EXAMPLE)
 }

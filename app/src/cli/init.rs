@@ -8,14 +8,14 @@ use ::lessons::assignment::scheme::format_points;
 use ::lessons::assignment::variants::personalize;
 use ::lessons::project::STAGES;
 use args::project::InitArgs;
-use console::program_folder::{ASSIGNMENT_FILE, PYTHON_MODULE_FILE};
+use console::program_folder::{ASSIGNMENT_FILE, PYTHON_MODULE_FILE, read_file};
 use console::{CliError, Console, Table, atomic_write};
 use sim::code::Language;
 use sim::code::files::{self, ProgramFile};
 
 use super::assignment_source::{AssignmentSource, read_assignment};
 use super::wording::shell_quoted;
-use super::{EXIT_OK, handout, run_spec};
+use super::{EXIT_OK, handout};
 
 /// The subfolder for the starter files that a student's earlier work replaces.
 const REPLACED_STARTERS_FOLDER: &str = "starter";
@@ -36,11 +36,13 @@ struct PlannedFile {
     path: PathBuf,
     text: String,
     remark: &'static str,
+    /// Whether the file is the student's own work, rather than part of the assignment.
+    is_own: bool,
 }
 
 impl PlannedFile {
     fn new(path: impl Into<PathBuf>, text: &str, remark: &'static str) -> Self {
-        Self { path: path.into(), text: text.to_owned(), remark }
+        Self { path: path.into(), text: text.to_owned(), remark, is_own: false }
     }
 }
 
@@ -81,17 +83,44 @@ pub(super) fn run_init_command(args: &InitArgs, out: &mut Console<'_>) -> Result
     let folder = args.folder.clone().unwrap_or_else(|| source.name.into());
     ensure_no_other_assignment(&folder, &assignment)?;
 
+    let mut not_copied = Vec::new();
     for file in plan(&assignment, &starters, &own) {
         let path = folder.join(&file.path);
+        let original = args.from.as_ref().filter(|_| file.is_own).map(|earlier| earlier.join(&file.path));
         if path.symlink_metadata().is_ok() {
             out.print_line(&format!("Kept  {}, which already exists", path.display()))?;
+            if file.is_own && !read_file(&path).is_ok_and(|existing| existing.text == file.text) {
+                let source = original.map_or_else(
+                    || format!("the link's {}", file.path.display()),
+                    |path| path.display().to_string(),
+                );
+                not_copied.push(format!(
+                    "{source} was not copied, because {} already exists and differs",
+                    path.display()
+                ));
+            }
             continue;
         }
+
+        // A file may declare its encoding, so its bytes are copied as they are.
+        let bytes = match original {
+            Some(original) => {
+                fs::read(&original).map_err(|error| CliError::from_file_io(&original, error))?
+            }
+            None => file.text.into_bytes(),
+        };
         let parent = path.parent().unwrap_or(&folder);
         fs::create_dir_all(parent).map_err(|error| CliError::from_file_io(parent, error))?;
-        atomic_write::write_atomically(&path, file.text)?;
+        atomic_write::write_atomically(&path, bytes)?;
         out.print_line(&format!("Wrote {} ({})", path.display(), file.remark))?;
     }
+    if !not_copied.is_empty() {
+        return Err(CliError::Other(format!(
+            "{}. Delete the files that you want replaced and run this command again, or name a new folder",
+            not_copied.join("; ")
+        )));
+    }
+
     out.print_line(&format!(
         "\nRead the handout, and then run:\n  cd {}\n  potholes test",
         shell_quoted(&folder)
@@ -157,7 +186,7 @@ fn earlier_work(folder: &Path, starters: &[ProgramFile]) -> Result<Vec<ProgramFi
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let is_program = name.ends_with(".py") || name.ends_with(".rhai");
         if is_program && path.is_file() && !name.starts_with('.') && name != PYTHON_MODULE_FILE {
-            own.push(ProgramFile::new(&name, &run_spec::read_text_file(&path)?));
+            own.push(read_file(&path)?);
         }
     }
     own.retain(|file| !given.iter().any(|it| it.is_supplied && it.name == file.name));
@@ -189,7 +218,10 @@ fn plan(assignment: &Assignment, starters: &[ProgramFile], own: &[ProgramFile]) 
     let is_supplied =
         |name: &str| starters.iter().any(|it| it.is_supplied && it.name.eq_ignore_ascii_case(name));
     let own = Vec::from_iter(own.iter().filter(|file| !is_supplied(&file.name)));
-    planned.extend(own.iter().map(|file| PlannedFile::new(&file.name, &file.text, "your own file")));
+    planned.extend(own.iter().map(|file| PlannedFile {
+        is_own: true,
+        ..PlannedFile::new(&file.name, &file.text, "your own file")
+    }));
     for ProgramFile { name, text, is_supplied } in starters {
         match own.iter().find(|file| file.name.eq_ignore_ascii_case(name)) {
             Some(file) if file.text == *text => {}

@@ -38,6 +38,7 @@ mod labs;
 mod lessons;
 mod link_previews;
 mod manual;
+mod missing_module;
 mod node;
 mod overwrite;
 mod run;

@@ -18,7 +18,7 @@ use sim::ProgramSource;
 use sim::code::files::{self, ProgramFile};
 
 use super::assignment_source::{AssignmentSource, read_assignment};
-use super::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, run_spec};
+use super::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, missing_module};
 use failures::SavedFailures;
 
 /// pytest's exit code for a selection without tests.
@@ -123,19 +123,30 @@ impl<'a> Targets<'a> {
 
 /// Runs `potholes test` and returns the exit code.
 pub(super) fn run_test_command(args: &TestArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
+    let Some(path) = &args.junit_xml else { return Ok(run_tests(args, out)?.exit_code()) };
+
+    junit::prepare(path)?;
+    let outcome = run_tests(args, out);
+    let document = match &outcome {
+        Ok(session) => junit::document(session),
+        Err(error) => junit::error_document(&error.to_string()),
+    };
+    let written = atomic_write::write_atomically(path, document);
+    let exit_code = outcome?.exit_code();
+    written.map(|()| exit_code)
+}
+
+fn run_tests(args: &TestArgs, out: &mut Console<'_>) -> Result<Session, CliError> {
     let targets = Targets::parse(&args.targets)?;
     let assignment = match &args.assignment {
         Some(argument) => AssignmentSource::open(argument)?.assignment,
         None => assignment_in(&targets.folder)?,
     };
-    let failures = SavedFailures::in_folder(&targets.folder);
+    let failures = SavedFailures::in_folder(&targets.folder, &assignment);
     let mut session = select(&assignment, &targets.names, args, &failures)?;
     if args.list {
         report::print_list(&session, args, out)?;
-        return Ok(session.exit_code());
-    }
-    if let Some(path) = &args.junit_xml {
-        junit::prepare(path)?;
+        return Ok(session);
     }
     let program = if args.solution {
         let code = assignment.solution.as_ref().and_then(|solution| solution.run.parameters.code().cloned());
@@ -160,10 +171,7 @@ pub(super) fn run_test_command(args: &TestArgs, out: &mut Console<'_>) -> Result
     })?;
     session.is_interrupted = is_interrupted;
     report::print_conclusion(&session, args, out)?;
-    if let Some(path) = &args.junit_xml {
-        atomic_write::write_atomically(path, junit::document(&session))?;
-    }
-    Ok(session.exit_code())
+    Ok(session)
 }
 
 fn assignment_in(folder: &Path) -> Result<Assignment, CliError> {
@@ -207,6 +215,9 @@ fn select(
     if args.last_failed && tests.iter().any(|test| failures.contains(&test.name)) {
         tests.retain(|test| failures.contains(&test.name));
     }
+    if args.failed_first {
+        tests.sort_by_cached_key(|test| !failures.contains(&test.name));
+    }
     Ok(Session {
         title,
         deselected: total - tests.len(),
@@ -231,8 +242,8 @@ fn read_program(
     };
     let supplied = Vec::from_iter(starters.into_iter().filter(|file| file.is_supplied));
     for ProgramFile { name, text, .. } in &supplied {
-        if run_spec::read_text_file(&folder.join(name))
-            .is_ok_and(|copy| !copy.split_whitespace().eq(text.split_whitespace()))
+        if program_folder::read_file(&folder.join(name))
+            .is_ok_and(|copy| !copy.text.split_whitespace().eq(text.split_whitespace()))
         {
             out.print_error(&format!(
                 "potholes: warning: the assignment supplies {name}, so the tests ignore your changes to it"
@@ -241,5 +252,8 @@ fn read_program(
     }
     let text =
         files::join(&program_folder::read_program_with(&main, &supplied)?).map_err(CliError::from_display)?;
+    if let Some(explanation) = missing_module::explain(&text, &main) {
+        out.print_error(&format!("potholes: note: {explanation}"));
+    }
     Ok(ProgramSource::new(&text))
 }

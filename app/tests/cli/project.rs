@@ -153,6 +153,129 @@ fn tests_are_selected_as_in_pytest() {
 }
 
 #[test]
+fn pytests_usual_options_are_accepted() {
+    let class = Class::new();
+    for options in [&["-xvs"][..], &["-x", "-x", "-qq", "-s"], &["-xvv", "--tb=short", "-ra", "-n", "auto"]] {
+        assert_eq!(class.outcomes(options), (EXIT_VIOLATION, "starts passed, echoes failed".to_owned()));
+    }
+    assert_eq!(class.outcomes(&["--ff"]).1, "echoes failed, starts passed, echoes-after-restart failed");
+}
+
+#[test]
+fn after_a_syntax_error_every_test_counts_as_failed() {
+    let class = Class::new();
+    assert_eq!(class.test(&["echoes"]).code, EXIT_VIOLATION);
+    class.write("work/logic.py", "def answer(r:\n");
+    assert_eq!(class.test(&["-x"]).code, EXIT_VIOLATION);
+
+    class.write("work/logic.py", SOLUTION);
+    assert_eq!(class.outcomes(&["--lf"]).1, "starts passed, echoes passed, echoes-after-restart passed");
+    assert_eq!(
+        fs::read_dir(class.folder.file("work/.potholes")).unwrap().count(),
+        1,
+        "only .gitignore is left"
+    );
+}
+
+#[test]
+fn a_junit_report_always_describes_the_latest_command() {
+    let class = Class::new();
+    let report = class.folder.file("junit.xml");
+    let counts = |options: &[&str], is_interrupted| {
+        say_if(&[&["test", &class.work, "--junit-xml", &report], options].concat(), is_interrupted);
+        let xml = class.read("junit.xml");
+        assert!(!xml.contains("time=\"-"), "{xml}");
+        assert!(xml.contains(&format!("errors=\"{}\"", xml.matches("<error ").count())), "{xml}");
+        [xml.matches("<testcase ").count(), xml.matches("<error ").count()]
+    };
+    assert_eq!(counts(&["starts"], false), [1, 0]);
+    assert_eq!(counts(&["no-such-test"], false), [1, 1]);
+    assert_eq!(counts(&["-k", "nothing"], false), [0, 0]);
+    assert_eq!(counts(&[], true), [1, 1]);
+    fs::write(class.folder.file("work/logic.py"), b"\x89PNG").unwrap();
+    assert_eq!(counts(&["starts"], false), [1, 1]);
+}
+
+#[test]
+fn a_file_in_windows_1252_is_tested_and_copied() {
+    let class = Class::new();
+    let bytes =
+        [&b"# coding: cp1252\nassert '\xeb\x92' == '\\xeb\\u2019'\n"[..], SOLUTION.as_bytes()].concat();
+    fs::write(class.folder.file("work/logic.py"), &bytes).unwrap();
+    assert_eq!(class.test(&["echoes"]).code, EXIT_OK);
+    succeed(&["init", &class.homework, &class.folder.file("next"), "--from", &class.work]);
+    assert_eq!(fs::read(class.folder.file("next/logic.py")).unwrap(), bytes);
+}
+
+#[test]
+fn init_says_which_of_the_students_files_it_could_not_copy() {
+    let class = Class::new();
+    let next = class.folder.file("next");
+    class.write("work/logic.py", SOLUTION);
+    succeed(&["init", &class.homework, &next]);
+    let copy = ["init", &class.homework, &next, "--from", &class.work];
+    refuse(&copy, "logic.py was not copied");
+    assert!(class.read("next/logic.py").contains("<todo>"));
+
+    fs::remove_file(class.folder.file("next/logic.py")).unwrap();
+    succeed(&copy);
+    succeed(&copy);
+    assert_eq!(class.read("next/logic.py"), SOLUTION);
+}
+
+#[test]
+fn a_failed_import_is_explained_by_what_is_in_the_folder() {
+    let class = Class::new();
+    fs::create_dir(class.folder.file("work/wire")).unwrap();
+    for name in ["wire/shapes.py", "Texts.py", "Time.py"] {
+        class.write(&format!("work/{name}"), "");
+    }
+    for (import, advice) in
+        [("from wire import shapes", "“wire” is a subfolder"), ("import time, texts", "called Texts.py")]
+    {
+        class.write("work/logic.py", &format!("{import}\n{SOLUTION}"));
+        let said = class.test(&[]);
+        assert!(said.code == EXIT_VIOLATION && said.err.contains(advice), "{}", said.err);
+        refuse(&["run", "yours", "--code", &class.work], advice);
+    }
+
+    let harmless = "import time  # C:\\\ntry: import termcolor\nexcept ImportError: pass  # D:\\\n";
+    class.write("work/logic.py", &format!("{harmless}{SOLUTION}"));
+    let said = class.test(&["echoes"]);
+    assert_eq!((said.code, said.err.as_str()), (EXIT_OK, ""));
+}
+
+#[test]
+fn a_programs_control_characters_reach_neither_the_terminal_nor_a_report() {
+    const CONTROLS: [char; 5] = ['\x1b', '\r', '\x7f', '\u{9b}', '\u{202e}'];
+    let class = Class::new();
+    let code = r"def answer(r):
+    text = 'red\x1b\r\x7f\x9b\u202e'
+    print(text)
+    raise ValueError(text)
+";
+    class.write("work/logic.py", code);
+    let saved = class.folder.file("work/.potholes/echoes.potholes");
+    let mut texts = vec![class.test(&["echoes", "--junit-xml", &class.folder.file("junit.xml")]).out];
+    texts.push(class.read("junit.xml"));
+    for name in ["out.log", "out.mmd", "out.shiviz", "out.svg", "out.perfetto.json"] {
+        texts.push(say(&["replay", &saved, "--export", &class.folder.file(name)]).out);
+        texts.push(class.read(name));
+    }
+    let json = class.test(&["echoes", "--json"]);
+    assert!(
+        lines(&json)[0]["tests"][0]["message"].as_str().unwrap().contains('\u{9b}'),
+        "JSON keeps the value"
+    );
+    texts.push(json.out);
+
+    assert!(class.read("out.log").contains(r"red\u{1b}"));
+    for text in texts {
+        assert!(!text.contains(CONTROLS), "{text:?}");
+    }
+}
+
+#[test]
 fn mistakes_are_explained() {
     let class = Class::new();
     let (work, main) = (class.work.as_str(), class.folder.file("work/main.py"));
