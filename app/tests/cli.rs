@@ -17,6 +17,7 @@ mod overwrite;
 mod process;
 mod project;
 mod random;
+mod requirements;
 mod runs;
 mod search;
 mod sweep;

@@ -16,6 +16,7 @@ mod lessons;
 mod named_tests;
 mod notes;
 mod project;
+mod requirements;
 mod staged_challenges;
 mod teaching;
 mod typed;

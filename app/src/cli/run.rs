@@ -4,6 +4,7 @@ pub(super) mod course_faults;
 mod inspect;
 pub(super) mod output;
 pub(super) mod progress;
+mod requirement;
 mod text;
 
 use std::path::Path;
@@ -21,6 +22,7 @@ use crate::files::export;
 use args::inspect::InspectOptions;
 use args::{RunOutputOptions, RunSelectionArgs};
 use inspect::Inspection;
+use requirement::CheckedRequirement;
 
 /// The number of simulated events, or checker steps, between updates of the progress display.
 const STEPS_PER_PROGRESS_UPDATE: u64 = 200_000;
@@ -33,8 +35,10 @@ pub(crate) fn run_simulation_command(
 ) -> Result<u8, CliError> {
     let run = super::run_spec::build_run_from_args(run_spec)?;
     validate_output_options(output_options)?;
+    let link = super::run_spec::link_of_source(&run_spec.lab).unwrap_or_default();
+    let requirement = CheckedRequirement::of_link(&link, &run, out)?;
     let execution = simulate_with_guarantee_checks(&run, out);
-    write_outputs_and_report(&run, &execution, None, output_options, out)
+    write_outputs_and_report(&run, &execution, requirement.as_ref(), None, output_options, out)
 }
 
 /// Replays the run in a file or a link.
@@ -44,13 +48,14 @@ pub(crate) fn run_replay_command(
     questions: Option<&InspectOptions>,
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
-    let opened = run_spec::load_run(file_or_link)?;
+    let (opened, link) = run_spec::load_run_returning_link(file_or_link)?;
     if let Some(warning) = &opened.warning {
         out.print_error(&format!("potholes: {warning}"));
     }
     validate_output_options(output_options)?;
     let run = opened.run;
     let inspection = questions.map(|questions| Inspection::of(&run, questions, out)).transpose()?;
+    let requirement = CheckedRequirement::of_link(&link, &run, out)?;
     let execution = simulate_with_guarantee_checks(&run, out);
     let digest = || match opened.shown == RunPosition::end_of(run.end) {
         true => execution.trace_digest(),
@@ -64,10 +69,13 @@ pub(crate) fn run_replay_command(
              saved, or it was saved by another version of Potholes",
         );
     }
+    let requirement = requirement.as_ref();
     match inspection {
-        Some(inspection) => write_outputs_and_inspection(&run, &execution, &inspection, output_options, out),
+        Some(inspection) => {
+            write_outputs_and_inspection(&run, &execution, requirement, &inspection, output_options, out)
+        }
         None => {
-            write_outputs_and_report(&run, &execution, page_url_of_link(file_or_link), output_options, out)
+            write_outputs_and_report(&run, &execution, requirement, Some(file_or_link), output_options, out)
         }
     }
 }
@@ -212,6 +220,8 @@ struct DocumentWithStory<'a> {
     document: &'a JsonReportDocument,
     #[serde(skip_serializing_if = "Option::is_none")]
     story: Option<&'a Story>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    requirement: Option<serde_json::Value>,
     #[serde(flatten)]
     inspection: Option<&'a Inspection>,
 }
@@ -220,6 +230,7 @@ struct DocumentWithStory<'a> {
 fn write_outputs_and_inspection(
     run: &Run,
     execution: &RunExecution,
+    requirement: Option<&CheckedRequirement>,
     inspection: &Inspection,
     output_options: &RunOutputOptions,
     out: &mut Console<'_>,
@@ -228,28 +239,48 @@ fn write_outputs_and_inspection(
     write_output_files(run, execution, story.as_ref(), output_options, out)?;
     let document = execution.report_document();
     if output_options.json {
-        let inspection = Some(inspection);
-        out.print_json(&DocumentWithStory { document: &document, story: story.as_ref(), inspection })?;
+        out.print_json(&DocumentWithStory {
+            document: &document,
+            story: story.as_ref(),
+            requirement: requirement.map(CheckedRequirement::to_json),
+            inspection: Some(inspection),
+        })?;
     } else {
         out.print_line(&inspection.format())?;
     }
-    Ok(external::downgrade_success_if_nondeterministic(run, document.report.exit_code(), out))
+    Ok(exit_code(run, &document, requirement, out))
 }
 
-/// Writes the requested files, prints the report and returns the exit code.
-pub(super) fn write_outputs_and_report(
+/// Writes the requested files, prints the report and returns the exit code. `source` is the file or link that holds this very run.
+fn write_outputs_and_report(
     run: &Run,
     execution: &RunExecution,
-    page_url: Option<&str>,
+    requirement: Option<&CheckedRequirement>,
+    source: Option<&str>,
     output_options: &RunOutputOptions,
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
-    let story = story::investigate(run, execution, out);
-    write_output_files(run, execution, story.as_ref(), output_options, out)?;
     let document = execution.report_document();
+    // As in a test, a violation comes before a requirement.
+    let is_short = !output_options.json && !output_options.coverage && !document.report.has_violation();
+    let only_failure = requirement.filter(|_| is_short).and_then(|checked| Some((checked, checked.unmet()?)));
+    let story = if only_failure.is_some() { None } else { story::investigate(run, execution, out) };
+    write_output_files(run, execution, story.as_ref(), output_options, out)?;
+
     if output_options.json {
-        out.print_json(&DocumentWithStory { document: &document, story: story.as_ref(), inspection: None })?;
+        out.print_json(&DocumentWithStory {
+            document: &document,
+            story: story.as_ref(),
+            requirement: requirement.map(CheckedRequirement::to_json),
+            inspection: None,
+        })?;
+    } else if let Some((checked, unmet)) = only_failure {
+        out.print_line(&checked.format_failure(unmet, (run, execution, &document.report), source))?;
     } else {
+        if let Some(checked) = requirement {
+            out.print_line(&(checked.describe() + "\n"))?;
+        }
+        let page_url = source.and_then(page_url_of_link);
         let coverage = output_options.coverage;
         out.print_line(&text::format_report(
             run,
@@ -259,8 +290,20 @@ pub(super) fn write_outputs_and_report(
             coverage,
         ))?;
     }
+
     if document.report.has_violation() {
         course_faults::note_if_beyond_maelstrom(run, out);
     }
-    Ok(external::downgrade_success_if_nondeterministic(run, document.report.exit_code(), out))
+    Ok(exit_code(run, &document, requirement, out))
+}
+
+fn exit_code(
+    run: &Run,
+    document: &JsonReportDocument,
+    requirement: Option<&CheckedRequirement>,
+    out: &mut Console<'_>,
+) -> u8 {
+    let code = document.report.exit_code();
+    let code = requirement.map_or(code, |checked| checked.exit_code(code));
+    external::downgrade_success_if_nondeterministic(run, code, out)
 }

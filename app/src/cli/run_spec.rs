@@ -52,7 +52,7 @@ pub(super) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Res
             .collect(),
         at: options.at.clone(),
         chaos: options.chaos.clone(),
-        code: options.code.as_deref().map(console::program_folder::load_program).transpose()?,
+        code: options.code.as_deref().map(super::missing_module::load_checking_imports).transpose()?,
     };
     let is_new_program = options.program.bin.is_some() && base == Run::new(lab);
     let mut run = request.apply_to(base)?;
@@ -261,6 +261,16 @@ pub(super) fn print_run_load_warning(file_or_link: &str, out: &mut Console<'_>) 
     if !is_pipe && let Ok(ParsedRun { warning: Some(warning), .. }) = load_run(file_or_link) {
         out.print_error(&format!("potholes: {warning}"));
     }
+}
+
+/// The link, with its options, that a command's first argument holds. Returns `None` for a lab's ID, and for a pipe, which can be
+/// read only once.
+pub(super) fn link_of_source(lab_or_source: &str) -> Option<String> {
+    let is_pipe = std::fs::metadata(lab_or_source).is_ok_and(|found| !found.is_file());
+    if is_pipe || find_lab(lab_or_source).is_ok() {
+        return None;
+    }
+    load_run_returning_link(lab_or_source).ok().map(|(_, link)| link)
 }
 
 /// Opens the run in a file or a link.

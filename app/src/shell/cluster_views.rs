@@ -228,14 +228,17 @@ fn timeline_inputs_for<'a>(
     markers: &'a [(Time, String)],
 ) -> timeline::TimelineInputs<'a> {
     let is_main = is_open_run(state, playback);
+    let unmet = state.unmet_requirement().filter(|_| is_main);
     let proof: &[OperationId] = match (playback.first_checked_guarantee_verdict(), playback.counterexample())
     {
+        _ if let Some(unmet) = unmet => &unmet.operations,
         (LiveVerdict::Broken { .. }, Some(evidence)) if !state.is_showing_passing_sample() => {
             &evidence.operations
         }
         _ => &[],
     };
     let broken_at = match playback.first_checked_guarantee_verdict() {
+        _ if let Some(unmet) = unmet => Some(unmet.moment.at),
         // The checker's anomaly may be one that the problem allows.
         _ if state.is_showing_missed_requirement() => state.story().map(|it| it.harm().at),
         _ if state.is_showing_passing_sample() => None,

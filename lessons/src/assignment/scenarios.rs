@@ -220,7 +220,8 @@ pub(super) fn run_with_script(start: &Run, script: &str) -> Result<Run, String> 
 }
 
 impl Requirement {
-    pub(super) fn parse(value: &str, start: &Run) -> Result<Self, String> {
+    /// Reads the value of a `require:` line for runs like `start`.
+    pub fn parse(value: &str, start: &Run) -> Result<Self, String> {
         let (test, text) =
             value.split_once('|').map_or((value, ""), |(test, text)| (test.trim(), text.trim()));
         let (lab, names) = (start.lab(), start.lab().names());
@@ -272,6 +273,18 @@ impl Requirement {
             }
         };
         Ok(Self { text: if text.is_empty() { default_text } else { text.to_owned() }, test })
+    }
+
+    /// The value of a `require:` line that means the same in `lab`.
+    pub fn to_line(&self, lab: &dyn sim::Lab) -> String {
+        let test = match &self.test {
+            RequirementTest::Guarantee(id) => (*id).to_owned(),
+            RequirementTest::Condition(condition) => condition.text().to_owned(),
+            RequirementTest::Limit(MeasureLimit { index, is_upper, bound }) => {
+                format!("{} {} {bound}", lab.measures()[*index].id, if *is_upper { "<=" } else { ">=" })
+            }
+        };
+        format!("{test} | {}", self.text)
     }
 }
 

@@ -44,7 +44,7 @@ pub enum FailureReason {
     InvalidProgram { message: String },
     /// A guarantee is violated. One of them is that the program raises no error.
     Violation { guarantee: String, title: String, sentence: String },
-    /// A `require:` line is not met. `measured` is a clause such as “disk_bytes(n2) is 9120”.
+    /// A `require:` line is not met. `measured` says what the run does instead, and names the first requests that account for it.
     Requirement { text: String, measured: Option<String> },
 }
 

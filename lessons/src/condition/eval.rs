@@ -48,7 +48,7 @@ impl ConditionValue {
         }
     }
 
-    fn as_number(&self) -> Option<i64> {
+    pub(super) fn as_number(&self) -> Option<i64> {
         match self {
             ConditionValue::Number(n) => Some(*n),
             ConditionValue::Bool(b) => Some(i64::from(*b)),
@@ -59,7 +59,7 @@ impl ConditionValue {
         }
     }
 
-    fn is_time(&self) -> bool {
+    pub(super) fn is_time(&self) -> bool {
         matches!(self, ConditionValue::Span(_) | ConditionValue::Happened(_))
     }
 }
@@ -126,17 +126,22 @@ pub(super) fn evaluate_expression(
         }
         Expression::BareWords(words) => ConditionValue::Text(words.join(" ")),
         Expression::Call(name, arguments) if matches!(name.as_str(), "successes" | "failures") => {
-            let (since, arguments) = match arguments.split_last() {
-                Some((Expression::Span(since), others)) => (Time(since.0), others),
-                _ => (Time::ZERO, &arguments[..]),
-            };
+            let (arguments, since) = split_off_start_time(arguments);
             prepare_call(name, arguments, playback, scope).count_operations(name == "successes", since)
         }
         Expression::Call(name, arguments) => prepare_call(name, arguments, playback, scope).evaluate(name),
     }
 }
 
-fn prepare_call<'a>(
+/// Separates the final time in a call such as `successes(*, get, 5s)` from the other arguments. Without one, the time is zero.
+pub(super) fn split_off_start_time(arguments: &[Expression]) -> (&[Expression], Time) {
+    match arguments.split_last() {
+        Some((Expression::Span(since), others)) => (others, Time(since.0)),
+        _ => (arguments, Time::ZERO),
+    }
+}
+
+pub(super) fn prepare_call<'a>(
     name: &str,
     arguments: &[Expression],
     playback: &'a Playback,
@@ -301,8 +306,8 @@ fn evaluate_argument_as_strings(
 }
 
 /// A function call that is being evaluated.
-struct FunctionCall<'a> {
-    playback: &'a Playback,
+pub(super) struct FunctionCall<'a> {
+    pub playback: &'a Playback,
     lab_display_names: DisplayNames,
     scope: ConditionEventWindow,
     /// The value of each argument as a list of words: `n1 n2` gives two. They are computed once, because functions read them
@@ -369,11 +374,11 @@ impl FunctionCall<'_> {
     }
 
     /// The words of the argument at index `index`. Empty if there is no such argument.
-    fn argument_words(&self, index: usize) -> &[String] {
+    pub fn argument_words(&self, index: usize) -> &[String] {
         self.evaluated_arguments.get(index).map_or(&[], Vec::as_slice)
     }
 
-    fn argument_text(&self, index: usize) -> String {
+    pub fn argument_text(&self, index: usize) -> String {
         self.argument_words(index).join(" ")
     }
 
@@ -385,7 +390,7 @@ impl FunctionCall<'_> {
 
     /// The nodes and clients that the argument at `index` refers to. `*` stands for all of them, and `@leader` for the current
     /// leader.
-    fn actors_named_by_argument(&self, index: usize) -> Vec<ActorId> {
+    pub fn actors_named_by_argument(&self, index: usize) -> Vec<ActorId> {
         // A condition is evaluated after every event, and the view is costly, so it is built only if an argument needs it.
         let all = || self.playback.view().actors.iter();
         let mut actors = Vec::new();
@@ -426,7 +431,7 @@ impl FunctionCall<'_> {
     }
 
     /// The nodes that the first argument names, each once.
-    fn named_nodes(&self) -> impl Iterator<Item = ActorId> {
+    pub fn named_nodes(&self) -> impl Iterator<Item = ActorId> {
         let named = self.actors_named_by_argument(0);
         std::collections::BTreeSet::from_iter(named.into_iter().filter(|actor| actor.is_node())).into_iter()
     }
@@ -509,7 +514,7 @@ impl FunctionCall<'_> {
         event >= self.scope.since && event < self.playback.shown_event_count()
     }
 
-    fn matching_facts(&self) -> impl Iterator<Item = (Time, EventId)> {
+    pub fn matching_facts(&self) -> impl Iterator<Item = (Time, EventId)> {
         let (name, anybody) =
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
         let actors = if anybody { Vec::new() } else { self.actors_named_by_argument(1) };
@@ -613,13 +618,22 @@ impl FunctionCall<'_> {
     /// The operations of the clients in the argument at `index` that match all the later arguments.
     fn matching_operations(&self, index: usize) -> impl Iterator<Item = &OperationRecord> {
         let clients = self.actors_named_by_argument(index);
-        let words: Vec<Vec<String>> = (index + 1..self.evaluated_arguments.len())
-            .map(|at| self.argument_text_with_aliases(at))
-            .collect();
-        self.playback.timeline().operations.iter().filter(move |operation| {
-            let matches = |word: &String| operation_has_field_value(operation, word);
-            clients.contains(&operation.client) && words.iter().all(|wordings| wordings.iter().any(matches))
+        let filters = self.operation_filters(index + 1);
+        let operations = self.playback.timeline().operations.iter();
+        operations.filter(move |operation| {
+            clients.contains(&operation.client) && passes_filters(operation, &filters)
         })
+    }
+
+    /// The arguments from `first` on, each with its other wordings.
+    pub fn operation_filters(&self, first: usize) -> Vec<Vec<String>> {
+        (first..self.evaluated_arguments.len()).map(|at| self.argument_text_with_aliases(at)).collect()
+    }
+
+    /// The text of each argument from `first` on, unless it is `*`.
+    pub fn specific_arguments(&self, first: usize) -> Vec<String> {
+        let texts = (first..self.evaluated_arguments.len()).map(|at| self.argument_text(at));
+        texts.filter(|text| text != "*").collect()
     }
 
     /// Counts the matching operations that began at `since` or later, and have ended with success or without it.
@@ -665,6 +679,11 @@ impl FunctionCall<'_> {
         }
         ConditionValue::Happened(last)
     }
+}
+
+/// Whether `operation` matches one wording of each filter.
+pub(super) fn passes_filters(operation: &OperationRecord, filters: &[Vec<String>]) -> bool {
+    filters.iter().all(|wordings| wordings.iter().any(|word| operation_has_field_value(operation, word)))
 }
 
 /// Whether `word` equals a client operation's function name, key, label, or one of its input or output values. `*` matches any

@@ -24,7 +24,9 @@
 //! conditions see the whole run.
 
 mod eval;
+pub(crate) mod explanation;
 mod parse;
+pub(crate) mod requests;
 mod sizes;
 mod spelling;
 pub(crate) mod validation;
@@ -180,36 +182,9 @@ impl Condition {
         })
     }
 
-    /// The values that the false parts of the condition compare, in a clause such as “disk_bytes(n2) is 9120”. Returns `None` if
-    /// they compare nothing.
-    pub(crate) fn describe_measurements(&self, playback: &Playback) -> Option<String> {
-        let value =
-            |it: &Expression| eval::evaluate_expression(it, playback, ConditionEventWindow::default());
-        let mut pending = self.conjuncts();
-        pending.retain(|part| !value(part).is_truthy());
-        pending.reverse();
-        let mut clauses = Vec::new();
-        while let Some(part) = pending.pop() {
-            match part {
-                Expression::And(a, b) | Expression::Or(a, b) => pending.extend([&**b, &**a]),
-                Expression::Not(inner) => pending.push(inner),
-                Expression::Compare(_, a, b) => {
-                    let is_constant = |it: &Expression| {
-                        matches!(it, Expression::Number(_) | Expression::Span(_) | Expression::BareWords(_))
-                    };
-                    let measured = [&**a, &**b].into_iter().filter(|it| !is_constant(it));
-                    clauses.extend(measured.map(|it| match value(it) {
-                        ConditionValue::Missing | ConditionValue::Happened(None) => {
-                            format!("{it} has no value")
-                        }
-                        value => format!("{it} is {value}"),
-                    }));
-                }
-                _ => {}
-            }
-        }
-        clauses.dedup();
-        (!clauses.is_empty()).then(|| clauses.join(", and "))
+    /// Says why the condition is false at the current time.
+    pub(crate) fn explain(&self, playback: &Playback) -> explanation::Explanation {
+        explanation::explain(&self.root, true, playback)
     }
 
     /// The parts that `and` joins.

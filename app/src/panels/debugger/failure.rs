@@ -3,12 +3,15 @@
 use eframe::egui::{Align, Layout, ProgressBar, Ui};
 
 use crate::action::{DebugAction, DebugCommand, UiAction};
-use crate::panels::failures::verdict;
+use crate::panels::failures::{requirement, verdict};
 use crate::state::State;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 
 pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    if requirement::show(ui, state, actions) {
+        return;
+    }
     let go_to_failure = || state.queued_actions.push(DebugAction::Run(DebugCommand::GoToFailure));
     if state.is_looking_for_failure() {
         ui.label(theme::muted_text(ui, "Replaying the run to find its failure…"));
@@ -51,6 +54,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
 /// Whether the run fails, or has been searched for a failure.
 pub(crate) fn is_expected(state: &State) -> bool {
     state.is_looking_for_failure()
+        || state.requirement_check().is_some()
         || state.searched_for_failure_until().is_some()
         || state.story().is_some()
         || state.playback.harm().is_some()

@@ -4,6 +4,7 @@ pub mod comparison;
 pub mod failure_forecast;
 pub(super) mod guarantees;
 mod hints;
+pub(super) mod requirement;
 pub mod run_summary;
 pub(super) mod story;
 pub mod verdict;

@@ -31,6 +31,9 @@ pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
 /// Shows the run's verdict and, if there is one, the counterexample. Unlike the full verdict panel, it omits the list of
 /// guarantees.
 pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    if super::requirement::show(ui, state, actions) {
+        return;
+    }
     let target = state.puzzle_target_headline();
     let may_lead_with_history = target.is_none() && lab_guarantees_checked_consistency(&state.playback);
     let headline = target.unwrap_or_else(|| VerdictHeadline::for_playback(&state.playback));

@@ -101,11 +101,14 @@ pub(super) fn show_marks(ui: &mut Ui, suite: &TestSuite) {
     widgets::full_width_separator(ui);
 }
 
-/// Says which test the open run has failed. Returns whether that is the whole explanation, because the run violates no guarantee.
+/// Says which test the open run has failed. Returns whether that is the whole explanation, because the run has no violation or
+/// requirement to show.
 pub(crate) fn show_debugged_test(ui: &mut Ui, state: &State) -> bool {
     let Some(result) = state.debugged_test() else { return false };
     let title = format!("The test “{}” fails in this run", result.name);
-    if !result.failure().is_some_and(|it| matches!(it.reason, FailureReason::Requirement { .. })) {
+    let is_violation =
+        result.failure().is_some_and(|failure| matches!(failure.reason, FailureReason::Violation { .. }));
+    if is_violation || state.requirement_check().is_some() {
         ui.label(theme::secondary_text(ui, title));
         return false;
     }

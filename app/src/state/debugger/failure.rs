@@ -90,6 +90,11 @@ impl State {
 
     /// Opens the debugger at the failure. If none is known, it plays the rest of the run to find one.
     pub(super) fn debug_failure(&mut self) {
+        if let Some((moment, node)) = self.unmet_requirement().map(|unmet| (unmet.moment, unmet.node)) {
+            self.show_answer(Answer::Failure);
+            (self.selection, self.debugger.target) = (node.map_or(Selection::None, Selection::Actor), None);
+            return self.seek(moment);
+        }
         let event = self.story().map(|story| story.harm()).or(self.playback.harm()).map(|harm| harm.event);
         self.show_answer(Answer::Failure);
         match event.and_then(|event| self.playback.position_after_event(event)) {

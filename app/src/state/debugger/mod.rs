@@ -3,8 +3,11 @@
 mod failure;
 mod position;
 pub(crate) mod questions;
+mod requirement;
 pub(crate) mod stepping;
 pub(crate) mod values;
+
+use lessons::assignment::unmet::RequirementCheck;
 
 use super::State;
 use crate::action::{
@@ -19,6 +22,7 @@ pub(crate) struct Debugger {
     is_opened_by_lesson: bool,
     target: Option<position::Target>,
     look_ahead: Option<failure::LookAhead>,
+    requirement: Option<RequirementCheck>,
     /// The panes that have been brought to the front, the latest last.
     raised: Vec<Pane>,
     pub answer: Answer,
@@ -167,13 +171,14 @@ impl State {
 
     /// Does one frame's work on the open questions. Returns whether another frame is needed immediately.
     pub(super) fn poll_debugger(&mut self) -> bool {
+        let is_checking = self.poll_requirement();
         if !self.is_debugging() {
-            return false;
+            return is_checking;
         }
         run::on_demand::call(|| {
             self.discard_stale_answers();
             let is_settled = self.working.is_none() && !self.is_looking_for_failure();
-            is_settled && (self.poll_stepping() | self.poll_values() | self.poll_questions())
+            is_settled && (self.poll_stepping() | self.poll_values() | self.poll_questions()) || is_checking
         })
     }
 

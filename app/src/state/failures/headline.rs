@@ -2,6 +2,7 @@
 //! presentations and `window.potholes.state()` all show it.
 
 use check::names::Guarantee;
+use lessons::assignment::unmet::RequirementStatus;
 use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus};
 use run::story::Harm;
 use run::{LiveVerdict, Playback, guarantees};
@@ -9,6 +10,7 @@ use sim::lab::{Invariant, InvariantMode, Quorum};
 use sim::view::{ActorStatus, ClusterView};
 use sim::{ActorId, EventId, Time};
 
+use crate::action::SidePanelTab;
 use crate::state::State;
 use crate::state::problems::practice::ProblemKind;
 use crate::state::workbench::faults::separates;
@@ -182,7 +184,15 @@ impl State {
     /// The top bar's headline, which states the run's most serious problem at the current moment, or that there is none. Beginner
     /// lessons get a version without technical terms.
     pub fn verdict_headline(&self) -> VerdictHeadline {
+        if let Some((headline, _)) = self.failed_test_headline() {
+            return headline;
+        }
         let mut headline = VerdictHeadline::for_playback(&self.playback);
+        if headline.verdict == Verdict::Holds
+            && self.requirement_check().is_some_and(|check| check.status() != Some(&RequirementStatus::Met))
+        {
+            return VerdictHeadline::no_violation_yet();
+        }
         if self.is_beginner_mode() && headline.verdict == Verdict::Holds {
             headline.words = "No data lost".to_owned();
             headline.short.clone_from(&headline.words);
@@ -226,6 +236,40 @@ impl State {
             }
             _ => headline,
         }
+    }
+
+    /// The headline for a failed test that the run does not show as a violation at this moment, and the tab that has the details.
+    pub(crate) fn failed_test_headline(&self) -> Option<(VerdictHeadline, SidePanelTab)> {
+        let (short, tab) = if self.unmet_requirement().is_some() {
+            ("Requirement not met".to_owned(), SidePanelTab::Verdict)
+        } else if self.debugged_test().is_some() {
+            ("This run fails a test".to_owned(), SidePanelTab::Verdict)
+        } else {
+            match self.failed_test_count() {
+                0 => return None,
+                1 => ("1 test fails".to_owned(), SidePanelTab::ViolationSearch),
+                count => (format!("{count} tests fail"), SidePanelTab::ViolationSearch),
+            }
+        };
+
+        // A failure in another run takes the place of good news only.
+        let own = VerdictHeadline::for_playback(&self.playback);
+        let is_shown =
+            own.verdict == Verdict::Holds || own.verdict != Verdict::Violated && tab == SidePanelTab::Verdict;
+        is_shown.then(|| (VerdictHeadline::new(Verdict::Violated, &short, "", own.about), tab))
+    }
+
+    /// How many tests the current program is known to fail. A challenge's search counts as one.
+    fn failed_test_count(&self) -> usize {
+        if let Some(suite) = self.test_suite() {
+            return suite.marks().failed;
+        }
+        let found = self.search.latest_search().and_then(|search| search.smallest_failing_run());
+        let open = self.playback.run();
+        let is_current = found.is_some_and(|(run, ..)| {
+            run.has_same_lab(open) && run.parameters.code() == open.parameters.code()
+        });
+        usize::from(is_current && self.is_program_challenge())
     }
 
     /// Returns the headline for the open puzzle's target violation, or `None` if it has not occurred.
@@ -276,6 +320,9 @@ fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
         |promise: &&GuaranteeStatus| matches!(promise.promised, GuaranteeOfferStatus::Outside(_));
     let is_relevant = |promise: &&GuaranteeStatus| !of_history || promise.guarantee == main.name();
     match playback.guarantee_statuses().iter().filter(is_relevant).any(|promise| is_outside(&promise)) {
+        true if !of_history && !run::guarantee_status::is_outside_fault_model(playback) => {
+            VerdictHeadline::new(Verdict::Holds, &holds, " so far", about)
+        }
         true if holds == GUARANTEES_HOLD_TEXT => {
             VerdictHeadline::new(Verdict::NotGuaranteed, "Outside the fault model", "", about)
         }

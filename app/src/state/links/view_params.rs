@@ -10,9 +10,11 @@
 //! | `pov=…` | the actor whose point of view is shown |
 //! | `panel=…` | the side panel: `verdict`, `commands` or `settings` |
 //! | `debug=…` | the debugger is open: `on`, at an event (`52`), or at a step of an event (`52.7`) |
+//! | `require=…` | a test's requirement, to check at the end of the run: the value of its `require:` line |
 //! | `lanes=open` | the timeline's lanes are open |
 //! | `range=…` | their range, if the user has panned or zoomed: `1.2s-3s`; this opens them too |
 
+use lessons::assignment::unmet;
 use sim::{ActorId, EventId, MessageId, OperationId, RunPosition, Time};
 
 use super::percent_encoding::{percent_decode, percent_encode};
@@ -125,6 +127,7 @@ impl State {
         // Older versions stop reading at an option that they do not know, so the newest come last.
         add("picture", &self.chosen_picture().map(|index| (index + 1).to_string()).unwrap_or_default());
         add("debug", &self.debug_link_value());
+        add(unmet::LINK_KEY, &self.requirement_link_value());
         params
     }
 
@@ -166,6 +169,7 @@ impl State {
             "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
             "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
             "debug" => self.apply_debug_link_value(text)?,
+            unmet::LINK_KEY => self.require(text)?,
             "explore" => (text == "on").then(|| self.start_exploring())?,
             "lanes" => self.are_lanes_open = (text == "open").then_some(true)?,
             "range" => {

@@ -110,6 +110,9 @@ impl State {
         (self.page, self.selection, self.why) = (None, Selection::None, None);
         self.rearm_alerts_after_run_edit();
         self.show_answer(Answer::Failure);
+        if let Some(link) = result.failure().and_then(|failure| failure.link.as_ref()) {
+            self.apply_link_view_params(link);
+        }
         if let Some(open) = &mut self.assignment {
             open.debugged_failure = Some(DebuggedFailure::Open(Box::new((run, result))));
         }

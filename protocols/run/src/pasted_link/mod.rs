@@ -45,6 +45,7 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "explore=",
     "picture=",
     "debug=",
+    "require=",
 ];
 /// The link options whose value is a sentence. Punctuation at the end of such a value may be part of it rather than of the
 /// surrounding text.

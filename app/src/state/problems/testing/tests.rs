@@ -3,6 +3,7 @@
 use lessons::Assignment;
 use lessons::assignment::scheme::finish;
 use lessons::assignment::test_runner::FailureReason;
+use lessons::assignment::unmet::RequirementStatus;
 use run::Run;
 use sim::code::files::{self, ProgramFile};
 
@@ -10,6 +11,7 @@ use super::*;
 use crate::action::{BREAK_IT, UiAction};
 use crate::state::problems::test_suite::TestStatus;
 use crate::state::storage::saved_state::SavedState;
+use crate::theme::Verdict;
 
 const ASSIGNMENT: &str = include_str!("../../../../tests/scripts/two-files.md");
 const ECHOES: usize = 0;
@@ -97,6 +99,7 @@ fn each_kind_of_failure_opens_in_the_debugger_even_after_a_reload() {
     apply(&mut state, TestAction::Debug(SAVES_TEXT));
     let reason = &state.debugged_test().unwrap().failure().unwrap().reason;
     assert!(matches!(reason, FailureReason::Requirement { .. }) && state.is_playback_at_end());
+    assert!(state.unmet_requirement().is_some() && state.focused_actor() == Some(sim::ActorId::node(1)));
 }
 
 #[test]
@@ -129,4 +132,62 @@ fn a_pass_completes_a_stage_and_does_not_outlive_a_change_to_the_tests() {
     wait(&mut state);
     assert!(matches!(suite(&state).status(SAVES_TEXT), TestStatus::OutOfDate(_)));
     assert!(!state.assignment.unwrap().is_passed());
+}
+
+#[test]
+fn an_unmet_requirement_opens_at_its_request_and_follows_the_program() {
+    let mut state = opened(&ASSIGNMENT.replace("for: 1s", "for: 3s"));
+    edit(&mut state, "r['echo']");
+    let correct = state.edited_program().to_owned();
+    state.save_program_draft(&correct.replace("reply(r, words.response(r))", "pass"));
+    apply(&mut state, TestAction::Debug(ECHOES));
+    let saved = state.debugged_test().unwrap().failure().unwrap().link.clone().unwrap();
+    let from_file = State::from_link(&format!("#{saved}&debug=on"), u64::MAX).unwrap();
+    let shared = State::from_link(&state.share_link(), u64::MAX).unwrap();
+
+    for mut state in [state, from_file, shared] {
+        let node = Some(sim::ActorId::node(1));
+        let assert_is_at_request = |state: &State| {
+            let request = &state.unmet_requirement().unwrap().requests[0];
+            let event = state.playback.trace().event(state.debug_position().unwrap().event).unwrap();
+            assert!(state.is_debugging() && matches!(event.kind, sim::trace::EventKind::Deliver(_)));
+            assert_eq!(
+                (state.playback.shown_moment(), event.actor, state.focused_actor()),
+                (request.moment, node, node)
+            );
+            assert_eq!(state.verdict_headline().short, "Requirement not met");
+        };
+        assert_is_at_request(&state);
+        state.apply_action(UiAction::Seek(sim::RunPosition::end_of(sim::Time::ZERO)));
+        state.run_frames_until_idle();
+        state.run_debug_command(crate::action::DebugCommand::GoToFailure);
+        state.run_frames_until_idle();
+        assert_is_at_request(&state);
+
+        state.run_program(&correct);
+        state.run_frames_until_idle();
+        assert_eq!(state.requirement_check().unwrap().status(), Some(&RequirementStatus::Met));
+        assert_ne!(state.verdict_headline().verdict, Verdict::Violated);
+        state.apply_action(UiAction::Do(sim::command::parse_command("crash n1").unwrap()));
+        state.run_frames_until_idle();
+        assert!(state.requirement_check().is_none(), "it is no longer the test's run");
+    }
+}
+
+#[test]
+fn the_badge_is_not_green_while_the_program_fails_a_test() {
+    let mut state = opened(ASSIGNMENT);
+    edit(&mut state, "0 if r['echo'] == 'hello' else r['echo']");
+    apply(&mut state, TestAction::Run(ECHOES));
+    assert!(!state.playback.has_violation());
+    assert_eq!(state.verdict_headline().verdict, Verdict::Violated);
+
+    apply(&mut state, TestAction::Debug(ECHOES));
+    state.apply_action(UiAction::Seek(sim::RunPosition::end_of(sim::Time::ZERO)));
+    state.run_frames_until_idle();
+    assert_eq!(state.verdict_headline().verdict, Verdict::Violated, "rewound to before the violation");
+
+    edit(&mut state, "r['echo']");
+    apply(&mut state, TestAction::Run(ECHOES));
+    assert_eq!(state.verdict_headline().verdict, Verdict::Holds);
 }
