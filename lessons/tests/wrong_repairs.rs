@@ -1,4 +1,7 @@
-//! Checks that the built-in test budgets are large enough to reject repairs that only hide the symptom.
+//! Checks that the built-in test budgets are large enough to reject repairs that only hide the symptom, and that the tests
+//! accept correct repairs other than the solution.
+
+use std::collections::BTreeSet;
 
 use lessons::Assignment;
 use lessons::assignment::Grader;
@@ -7,14 +10,25 @@ use run::failure_search::{SearchGoal, run_until_violation};
 use sim::{ProgramSource, RunPosition};
 use tests::store::{bundle, read};
 
+const WRONG: &str = include_str!("wrong_repairs.txt");
+const CORRECT: &str = include_str!("correct_repairs.txt");
+
 struct Repair {
     problem: &'static str,
     name: &'static str,
     diff: &'static str,
 }
 
-fn repairs() -> impl Iterator<Item = Repair> {
-    include_str!("wrong_repairs.txt").split("\n== ").skip(1).map(|entry| {
+impl Repair {
+    fn passes(&self) -> bool {
+        let problem = Assignment::parse("problem.md", built_in_text(self.problem).unwrap()).unwrap();
+        let program = problem.given.as_ref().unwrap().run.parameters.code().unwrap().text();
+        passes(&problem, &apply(self.diff, program))
+    }
+}
+
+fn repairs(list: &'static str) -> impl Iterator<Item = Repair> {
+    list.split("\n== ").skip(1).map(|entry| {
         let (header, diff) = entry.split_once('\n').unwrap();
         let (problem, name) = header.split_once(':').unwrap().0.split_once(' ').unwrap();
         Repair { problem, name, diff }
@@ -44,14 +58,27 @@ fn passes(assignment: &Assignment, program: &str) -> bool {
 
 #[test]
 fn a_wrong_repair_fails_its_problem() {
-    let sample = ["mutex-from-clock", "resend-twenty-times", "saves-twice", "scans-once-per-node"];
-    let mut repairs = testkit::sample_unless_deep(repairs(), &sample, |repair, name| repair.name == name);
-    repairs.retain(|repair| {
-        let problem = Assignment::parse("problem.md", built_in_text(repair.problem).unwrap()).unwrap();
-        let program = problem.given.as_ref().unwrap().run.parameters.code().unwrap().text();
-        passes(&problem, &apply(repair.diff, program))
-    });
+    let sample =
+        ["mutex-from-clock", "resend-twenty-times", "saves-twice", "scans-once-per-node", "writes-back-once"];
+    let mut repairs =
+        testkit::sample_unless_deep(repairs(WRONG), &sample, |repair, name| repair.name == name);
+    repairs.retain(Repair::passes);
     assert_eq!(Vec::from_iter(repairs.iter().map(|repair| repair.name)), [""; 0]);
+}
+
+#[test]
+fn a_correct_repair_passes_its_problem() {
+    let sample = ["outranks-peers"];
+    let mut repairs =
+        testkit::sample_unless_deep(repairs(CORRECT), &sample, |repair, name| repair.name == name);
+    repairs.retain(|repair| !repair.passes());
+    assert_eq!(Vec::from_iter(repairs.iter().map(|repair| repair.name)), [""; 0]);
+}
+
+#[test]
+fn every_problem_with_a_wrong_repair_has_a_correct_one() {
+    let problems = |list| BTreeSet::from_iter(repairs(list).map(|repair| repair.problem));
+    assert_eq!(problems(WRONG), problems(CORRECT));
 }
 
 #[testkit::needs(deep)]
