@@ -78,7 +78,7 @@ fn open_run_with_program(
 pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, CliError> {
     let path = Path::new(file_or_link);
     if program_folder::is_program(path) {
-        console::program_folder::load_program(path)?;
+        program_folder::read_program(path).map_err(CliError::Other)?;
         let assignment = program_folder::load_assignment(path).map_err(CliError::Other)?;
         return Ok(LaunchTarget::Own(Box::new(assignment), path.to_owned()));
     }

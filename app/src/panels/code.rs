@@ -10,7 +10,6 @@ pub(crate) mod reference;
 mod stepping;
 mod tabs;
 mod typeahead;
-mod zip;
 
 use eframe::egui::text::LayoutJob;
 use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
@@ -23,6 +22,7 @@ use crate::icons::Icon;
 use crate::panels::debugger::origin::ReceivedResponse;
 use crate::panels::debugger::wording::short_location;
 use crate::state::State;
+use crate::state::programs::zip;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::code::EditorRequest;

@@ -12,6 +12,7 @@ use super::learning::user_lessons::UserLessonContent;
 use super::links::problem_address::ProblemAddress;
 use super::links::{link_params, view_params};
 use super::pages::history::ImportedHistorySession;
+use super::programs::zip::is_zip_file;
 use super::storage::deferred;
 use super::workbench::narration::NarrationState;
 use super::workbench::playback_speed::PlaybackDirection;
@@ -123,6 +124,9 @@ impl State {
         let opened = if [".py", ".rhai"].iter().any(|ending| name.to_lowercase().ends_with(ending)) && !is_run
         {
             self.open_program_files(&[(name, bytes)])
+        } else if is_zip_file(name) {
+            run::on_demand::call(|| self.open_zipped_program(bytes))
+                .map_err(|error| format!("{name}: {error}"))
         } else if is_run {
             self.open_link_or_run_text(&text).map_err(|error| format!("{name}: {error}"))
         } else {

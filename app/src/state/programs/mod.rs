@@ -6,3 +6,4 @@ pub(super) mod drafts;
 pub(super) mod external_program;
 pub(crate) mod language;
 mod opening;
+pub(crate) mod zip;

@@ -3,11 +3,12 @@
 use sim::code::files::{self, FilesError, ProgramFile};
 use sim::code::{Language, MAX_PROGRAM_BYTES, ProgramSource};
 
+use super::zip::ZippedProgram;
 use crate::action::{RunEdit, SidePanelTab};
 use crate::state::State;
 
 /// Whether a file in a learner's folder belongs to their tests or tools, and never to the program.
-fn is_tool_file(name: &str) -> bool {
+pub(super) fn is_tool_file(name: &str) -> bool {
     name.starts_with("test_")
         || name.starts_with('.')
         || ["potholes.py", "textbook.py", "conftest.py"].contains(&name)
@@ -17,14 +18,15 @@ fn is_python_file(name: &str) -> bool {
     name.to_lowercase().ends_with(".py")
 }
 
-fn decode(name: &str, bytes: &[u8]) -> Result<ProgramFile, String> {
+pub(super) fn decode(name: &str, bytes: &[u8]) -> Result<ProgramFile, String> {
     if bytes.len() > MAX_PROGRAM_BYTES {
         return Err(format!(
             "{name}: the program is larger than the limit of {} kB",
             MAX_PROGRAM_BYTES / 1024
         ));
     }
-    let text = lessons::text_decoding::decode_text_file(bytes).map_err(|error| format!("{name}: {error}"))?;
+    let text =
+        lessons::text_decoding::decode_program_file(bytes).map_err(|error| format!("{name}: {error}"))?;
     Ok(ProgramFile::new(name, &text))
 }
 
@@ -110,7 +112,30 @@ impl State {
                 run::on_demand::call(|| merge(shown, opened)).map_err(|error| error.to_string())?
             }
         };
-        self.run_outside_program(&program)?;
+        self.show_outside_program(&program)
+    }
+
+    /// Opens the program in a zip file, with the assignment that lies beside it.
+    pub(in crate::state) fn open_zipped_program(&mut self, bytes: &[u8]) -> Result<(), String> {
+        let open = self.assignment.as_ref().map(|open| open.definition());
+        let ZippedProgram { text, assignment, left_out } = ZippedProgram::read(bytes, open)?;
+
+        // If the same assignment is already open, that copy may be newer than the one in the archive.
+        if let Some(assignment) =
+            assignment.filter(|zipped| open.is_none_or(|open| open.title != zipped.title))
+        {
+            self.open_assignment(assignment);
+        }
+        self.show_outside_program(&text)?;
+        if !left_out.is_empty() {
+            self.toasts
+                .show_message(format!("Left out {}, which the program does not import", left_out.join(", ")));
+        }
+        Ok(())
+    }
+
+    fn show_outside_program(&mut self, program: &str) -> Result<(), String> {
+        self.run_outside_program(program)?;
         (self.home, self.page) = (None, None);
         self.show_tab(SidePanelTab::CodeEditor);
         Ok(())
