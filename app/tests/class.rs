@@ -1,6 +1,7 @@
 //! Running a class without the internet: lessons and assignments from files, collecting submissions, and grading.
 
 mod gradebook;
+mod hand_ins;
 mod projects;
 mod results;
 

@@ -145,13 +145,13 @@ fn a_submission_that_runs_out_of_time_earns_zero() {
 
 #[cfg(unix)]
 #[test]
-fn a_symbolic_link_to_the_solution_is_ignored() {
+fn a_symbolic_link_to_the_solution_is_not_followed() {
     let autograder = Autograder::new(1, &[]);
     let solution = autograder.0.file("solution.txt");
     fs::write(&solution, link(CORRECT)).unwrap();
     std::os::unix::fs::symlink(solution, autograder.0.file("submission/link.txt")).unwrap();
     autograder.grade("submission", "results.json");
-    assert!(autograder.reason_for_zero().starts_with("No link"));
+    assert!(autograder.reason_for_zero().contains("symbolic link"));
 }
 
 #[test]

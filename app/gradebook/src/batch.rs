@@ -1,19 +1,18 @@
 //! Gets the results of many submissions: from the store if it has them, and otherwise from child processes.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::io::Write;
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc;
 
 use args::class::Shard;
 use console::{CliError, Console};
 use sim::kit::pluralize;
 
+use crate::choice::Choice;
 use crate::marking::{AssignmentFile, GradingRequest, GradingResult, Submission};
 use crate::results::{Key, Lookup, ResultStore};
-use crate::uploads::{Content, Upload};
+use crate::uploads::Content;
 
 /// The limits of each child process.
 #[derive(Clone, Copy)]
@@ -34,7 +33,7 @@ pub type Worker = fn(GradingRequest, Limits) -> WorkerOutput;
 
 /// A submission to grade.
 pub(crate) struct Work<'a> {
-    pub upload: &'a Upload,
+    pub choice: &'a Choice,
     /// What the report calls it.
     pub name: String,
     /// The IDs of the student who handed it in, if they are known.
@@ -105,9 +104,9 @@ impl Batch<'_> {
     /// Hashes everything that decides each result, apart from the version of Potholes.
     fn keys(&self, work: &[Work<'_>]) -> Vec<Key> {
         let assignment = self.assignment.map_or("", |file| file.text.as_str());
-        let key = |Work { upload, ids, .. }: &Work<'_>| {
+        let key = |Work { choice: Choice { upload, is_project, .. }, ids, .. }: &Work<'_>| {
             let (kind, content) = match &upload.content {
-                Ok(Content::Text(text)) if upload.is_project => ("program".to_owned(), text.as_bytes()),
+                Ok(Content::Text(text)) if *is_project => ("program".to_owned(), text.as_bytes()),
                 Ok(Content::Text(text)) => ("text".to_owned(), text.as_bytes()),
                 // A module can observe the memory limit, and its errors name its file.
                 Ok(Content::Module(bytes)) => {
@@ -133,26 +132,29 @@ impl Batch<'_> {
         for (work, key) in work.into_iter().zip(keys).filter(|(_, key)| seen.insert(**key)) {
             distinct.push((*key, work));
         }
-        let (next, (sender, receiver)) = (AtomicUsize::new(0), mpsc::channel());
-        std::thread::scope(|scope| {
-            for _ in 0..self.jobs.min(distinct.len()) {
-                let (sender, next, distinct) = (sender.clone(), &next, &distinct);
-                scope.spawn(move || {
-                    while let Some((key, work)) = distinct.get(next.fetch_add(1, Ordering::Relaxed)) {
-                        // The receiver outlives every sender.
-                        let _ = sender.send((*key, self.attempt(*key, work)));
-                    }
-                });
-            }
-            drop(sender);
-            out.show_progress(&format!("Graded 0 of {}", distinct.len()));
-            for (key, attempt) in &receiver {
-                attempts.insert(key, attempt);
-                out.show_progress(&format!("Graded {} of {}", attempts.len(), distinct.len()));
-            }
-        });
+
+        out.show_progress(&format!("Graded 0 of {}", distinct.len()));
+        let mut record = |(key, attempt): (Key, Attempt)| {
+            attempts.insert(key, attempt);
+            out.show_progress(&format!("Graded {} of {}", attempts.len(), distinct.len()));
+        };
+        match rayon::ThreadPoolBuilder::new().num_threads(self.jobs.min(distinct.len()).max(1)).build() {
+            Ok(pool) => pool.in_place_scope_fifo(|scope| {
+                let (sender, receiver) = mpsc::channel();
+                for (key, work) in &distinct {
+                    let sender = sender.clone();
+                    // The receiver outlives every sender.
+                    scope.spawn_fifo(move |_| drop(sender.send((*key, self.attempt(*key, work)))));
+                }
+                drop(sender);
+                receiver.into_iter().for_each(record);
+            }),
+            // The system has no threads to spare.
+            Err(_) => distinct.iter().for_each(|(key, work)| record((*key, self.attempt(*key, work)))),
+        }
+
         if let Some(store) = self.store {
-            let readable = distinct.iter().filter(|(_, work)| work.upload.content.is_ok());
+            let readable = distinct.iter().filter(|(_, work)| work.choice.upload.content.is_ok());
             let counted: Vec<&Attempt> = readable.map(|(key, _)| &attempts[key]).collect();
             out.print_error(&summarize(&counted, &store.folder));
         }
@@ -160,7 +162,7 @@ impl Batch<'_> {
     }
 
     fn attempt(&self, key: Key, work: &Work<'_>) -> Attempt {
-        let content = match &work.upload.content {
+        let content = match &work.choice.upload.content {
             Ok(content) => content,
             Err(reason) => {
                 return Attempt {
@@ -192,14 +194,15 @@ impl Batch<'_> {
         Attempt { result, origin, was_entry_damaged }
     }
 
-    fn run_worker(&self, content: &Content, Work { upload, ids, .. }: &Work<'_>) -> WorkerOutput {
+    fn run_worker(&self, content: &Content, work: &Work<'_>) -> WorkerOutput {
+        let Work { choice: Choice { upload, is_project, .. }, ids, .. } = work;
         let run = |submission| {
             let request =
                 GradingRequest { submission, assignment: self.assignment.cloned(), ids: ids.to_vec() };
             (self.worker)(request, self.limits)
         };
         match content {
-            Content::Text(text) if upload.is_project => run(Submission::Program(text.clone())),
+            Content::Text(text) if *is_project => run(Submission::Program(text.clone())),
             Content::Text(text) => run(Submission::Text(text.clone())),
             Content::Module(bytes) => with_module_file(bytes, |path| {
                 run(Submission::Module { path: path.to_owned(), name: upload.file_name().to_owned() })
@@ -230,21 +233,11 @@ fn summarize(attempts: &[&Attempt], folder: &Path) -> String {
 
 /// Calls `grade` with a temporary file that holds `module`. Its name ends in `.wasm`, so it is never executed natively.
 fn with_module_file(module: &[u8], grade: impl FnOnce(&Path) -> WorkerOutput) -> WorkerOutput {
-    static NEXT: AtomicU64 = AtomicU64::new(0);
-    let path = std::env::temp_dir().join(format!(
-        "potholes-{}-{}.wasm",
-        std::process::id(),
-        NEXT.fetch_add(1, Ordering::Relaxed)
-    ));
-    let cannot_write = |error: std::io::Error| {
-        WorkerOutput::CutShort(Box::new(Err(format!("cannot write {}: {error}", path.display()))))
-    };
-    let written = match fs::File::create_new(&path) {
-        Ok(mut file) => file.write_all(module),
-        Err(error) => return cannot_write(error),
-    };
-    let output = written.map_or_else(cannot_write, |()| grade(&path));
-    // A leftover temporary file is no reason to lose the grade.
-    let _ = fs::remove_file(&path);
-    output
+    let file = tempfile::Builder::new().prefix("potholes-").suffix(".wasm").tempfile();
+    match file.and_then(|mut file| file.write_all(module).map(|()| file.into_temp_path())) {
+        Ok(path) => grade(&path),
+        Err(error) => {
+            WorkerOutput::CutShort(Box::new(Err(format!("cannot write a temporary file: {error}"))))
+        }
+    }
 }

@@ -3,24 +3,27 @@
 //! A mark is entered only if both the student and the result are certain. Everything else is listed for the teacher, and the
 //! gradebook keeps what it had.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use args::class::ClassOptions;
-use console::{CliError, Console, Table, atomic_write, escape_control_chars, punctuate_as_sentence};
+use console::{CliError, Console, Table, atomic_write, punctuate_as_sentence};
 use lessons::assignment::scheme::{describe_points, format_points};
 use lessons::assignment::variants::normalize_id;
 use sim::kit::pluralize;
 
 use crate::batch::Work;
+use crate::choice::{self, Choice};
 use crate::file_names::parse_canvas_name;
-use crate::graded::{GradedSubmission, most_similar_submission, replace_control_chars};
+use crate::graded::{GradedSubmission, most_similar_submission};
 use crate::job::{Job, describe_lateness};
 use crate::marking::Marked;
-use crate::owners::{self, HandIn};
+use crate::owners::{HandIn, Owners};
+use crate::printable::one_line;
 use crate::roster::{Format, Roster, Student};
 use crate::test_marks::{self, TestMark};
-use crate::uploads::{self, Upload};
+use crate::uploads::Upload;
 
 enum Outcome {
     Marked(f64),
@@ -83,33 +86,18 @@ pub fn grade_class(
             describe_points(total)
         )));
     }
-    let mut files: Vec<Vec<HandIn<'_>>> = roster.students.iter().map(|_| Vec::new()).collect();
-    let mut strays = Vec::new();
-    for upload in uploads {
-        match owners::identify(upload, &roster, &job.scheme) {
-            Ok(hand_in) if roster.students[hand_in.student].is_test_student => {
-                out.print_error(&format!(
-                    "potholes: ignored {}, which is from Canvas's Test Student",
-                    replace_control_chars(upload.file_name())
-                ));
-            }
-            Ok(hand_in) => files[hand_in.student].push(hand_in),
-            Err(reason) => strays.push(format!(
-                "{}: {}",
-                upload.source,
-                upload.content.as_ref().err().unwrap_or(&reason)
-            )),
-        }
-    }
-    if let Some(first) = strays.first().filter(|_| strays.len() == uploads.len()) {
+
+    let Sorted { files, strays } = sort_by_student(job, uploads, &roster, out);
+    if let Some(first) = strays.first().filter(|_| files.iter().all(Vec::is_empty)) {
         return Err(CliError::Other(format!("found no submission from a student on the roster. {first}")));
     }
     if let Some(shard) = job.class.shard {
         let chosen =
-            roster.students.iter().zip(&files).filter_map(|(student, files)| choose(student, files).ok());
-        let work: Vec<_> = chosen.map(|hand_in| work_for(hand_in, &roster)).collect();
+            Vec::from_iter((0..files.len()).filter_map(|index| choose(job, &roster, &files, index).ok()));
+        let work: Vec<_> = chosen.iter().map(|chosen| work_for(chosen, &roster)).collect();
         return job.batch().grade_shard(&work, shard, out);
     }
+
     let tests_output = path_for_test_marks(job, &roster, output);
     tests_output.iter().try_for_each(|path| job.ensure_not_an_input(path))?;
     let mut entries = grade_students(job, &roster, &files, total, out);
@@ -119,13 +107,13 @@ pub fn grade_class(
         if !roster.students[index].is_test_student {
             let verdict = enter(entry, index, &mut roster, total, zeroes_missing, job.class)?;
             let details = sentences(&[&entry.notes[..], &entry.feedback].concat());
-            table.add_row([verdict, roster.students[index].label(), details]);
+            table.add_row([verdict, one_line(&roster.students[index].label()), details]);
         }
     }
     for line in
         table.format_lines().into_iter().chain(strays.iter().map(|stray| format!("Not graded: {stray}.")))
     {
-        out.print_line(&escape_control_chars(&replace_control_chars(&line)))?;
+        out.print_line(&line)?;
     }
     let titles: Vec<String> = job.scheme.tests.iter().map(|it| test_marks::column_title(&it.name)).collect();
     let write = |path: &Path, titles: &[String]| {
@@ -164,6 +152,55 @@ pub fn grade_class(
     }
     advice(&counts, &roster, job.class).iter().try_for_each(|line| out.print_line(line))?;
     Ok(counts.to_review + counts.unmatched > 0)
+}
+
+/// The files of a download, by their owners.
+struct Sorted<'a> {
+    /// The files of each student, in the roster's order.
+    files: Vec<Vec<HandIn<'a>>>,
+    /// A line for each submission with an unknown owner, which names it and gives the reason.
+    strays: Vec<String>,
+}
+
+fn sort_by_student<'u>(
+    job: &Job<'_>,
+    uploads: &'u [Upload],
+    roster: &Roster,
+    out: &mut Console<'_>,
+) -> Sorted<'u> {
+    let owners = Owners::new(uploads, roster, &job.scheme);
+    let mut files: Vec<Vec<HandIn<'_>>> = roster.students.iter().map(|_| Vec::new()).collect();
+    let mut unmatched = Vec::new();
+    let mut reasons: BTreeMap<&str, String> = BTreeMap::new();
+    for upload in uploads {
+        let mut errors = Vec::new();
+        for owner in owners.identify(upload) {
+            match owner {
+                Ok(hand_in) if roster.students[hand_in.student].is_test_student => {
+                    let name = one_line(upload.file_name());
+                    out.print_error(&format!(
+                        "potholes: ignored {name}, which is from Canvas's Test Student"
+                    ));
+                }
+                Ok(hand_in) => files[hand_in.student].push(hand_in),
+                Err(reason) => errors.push(reason),
+            }
+        }
+        if !errors.is_empty() {
+            let unopened = upload.content.as_ref().err().filter(|_| upload.is_unopened);
+            reasons.insert(&upload.source, unopened.cloned().unwrap_or_else(|| errors.join("; ")));
+            unmatched.push(upload);
+        }
+    }
+
+    // What cannot be opened comes first, because it may be why the rest is unmatched.
+    unmatched.sort_by_key(|upload| !upload.is_unopened);
+    let describe = |stray: &Choice| {
+        let source = stray.upload.source.as_str();
+        let others = stray.describe_others().map(|others| format!(". The same goes for {others}"));
+        one_line(&format!("{source}: {}{}", reasons[source], others.unwrap_or_default()))
+    };
+    Sorted { files, strays: choice::separate(&unmatched, &job.layout).iter().map(describe).collect() }
 }
 
 /// The file for the marks per test, if they need one. Canvas and Moodle import only one mark per assignment.
@@ -260,7 +297,7 @@ fn enter(
         // If there is a mark, the teacher has already reviewed the work.
         (None, [reason, ..]) if matches!(entry.outcome, Outcome::Review) && old.is_empty() => Some(format!(
             "This submission was referred to your teacher for marking. {}",
-            punctuate_as_sentence(reason)
+            sentences(std::slice::from_ref(reason))
         )),
         (None, _) => None,
     };
@@ -298,8 +335,9 @@ fn feedback_file_name(student: &Student, upload: &Upload) -> String {
     format!("{}-feedback.txt", stem.trim_start_matches('.').replace(|c| !is_safe(c), "-"))
 }
 
+/// Joins clauses, which may quote a student's text, into one line.
 fn sentences(parts: &[String]) -> String {
-    parts.iter().map(|part| punctuate_as_sentence(part)).collect::<Vec<_>>().join(" ")
+    one_line(&parts.iter().map(|part| punctuate_as_sentence(part)).collect::<Vec<_>>().join(" "))
 }
 
 /// Returns an entry for each student, in the roster's order.
@@ -311,18 +349,18 @@ fn grade_students(
     out: &mut Console<'_>,
 ) -> Vec<Entry> {
     let (mut entries, mut chosen) = (Vec::new(), Vec::new());
-    for (index, (student, files)) in roster.students.iter().zip(files).enumerate() {
-        match choose(student, files) {
-            Ok(hand_in) => chosen.push(hand_in),
+    for index in 0..files.len() {
+        match choose(job, roster, files, index) {
+            Ok(work) => chosen.push(work),
             Err(entry) => entries.push((index, entry)),
         }
     }
-    let work: Vec<_> = chosen.iter().map(|hand_in| work_for(hand_in, roster)).collect();
+    let work: Vec<_> = chosen.iter().map(|chosen| work_for(chosen, roster)).collect();
     let mut graded = job.grade(&work, out);
-    for (graded, hand_in) in graded.iter_mut().zip(&chosen) {
+    for (graded, Chosen { hand_in, .. }) in graded.iter_mut().zip(&chosen) {
         graded.receipt.clone_from(&hand_in.receipt);
     }
-    for (index, hand_in) in chosen.iter().enumerate() {
+    for (index, Chosen { hand_in, choice }) in chosen.iter().enumerate() {
         let mut entry = assess(job, hand_in, &graded[index], total);
         entry.file_name = Some(feedback_file_name(&roster.students[hand_in.student], hand_in.upload));
         let marked = graded[index].result.as_ref().ok();
@@ -331,9 +369,11 @@ fn grade_students(
         }
         entry.notes.extend(marked.and_then(|marked| marked.published_overlap.clone()));
         let count = files[hand_in.student].len();
-        if count > 1 {
-            let which = if hand_in.receipt.is_some() { "the latest" } else { "one" };
-            entry.notes.push(format!("graded {}, {which} of {count} files", hand_in.upload.file_name()));
+        let name = hand_in.upload.file_name();
+        if count > 1 && hand_in.receipt.is_some() {
+            entry.notes.push(format!("graded {name}, the latest of {count} files"));
+        } else if let Some(ignored) = choice.describe_ignored() {
+            entry.notes.push(format!("graded {name}, one of {count} files, and {ignored}"));
         }
         entry.notes.extend(hand_in.is_matched_by_name.then(|| "matched by name only".to_owned()));
         let similar = most_similar_submission(index, &graded);
@@ -346,10 +386,10 @@ fn grade_students(
     entries.into_iter().map(|(_, entry)| entry).collect()
 }
 
-fn work_for<'a>(hand_in: &HandIn<'a>, roster: &'a Roster) -> Work<'a> {
+fn work_for<'a>(Chosen { hand_in, choice }: &'a Chosen<'_>, roster: &'a Roster) -> Work<'a> {
     let student = &roster.students[hand_in.student];
     let ids = if student.ids.is_empty() { std::slice::from_ref(&student.key) } else { &student.ids[..] };
-    Work { upload: hand_in.upload, name: student.label(), ids }
+    Work { choice, name: student.label(), ids }
 }
 
 /// The classmate whose ID is in a submission, if any.
@@ -358,9 +398,28 @@ fn variant_owner<'r>(roster: &'r Roster, marked: &Marked) -> Option<&'r Student>
     roster.students.iter().find(|student| student.ids.iter().any(|it| normalize_id(it) == id))
 }
 
-/// Picks the student's file to grade, or says why there is none.
-fn choose<'a, 'u>(student: &Student, files: &'a [HandIn<'u>]) -> Result<&'a HandIn<'u>, Entry> {
+/// A student's work, and the file that stands for it.
+struct Chosen<'a> {
+    hand_in: &'a HandIn<'a>,
+    choice: Choice,
+}
+
+/// Picks the work of the student at `index`, or says why there is none. `all` has the files of each student.
+fn choose<'a>(
+    job: &Job<'_>,
+    roster: &Roster,
+    all: &'a [Vec<HandIn<'a>>],
+    index: usize,
+) -> Result<Chosen<'a>, Entry> {
+    let (student, files) = (&roster.students[index], &all[index]);
     let review = |reason: &str| Entry::new(Outcome::Review, reason);
+    // The student sees the reason for a review, so only the note names the classmate.
+    let is_whose = |file: &HandIn<'_>, classmate: usize| {
+        let labels = [file.student, classmate].map(|index| roster.students[index].label());
+        let note = format!("{} could be from {}", file.upload.source, labels.join(" or "));
+        Entry { notes: vec![note], ..review("the path of the file names two students") }
+    };
+
     if ["ex", "n/a"].contains(&&*student.mark.to_lowercase()) {
         return Err(Entry::new(Outcome::Excused, "the gradebook exempts this student"));
     }
@@ -369,7 +428,9 @@ fn choose<'a, 'u>(student: &Student, files: &'a [HandIn<'u>]) -> Result<&'a Hand
     }
     let Some(latest) = files.iter().max_by_key(|file| &file.receipt) else {
         let now = SystemTime::UNIX_EPOCH.elapsed().map_or(0, |since| since.as_secs().cast_signed());
-        return Err(if student.status.starts_with("submitted") {
+        return Err(if let Some(file) = all.iter().flatten().find(|file| file.classmate == Some(index)) {
+            is_whose(file, index)
+        } else if student.status.starts_with("submitted") {
             review("the worksheet lists a submission, but the download has none")
         } else if student.has_running_extension(now) {
             Entry::new(Outcome::Extension, "no submission yet, but the student's extension has not ended")
@@ -380,14 +441,20 @@ fn choose<'a, 'u>(student: &Student, files: &'a [HandIn<'u>]) -> Result<&'a Hand
     if files.iter().all(|file| file.receipt.is_some()) {
         // Handing in the same work again does not make it late.
         let copies = files.iter().filter(|file| file.upload.has_same_work(latest.upload));
-        return Ok(copies.min_by_key(|file| &file.receipt).unwrap_or(latest));
+        let hand_in = copies.min_by_key(|file| &file.receipt).unwrap_or(latest);
+        return Ok(Chosen { hand_in, choice: Choice::of_file(hand_in.upload) });
     }
     if student.status.starts_with("draft") {
         return Err(review("this is a draft that was never submitted"));
     }
-    let upload = uploads::choose(&files.iter().map(|file| file.upload).collect::<Vec<_>>())
-        .map_err(|reason| review(&reason))?;
-    Ok(files.iter().find(|file| std::ptr::eq(file.upload, upload)).unwrap_or(latest))
+
+    let uploads = Vec::from_iter(files.iter().map(|file| file.upload));
+    let choice = choice::choose(&uploads, &job.layout).map_err(|reason| review(&reason))?;
+    let hand_in = files.iter().find(|file| file.upload.source == choice.upload.source).unwrap_or(latest);
+    match hand_in.classmate {
+        Some(classmate) => Err(is_whose(hand_in, classmate)),
+        None => Ok(Chosen { hand_in, choice }),
+    }
 }
 
 /// Turns a result into a mark, unless the teacher has to decide.

@@ -1,4 +1,4 @@
-//! The names that Canvas and Moodle give to downloaded submissions, and the names of stored results.
+//! The names that Canvas and Moodle give to downloaded submissions, and what other names say about a file.
 
 use lessons::assignment::deadline::Lateness;
 
@@ -50,6 +50,16 @@ pub fn split_owner(file_name: &str) -> Option<(&str, String)> {
     };
     let end = stem.match_indices('-').map(|(at, _)| at).find(|at| is_added(&stem[at + 1..]));
     Some((user_id, format!("{}.{extension}", &stem[..end.unwrap_or(stem.len())])))
+}
+
+/// Whether a folder in this relative path has a name such as `starter` or `echo (backup 2)`.
+pub fn is_old_copy(folders: &str) -> bool {
+    let mut words = folders.split(|character: char| !character.is_alphabetic()).map(str::to_lowercase);
+    words.any(|word| matches!(&*word, "starter" | "old" | "backup" | "backups" | "bak"))
+}
+
+pub fn has_extension(name: &str, extension: &str) -> bool {
+    name.rsplit_once('.').is_some_and(|(_, found)| found.eq_ignore_ascii_case(extension))
 }
 
 /// Whether this is the name of a stored result.

@@ -5,31 +5,28 @@
 
 use std::path::Path;
 
-use console::{CliError, Console, atomic_write, escape_control_chars, punctuate_as_sentence};
+use console::{CliError, Console, atomic_write, punctuate_as_sentence};
 use lessons::assignment::scheme::Score;
 use serde_json::{Value, json};
 
+use crate::choice;
 use crate::graded::{GradedSubmission, points_json};
 use crate::job::Job;
+use crate::printable::one_line;
 use crate::test_marks::{TestMark, test_marks};
-use crate::uploads;
 
 const UPLOAD_INSTRUCTIONS_TEXT: &str =
     "Upload one text file that contains the link from “Submit”, or your program";
 
 /// Grades the command's arguments as one student's upload. An unusable upload still gets a result, which says what is wrong.
 pub fn grade_upload(job: &Job<'_>, out: &mut Console<'_>) -> GradedSubmission {
-    // An uploaded symbolic link could point at the instructor's solution.
-    let graded = job.read_uploads(Path::is_symlink).and_then(|files| {
-        let file = uploads::choose(&files.iter().collect::<Vec<_>>())?;
-        Ok(job.grade(&job.work_for_each(std::slice::from_ref(file)), out).remove(0))
-    });
-    graded.unwrap_or_else(|reason| GradedSubmission {
-        name: "submission".to_owned(),
-        source: job.args.handed_in.join(" "),
-        receipt: None,
-        result: Err(reason),
-    })
+    let uploads = job.read_uploads();
+    match choice::choose(&Vec::from_iter(&uploads), &job.layout) {
+        Ok(choice) => job.grade(&job.work_for_each(&[choice]), out).remove(0),
+        Err(reason) => {
+            GradedSubmission::new("submission".to_owned(), job.args.handed_in.join(" "), Err(reason))
+        }
+    }
 }
 
 /// Writes a submission's grade to `path` in Gradescope's JSON format.
@@ -45,8 +42,7 @@ fn test_json(
     details: &[String],
     max_points: f64,
 ) -> Value {
-    let lines: Vec<String> =
-        details.iter().map(|detail| escape_control_chars(&punctuate_as_sentence(detail))).collect();
+    let lines: Vec<String> = details.iter().map(|detail| one_line(&punctuate_as_sentence(detail))).collect();
     json!({
         "name": name,
         "name_format": "text",
@@ -111,6 +107,9 @@ fn results_json(graded: &GradedSubmission, max_points: f64) -> Value {
                 Some(_) if exercises.needs_review => {
                     "One of your answers cannot be read. Check its format under “Show task”, and submit again."
                 }
+                Some(_) if marked.needs_review && !has_exercises => {
+                    "Your submission did not pass, but it may not be what you meant to hand in. Submit again, or ask your instructor to review it."
+                }
                 Some(_) if has_exercises => {
                     "Your answers to the exercises are marked when the grades are published."
                 }
@@ -120,9 +119,11 @@ fn results_json(graded: &GradedSubmission, max_points: f64) -> Value {
             (summary, earned(marked.credit()), tests)
         }
     };
+    let remarks = graded.remarks_on_files.iter().map(|remark| one_line(&punctuate_as_sentence(remark)));
+    let output = Vec::from_iter(std::iter::once(summary.to_owned()).chain(remarks));
     json!({
         "score": points_json(credit * max_points),
-        "output": summary,
+        "output": output.join("\n"),
         "output_format": "text",
         "stdout_visibility": "hidden",
         "tests": tests,

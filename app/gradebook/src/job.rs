@@ -6,20 +6,22 @@ use std::path::{Path, PathBuf};
 
 use args::GradeArgs;
 use args::class::{ClassOptions, Shard};
-use console::{CliError, Console, escape_control_chars, truncate_for_error_message};
+use console::{CliError, Console, truncate_for_error_message};
 use lessons::Assignment;
 use lessons::assignment::deadline::Lateness;
 use lessons::assignment::scheme::Scheme;
 use lessons::assignment::similarity::PublishedProgram;
 use run::failure_search::GENERATOR_VERSION;
-use sim::kit::pluralize;
+use sim::kit::{capitalized, pluralize};
 
 use crate::batch::{Batch, Limits, Work, Worker};
+use crate::candidates::Layout;
+use crate::choice::{self, Choice};
+use crate::download::Reader;
 use crate::graded::GradedSubmission;
-use crate::marking::{AssignmentFile, GradingResult, Marked, run_for_program};
-use crate::program_folders::Layout;
+use crate::marking::{AssignmentFile, GradingResult, Marked};
 use crate::results::ResultStore;
-use crate::uploads::{self, Upload};
+use crate::uploads::Upload;
 use crate::{file_names, receipt};
 
 /// The warning that students can edit the task in their own links. It is printed when grading without `--assignment`.
@@ -39,8 +41,7 @@ pub struct Job<'a> {
     pub scheme: Scheme,
     /// The programs that a student could hand in without writing them.
     published_programs: Vec<PublishedProgram>,
-    /// `None` unless the assignment asks for a program.
-    layout: Option<Layout>,
+    pub(crate) layout: Layout,
     store: Option<ResultStore>,
     worker: Worker,
 }
@@ -63,7 +64,7 @@ impl<'a> Job<'a> {
                 title: String::new(),
                 scheme: Scheme::default(),
                 published_programs: Vec::new(),
-                layout: None,
+                layout: Layout::default(),
                 store,
                 worker,
             });
@@ -78,7 +79,7 @@ impl<'a> Job<'a> {
             ));
         }
         let published_programs = PublishedProgram::all_for(&parsed);
-        let layout = run_for_program(&parsed).is_ok().then(|| Layout::of(&parsed));
+        let layout = Layout::of(&parsed);
         let (assignment, title) = (Some(file), parsed.title);
         Ok(Self { args, class, assignment, title, scheme, published_programs, layout, store, worker })
     }
@@ -97,14 +98,13 @@ impl<'a> Job<'a> {
         self.class.points.unwrap_or(self.scheme.total())
     }
 
-    /// Reads the submissions that the command names, apart from the paths that `skip` selects.
-    pub fn read_uploads(&self, skip: fn(&Path) -> bool) -> Result<Vec<Upload>, String> {
-        let uploads =
-            uploads::read_all(&self.args.handed_in, &|path| skip(path) || self.is_teachers_file(path))?;
-        Ok(match &self.layout {
-            Some(layout) => layout.gather(uploads),
-            None => uploads,
-        })
+    /// Reads the files that the command names.
+    pub fn read_uploads(&self) -> Vec<Upload> {
+        let reader = Reader {
+            is_teachers_file: &|path| self.is_teachers_file(path),
+            are_arguments_uploaded: self.args.gradescope.is_some(),
+        };
+        reader.read_all(&self.args.handed_in)
     }
 
     fn is_teachers_file(&self, path: &Path) -> bool {
@@ -128,26 +128,32 @@ impl<'a> Job<'a> {
         Ok(())
     }
 
-    /// Grades every file as a submission of its own.
+    /// Grades the submissions in `uploads`, without knowing whose they are.
     pub fn grade_each(&self, uploads: &[Upload], out: &mut Console<'_>) -> Vec<GradedSubmission> {
         if self.assignment.is_none() {
             out.print_error(NO_ASSIGNMENT_WARNING);
         }
-        let mut graded = self.grade(&self.work_for_each(uploads), out);
+        let choices = choice::separate(&Vec::from_iter(uploads), &self.layout);
+        let mut graded = self.grade(&self.work_for_each(&choices), out);
         let resubmitted = receipt::resubmission_notes_by_path(
             uploads.iter().filter_map(|it| Some((it.receipt()?, it.source.as_str()))),
         );
-        for (upload, GradedSubmission { receipt, result, .. }) in uploads.iter().zip(&mut graded) {
+        for (choice, GradedSubmission { receipt, result, .. }) in choices.iter().zip(&mut graded) {
             let Ok(marked) = result else { continue };
+            let run = &mut marked.score.run;
+            if let Some(doubt) = choice.doubt.as_ref().filter(|_| marked.needs_review) {
+                run.done = None;
+                run.remarks.retain(|remark| remark != doubt);
+                run.why.insert(0, doubt.clone());
+            }
+            run.remarks.extend(choice.describe_ignored());
+
+            let upload = &choice.upload;
             let lateness = receipt.as_ref().map(|receipt| receipt.lateness(&self.scheme));
             let lateness = lateness.or(upload.canvas_lateness()).unwrap_or(Lateness::Unknown);
             let deduction = self.scheme.penalty.map_or(Some(0), |penalty| penalty.percent_for(lateness));
             marked.deduction = deduction.unwrap_or(0);
-            marked
-                .score
-                .run
-                .remarks
-                .extend(resubmitted.get(upload.source.as_str()).map(|note| escape_control_chars(note)));
+            marked.score.run.remarks.extend(resubmitted.get(upload.source.as_str()).cloned());
             marked.score.run.remarks.extend(describe_lateness(lateness, deduction));
         }
         graded
@@ -160,12 +166,13 @@ impl<'a> Job<'a> {
         shard: Shard,
         out: &mut Console<'_>,
     ) -> Result<bool, CliError> {
-        self.batch().grade_shard(&self.work_for_each(uploads), shard, out)
+        let choices = choice::separate(&Vec::from_iter(uploads), &self.layout);
+        self.batch().grade_shard(&self.work_for_each(&choices), shard, out)
     }
 
-    pub(crate) fn work_for_each<'w>(&'w self, uploads: &'w [Upload]) -> Vec<Work<'w>> {
-        let named = uploads.iter().zip(unique_display_names(uploads));
-        named.map(|(upload, name)| Work { upload, name, ids: &self.class.student }).collect()
+    pub(crate) fn work_for_each<'w>(&'w self, choices: &'w [Choice]) -> Vec<Work<'w>> {
+        let named = choices.iter().zip(unique_display_names(choices));
+        named.map(|(choice, name)| Work { choice, name, ids: &self.class.student }).collect()
     }
 
     /// Notes how much of the program is in one that comes with Potholes. If nearly all of it is, a pass is left to the teacher.
@@ -199,23 +206,50 @@ impl<'a> Job<'a> {
 
     /// Returns a graded submission for each item of `work`.
     pub(crate) fn grade(&self, work: &[Work<'_>], out: &mut Console<'_>) -> Vec<GradedSubmission> {
-        let finish = |(Work { upload, name, .. }, mut result): (&Work<'_>, GradingResult)| {
+        let finish = |(Work { choice, name, .. }, mut result): (&Work<'_>, GradingResult)| {
             result.iter_mut().for_each(|marked| self.compare_with_published_programs(marked));
+            let remarks_on_files = explain_choice(choice, &mut result);
+            let upload = &choice.upload;
             GradedSubmission {
-                name: name.clone(),
-                source: upload.source.clone(),
                 receipt: upload.receipt(),
-                result,
+                submitters: upload.exported.as_ref().map(|exported| exported.names()),
+                remarks_on_files,
+                ..GradedSubmission::new(name.clone(), upload.source.clone(), result)
             }
         };
         work.iter().zip(self.batch().grade(work, out)).map(finish).collect()
     }
 }
 
+/// Adds to `result` what was skipped, and returns those remarks. If the choice is in doubt, anything but a pass needs review.
+fn explain_choice(choice: &Choice, result: &mut GradingResult) -> Vec<String> {
+    let mut remarks = choice.remarks();
+    match result {
+        Ok(marked) => {
+            let run = &mut marked.score.run;
+            run.remarks.extend(remarks.iter().cloned());
+            if let Some(doubt) = choice.doubt.as_ref().filter(|_| run.done != Some(true)) {
+                // The first remark is the reason for a review.
+                marked.needs_review = true;
+                run.remarks.insert(0, doubt.clone());
+                remarks.insert(0, doubt.clone());
+            } else if choice.is_for_other_assignment {
+                run.remarks.extend(choice.doubt.clone());
+            }
+        }
+        Err(reason) => {
+            for remark in choice.doubt.iter().chain(&remarks) {
+                *reason = format!("{}. {}", reason.trim_end_matches('.'), capitalized(remark));
+            }
+        }
+    }
+    remarks
+}
+
 /// A display name for each submission: its file name, with as many folders as it takes to make it unique and to say whose it is.
-fn unique_display_names(sources: &[Upload]) -> Vec<String> {
+fn unique_display_names(sources: &[Choice]) -> Vec<String> {
     const MAX_PATH_COMPONENTS: usize = 20;
-    let last = |upload: &Upload, parts: usize| -> String {
+    let last = |Choice { upload, is_project, .. }: &Choice, parts: usize| -> String {
         if upload.is_link {
             return format!("{}…", truncate_for_error_message(&upload.source));
         }
@@ -223,7 +257,11 @@ fn unique_display_names(sources: &[Upload]) -> Vec<String> {
         let owner = path.iter().position(|part| file_names::parse_moodle_name(part).is_some());
         let owner = owner.or_else(|| path.iter().rposition(|part| part.ends_with(".zip")));
         // Every project's main file has the same name, so only its folders say whose it is.
-        let parts = if upload.is_project { parts.max(upload.depth_in_download()) } else { parts };
+        let parts = if *is_project || upload.exported.is_some() {
+            parts.max(upload.depth_in_download())
+        } else {
+            parts
+        };
         let start = path.len().saturating_sub(parts).min(owner.unwrap_or(usize::MAX));
         path[start..].iter().map(|part| &**part).collect::<PathBuf>().to_string_lossy().into_owned()
     };

@@ -24,12 +24,18 @@ pub mod submissions;
 #[doc(hidden)]
 pub mod uploads;
 
+mod candidates;
+mod choice;
+mod download;
 mod file_names;
+mod gradescope_export;
 mod owners;
-mod program_folders;
+mod printable;
 mod programs;
 mod receipt;
 mod results;
 mod roster;
 mod test_marks;
 mod zip;
+
+pub use results::build_id;

@@ -15,6 +15,7 @@ use run::pasted_link::{RunOrLink, parse_run_or_link};
 use run::{ParsedRun, Run};
 use serde::{Deserialize, Serialize};
 use sim::RunPosition;
+use sim::code::files::{self, ProgramFile};
 
 use crate::programs::{is_program, without_comments};
 
@@ -314,6 +315,16 @@ fn submit_program(text: &str, assignment: &Assignment) -> Result<ParsedSubmissio
     run.lab().read_code(code.text()).map_err(|error| error.describe_in(code.text()))?;
     run.parameters.set_code(Some(code));
     parse_submission(&run.to_text(Some(RunPosition::end_of(run.end)), None))
+}
+
+/// The files of the program in a link or a saved run, which is parsed but not simulated. There are none if that fails.
+pub(crate) fn program_in_run(text: &str) -> Vec<ProgramFile> {
+    let parsed = match parse_run_or_link(&without_comments(text), catalog::labs()) {
+        Ok(RunOrLink::Run(parsed)) => Some(*parsed),
+        Ok(RunOrLink::Link(link)) => Run::from_link(&link, catalog::labs()).ok(),
+        Err(_) => None,
+    };
+    parsed.and_then(|parsed| Some(files::split(parsed.run.parameters.code()?.text()))).unwrap_or_default()
 }
 
 fn parse_submission(text: &str) -> Result<ParsedSubmission, String> {

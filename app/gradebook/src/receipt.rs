@@ -34,8 +34,7 @@ impl SubmissionReceipt {
     }
 
     pub fn lateness(&self, scheme: &Scheme) -> Lateness {
-        let times = parse_timestamp(&self.received_at).zip(scheme.due.as_ref());
-        times.map_or(Lateness::Unknown, |(received, (_, due))| Lateness::after(received - due))
+        lateness_at(parse_timestamp(&self.received_at), scheme)
     }
 
     /// Reads the receipt at the end of a submission's text.
@@ -61,6 +60,11 @@ impl fmt::Display for SubmissionReceipt {
             self.submission_number, self.student_name, self.received_at
         )
     }
+}
+
+/// How late work is that arrived at `time`, in seconds since 1970.
+pub fn lateness_at(time: Option<i64>, scheme: &Scheme) -> Lateness {
+    time.zip(scheme.due.as_ref()).map_or(Lateness::Unknown, |(time, (_, due))| Lateness::after(time - due))
 }
 
 /// Finds students who submitted more than once, and returns a note for each of their files, keyed by path. The note says which

@@ -7,11 +7,10 @@ use run::failure_search::GENERATOR_VERSION;
 use serde_json::json;
 use sim::kit::pluralize;
 
-use crate::graded::{
-    GradedSubmission, SimilarSubmission, most_similar_submission, points_json, replace_control_chars,
-};
+use crate::graded::{GradedSubmission, SimilarSubmission, most_similar_submission, points_json};
 use crate::job::Job;
 use crate::marking::Marked;
+use crate::printable::{json_line, one_line};
 use crate::roster;
 use crate::test_marks::{self, TestMark};
 
@@ -81,7 +80,7 @@ fn print_grade(
             document["student"] = json!(graded.student());
             document["points"] = json!(points.map(points_json));
         }
-        return out.print_json(&document);
+        return out.print_line(&json_line(&document));
     }
     if job.args.csv {
         let mut cells = csv_cells(graded, similar).to_vec();
@@ -92,7 +91,7 @@ fn print_grade(
             ]);
         }
         cells.extend(job.scheme.tests.iter().map(|test| test_marks::cell(&marks, &test.name)));
-        let cells: Vec<String> = cells.iter().map(|cell| roster::escape_formula(cell)).collect();
+        let cells: Vec<String> = cells.iter().map(|cell| roster::escape_formula(&one_line(cell))).collect();
         return out.print_csv_row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
     }
     let (verdict, mut details) = match &graded.result {
@@ -107,9 +106,12 @@ fn print_grade(
         details = format!("{} of {} points. {details}", format_points(points), format_points(job.total()));
     }
     if let Ok(Marked { student: Some(student), .. }) = &graded.result {
-        details = format!("{details} Variant of {}.", replace_control_chars(student));
+        details = format!("{details} Variant of {student}.");
     }
-    out.print_line(&format!("{verdict:<11}  {:<name_width$}  {details}", replace_control_chars(name)))
+    if let Some(submitters) = &graded.submitters {
+        details = format!("{details} Handed in by {submitters}.");
+    }
+    out.print_line(&one_line(&format!("{verdict:<11}  {name:<name_width$}  {details}")))
 }
 
 /// The cells under [`CSV_COLUMNS`].

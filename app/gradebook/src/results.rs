@@ -16,7 +16,7 @@ use crate::marking::GradingResult;
 use crate::uploads;
 
 /// This is more than a child process can write.
-const MAX_RESULT_BYTES: usize = 32 << 20;
+const MAX_RESULT_BYTES: u64 = 32 << 20;
 /// The environment variable that adds algorithms from files, which can change without changing a key.
 const ALGORITHMS_VARIABLE: &str = "POTHOLES_ALGORITHMS";
 
@@ -114,6 +114,12 @@ fn decode(name: &str, contents: &[u8]) -> Option<GradingResult> {
     serde_json::from_slice(json).ok().filter(|_| found == opening(name, json).as_bytes())
 }
 
+/// Identifies this build, for others who store the results of tests. The error says why it cannot be identified.
+#[doc(hidden)]
+pub fn build_id() -> Result<String, String> {
+    version().map(Key::to_hex)
+}
+
 /// Identifies the code that grades. A package records its commit, so packages for different systems share results. Any other
 /// build may have been edited, and is identified by its executable.
 fn version() -> Result<Key, String> {
@@ -170,9 +176,10 @@ mod tests {
 
     #[test]
     fn a_result_is_found_only_intact_and_by_the_same_version() {
-        let folder = std::env::temp_dir().join(format!("potholes-results-{}", std::process::id()));
+        let temporary = tempfile::tempdir().unwrap();
+        let folder = temporary.path();
         let store = |version: &[u8]| ResultStore {
-            folder: folder.clone(),
+            folder: folder.to_owned(),
             other_folders: Vec::new(),
             version: Key::of(&[version]),
         };
@@ -193,6 +200,5 @@ mod tests {
         }
         fs::write(folder.join(old.file_name(other)), intact).unwrap();
         assert!(matches!(old.load(other), Lookup::Damaged));
-        fs::remove_dir_all(&folder).unwrap();
     }
 }

@@ -9,7 +9,7 @@ use lessons::assignment::scheme::format_points;
 use crate::file_names::is_number;
 use crate::uploads;
 
-const MAX_ROSTER_BYTES: usize = 16 << 20;
+const MAX_ROSTER_BYTES: u64 = 16 << 20;
 /// The columns that hold an ID that a student would know, as [`column_key`] spells them. The best comes first.
 const ID_COLUMNS: [&str; 9] = [
     "sisloginid",
@@ -22,6 +22,9 @@ const ID_COLUMNS: [&str; 9] = [
     "studentid",
     "studentnumber",
 ];
+/// More columns with IDs, in a plain list such as the roster of Gradescope or GitHub Classroom.
+const PLAIN_ID_COLUMNS: [&str; 6] =
+    ["id", "sid", "identifier", "rosteridentifier", "githubusername", "github"];
 const NAME_COLUMNS: [&str; 6] = ["student", "fullname", "name", "firstname", "lastname", "surname"];
 /// The columns that Moodle's importer needs, and two that help a reader.
 const MOODLE_COLUMNS: [&str; 6] =
@@ -93,7 +96,7 @@ fn parse_moodle_mark(text: &str) -> Option<f64> {
 fn header_score(row: &[String]) -> (bool, usize) {
     let is_title = |cell: &&String| {
         let key = column_key(cell);
-        key == "id"
+        PLAIN_ID_COLUMNS.contains(&&*key)
             || ID_COLUMNS.contains(&&*key)
             || NAME_COLUMNS.contains(&&*key)
             || MOODLE_COLUMNS.contains(&&*key)
@@ -108,7 +111,9 @@ fn detect(header: &[String]) -> Option<Format> {
     } else if has("id") && has("section") && (has("student") || has("lastname") && has("sisloginid")) {
         Some(Format::Canvas)
     } else {
-        (ID_COLUMNS.into_iter().any(has) || has("id")).then_some(Format::Plain)
+        // A Moodle worksheet that lacks its grades must not pass for a plain list because of “Identifier”.
+        let mut keys = ID_COLUMNS.into_iter().chain(PLAIN_ID_COLUMNS).filter(|key| *key != "identifier");
+        keys.any(has).then_some(Format::Plain)
     }
 }
 
@@ -217,7 +222,7 @@ impl Roster {
             Format::Canvas => cell("id").to_owned(),
             Format::Moodle => cell("identifier").trim_start_matches(|c: char| !c.is_ascii_digit()).to_owned(),
             Format::Plain => {
-                ids.extend(filled(&["id"]));
+                ids.extend(filled(&PLAIN_ID_COLUMNS));
                 ids.first().cloned().unwrap_or_default()
             }
         };
@@ -289,8 +294,8 @@ impl Roster {
             .and_then(|(before, rest)| Some([before, rest.split_once(']')?.1].concat()));
         let comment = around.unwrap_or_else(|| cell.clone());
         // Moodle displays this as HTML, and it can quote a student's program.
-        let feedback = feedback.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-        let feedback = escape_formula(&feedback.replace('[', "(").replace(']', ")"));
+        let feedback = run::export::escape_markup(feedback).replace('[', "(").replace(']', ")");
+        let feedback = escape_formula(&feedback);
         format!("{} {FEEDBACK_OPENING}{feedback}]", comment.trim()).trim_start().clone_into(cell);
         !comment.trim().is_empty()
     }
@@ -314,6 +319,7 @@ impl Roster {
             let key = column_key(&self.header[*index]);
             let is_identity = ID_COLUMNS.contains(&&*key)
                 || NAME_COLUMNS.contains(&&*key)
+                || self.format == Format::Plain && PLAIN_ID_COLUMNS.contains(&&*key)
                 || matches!(&*key, "id" | "section" | "integrationid" | "rootaccount");
             *index == self.mark_column
                 || if self.format == Format::Moodle { MOODLE_COLUMNS.contains(&&*key) } else { is_identity }

@@ -57,8 +57,7 @@ impl SubmissionCollector {
         fs::create_dir_all(folder).map_err(to_error)?;
         let folder = folder.canonicalize().map_err(to_error)?;
         // The teacher must learn of a read-only folder before the class does.
-        let probe = folder.join(format!(".probe-{}", std::process::id()));
-        File::create(&probe).and_then(|_| fs::remove_file(&probe)).map_err(to_error)?;
+        tempfile::tempfile_in(&folder).map_err(to_error)?;
         Ok(SubmissionCollector {
             folder,
             recent_arrival_times: Mutex::default(),
@@ -223,14 +222,16 @@ mod tests {
 
     #[test]
     fn a_failed_write_leaves_no_file() {
-        let path = std::env::temp_dir().join(format!("potholes-collect-full-{}.txt", std::process::id()));
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("full.txt");
         assert!(create_new_file(&path, |_| Err(ErrorKind::StorageFull.into())).is_err());
         assert!(!path.exists());
     }
 
     #[test]
     fn limits_are_kept_and_nothing_is_written_over() {
-        let folder = std::env::temp_dir().join(format!("potholes-collect-{}", std::process::id()));
+        let temporary = tempfile::tempdir().unwrap();
+        let folder = temporary.path().join("submissions");
         let (told, heard) = std::sync::mpsc::channel();
         let collector = SubmissionCollector::new(&folder, told).unwrap();
         let run = Run::new(catalog::lab("raft").unwrap());

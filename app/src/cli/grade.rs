@@ -37,7 +37,7 @@ pub(crate) fn run_grade_command(
     } else if args.gradescope.is_some() {
         vec![gradescope::grade_upload(&job, out)]
     } else {
-        let uploads = job.read_uploads(|_| false).map_err(CliError::Other)?;
+        let uploads = job.read_uploads();
         if uploads.is_empty() {
             return Err(CliError::Other(format!("no submissions found in {}", args.handed_in.join(", "))));
         }
@@ -111,7 +111,7 @@ fn grade_executable(
         Some(job.time_limit()),
     );
     let name = program.to_string_lossy().into_owned();
-    Ok(GradedSubmission { source: name.clone(), name, receipt: None, result })
+    Ok(GradedSubmission::new(name.clone(), name, result))
 }
 
 fn grade_in_worker(request: GradingRequest, Limits { cpu_seconds, memory_bytes }: Limits) -> WorkerOutput {

@@ -19,9 +19,9 @@ pub(super) const PARTLY_RIGHT: &str =
     "from potholes import nodes\ndef of(r):\n    assert len(nodes()) == 1\n    return r['echo']\n";
 pub(super) const WRONG: &str = "def of(r):\n    return r['text']\n";
 
-type Files = Vec<(String, Vec<u8>)>;
+pub(super) type Files = Vec<(String, Vec<u8>)>;
 
-fn files(prefix: &str, files: &[(&str, &str)]) -> Files {
+pub(super) fn files(prefix: &str, files: &[(&str, &str)]) -> Files {
     files.iter().map(|(name, text)| (format!("{prefix}{name}"), text.as_bytes().to_vec())).collect()
 }
 
