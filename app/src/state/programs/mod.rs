@@ -6,4 +6,5 @@ pub(super) mod drafts;
 pub(super) mod external_program;
 pub(crate) mod language;
 mod opening;
+mod outside_file;
 pub(crate) mod zip;

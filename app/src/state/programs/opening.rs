@@ -1,33 +1,15 @@
 //! Opens program files that were dropped on the window or saved in another editor. The draft that they replace is backed up.
 
 use sim::code::files::{self, FilesError, ProgramFile};
-use sim::code::{Language, MAX_PROGRAM_BYTES, ProgramSource};
+use sim::code::{Language, ProgramSource};
 
+use super::outside_file::{decode, is_tool_file};
 use super::zip::ZippedProgram;
 use crate::action::{RunEdit, SidePanelTab};
 use crate::state::State;
 
-/// Whether a file in a learner's folder belongs to their tests or tools, and never to the program.
-pub(super) fn is_tool_file(name: &str) -> bool {
-    name.starts_with("test_")
-        || name.starts_with('.')
-        || ["potholes.py", "textbook.py", "conftest.py"].contains(&name)
-}
-
 fn is_python_file(name: &str) -> bool {
     name.to_lowercase().ends_with(".py")
-}
-
-pub(super) fn decode(name: &str, bytes: &[u8]) -> Result<ProgramFile, String> {
-    if bytes.len() > MAX_PROGRAM_BYTES {
-        return Err(format!(
-            "{name}: the program is larger than the limit of {} kB",
-            MAX_PROGRAM_BYTES / 1024
-        ));
-    }
-    let text =
-        lessons::text_decoding::decode_program_file(bytes).map_err(|error| format!("{name}: {error}"))?;
-    Ok(ProgramFile::new(name, &text))
 }
 
 fn is_imported(file: &ProgramFile, importers: &[ProgramFile]) -> bool {
@@ -165,6 +147,8 @@ impl State {
 
 #[cfg(test)]
 mod tests {
+    use sim::code::MAX_PROGRAM_BYTES;
+
     use super::*;
     use crate::state::storage::saved_state::SavedState;
 

@@ -9,7 +9,7 @@ use rawzip::{CompressionMethod, ZipArchive, ZipSliceArchive, ZipSliceEntry, crc3
 use sim::code::MAX_PROGRAM_BYTES;
 use sim::code::files::{self, FileSpan, FilesError, ProgramFile};
 
-use super::opening::{decode, is_tool_file};
+use super::outside_file::{decode, is_tool_file};
 
 const ASSIGNMENT_FILE: &str = "assignment.md";
 const DAMAGED: &str = "the zip file is damaged or incomplete. Make it or download it again";
