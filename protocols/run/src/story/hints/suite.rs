@@ -116,8 +116,14 @@ impl Case {
 }
 
 /// Searches around `base` until it has `wanted` failing runs, or has simulated more than `events_per_failure` events for each that it
-/// has and for the next. Returns the runs and the events used.
-async fn search(meter: &Meter, base: &Run, wanted: usize, events_per_failure: u64) -> (Vec<Run>, u64) {
+/// has and for the next. It also ends when the meter reaches `limit`. Returns the runs and the events used.
+async fn search(
+    meter: &Meter,
+    base: &Run,
+    wanted: usize,
+    events_per_failure: u64,
+    limit: u64,
+) -> (Vec<Run>, u64) {
     // The program may rely on the number of nodes.
     let variation = Variation { nodes: None, ..Variation::around(base, &[]) };
     let mut search =
@@ -125,7 +131,7 @@ async fn search(meter: &Meter, base: &Run, wanted: usize, events_per_failure: u6
     let (mut found, mut events) = (Vec::new(), 0);
     while found.len() < wanted
         && events < events_per_failure * (found.len() as u64 + 1)
-        && meter.used() < meter.budget()
+        && meter.used() < limit
         && let Some(mut job) = search.next_job()
     {
         // Slices measure the work of slow handlers, which the number of events does not.
@@ -133,7 +139,7 @@ async fn search(meter: &Meter, base: &Run, wanted: usize, events_per_failure: u6
         while !job.advance_and_check_done(SLICE) {
             slices += 1;
             meter.charge(if slices > IDLE_SLICES { SLICE } else { 0 }).await;
-            if meter.used() >= meter.budget() {
+            if meter.used() >= limit {
                 return (found, events);
             }
         }
@@ -166,7 +172,7 @@ impl Suite {
         }
 
         let wanted = MAX_FAILING_RUNS - OWN_VARIATIONS as usize;
-        let (found, events) = search(meter, &base, wanted, MAX_EVENTS_PER_FAILURE).await;
+        let (found, events) = search(meter, &base, wanted, MAX_EVENTS_PER_FAILURE, meter.budget() / 5).await;
         let events_per_failure = events.checked_div(found.len() as u64)?;
         let search_events = (SEARCH_FACTOR * events_per_failure).clamp(MIN_SEARCH_EVENTS, MAX_SEARCH_EVENTS);
         // A program with slow handlers may use up the budget within one such search.
@@ -222,7 +228,7 @@ impl Suite {
     pub async fn find_failure(&self, meter: &Meter, program: &ProgramSource) -> Option<Case> {
         let mut base = self.base.clone();
         base.parameters.set_code(Some(program.clone()));
-        let run = search(meter, &base, 1, self.search_events).await.0.pop()?;
+        let run = search(meter, &base, 1, self.search_events, meter.budget()).await.0.pop()?;
         let outcome = Outcome { successes: 0, ..execute(meter, &run, MAX_EXPLAINED_EVENTS).await };
         Some(Case { run, outcome, lines: SortedSet::new() })
     }
