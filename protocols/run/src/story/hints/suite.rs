@@ -26,7 +26,7 @@ const MAX_SEARCH_EVENTS: u64 = 400_000;
 /// If failures are rarer than this, a search that finds none proves nothing.
 const MAX_EVENTS_PER_FAILURE: u64 = MAX_SEARCH_EVENTS / SEARCH_FACTOR;
 /// A trial advances by the work of this many typical events at a time. Up to a few of its slices only move it to its next phase.
-const SLICE: u64 = 100;
+const SLICE: u64 = 1_000;
 const IDLE_SLICES: u64 = 4;
 /// The length of the passing runs that are not variations of a failing one.
 const PASSING_RUN_LENGTH: Time = Time::millis(4_000);
