@@ -6,6 +6,9 @@
 #[path = "../../protocols/sim/tests/support/fuzz.rs"]
 mod random;
 
+#[path = "support/repairs.rs"]
+mod repairs;
+
 mod aliases;
 mod assignments;
 mod briefs;

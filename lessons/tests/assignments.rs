@@ -2,7 +2,8 @@
 
 use lessons::Assignment;
 use lessons::assignment::deadline::{Lateness, parse_timestamp};
-use lessons::assignment::scheme::{finish, format_points};
+use lessons::assignment::scheme::format_points;
+use lessons::assignment::score::finish;
 use lessons::assignment::variants::personalize;
 use lessons::assignment::{audit, leaks, ready};
 use sim::RunPosition;

@@ -46,7 +46,10 @@ fn asked_for() -> Vec<&'static Lesson> {
 
 /// Like [`asked_for`], but the quick tests take only the lessons in `sample`.
 pub(crate) fn sample_unless_deep(sample: &[&str]) -> Vec<&'static Lesson> {
-    if is_deep_test_run() { asked_for() } else { chosen_or(sample.iter().copied().map(find).collect()) }
+    if is_deep_test_run() {
+        return asked_for();
+    }
+    chosen_or(testkit::sample_unless_deep(lessons::all(), sample, |lesson, id| lesson.id == id))
 }
 
 fn find(id: &str) -> &'static Lesson {

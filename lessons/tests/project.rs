@@ -1,6 +1,6 @@
 //! Checks that the project's tests accept its solutions and reject the mistakes in `project/bugs.txt`.
 
-use crate::wrong_repairs::apply;
+use crate::repairs::apply;
 use lessons::Assignment;
 use lessons::assignment::includes;
 use lessons::assignment::test_result::{FailureReason, TestResult};

@@ -5,45 +5,16 @@ use std::collections::BTreeSet;
 
 use lessons::Assignment;
 use lessons::assignment::Grader;
-use lessons::assignment::practice::built_in_text;
 use run::failure_search::{SearchGoal, run_until_violation};
 use sim::{ProgramSource, RunPosition};
 use tests::store::{bundle, read};
 
-const WRONG: &str = include_str!("wrong_repairs.txt");
+use crate::repairs::{Repair, WRONG, apply, repairs};
+
 const CORRECT: &str = include_str!("correct_repairs.txt");
 
-struct Repair {
-    problem: &'static str,
-    name: &'static str,
-    diff: &'static str,
-}
-
-impl Repair {
-    fn passes(&self) -> bool {
-        let problem = Assignment::parse("problem.md", built_in_text(self.problem).unwrap()).unwrap();
-        let program = problem.given.as_ref().unwrap().run.parameters.code().unwrap().text();
-        passes(&problem, &apply(self.diff, program))
-    }
-}
-
-fn repairs(list: &'static str) -> impl Iterator<Item = Repair> {
-    list.split("\n== ").skip(1).map(|entry| {
-        let (header, diff) = entry.split_once('\n').unwrap();
-        let (problem, name) = header.split_once(':').unwrap().0.split_once(' ').unwrap();
-        Repair { problem, name, diff }
-    })
-}
-
-pub(crate) fn apply(diff: &str, program: &str) -> String {
-    diff.split("@@\n").fold(program.to_owned(), |program, hunk| {
-        let [old, new] = ['+', '-'].map(|omitted| {
-            let lines = hunk.lines().filter(|line| !line.starts_with(omitted));
-            String::from_iter(lines.flat_map(|line| [line.get(1..).unwrap_or_default(), "\n"]))
-        });
-        assert_eq!(program.matches(&old).count(), 1, "{hunk}");
-        program.replace(&old, &new)
-    })
+fn passes_its_problem(repair: &Repair) -> bool {
+    passes(&repair.assignment(), &repair.program())
 }
 
 /// Returns whether `program` passes the assignment. Panics if it fails even without injected faults.
@@ -62,7 +33,7 @@ fn a_wrong_repair_fails_its_problem() {
         ["mutex-from-clock", "resend-twenty-times", "saves-twice", "scans-once-per-node", "writes-back-once"];
     let mut repairs =
         testkit::sample_unless_deep(repairs(WRONG), &sample, |repair, name| repair.name == name);
-    repairs.retain(Repair::passes);
+    repairs.retain(passes_its_problem);
     assert_eq!(Vec::from_iter(repairs.iter().map(|repair| repair.name)), [""; 0]);
 }
 
@@ -71,7 +42,7 @@ fn a_correct_repair_passes_its_problem() {
     let sample = ["outranks-peers"];
     let mut repairs =
         testkit::sample_unless_deep(repairs(CORRECT), &sample, |repair, name| repair.name == name);
-    repairs.retain(|repair| !repair.passes());
+    repairs.retain(|repair| !passes_its_problem(repair));
     assert_eq!(Vec::from_iter(repairs.iter().map(|repair| repair.name)), [""; 0]);
 }
 

@@ -7,7 +7,8 @@ use std::time::{Duration, Instant};
 use args::ProgramOptions;
 use lessons::Assignment;
 use lessons::assignment::link::{self, LinkError};
-use lessons::assignment::scheme::{self, Scheme, Score};
+use lessons::assignment::scheme::Scheme;
+use lessons::assignment::score::{self, Score};
 use lessons::assignment::similarity::SubmissionFingerprint;
 use lessons::assignment::variants::{normalize_id, personalize};
 use lessons::assignment::{Grade, Grader};
@@ -250,7 +251,7 @@ pub fn grade_submission(
     };
     let failed_test = Cell::new(None);
     let mut marked = task.mark(&run, shown, &|grader| {
-        scheme::finish(grader);
+        score::finish(grader);
         failed_test.set(failed_test.take().or(grader.take_failed_test()));
     });
     marked.score.run.remarks.extend(warning);

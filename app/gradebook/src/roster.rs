@@ -161,7 +161,8 @@ impl Roster {
     /// Reads a roster. `column` is the assignment's name in the gradebook.
     pub fn read(path: &Path, column: &str) -> Result<Self, String> {
         let bytes = uploads::read_file(path, MAX_ROSTER_BYTES)?;
-        let text = uploads::decode(&bytes).map_err(|reason| format!("{reason}. Save the roster as CSV"))?;
+        let text = lessons::text_decoding::decode_program_file(&bytes)
+            .map_err(|reason| format!("{reason}. Save the roster as CSV"))?;
         let (format, header_row, mut rows) = b",;\t".iter().find_map(|delimiter| read_table(&text, *delimiter)).ok_or(
             "no column identifies the students. Use Canvas's gradebook export, Moodle's grading worksheet (in English), or a CSV \
              file with a column “Email”, “Username” or “Student ID”",

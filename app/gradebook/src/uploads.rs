@@ -121,17 +121,3 @@ pub(crate) fn too_long(limit: u64) -> String {
     let size = if limit < 1 << 20 { format!("{} kB", limit >> 10) } else { format!("{} MB", limit >> 20) };
     format!("the file is longer than {size}, the limit for this kind of file")
 }
-
-/// Decodes Unicode text, or else Windows-1252, which Excel and older editors write.
-pub fn decode(bytes: &[u8]) -> Result<String, String> {
-    const FROM_0X80: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
-    let decode_unicode = lessons::text_decoding::decode_text_file;
-    decode_unicode(bytes).or_else(|error| {
-        if bytes.iter().any(|byte| byte.is_ascii_control() && !byte.is_ascii_whitespace()) {
-            return Err(error);
-        }
-        let special = |byte: u8| FROM_0X80.chars().nth(byte.checked_sub(0x80)?.into());
-        let text: String = bytes.iter().map(|byte| special(*byte).unwrap_or(char::from(*byte))).collect();
-        decode_unicode(text.as_bytes())
-    })
-}

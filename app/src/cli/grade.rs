@@ -8,7 +8,7 @@ use std::path::Path;
 
 use ::lessons::Assignment;
 use ::lessons::assignment::Grade;
-use ::lessons::assignment::scheme::Score;
+use ::lessons::assignment::score::Score;
 use args::GradeArgs;
 use args::class::ClassOptions;
 use console::{CliError, Console, atomic_write};

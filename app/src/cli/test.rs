@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use ::lessons::assignment::named_tests::NamedTest;
-use ::lessons::assignment::test_runner::{TestOutcome, TestResult};
+use ::lessons::assignment::test_result::{TestOutcome, TestResult};
 use ::lessons::{Assignment, unknown_word_message};
 use args::project::TestArgs;
 use console::{CliError, Console, atomic_write, program_folder, truncate_for_error_message};

@@ -53,8 +53,6 @@ pub mod task;
 #[doc(hidden)]
 pub mod test_result;
 #[doc(hidden)]
-pub mod test_runner;
-#[doc(hidden)]
 pub mod unmet;
 #[doc(hidden)]
 pub mod variants;

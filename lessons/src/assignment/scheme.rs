@@ -8,7 +8,6 @@ use super::named_tests::{self, NamedTest};
 use super::practice::Practice;
 use super::programs::LineError;
 use super::scenarios::Scenarios;
-pub use super::score::{Score, finish};
 use super::task::{Milestone, MilestoneTest, Task};
 use super::variants::{self, Variants};
 use crate::condition::Condition;

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ::lessons::Assignment;
-use ::lessons::assignment::test_runner::{FailureReason, TestResult};
+use ::lessons::assignment::test_result::{FailureReason, TestResult};
 use console::{CliError, atomic_write};
 
 /// The extension of a test's failing run.

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use ::lessons::assignment::scheme::format_points;
-use ::lessons::assignment::test_runner::TestOutcome;
+use ::lessons::assignment::test_result::TestOutcome;
 use ::run::export::escape_markup;
 use console::{CliError, atomic_write, escape_control_chars};
 

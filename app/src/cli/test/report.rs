@@ -2,7 +2,7 @@
 
 use ::lessons::assignment::named_tests::NamedTest;
 use ::lessons::assignment::scheme::{describe_points, format_points};
-use ::lessons::assignment::test_runner::{FailureReason, TestOutcome, TestResult};
+use ::lessons::assignment::test_result::{FailureReason, TestOutcome, TestResult};
 use ::run::report::RunExecution;
 use args::project::TestArgs;
 use console::{CliError, Console, escape_control_chars, punctuate_as_sentence};

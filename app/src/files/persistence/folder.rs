@@ -331,8 +331,8 @@ mod tests {
 
     #[test]
     fn the_lock_lasts_from_a_read_until_the_background_write_has_finished() {
-        let path = std::env::temp_dir().join(format!("potholes-locked-{}", std::process::id()));
-        fs::create_dir_all(&path).unwrap();
+        let temporary = tempfile::tempdir().unwrap();
+        let path = temporary.path().to_owned();
         let mut folders = [(); 2].map(|()| FolderStorage::in_folder(Some(path.clone())));
         let mut expected = String::new();
         for turn in [0, 1, 0, 0, 1, 0] {
@@ -343,13 +343,12 @@ mod tests {
             folders[turn].unlock();
         }
         drop(folders);
-        fs::remove_dir_all(&path).unwrap();
     }
 
     #[test]
     fn files_on_a_real_disk() {
-        let path = std::env::temp_dir().join(format!("potholes-kept-{}", std::process::id()));
-        fs::create_dir_all(&path).unwrap();
+        let temporary = tempfile::tempdir().unwrap();
+        let path = temporary.path().to_owned();
         let mut folder = FolderStorage::in_folder(Some(path.clone()));
         assert_eq!(folder.read("kept"), None);
         folder.write("kept", "one").unwrap();
@@ -364,7 +363,6 @@ mod tests {
         assert_eq!(fs::read_dir(&path).unwrap().count(), 2, "nothing unfinished lies about");
         folder.remove("kept");
         assert_eq!(folder.read("kept"), None);
-        fs::remove_dir_all(&path).unwrap();
         assert!(folder.write("kept", "four").unwrap_err().contains("failed"));
         folder.write_soon("kept", "four").unwrap();
         while folder.is_writing() {

@@ -3,7 +3,7 @@
 use eframe::egui::{Align, Id, Layout, ProgressBar, Response, Role, Sense, Ui, accesskit, vec2};
 use lessons::assignment::named_tests::NamedTest;
 use lessons::assignment::scheme::{describe_points, format_points};
-use lessons::assignment::test_runner::{FailureReason, TestOutcome, TestResult};
+use lessons::assignment::test_result::{FailureReason, TestOutcome, TestResult};
 
 use crate::action::{TestAction, UiAction};
 use crate::icons::{self, Icon};

@@ -1,8 +1,8 @@
 //! Tests of running an assignment's named tests from the window.
 
 use lessons::Assignment;
-use lessons::assignment::scheme::finish;
-use lessons::assignment::test_runner::FailureReason;
+use lessons::assignment::score::finish;
+use lessons::assignment::test_result::FailureReason;
 use lessons::assignment::unmet::RequirementStatus;
 use run::Run;
 use sim::code::files::{self, ProgramFile};

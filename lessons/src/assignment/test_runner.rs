@@ -1,3 +1,0 @@
-//! Temporary.
-
-pub use super::test_result::{FailureReason, TestFailure, TestOutcome, TestResult};
