@@ -5,7 +5,7 @@ use lessons::assignment::judge::{SearchOutcome, Status};
 use lessons::assignment::named_tests::NamedTest;
 use lessons::assignment::score::{Score, finish};
 use lessons::assignment::test_result::{FailureReason, TestOutcome};
-use lessons::assignment::{Grader, audit, includes, link};
+use lessons::assignment::{audit, includes, link};
 use lessons::condition::{Condition, ConditionEventWindow, ConditionValue};
 use run::Playback;
 use sim::code::files::{self, ProgramFile};
@@ -322,7 +322,7 @@ fn an_assignments_own_lab_judges_the_program() {
     let lists = parse(LISTS);
     assert_eq!(audit::check_solvable(&lists), Ok(()));
     let twice = edited_solution(&lists, "[r[\"value\"]]", "[r[\"value\"]] * 2");
-    let result = runner(&parse(&lists.text), "appends", &twice).finish();
+    let result = test(&parse(&lists.text), "appends").run(&twice);
     assert!(result.failure().unwrap().open().unwrap().run.has_same_lab(&lists.given.as_ref().unwrap().run));
     // The program passes with a workload that never reads, but a submitted run cannot bring its own.
     let lenient = parse(&LISTS.replace("self.count % 2", "True"));

@@ -1,14 +1,13 @@
 //! Checks an assignment before it is handed out: can each variant be solved, and what does a copied answer earn?
 
-use super::Assignment;
 use super::design_test::DesignTest;
 use super::grading::finish;
 use super::named_tests::NamedTest;
 use super::observations::{LogLine, Observations};
-use super::programs::LineError;
 use super::scenarios::with_settings;
 use super::task::MilestoneTest;
 use super::variants::{expand, header_entries, personalize};
+use super::{Assignment, LineError};
 use run::Playback;
 use run::ineffective_commands::IneffectiveCommand;
 use sim::{ProgramSource, RunPosition};

@@ -5,11 +5,10 @@
 //! trap: 3s crash n3                                     an attempt that must fail and get the feedback above it
 //! ```
 
-use super::Assignment;
-use super::programs::LineError;
 use super::replay::MAX_EVENTS_PER_RUN;
 use super::scenarios::run_with_script;
 use super::variants::{expand, header_entries};
+use super::{Assignment, LineError};
 use crate::condition::{Condition, ConditionEventWindow};
 use run::{Playback, Run};
 use sim::RunPosition;

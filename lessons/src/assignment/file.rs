@@ -33,10 +33,10 @@
 //! Other modules read the remaining lines: `scheme` those about marks, and `named_tests`, `practice`, `feedback`, `scenarios` and
 //! `incident` those of their own names. `variants` fills in each student's values, and `includes` the blocks that name a file.
 
-use super::programs::{Blocks, LineError, Role};
+use super::programs::{Blocks, Role};
 use super::scenarios::with_settings;
 use super::scheme::Scheme;
-use super::{Assignment, AssignmentStartingRun, ReferenceSolution, resolve_id_or_alias};
+use super::{Assignment, AssignmentStartingRun, LineError, ReferenceSolution, resolve_id_or_alias};
 use crate::condition::{Condition, validation};
 use crate::file::{LessonFileError, MAX_LESSON_FILE_BYTES};
 use crate::header::{ASSIGNMENT_HEADER_KEYS, LabRunSpec, display_file_name};

@@ -78,6 +78,9 @@ const MAX_TASK_TITLE_CHARS: usize = 300;
 /// The maximum length, in characters, of the goal expression in a legacy assignment link. Any excess is cut off.
 const MAX_GOAL_CONDITION_CHARS: usize = 500;
 
+/// A line number, from 1, and what is wrong there.
+type LineError = (usize, String);
+
 /// A task for students, with its requirements and rules.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Assignment {

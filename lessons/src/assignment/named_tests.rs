@@ -13,13 +13,12 @@
 //! ```
 
 use super::judge::Judge;
-use super::programs::LineError;
 use super::scenarios::{Requirement, with_settings};
 use super::task::Task;
 use super::test_result::{TestOutcome, TestResult};
 use super::variants::{self, HeaderLine};
 use super::verdict::Verdict;
-use super::{Assignment, AssignmentStartingRun};
+use super::{Assignment, AssignmentStartingRun, LineError};
 use run::failure_search::SearchBudget;
 use run::text_format::{parse_chaos_level, parse_run_length, parse_seed, parse_timed_command};
 use sim::chaos::ChaosLevel;

@@ -1,13 +1,10 @@
 //! Finds the blocks of an assignment's body that hold programs and its own lab, so that the solution never reaches students.
 
-use super::{Assignment, variants};
+use super::{Assignment, LineError, variants};
 use crate::markdown::{self, FencedBlock};
 use sim::ProgramSource;
 use sim::code::files::{self, DEFAULT_MAIN_FILE, ProgramFile};
 use std::ops::Range;
-
-/// A line number, from 1, and what is wrong there.
-pub(super) type LineError = (usize, String);
 
 /// What a block holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,15 +1,14 @@
 //! An assignment's marking scheme: its points, partial credit, exercises and deadline.
 
-use super::Assignment;
 use super::deadline::{Penalty, parse_timestamp};
 use super::feedback::Feedback;
 use super::incident::Incident;
 use super::named_tests::{self, NamedTest};
 use super::practice::Practice;
-use super::programs::LineError;
 use super::scenarios::Scenarios;
 use super::task::{Milestone, MilestoneTest, Task};
 use super::variants::{self, Variants};
+use super::{Assignment, LineError};
 use crate::condition::Condition;
 use crate::exercise::{Exercise, Spec};
 use run::story::hints::HintStage;

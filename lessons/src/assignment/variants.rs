@@ -6,7 +6,7 @@
 //! A student's copy of the file has a `student:` line, and an `answer:` line for each exercise. Links and saved state already
 //! carry that text, so they carry the student's work too.
 
-use super::programs::LineError;
+use super::LineError;
 use crate::markdown;
 use sim::Span;
 use sim::random::{finalize_hash, mix_u64};

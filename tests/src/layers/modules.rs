@@ -142,6 +142,13 @@ fn the_files_in_a_folder_of_the_app_have_no_import_cycle() {
 }
 
 #[test]
+fn the_files_about_assignments_have_no_import_cycle() {
+    let imports = sibling_imports(&workspace_root().join("lessons/src/assignment"));
+    assert!(imports["grading"].contains("judge"));
+    assert_eq!(modules_in_cycles(&imports), BTreeSet::new());
+}
+
+#[test]
 fn a_forbidden_import_and_a_cycle_are_reported() {
     let table = parse_layer_table(
         "| layer | modules | may use |\n|-|-|-|\n| window | `shell` | state, drawing |\n\
