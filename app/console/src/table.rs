@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::escape_control_chars;
+use crate::one_line;
 
 /// A longer cell overflows its column instead of widening every row.
 const MAX_COLUMN_WIDTH: usize = 200;
@@ -36,14 +36,14 @@ impl Table {
 
     pub fn add_row(&mut self, cells: impl IntoIterator<Item = impl Into<String>>) {
         // The console would escape the cells anyway, but only after they had been measured.
-        let cells = cells.into_iter().map(|cell| escape_control_chars(&cell.into())).collect();
+        let cells = cells.into_iter().map(|cell| one_line(&cell.into())).collect();
         self.rows.push(TableRow { cells, detail_lines: Vec::new() });
     }
 
     /// Adds a line below the latest row. It does not affect the column widths.
     pub fn add_detail_line(&mut self, text: impl Into<String>) {
         if let Some(row) = self.rows.last_mut() {
-            row.detail_lines.push(text.into());
+            row.detail_lines.push(one_line(&text.into()));
         }
     }
 

@@ -33,6 +33,12 @@ pub fn escape_control_chars(text: &str) -> String {
     replace_unsafe_chars(text, |c| c.escape_unicode().to_string())
 }
 
+/// Replaces line breaks and tabs with spaces, and other control characters with escapes such as `\u{1b}`.
+#[doc(hidden)]
+pub fn one_line(text: &str) -> String {
+    escape_control_chars(&text.replace(['\n', '\r', '\t', '\u{2028}', '\u{2029}'], " "))
+}
+
 /// Escapes the same characters in a JSON document, whose value stays the same. `serde_json` escapes only those below a space.
 pub(crate) fn escape_control_chars_in_json(json: &str) -> String {
     replace_unsafe_chars(json, |c| format!("\\u{:04x}", u32::from(c)))

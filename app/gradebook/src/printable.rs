@@ -2,13 +2,8 @@
 
 use std::fmt::Write;
 
-use console::escape_control_chars;
+pub use console::one_line;
 use serde_json::Value;
-
-/// Replaces line breaks and tabs with spaces, and other control characters with escapes such as `\u{1b}`.
-pub fn one_line(text: &str) -> String {
-    escape_control_chars(&text.replace(['\n', '\r', '\t', '\u{2028}', '\u{2029}'], " "))
-}
 
 /// The document as one line of JSON. It also escapes the control characters that JSON allows in a string.
 pub fn json_line(document: &Value) -> String {

@@ -4,7 +4,7 @@ use ::run::Run;
 use ::run::report::RunExecution;
 use ::run::story::Story;
 use ::run::story::hints::Hints;
-use console::Console;
+use console::{Console, one_line};
 
 /// The width at which a story is wrapped, in characters.
 const WIDTH: usize = 100;
@@ -20,7 +20,7 @@ pub(super) fn investigate(run: &Run, execution: &RunExecution, out: &mut Console
 
 /// Formats a story: its headline on the first line, then the verdict, the steps and the conclusions.
 pub(super) fn format_story(story: &Story, verdict: &str) -> Vec<String> {
-    let mut lines = vec![story.headline.clone(), verdict.to_owned()];
+    let mut lines = vec![one_line(&story.headline), one_line(verdict)];
     lines.extend(story.introduction().next().map(|_| String::new()));
     lines.extend(story.introduction().flat_map(|paragraph| wrap("", paragraph)));
     lines.extend(story.smaller_run.iter().flat_map(|_| wrap("", ABOUT_RERUN)));

@@ -252,13 +252,13 @@ fn a_programs_control_characters_reach_neither_the_terminal_nor_a_report() {
     let code = r"def answer(r):
     text = 'red\x1b\r\x7f\x9b\u202e'
     print(text)
-    raise ValueError(text)
+    raise ValueError(text + '\nsecond')
 ";
-    class.write("work/logic.py", code);
+    class.write("work/logic.py", &format!("{code}# {}\n", '\u{202e}'));
     let saved = class.folder.file("work/.potholes/echoes.potholes");
     let mut texts = vec![class.test(&["echoes", "--junit-xml", &class.folder.file("junit.xml")]).out];
     texts.push(class.read("junit.xml"));
-    for name in ["out.log", "out.mmd", "out.shiviz", "out.svg", "out.perfetto.json"] {
+    for name in ["out.log", "out.md", "out.mmd", "out.shiviz", "out.svg", "out.perfetto.json"] {
         texts.push(say(&["replay", &saved, "--export", &class.folder.file(name)]).out);
         texts.push(class.read(name));
     }
@@ -269,6 +269,8 @@ fn a_programs_control_characters_reach_neither_the_terminal_nor_a_report() {
     );
     texts.push(json.out);
 
+    let report = say(&["replay", &saved]).out;
+    assert!(report.contains(" second") && !report.contains("\nsecond"), "{report}");
     assert!(class.read("out.log").contains(r"red\u{1b}"));
     for text in texts {
         assert!(!text.contains(CONTROLS), "{text:?}");

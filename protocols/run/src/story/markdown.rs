@@ -6,6 +6,7 @@ use crate::run::Run;
 use crate::sorting::SharedSort;
 use sim::ids::ActorId;
 use sim::ordered::SortedSet;
+use sim::time::RunPosition;
 use std::fmt::Write as _;
 
 /// The maximum length of a step's note in the diagram, in characters.
@@ -41,10 +42,18 @@ impl Story {
         if !self.steps.is_empty() {
             let _ = write!(page, "\n## Messages\n\n{}", fenced("mermaid", &self.sequence_diagram()));
         }
+        page = escape_controls(&page);
+
         // The nodes of an external program cannot be rebuilt from a run file alone.
         if !run.has_external_program() {
             let text = self.smaller_run.as_ref().map_or_else(|| run.to_text(None, None), |it| it.run.clone());
-            let how = "Save this run as a file, and pass it to `potholes replay` or drop it on the window.";
+            // An escape would change the program, so a run that needs one is given as a link.
+            let (how, text) = if text.contains(is_control) {
+                let link = run.to_link(RunPosition::end_of(run.end), None);
+                ("Pass this link to the original run, in quotes, to `potholes replay`.", format!("#{link}"))
+            } else {
+                ("Save this run as a file, and pass it to `potholes replay` or drop it on the window.", text)
+            };
             let _ = write!(page, "\n## To reproduce it\n\n{how}\n\n{}", fenced("text", &text));
         }
         page
@@ -83,6 +92,21 @@ impl Story {
         lines.extend(events.into_iter().map(|(_, line)| line));
         lines.join("\n")
     }
+}
+
+/// Whether a character can command a terminal, or change the direction of the text after it.
+fn is_control(letter: char) -> bool {
+    (letter.is_control() && !matches!(letter, '\n' | '\t'))
+        || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// Replaces each such character with an escape such as `\u{202e}`.
+fn escape_controls(text: &str) -> String {
+    let mut safe = String::with_capacity(text.len());
+    for letter in text.chars() {
+        if is_control(letter) { safe.extend(letter.escape_unicode()) } else { safe.push(letter) }
+    }
+    safe
 }
 
 /// Puts `text` in a code block whose fence is longer than any run of backticks in it.
