@@ -20,7 +20,7 @@ const OK: i32 = 0;
 const FAILS: i32 = 1;
 /// The command would open a window, and reports that there is no display.
 const WINDOW: i32 = 2;
-/// The result is inconclusive, or a submission needs review.
+/// The result is undecided, or a submission needs review.
 const UNDECIDED: i32 = 3;
 
 /// Reads a documentation page by its path in the workspace.

@@ -70,7 +70,7 @@ Exit codes:
   0  No guarantee was violated
   1  A violation was found
   2  The arguments or the input were invalid
-  3  No violation was found, but the result is inconclusive";
+  3  No violation was found, but the result is undecided";
 
 /// The help text that summarises the simulator commands, such as `crash n1`, that `--at`, scripts and run files accept.
 const FAULT_COMMANDS_HELP: &str = "\
@@ -161,7 +161,7 @@ If a program exits, hangs, floods the network or writes invalid output, the repo
 and quotes the relevant line.
 
 The exit code is 0 if the run passed, 1 if it failed, 2 for an invalid command, and 3 if the run was
-inconclusive. Maelstrom exits with 2 for an inconclusive run.
+undecided. Maelstrom exits with 2 for an undecided run.
 
 Example:
   potholes node -w broadcast --bin ./broadcast.py --node-count 5 --time-limit 20 --nemesis partition";
@@ -326,7 +326,7 @@ pub struct GradeArgs {
     /// The points for full marks, such as 10 or 2.5 [default: the assignment's `points:`, or 100]
     #[arg(long, value_name = "N", default_value_t = 100, hide_default_value = true, value_parser = class::parse_rounded_points)]
     pub points: u32,
-    /// CPU time limit per submission. A submission that exceeds it is reported as "not decided". The default rises to
+    /// CPU time limit per submission. A submission that exceeds it is reported as "undecided". The default rises to
     /// 200 s per named test.
     #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
     pub time_limit: u32,
@@ -561,7 +561,7 @@ pub struct CheckArgs {
     /// the result is unknown, as in the Knossos checker.
     #[arg(long, value_name = "absent|unknown", value_parser = ["absent", "unknown"])]
     pub nil: Option<String>,
-    /// Time limit per file. Guarantees that take longer to check are reported as "not decided" [default: 10s]
+    /// Time limit per file. Guarantees that take longer to check are reported as "undecided" [default: 10s]
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub budget: Option<String>,
     /// Memory limit for the checkers, excluding the history itself. Guarantees that need more are reported as "not

@@ -97,7 +97,7 @@ fn print_grade(
     let (verdict, mut details) = match &graded.result {
         Ok(marked @ Marked { title, .. }) => {
             let grade = &marked.grade_for_teacher();
-            let verdict = grade.done.map_or("not decided", |done| if done { "passed" } else { "not passed" });
+            let verdict = grade.done.map_or("undecided", |done| if done { "passed" } else { "not passed" });
             (verdict, format_grade_details(grade, &marks, title, similar, job.assignment.is_some()))
         }
         Err(wrong) => ("unreadable", punctuate_as_sentence(wrong)),

@@ -445,7 +445,7 @@ impl HistoryReport {
         let mut lines = vec![
             match self.is_beside_the_point() {
                 true => {
-                    "Not decided: none of the guarantees that are expected here can be judged from a history."
+                    "Undecided: none of the guarantees that are expected here can be judged from a history."
                         .to_owned()
                 }
                 false => verdicts::format_verdict(required),

@@ -1,6 +1,6 @@
 //! The command line, which scripts, classrooms and CI rely on. Results go to standard output, as text or with `--json`, and
 //! progress and errors go to standard error. The exit code is 0 if all guarantees held, 1 for a violation, 2 for an invalid
-//! request, and 3 if there was no violation but a check was inconclusive.
+//! request, and 3 if there was no violation but a check was undecided.
 //!
 //! [`run_with_environment`] runs the command line as a function. Apart from files, it uses the machine only through [`CliEnvironment`].
 //!
@@ -79,7 +79,7 @@ pub const EXIT_OK: u8 = 0;
 pub const EXIT_VIOLATION: u8 = 1;
 /// The exit code for an error, such as invalid arguments or a file that cannot be read.
 pub const EXIT_INVALID_REQUEST: u8 = 2;
-/// Exit code: there was no violation, but a check was inconclusive.
+/// Exit code: there was no violation, but a check was undecided.
 pub const EXIT_INCONCLUSIVE: u8 = 3;
 
 /// The command line's access to the machine, apart from files. Tests supply their own.

@@ -254,7 +254,7 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
     let mut guarantees = verdicts::guarantee_results_table(&report.claims);
     for result in &finished_run.model_verdicts {
         let status =
-            result.is_satisfied.map_or("not decided", |holds| if holds { "holds" } else { "violated" });
+            result.is_satisfied.map_or("undecided", |holds| if holds { "holds" } else { "violated" });
         guarantees.add_row([status, &result.model.title(), result.model.name(), &result.reason]);
     }
     guarantees.append_to(&mut lines, "Guarantees");
@@ -321,7 +321,7 @@ fn format_verdict(report: &ClusterRunReport) -> String {
         };
     }
     if report.overall_verdict() == OverallVerdict::Undecided && !report.open.is_empty() {
-        return "Inconclusive: the run could not be checked completely.".to_owned();
+        return "Undecided: the run could not be checked completely.".to_owned();
     }
     verdicts::format_verdict(&report.claims)
 }

@@ -77,7 +77,7 @@ pub(crate) fn run_violation_search(
     let single_faults = search.coverage().single_fault_progress;
     let stopped_early = interrupted.load(Ordering::Relaxed);
     if stopped_early && status.best.is_none() {
-        out.print_error("potholes: the search was interrupted, so the result is inconclusive");
+        out.print_error("potholes: the search was interrupted, so the result is undecided");
     }
     if stopped_early && status.best.is_some() && status.progress != SearchProgress::Done {
         out.print_error("potholes: shrinking was interrupted, so a shorter failure may exist");
@@ -273,7 +273,7 @@ fn format_report(
         return lines.join("\n");
     }
     if attempts == 0 {
-        return "Inconclusive: the search ended before it could try any runs.".to_owned();
+        return "Undecided: the search ended before it could try any runs.".to_owned();
     }
     if is_withdrawn(base_run, goal) {
         return format!(

@@ -21,7 +21,7 @@ pub(super) fn format_inconclusive_verdict(guarantee_titles: &[String]) -> String
     } else {
         join_as_prose_list(guarantee_titles)
     };
-    format!("Inconclusive: the checker could not decide {subject}.")
+    format!("Undecided: the checker could not decide {subject}.")
 }
 
 /// Returns the name that a user passes to `--guarantee` to select the guarantee with this ID. It is the guarantee's alias, or

@@ -404,7 +404,7 @@ impl ProgramPanel {
                 format!("Suspect lines: {}", sim::kit::join_as_prose_list(places))
             }
             (None, Some(caption)) => caption.to_owned(),
-            (None, None) if has_untested => "The grey lines never ran in the tests.".to_owned(),
+            (None, None) if has_untested => "The grey lines never ran during testing.".to_owned(),
             (None, None) if show_hint && file.is_supplied => format!("{}.", read_only_message(file.name)),
             (None, None) if show_hint => editor_hint_text(state, is_running),
             (None, None) => String::new(),

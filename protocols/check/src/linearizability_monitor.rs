@@ -3,7 +3,7 @@
 //! A [`LinearizabilityMonitor`] receives the events of a run as they happen and checks each key independently. A register in which
 //! every value is written at most once is decided immediately by the zone algorithm. Once a value repeats, and for
 //! all other objects, the general search takes over. It runs in bounded steps through [`LinearizabilityMonitor::advance_searches`], and the
-//! verdict is "not decided" until it has caught up.
+//! verdict is "undecided" until it has caught up.
 //!
 //! Linearizability is prefix-closed, so the position of the first violation also gives the verdict for every earlier
 //! prefix: see [`LinearizabilityMonitor::verdict_at`].

@@ -58,7 +58,7 @@ impl Examples {
 
     fn add_claims(&mut self, checking: &HistoryCheck) {
         for claim in checking.guarantee_results() {
-            claim.undecided.iter().for_each(|why| self.add("Why a guarantee is not decided", why));
+            claim.undecided.iter().for_each(|why| self.add("Why a guarantee is undecided", why));
             claim.witness.iter().for_each(|witness| self.add("Why a guarantee holds", &witness.sentence));
             let Some(evidence) = claim.evidence else { continue };
             self.add("Proofs: headlines", &evidence.sentence);

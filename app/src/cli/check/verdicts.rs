@@ -54,7 +54,7 @@ pub(in crate::cli) fn guarantee_results_table(claims: &[GuaranteeResult]) -> Tab
         let (status, why) = match claim.holds {
             Some(true) => ("holds", witness),
             Some(false) => ("violated", None),
-            None => ("not decided", claim.undecided.as_deref()),
+            None => ("undecided", claim.undecided.as_deref()),
         };
         table.add_row([status, &guarantee_title(claim), claim.guarantee.name(), why.unwrap_or_default()]);
     }

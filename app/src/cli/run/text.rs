@@ -97,7 +97,7 @@ impl<'a> GuaranteeOutcome<'a> {
         match self.is_satisfied {
             Some(true) => "holds",
             Some(false) => "violated",
-            None if self.is_undecided() => "not decided",
+            None if self.is_undecided() => "undecided",
             None => "not checked",
         }
     }
@@ -231,7 +231,7 @@ fn format_verdict(
         return format!("Violation{}{qualifier}", anomaly.unwrap_or_default());
     }
     if report.stopped.is_some() {
-        return "Inconclusive: the run stopped early.".to_owned();
+        return "Undecided: the run stopped early.".to_owned();
     }
     let undecided = outcomes.iter().filter(|outcome| outcome.is_undecided());
     let undecided: Vec<String> =

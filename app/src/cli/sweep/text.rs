@@ -60,11 +60,11 @@ pub(super) fn format_summary(
 ) -> String {
     let (seeds, violations) = (pluralize(summary.seeds, "seed"), summary.violations);
     let verdict = match (violations, summary.undecided) {
-        _ if summary.seeds == 0 => return "Inconclusive: no seeds were run.".to_owned(),
+        _ if summary.seeds == 0 => return "Undecided: no seeds were run.".to_owned(),
         (0, 0) if is_complete => format!("No violations in {seeds}."),
-        (0, 0) => format!("Inconclusive: no violations in {seeds}, but the sweep did not finish."),
+        (0, 0) => format!("Undecided: no violations in {seeds}, but the sweep did not finish."),
         (0, undecided) => {
-            format!("Inconclusive: no violations in {seeds}, but {undecided} could not be decided.")
+            format!("Undecided: no violations in {seeds}, but {undecided} could not be checked completely.")
         }
         (_, 0) => format!("{} in {seeds}.", pluralize(violations, "violation")),
         (_, undecided) => {

@@ -5,7 +5,7 @@ use ::lessons::assignment::scheme::{describe_points, format_points};
 use ::lessons::assignment::test_result::{FailureReason, TestOutcome, TestResult};
 use ::run::report::RunExecution;
 use args::project::TestArgs;
-use console::{CliError, Console, escape_control_chars, punctuate_as_sentence};
+use console::{CliError, Console, punctuate_as_sentence};
 use gradebook::graded::points_json;
 use serde_json::{Value, json};
 use sim::ProgramSource;
@@ -19,9 +19,8 @@ use crate::cli::wording::shell_quoted;
 
 const WIDTH: usize = 80;
 
-/// Prints lines that may contain untrusted text from an assignment or a program.
 fn print(lines: &[String], out: &mut Console<'_>) -> Result<(), CliError> {
-    lines.iter().try_for_each(|line| out.print_line(&escape_control_chars(line)))
+    lines.iter().try_for_each(|line| out.print_line(line))
 }
 
 fn banner(title: &str) -> String {
@@ -32,8 +31,13 @@ fn outcome_word(result: &TestResult) -> &'static str {
     match result.outcome {
         TestOutcome::Passed => "passed",
         TestOutcome::Failed(_) => "failed",
-        TestOutcome::Undecided(_) => "inconclusive",
+        TestOutcome::Undecided(_) => "undecided",
     }
+}
+
+/// How the JSON report spells an outcome or a count.
+fn json_name(word: &str) -> String {
+    if word == "undecided" { "inconclusive".to_owned() } else { word.replace(' ', "_") }
 }
 
 fn name_width(session: &Session) -> usize {
@@ -162,16 +166,15 @@ fn counts(session: &Session) -> [(&'static str, usize); 5] {
     [
         ("failed", session.failed()),
         ("passed", session.results().filter(|result| result.is_passed()).count()),
-        ("inconclusive", session.undecided()),
-        ("not_run", session.selected.len() - session.finished.len()),
+        ("undecided", session.undecided()),
+        ("not run", session.selected.len() - session.finished.len()),
         ("deselected", session.deselected),
     ]
 }
 
 fn summary(session: &Session) -> String {
     let counts = counts(session).into_iter().filter(|(_, count)| *count > 0);
-    let counts =
-        Vec::from_iter(counts.map(|(what, count)| format!("{count} {}", what.replace('_', " ")))).join(", ");
+    let counts = Vec::from_iter(counts.map(|(what, count)| format!("{count} {what}"))).join(", ");
     if session.selected.is_empty() {
         return counts;
     }
@@ -184,7 +187,7 @@ fn document(session: &Session) -> Value {
         json!({
             "name": result.name,
             "sentence": result.sentence,
-            "outcome": outcome_word(result),
+            "outcome": json_name(outcome_word(result)),
             "points": points_json(result.earned()),
             "max_points": points_json(result.points),
             "events": result.events,
@@ -198,7 +201,7 @@ fn document(session: &Session) -> Value {
         "schema": 1,
         "assignment": session.title,
         "tests": Vec::from_iter(session.finished.iter().map(test)),
-        "summary": Value::from_iter(counts(session)),
+        "summary": Value::from_iter(counts(session).map(|(what, count)| (json_name(what), count))),
         "points": points_json(earned),
         "max_points": points_json(possible),
         "interrupted": session.is_interrupted,

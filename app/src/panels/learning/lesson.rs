@@ -440,7 +440,7 @@ impl LessonStepRenderer<'_> {
         }
         let survived = state.playback.violation_free_search_run_count();
         if survived > 0 && state.is_program_challenge() {
-            let passed = format!("Your program passed {}", format_count_with_noun(survived, "test"));
+            let passed = format!("Your program passed {}", format_count_with_noun(survived, "trial"));
             widgets::verdict_heading(ui, theme::Verdict::Holds, &passed);
         }
         for paragraph in active_lesson.session().render_closing_text(&state.playback) {

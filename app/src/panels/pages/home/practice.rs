@@ -90,7 +90,7 @@ pub(super) fn show_problems(
         }
         PracticeSection::Problems(kind) => (kind.description(), by_topic(kind)),
         PracticeSection::ProgrammingLessons => {
-            ("Lessons in which you write a program, and a test judges it.", programming_lessons())
+            ("Lessons in which you write a program, and Potholes tests it.", programming_lessons())
         }
         PracticeSection::Project => {
             project::show_stages(ui, &state.saved, actions);
