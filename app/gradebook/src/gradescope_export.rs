@@ -116,7 +116,7 @@ fn parse(text: &str, export_folder: &str) -> Result<BTreeMap<String, Exported>, 
             }
         }
     }
-    if submissions.is_empty() { Err("it has no submissions".to_owned()) } else { Ok(submissions) }
+    Ok(submissions)
 }
 
 impl Exported {
