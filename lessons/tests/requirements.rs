@@ -78,7 +78,7 @@ fn a_condition_on_requests_names_them_and_opens_on_the_node_that_received_the_fi
         ("answered(c3)", "no request from c3 succeeds", &[0], None),
         ("answered(c1, read, 8)", "no “read 8” request from c1 succeeds", &[3], Some(1)),
         ("answered(c1) < 250ms", "(expected before 250 ms)", &[3], Some(1)),
-        ("answered(c1) > 350ms", "(expected after 350 ms)", &[4], Some(1)),
+        ("answered(c1) > 400ms", "(expected after 400 ms)", &[4], Some(1)),
         ("not gave_up(c2) and up(n1)", "unknown outcome", &[2], Some(2)),
         ("successes(c1, read) >= 2", "none fails", &[3], Some(1)),
         ("availability >= 100", "“Availability” is 60% (expected at least 100%)", &[2, 0], Some(2)),

@@ -47,7 +47,11 @@ impl<'a> Selection<'a> {
         let near_misses = (0..=self.filters.len()).rev().map(|filter_count| {
             let is_partial = has_no_match && (1..self.filters.len()).contains(&filter_count);
             let is_miss = |request: &OperationRecord| {
-                has_failed(request) || is_partial && request.result_text().is_some()
+                if is_partial {
+                    has_failed(request) || request.result_text().is_some()
+                } else {
+                    has_failed(request) && request.answered_by.is_none()
+                }
             };
             Vec::from_iter(self.loosely(filter_count).filter(|request| is_late(request) && is_miss(request)))
         });

@@ -171,7 +171,8 @@ impl State {
 
     /// Does one frame's work on the open questions. Returns whether another frame is needed immediately.
     pub(super) fn poll_debugger(&mut self) -> bool {
-        let is_checking = self.poll_requirement();
+        // A search for the failure may rest between two seeks at the end of a frame.
+        let is_checking = self.poll_requirement() || self.is_looking_for_failure();
         if !self.is_debugging() {
             return is_checking;
         }
