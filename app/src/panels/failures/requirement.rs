@@ -44,7 +44,10 @@ fn show_unmet(ui: &mut Ui, state: &State, unmet: &Unmet, actions: &mut Vec<UiAct
             request.node.map_or_else(|| "the client sends".to_owned(), |node| format!("{node} receives"));
         if row.on_hover_text(format!("Go to where {target} this request")).clicked() {
             actions.push(UiAction::Seek(request.moment));
-            actions.push(UiAction::Select(request.node.map_or(Selection::None, Selection::Actor)));
+            // Outside the debugger, the node's card would cover this list.
+            if state.is_debugging() {
+                actions.push(UiAction::Select(request.node.map_or(Selection::None, Selection::Actor)));
+            }
         }
     }
     if let Some(rest) = unmet.describe_rest(unmet.requests.len()) {

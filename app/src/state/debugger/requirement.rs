@@ -29,6 +29,8 @@ impl State {
             self.debugger.requirement = Some(RequirementCheck::new(Requirement::parse(line, run).ok()?, run));
             // The summary knows only about guarantees.
             self.narration.summary_of_linked_run = None;
+            // The card of the node that the link selects would cover the explanation.
+            self.is_selected_by_user = false;
             // What becomes of a request lies after the playhead, and the timeline and the debugger's answers should cover it.
             self.look_for_failure(self.playback.run().end);
             Some(())
