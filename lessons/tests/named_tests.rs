@@ -76,7 +76,7 @@ fn free_points_and_commands_without_effect_get_warnings() {
 fn a_solution_that_fails_a_test_is_reported() {
     let strict = parse(&store_text().replace("<= 200", "<= 5"));
     let (_, reason) = audit::check_solvable(&strict).unwrap_err();
-    assert!(reason.contains("“small-disk”") && reason.contains("disk_bytes(n1) is "), "{reason}");
+    assert!(reason.contains("“small-disk”") && reason.contains("n1's disk holds "), "{reason}");
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn errors_and_unmet_requirements_have_their_own_reasons() {
         reason(&greedy, "basic", &solution_of(&store)),
         FailureReason::Requirement {
             text: "At least 20 requests succeed".into(),
-            measured: Some("failures(*, write) is 0".into())
+            measured: Some("no “write” request fails (expected more than 0)".into())
         }
     );
 }

@@ -288,6 +288,11 @@ impl Judge {
             Check::Goal if !shortfalls.is_empty() => {
                 match goal_check.explain() {
                     _ if shortfalls.unmet.is_empty() => {}
+                    // The author of a program did not choose what happens in the run, and needs to be told.
+                    Some(failure) if self.task.search.is_some() => {
+                        let reason = failure.reason.to_string();
+                        self.verdict.record_failure(failure, vec![reason]);
+                    }
                     Some(failure) => self.verdict.record_failure(failure, shortfalls.unmet),
                     None => self.verdict.record_shortfalls(&self.task.run, shortfalls.unmet),
                 }

@@ -363,6 +363,7 @@ mod tests {
         assert_eq!(fs::read_dir(&path).unwrap().count(), 2, "nothing unfinished lies about");
         folder.remove("kept");
         assert_eq!(folder.read("kept"), None);
+        temporary.close().unwrap();
         assert!(folder.write("kept", "four").unwrap_err().contains("failed"));
         folder.write_soon("kept", "four").unwrap();
         while folder.is_writing() {
