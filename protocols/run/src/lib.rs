@@ -48,6 +48,8 @@ pub mod compare;
 pub mod counterfactual;
 #[doc(hidden)]
 pub mod debug;
+#[doc(hidden)]
+pub mod diagram;
 pub mod explanation;
 pub mod export;
 pub mod failure_forecast;
@@ -76,6 +78,8 @@ pub mod report;
 #[doc(hidden)]
 pub mod responses;
 pub mod run;
+#[doc(hidden)]
+pub mod scene;
 #[doc(hidden)]
 pub use check::sorting;
 #[doc(hidden)]

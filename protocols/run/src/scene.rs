@@ -1,0 +1,81 @@
+//! What a lesson step or a story shows: one or two figures of the run, and the marks that tie its words to them.
+//!
+//! A scene says what matters and never where it goes, so the same scene works on a desk, on a phone and in an exported picture.
+
+use sim::ids::{ActorId, EventId, MessageId};
+use sim::time::RunPosition;
+
+use crate::diagram::DiagramSpec;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Scene {
+    /// One or two figures. The first gets more room.
+    pub figures: Vec<Figure>,
+    /// The marks that may be shown now, in the order in which the text has them.
+    pub marks: Vec<Mark>,
+    /// The first event that belongs to the step. An earlier violation raises no alarm.
+    pub since: EventId,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Figure {
+    /// The author's title, which replaces the figure's own.
+    pub title: Option<String>,
+    /// The author's key to the figure, such as “Beside each event: the ballot promised”.
+    pub caption: Option<String>,
+    pub content: FigureContent,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum FigureContent {
+    /// The moving cluster with these actors, or with all of them if the list is empty.
+    Cluster(Vec<ActorId>),
+    Messages(DiagramSpec),
+    Panel(PanelSpec),
+    /// The function of the nodes' program, or the rule on the lab's card, that has this name.
+    Code(String),
+}
+
+/// One of the lab's panels, and what it is to be about.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PanelSpec {
+    pub id: String,
+    /// Names and values, such as `slot` and `1`.
+    pub subjects: Vec<(String, String)>,
+    /// The actors that matter, or none if all do.
+    pub actors: Vec<ActorId>,
+    /// The first event that a time axis must cover.
+    pub since: EventId,
+}
+
+/// A phrase of the text, and the things in the figures that it is about.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Mark {
+    /// Its position among the step's marks, which gives it its letter and its colour.
+    pub index: usize,
+    pub phrase: String,
+    /// A few words to put beside the badge in the figure.
+    pub label: Option<String>,
+    pub target: Target,
+    /// Where a click on it goes.
+    pub moment: Option<RunPosition>,
+    /// What it points at, as a clause for screen readers.
+    pub description: String,
+}
+
+/// What a mark points at. A figure shows whichever parts it has.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Target {
+    pub events: Vec<EventId>,
+    pub messages: Vec<MessageId>,
+    pub actors: Vec<ActorId>,
+    /// Selects the items of a panel that have all of these words. If it is empty, the items of `events` are selected.
+    pub item_words: Vec<String>,
+}
+
+impl Mark {
+    /// Badges have letters, because a number could be mistaken for a ballot, a term or a vector.
+    pub fn letter(&self) -> char {
+        char::from(b'A' + (self.index % 26) as u8)
+    }
+}
