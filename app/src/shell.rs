@@ -10,6 +10,7 @@ mod exercise;
 mod keyboard;
 mod phone_layout;
 mod presentation;
+mod scene;
 mod screenshot;
 mod selection_card;
 mod side_by_side;
@@ -104,6 +105,7 @@ impl WidthClass {
 struct PanelStates {
     canvas: Canvas,
     lower_panes: WidgetsBelowCanvas,
+    scene: scene::SceneViews,
     inspector: Inspector,
     commands_panel: CommandListPanel,
     settings_panel: SettingsPanel,
@@ -435,6 +437,9 @@ impl App {
                     .panel_states
                     .export_dialog
                     .open(&self.state, self.panel_states.lower_panes.visible_time_range()),
+                AppShellRequest::Export(part) if part.is_for_scene() => {
+                    run::on_demand::call(|| self.save_scene(&part.name, part.format, context.theme()));
+                }
                 AppShellRequest::Export(part) => match export::export_current_run(&self.state, &part) {
                     Ok(bytes) => self.save_file(&part.name, &bytes),
                     Err(refused) => self.state.toasts.show_message(refused),
@@ -469,6 +474,8 @@ impl App {
             .lower_panes
             .sync_time_range_with_url(&mut self.panel_states.comparison_lower_panes, &mut self.state);
         self.panel_states.is_card_docked = false;
+        self.panel_states.scene.rect = None;
+        self.panel_states.scene.cluster_rect = None;
         let width_class = WidthClass::from_width(ui.available_width());
         let size = ui.available_size();
         // Only a phone in landscape is this short and wide.
@@ -486,7 +493,8 @@ impl App {
             && shows_run
             && self.state.has_editor()
             && self.state.is_inspector_shown()
-            && !self.state.is_debugging();
+            && !self.state.is_debugging()
+            && self.state.shown_scene().is_none();
         if self.panel_states.language_reference_opened_in_run.is_some() && !shows_editor {
             self.language_reference_ui(ui);
             return self.overlays_ui(ui, 0.0, actions);
@@ -546,6 +554,9 @@ impl App {
             (false, _) if self.state.is_debugging() => run::on_demand::call(|| {
                 self.debugger_layout_ui(ui, width_class == WidthClass::Phone, actions)
             }),
+            (false, _) if self.state.shown_scene().is_some() => {
+                run::on_demand::call(|| self.scene_layout_ui(ui, actions))
+            }
             (false, _) if is_short_landscape(size) => {
                 self.landscape_layout_ui(ui, actions);
                 0.0

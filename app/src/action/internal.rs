@@ -13,6 +13,9 @@ pub(crate) enum InternalAction {
     OpenRerun(sim::RunPosition),
     /// Replaces a failure that was opened while it was being shrunk with the result.
     OpenShrunkRun,
+    /// Shows the scene of the lesson step or story in place of the workbench.
+    OpenScene,
+    OpenWorkbench,
 }
 
 /// An action on the learner's work in the open assignment or problem.

@@ -88,6 +88,9 @@ pub const OVERVIEW_TAB_ID: &str = "Overview";
 /// The ID of the tab that lists the rules of the lab's protocol. The same text is shown as the tab's title.
 pub const RULES_TAB_ID: &str = "Rules";
 
+/// The ID and title of the view that shows a message diagram of the latest part of the run.
+pub(crate) const MESSAGES_TAB_ID: &str = "Messages";
+
 /// One of the overview's pictures, by its index. Its view ID is `Overview/INDEX`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PictureId(pub usize);

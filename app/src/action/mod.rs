@@ -19,8 +19,8 @@ use crate::command;
 pub(crate) use debug::*;
 pub(crate) use focus::TimelineAutoFitTarget;
 pub(crate) use internal::{ActionQueue, InternalAction, StudyAction, TestAction, WorkAction};
-pub(crate) use layout::PictureId;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
+pub(crate) use layout::{MESSAGES_TAB_ID, PictureId};
 pub use panel_actions::{
     AppStateBackupAction, ComparisonAction, ComparisonVariation, ConsistencyMapAction, CustomFigureForm,
     ExportRequest, FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction, RunEdit,

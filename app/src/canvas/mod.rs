@@ -16,6 +16,7 @@
 //! | `input` | pointer and keyboard input, tooltips and accessible names |
 //! | [`text_layout`] | collision-free placement of all text |
 //! | [`camera`] | pan and zoom |
+//! | `marks` | a scene's marks on actors and messages |
 //! | [`nodes`], [`decorations`], [`messages`], [`primitives`], [`labels`] | painting |
 //!
 //! [`Canvas::show`] reads a [`CanvasInputs`] and returns the actions that the user requested.
@@ -36,6 +37,7 @@ pub mod gesture;
 mod input;
 pub mod labels;
 pub mod link_path;
+mod marks;
 pub mod menu;
 pub mod messages;
 mod name_plate;
@@ -142,6 +144,8 @@ impl<'a> CanvasInputs<'a> {
 pub struct Canvas {
     /// Whether the run is playing. Tab then skips the messages, which would vanish while they had the focus.
     pub(crate) are_messages_moving: bool,
+    /// The actors that a scene leaves out, along with their links and messages.
+    pub(crate) hidden_actors: Vec<ActorId>,
     camera: Camera,
     drag: Option<DragGesture>,
     open_fault_menu: Option<menu::OpenFaultMenu>,
@@ -403,9 +407,14 @@ impl Canvas {
 
     fn update_layout(&mut self, inputs: &CanvasInputs<'_>, rect: Rect, painter: &Painter) {
         let area = rect.size() - vec2(0.0, inputs.below);
-        let places = sites::site_groups(inputs.view);
+        let mut places = sites::site_groups(inputs.view);
+        let hidden = &self.hidden_actors;
+        places.retain_mut(|site| {
+            site.actors.retain(|actor| !hidden.contains(actor));
+            !site.actors.is_empty()
+        });
         let (actors, columns, size, reserved) = &self.layout_cache_key;
-        let drawn = crowd::drawn_actors(inputs);
+        let drawn = crowd::drawn_actors(inputs).filter(|actor| !hidden.contains(actor));
         let same = self.sites == places
             && *size == area
             && *reserved == inputs.reserved

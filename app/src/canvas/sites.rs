@@ -19,7 +19,7 @@ pub struct SiteGroup {
     /// The title shown on the site's frame, such as `west, 30 ms from east`.
     title: Arc<str>,
     /// The actors at the site.
-    actors: Vec<ActorId>,
+    pub(super) actors: Vec<ActorId>,
 }
 
 /// The size that a site needs for its actors' names. Sites that would be narrower are stacked, if they then get this height.

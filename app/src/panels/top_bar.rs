@@ -9,6 +9,7 @@ use crate::action::{AppPage, DebugAction, DebugCommandInfo, Selection, SidePanel
 use crate::command::Command as Key;
 use crate::files::web_app;
 use crate::icons::{self, Icon};
+use crate::panels::workbench::scene_bar;
 use crate::state::State;
 use crate::state::failures::headline::HeadlineSubject;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
@@ -58,6 +59,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
             }
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 show_icon_buttons(ui, state, bar_width, actions);
+                scene_bar::show_return_button(ui, state, bar_width > MIN_WIDTH_FOR_APP_NAME);
                 if state.is_headline_shown() {
                     show_verdict_badge(ui, state, ui.available_width() > 240.0, actions);
                 }
@@ -69,6 +71,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
             show_debug_button(ui, state);
+            scene_bar::show_return_button(ui, state, bar_width > MIN_WIDTH_FOR_APP_NAME);
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
                 show_verdict_badge(ui, state, assignment.is_none() && ui.available_width() > 300.0, actions);
@@ -108,6 +111,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             if state.is_welcome_screen() {
                 return;
             }
+            scene_bar::show_return_button(ui, state, false);
             show_compact_verdict_badge(ui, state, actions);
             match &state.lesson {
                 Some(open) => super::learning::lesson::show_title_and_step(ui, open),
@@ -197,6 +201,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
             attach_main_menu_popup(&menu, actions);
+            scene_bar::show_return_button(ui, state, false);
             show_compact_verdict_badge(ui, state, actions);
             if let Some(open) = &state.lesson {
                 super::learning::lesson::show_title_and_step(ui, open);
@@ -501,6 +506,19 @@ fn details_action(state: &State, verdict: Verdict) -> UiAction {
     }
 }
 
+/// A scene can be shared as a link or as a picture.
+fn attach_share_menu(button: &Response, state: &State, actions: &mut Vec<UiAction>) {
+    Popup::menu(button).show(|ui| {
+        show_menu_entry(ui, Key::CopyLink, actions);
+        for (label, request) in crate::action::ExportRequest::for_scene(state.playback.run()) {
+            if ui.button(label).clicked() {
+                actions.push(UiAction::Export(request));
+                ui.close();
+            }
+        }
+    });
+}
+
 fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
     // Where the lab menu is shown, it has the theme.
     let has_menu = !state.is_welcome_screen() && !state.is_beginner_mode();
@@ -512,7 +530,9 @@ fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut V
                 .show(ui),
             false => command_icon_button(ui, key),
         };
-        if button.clicked() {
+        if key == Key::CopyLink && state.shown_scene().is_some() {
+            attach_share_menu(&button, state, actions);
+        } else if button.clicked() {
             actions.push(UiAction::Window(key));
         }
     }

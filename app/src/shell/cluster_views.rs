@@ -5,7 +5,8 @@ use eframe::egui::Ui;
 use run::{LiveVerdict, Playback};
 use sim::{OperationId, Time};
 
-use crate::action::{RULES_TAB_ID, UiAction};
+use crate::action::{MESSAGES_TAB_ID, RULES_TAB_ID, UiAction};
+use crate::panels::workbench::messages::MessagesTab;
 use crate::panels::workbench::rules::RulesTab;
 use crate::plot::time_series::{self, TimeSeriesPanel};
 use crate::state::State;
@@ -18,6 +19,7 @@ use crate::whiteboard::{self, OverviewTab, Presentation};
 pub struct WidgetsBelowCanvas {
     lab_view_panel: LabViewPanel,
     overview_tab: OverviewTab,
+    messages_tab: MessagesTab,
     rules_tab: RulesTab,
     time_series_panel: TimeSeriesPanel,
     timeline: Timeline,
@@ -65,7 +67,9 @@ impl WidgetsBelowCanvas {
 pub fn preferred_lab_view_height(state: &State) -> f32 {
     match state.active_lab_view() {
         Some(strip) => views::preferred_panel_height(strip),
-        None if state.is_overview_shown() || state.active_view_id() == RULES_TAB_ID => {
+        None if state.is_overview_shown()
+            || [MESSAGES_TAB_ID, RULES_TAB_ID].contains(&state.active_view_id()) =>
+        {
             whiteboard::PREFERRED_WHITEBOARD_HEIGHT
         }
         None if state.is_charts_tab_shown() => {
@@ -129,6 +133,8 @@ pub(crate) fn view_ui(
         state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);
         actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs, &state.selection));
         widgets.timeline.picture_period = widgets.overview_tab.period;
+    } else if state.active_view_id() == MESSAGES_TAB_ID {
+        run::on_demand::call(|| widgets.messages_tab.show(ui, state, tabs, actions));
     } else if state.active_view_id() == RULES_TAB_ID {
         widgets.rules_tab.show(ui, state, tabs, actions);
     } else if state.is_charts_tab_shown() {

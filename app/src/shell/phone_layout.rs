@@ -6,7 +6,7 @@ use super::side_panel::tab_title;
 use super::{
     App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, PHONE_BOTTOM_BAR_HEIGHT, scrollable_tab_ui, with_clipped_ui,
 };
-use crate::action::{RULES_TAB_ID, SidePanelTab, UiAction};
+use crate::action::{MESSAGES_TAB_ID, RULES_TAB_ID, SidePanelTab, UiAction};
 use crate::command;
 use crate::icons::Icon;
 use crate::panels::learning::lesson;
@@ -164,7 +164,7 @@ impl App {
         // The rules, a list of tests and a program's story are long, and a lesson shows all of the lab's pictures.
         if has_test_results
             || is_view
-                && (self.state.active_view_id() == RULES_TAB_ID
+                && ([MESSAGES_TAB_ID, RULES_TAB_ID].contains(&self.state.active_view_id())
                     || self.state.lesson.is_some() && self.state.is_overview_shown())
         {
             return (available_height - MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE).max(available_height * 0.42);

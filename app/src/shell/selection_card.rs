@@ -30,11 +30,11 @@ fn place_card(size: Vec2, subject: Rect, obstacles: &[Rect], (stage, aside): (Re
 }
 
 impl App {
-    /// Shows the selection's card, if it is open. The cluster was painted in `cluster`, and the card stays within `stage`.
+    /// Shows the selection's card, if it is open. The cluster was painted in `cluster`, if at all, and the card stays within `stage`.
     pub(super) fn selection_card_ui(
         &mut self,
         ui: &Ui,
-        cluster: Rect,
+        cluster: Option<Rect>,
         stage: Rect,
         actions: &mut Vec<UiAction>,
     ) {
@@ -43,7 +43,7 @@ impl App {
             return;
         }
         let outline = |actor| {
-            let (centre, radius) = panel_states.canvas.actor_centre_and_radius(actor, cluster)?;
+            let (centre, radius) = panel_states.canvas.actor_centre_and_radius(actor, cluster?)?;
             Some(Rect::from_center_size(centre, Vec2::splat(2.0 * radius)))
         };
         let view = state.playback.view();
@@ -54,7 +54,12 @@ impl App {
             }
             selection => selection.actors().to_vec(),
         };
-        let Some(subject) = ends.into_iter().filter_map(outline).reduce(Rect::union) else { return };
+        // A scene may not show the selection. Its figures grow from the left, so the card then goes to the right.
+        let corner = state.shown_scene().map(|_| Rect::from_pos(stage.right_bottom()));
+        let Some(subject) = ends.into_iter().filter_map(outline).reduce(Rect::union).or(corner) else {
+            return;
+        };
+        let cluster = cluster.unwrap_or(stage);
         let chips = cluster.with_max_y(cluster.top() + super::fault_status_row_height(ui));
         // A picture has its main panel, such as Raft's logs, at the top.
         let picture = stage

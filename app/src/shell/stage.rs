@@ -79,7 +79,7 @@ impl App {
             // Without the chips, nothing else keeps the cluster away from the edges.
             let margin = if self.panel_states.hides_spoilers { spacing::TIGHT_GAP } else { 0.0 };
             self.cluster_ui(ui, cluster.shrink(margin), actions);
-            self.selection_card_ui(ui, cluster, stage, actions);
+            self.selection_card_ui(ui, Some(cluster), stage, actions);
         }
         if has_details {
             ui.painter().rect_filled(pane, 0.0, theme::palette(ui).panel);

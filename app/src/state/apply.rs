@@ -11,6 +11,9 @@ impl State {
         }
         self.recovery_link_refresh_timer.force_refresh_next_frame();
         self.leave_home_for_run_action(&action);
+        if !matches!(action, UiAction::Preview(_)) {
+            self.invalidate_scene();
+        }
         self.dispatch_action(action);
         self.save_work();
         self.update_highlight();
@@ -29,6 +32,8 @@ impl State {
                 InternalAction::Test(action) => run::on_demand::call(|| self.apply_test_action(action)),
                 InternalAction::Work(action) => run::on_demand::call(|| self.apply_work_action(action)),
                 InternalAction::OpenShrunkRun => self.open_shrunk_run(),
+                InternalAction::OpenScene => self.open_scene(),
+                InternalAction::OpenWorkbench => self.open_workbench(),
                 InternalAction::NextHint => self.give_next_hint(),
                 InternalAction::OpenRerun(moment) => self.open_rerun_of_story(moment),
             }
@@ -54,7 +59,10 @@ impl State {
             UiAction::Window(key) => self.run_ui_command(key),
             UiAction::Open(page) => self.open_page(page),
             UiAction::ShowTab(tab) => self.show_tab(tab),
-            UiAction::ShowStrip(title) => self.show_view(&title),
+            UiAction::ShowStrip(title) => {
+                self.leave_scene();
+                self.show_view(&title);
+            }
             UiAction::TogglePlot(id) => self.toggle_chart(&id),
             UiAction::OpenLab(id) => match catalog::lab(id) {
                 Some(lab) if crate::downloads::is_lab_code_missing(lab) => {

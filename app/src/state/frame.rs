@@ -48,6 +48,7 @@ impl State {
         self.open_tab_named_in_link();
         self.check_things_to_try(frame_seconds);
         let working = self.poll_background_work(frame_seconds);
+        self.update_scene();
         // Pausing at a violation seeks back to it, which takes another frame.
         self.pace.is_playing() || self.working.is_some() || self.playback.seek_target().is_some() || working
     }

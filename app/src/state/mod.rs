@@ -11,6 +11,7 @@
 //! | `apply`, `ui_commands` | dispatch actions and window commands |
 //! | `frame` | advances playback and background work |
 //! | `opening` | opens labs, links and files |
+//! | `scene` | chooses between the scene of a lesson or story and the workbench |
 //!
 //! Most other modules are grouped by topic.
 //!
@@ -37,6 +38,7 @@ pub(crate) mod pages;
 pub mod palette_search;
 pub(crate) mod problems;
 pub(crate) mod programs;
+pub(crate) mod scene;
 pub(crate) mod storage;
 pub mod toast;
 mod ui_commands;
@@ -155,6 +157,7 @@ pub struct State {
     pub beside: Option<SideBySideComparison>,
     /// The text that explains the open run: the summary of a run opened from a shared link, and the captions of a presentation.
     narration: NarrationState,
+    scene: scene::SceneState,
     /// A history of client operations imported from a file, if one is open. It is shown instead of the run.
     pub history: Option<history::ImportedHistorySession>,
     /// A backup of the state saved by an earlier visit, kept if that state could not be loaded. It is the JSON of a
@@ -211,6 +214,7 @@ impl State {
             history: None,
             beside: None,
             narration: NarrationState::default(),
+            scene: scene::SceneState::default(),
             stage: WindowLayoutMode::AllPanels,
             assignment: None,
             linked_file_downloads: Vec::new(),

@@ -178,8 +178,18 @@ impl State {
             Key::ShowConsistencyModels => self.page = Some(AppPage::ConsistencyModels),
             Key::ShowFigures => self.page = Some(AppPage::Figures),
             Key::NextLabView if self.is_debugging() => self.close_debugger(),
+            Key::NextLabView if self.shown_scene().is_some() => self.open_workbench(),
             Key::NextLabView => self.show_next_view(),
-            Key::ToggleNodePointOfView => self.toggle_actor_point_of_view(),
+            Key::ToggleNodePointOfView => {
+                self.leave_scene();
+                self.toggle_actor_point_of_view();
+            }
+            // In a story's scene, this closes the panel that tells the story.
+            Key::ToggleInspector
+                if self.shown_scene().is_some() && (self.lesson.is_some() || !self.is_inspector_shown()) =>
+            {
+                self.show_tab(SidePanelTab::Inspector)
+            }
             Key::ToggleInspector if self.is_debugging() => self.show_tab(SidePanelTab::Inspector),
             Key::ToggleInspector => {
                 let (shown, wide) = (self.is_inspector_shown(), self.wide);

@@ -25,11 +25,7 @@ pub fn show_status_chip_row(
     branch_menu: &mut BranchMenu,
     actions: &mut Vec<UiAction>,
 ) {
-    // While a prediction question is open, a pothole's chip could give away the answer. A puzzle's task names its pothole,
-    // which must stay on.
-    let is_puzzle = state.unsolved_puzzle().is_some();
-    let is_visible = |fault: &&ActiveFault| !(fault.pothole && (is_puzzle || state.is_prediction_pending()));
-    let faults: Vec<&ActiveFault> = state.playback.view().broken.iter().filter(is_visible).collect();
+    let faults = visible_faults(state);
     let (has_two_rows, mut shown) = (ui.available_height() >= 2.0 * theme::control_height(ui), 0);
     ui.spacing_mut().item_spacing.y = theme::spacing::TIGHT_GAP;
     ui.horizontal(|ui| {
@@ -55,6 +51,18 @@ pub fn show_status_chip_row(
     if has_two_rows && shown < faults.len() {
         ui.horizontal(|ui| show_chips_that_fit(ui, &faults, shown, true, actions));
     }
+}
+
+/// Shows the chips alone, in one row.
+pub(crate) fn show_fault_chips(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    show_chips_that_fit(ui, &visible_faults(state), 0, true, actions);
+}
+
+fn visible_faults(state: &State) -> Vec<&ActiveFault> {
+    // While a prediction question is open, a pothole's chip could give away the answer. A puzzle's task names its pothole,
+    // which must stay on.
+    let hides_potholes = state.unsolved_puzzle().is_some() || state.is_prediction_pending();
+    state.playback.view().broken.iter().filter(|fault| !(fault.pothole && hides_potholes)).collect()
 }
 
 /// Whether no lesson or assignment decides what the learner does next.
@@ -125,7 +133,7 @@ fn show_fault_chip(ui: &mut Ui, fault: &ActiveFault, max_width: f32, actions: &m
     }
 }
 
-fn show_undo_button(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+pub(super) fn show_undo_button(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
     let Some(what) = playback.next_undo_label() else { return };
     let tip = format!("Undo “{what}”. The current run is kept as a branch.");
     if Button::secondary("Undo").tooltip(&tip).show(ui).clicked() {

@@ -3,10 +3,13 @@
 pub mod branches;
 pub mod chips;
 pub mod client;
+pub(crate) mod code_figure;
 pub mod commands;
 pub mod inspector;
+pub(crate) mod messages;
 pub mod rules;
 pub mod run_until;
+pub(crate) mod scene_bar;
 pub(crate) mod selection_card;
 pub mod settings;
 pub mod source;

@@ -159,14 +159,14 @@ pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
     let Some(card) = load_rule_card_showing_status(ui, &state.playback) else { return };
     for rule in card.rules.iter().filter(|rule| rule.is_changed_by_pothole(pothole_id)) {
         show_boxed_section(ui, &rule_heading(rule), false, &mut |ui| {
-            show_pseudocode(ui, &state.playback, rule)
+            show_pseudocode(ui, &state.playback, rule, TextSize::Small)
         });
     }
 }
 
 /// Returns the lab's rule card, a summary of its protocol like figure 2 of the Raft paper. If the card is still loading or failed
 /// to download, shows a notice and returns `None`.
-fn load_rule_card_showing_status(ui: &mut Ui, playback: &Playback) -> Option<&'static RuleCard> {
+pub(super) fn load_rule_card_showing_status(ui: &mut Ui, playback: &Playback) -> Option<&'static RuleCard> {
     match downloads::rule_card(playback.lab()) {
         LoadState::Ready(card) => return Some(card),
         LoadState::Loading => drop(ui.label(theme::secondary_text(ui, "Loading the lab's rules …"))),
@@ -302,7 +302,7 @@ fn show_text_without_backticks(ui: &mut Ui, text: &str) {
 fn show_rule(ui: &mut Ui, playback: &Playback, rule: &Rule, firings: &[RuleFiring]) {
     let own = || firings.iter().filter(|firing| firing.rule_id == rule.id);
     show_boxed_section(ui, &rule_heading(rule), own().next().is_some(), &mut |ui| {
-        show_pseudocode(ui, playback, rule);
+        show_pseudocode(ui, playback, rule, TextSize::Small);
         for firing in own() {
             let text = RichText::new(describe_firing(playback, firing))
                 .font(theme::text_font(TextSize::Secondary, FontWeight::Medium));
@@ -321,9 +321,9 @@ fn rule_heading(rule: &Rule) -> String {
     }
 }
 
-fn show_pseudocode(ui: &mut Ui, playback: &Playback, rule: &Rule) {
+pub(super) fn show_pseudocode(ui: &mut Ui, playback: &Playback, rule: &Rule, size: TextSize) {
     for line in &rule.pseudocode_lines {
-        show_pseudocode_line(ui, playback, line);
+        show_pseudocode_line(ui, playback, line, size);
     }
 }
 
@@ -333,9 +333,9 @@ pub fn describe_firing(playback: &Playback, firing: &RuleFiring) -> String {
 }
 
 /// Shows a line of pseudocode. If an enabled pothole changes it, the correct line is struck out above the buggy one.
-fn show_pseudocode_line(ui: &mut Ui, playback: &Playback, line: &PseudocodeLine) {
+fn show_pseudocode_line(ui: &mut Ui, playback: &Playback, line: &PseudocodeLine, size: TextSize) {
     let palette = theme::palette(ui);
-    let code = |text: &str| RichText::new(text).font(theme::mono_font(TextSize::Small));
+    let code = |text: &str| RichText::new(text).font(theme::mono_font(size));
     let mut changes = line
         .buggy_variants
         .iter()

@@ -187,6 +187,18 @@ impl State {
         if let Some((headline, _)) = self.failed_test_headline() {
             return headline;
         }
+        if let Some(id) =
+            self.start_of_scene_after_harm().and_then(|since| violation_since(&self.playback, since))
+            && self.playback.harm().and_then(Harm::guarantee) != Some(id)
+        {
+            let name = guarantees::describe_guarantee(self.lab(), id).violation_name;
+            return VerdictHeadline::new(
+                Verdict::Violated,
+                &name,
+                "",
+                HeadlineSubject::of_violation(&self.playback, id),
+            );
+        }
         let mut headline = VerdictHeadline::for_playback(&self.playback);
         if headline.verdict == Verdict::Holds
             && self.requirement_check().is_some_and(|check| check.status() != Some(&RequirementStatus::Met))
@@ -300,10 +312,37 @@ impl State {
             // The hidden run's verdict would seem to be about the exercise.
             return false;
         }
+        // An earlier step's violation would distract, and good news would be false.
+        if self
+            .start_of_scene_after_harm()
+            .is_some_and(|since| violation_since(&self.playback, since).is_none())
+        {
+            return false;
+        }
         self.saved.layout.verdict
             || self.lesson.is_some()
                 && VerdictHeadline::for_playback(&self.playback).verdict == Verdict::Violated
     }
+
+    /// The first event of the scene that is shown, if the run's most serious violation came before it.
+    fn start_of_scene_after_harm(&self) -> Option<EventId> {
+        let since = self.shown_scene()?.since;
+        self.playback.harm().filter(|harm| harm.guarantee().is_some() && harm.event < since).map(|_| since)
+    }
+}
+
+/// The ID of a guarantee or invariant whose violation, between `since` and the moment shown, fails the run.
+fn violation_since(playback: &Playback, since: EventId) -> Option<&'static str> {
+    let period = since..playback.shown_event_count();
+    let invariants = playback.trace().violations.iter().filter(|it| period.contains(&it.event));
+    let invariants =
+        invariants.filter_map(|it| Some((playback.lab().invariants().get(it.invariant)?.name, it.event)));
+    let guarantees = playback.guarantee_statuses().iter().filter_map(|status| {
+        let (_, event) = playback.violation_time_and_event(status.guarantee)?;
+        period.contains(&event).then_some((status.guarantee, event))
+    });
+    let mut all = invariants.chain(guarantees);
+    all.find(|(id, event)| playback.violation_counts_as_failure(id, *event)).map(|(id, _)| id)
 }
 
 /// The headline for a run without violations.

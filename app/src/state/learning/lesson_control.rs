@@ -181,6 +181,7 @@ impl State {
     pub fn reveal_panels_for_lesson_step(&mut self) {
         // A card that stayed open would cover what the step shows.
         self.is_selected_by_user = false;
+        self.invalidate_scene();
         self.load_previous_step_program();
         self.save_solution_as_draft();
         let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_tab_to_show);

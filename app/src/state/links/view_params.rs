@@ -2,7 +2,7 @@
 //!
 //! | parameter | meaning |
 //! |-|-|
-//! | `view=…` | the tab beside the cluster, by its ID or title: `overview`, `consumer-group`, `charts` |
+//! | `view=…` | the tab beside the cluster, by its ID or title: `overview`, `consumer-group`, `messages`, `charts` |
 //! | `picture=…` | the overview's picture, from 1 |
 //! | `charts=…` | the charts in that tab: `operations,latency` |
 //! | `select=…` | actors (`n1`, `n1,n2`), a link (`n1-n2`), `message-7`, `event-7`, `operation-7` or `violation-0` |
@@ -92,7 +92,10 @@ impl State {
             }
         };
         let (layout, view) = (&self.saved.layout, self.active_view_id());
+        // A view or the lanes would open the workbench in place of the scene.
+        let is_workbench = self.shown_scene().is_none();
         if self.stage == WindowLayoutMode::AllPanels
+            && is_workbench
             && layout.logs
             && self.view_tab_ids().first().is_some_and(|first| *first != view)
         {
@@ -113,11 +116,12 @@ impl State {
         {
             add("panel", name);
         }
+        let has_lanes = self.are_lanes_open && is_workbench;
         let range = self
             .linkable_view_state
             .timeline_range
-            .filter(|_| self.are_lanes_open || self.stage != WindowLayoutMode::AllPanels);
-        add("lanes", if self.are_lanes_open && range.is_none() { "open" } else { "" });
+            .filter(|_| has_lanes || self.stage != WindowLayoutMode::AllPanels);
+        add("lanes", if has_lanes && range.is_none() { "open" } else { "" });
         if let Some((from, to)) = range {
             // A thousandth of the range is less than a pixel.
             let unit = 10_u64.pow((to.since(from).0 / 1_000).max(1).ilog10());
@@ -125,7 +129,14 @@ impl State {
             add("range", &format!("{from}-{to}"));
         }
         // Older versions stop reading at an option that they do not know, so the newest come last.
-        add("picture", &self.chosen_picture().map(|index| (index + 1).to_string()).unwrap_or_default());
+        add(
+            "picture",
+            &self
+                .chosen_picture()
+                .filter(|_| is_workbench)
+                .map(|index| (index + 1).to_string())
+                .unwrap_or_default(),
+        );
         add("debug", &self.debug_link_value());
         add(unmet::LINK_KEY, &self.requirement_link_value());
         params
@@ -180,6 +191,10 @@ impl State {
                 self.are_lanes_open = true;
             }
             _ => {}
+        }
+        let is_other_panel = key == "panel" && self.saved.layout.tab != SidePanelTab::Verdict;
+        if is_other_panel || matches!(key, "view" | "picture" | "pov" | "why" | "lanes" | "range") {
+            self.open_workbench();
         }
         Some(())
     }

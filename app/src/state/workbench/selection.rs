@@ -7,7 +7,9 @@ use crate::state::State;
 
 impl State {
     pub(in crate::state) fn select(&mut self, selection: Selection) {
+        let is_in_scene = self.shown_scene().is_some();
         let has_card = match &selection {
+            Selection::Message(_) if is_in_scene => true,
             Selection::Actor(_) | Selection::Actors(_) | Selection::Link(..) => self.beside.is_none(),
             Selection::Message(id) => {
                 self.beside.is_none() && self.playback.view().flights.iter().any(|flight| flight.id == *id)
@@ -18,7 +20,7 @@ impl State {
         let is_debugging = self.is_debugging();
         let layout = &mut self.saved.layout;
         match selection {
-            _ if is_debugging => {}
+            _ if is_debugging || is_in_scene => {}
             Selection::None if layout.tab != SidePanelTab::Inspector => {}
             Selection::None if has_editor => layout.tab = SidePanelTab::CodeEditor,
             Selection::None => layout.drawer = false,
@@ -50,6 +52,7 @@ impl State {
     }
 
     pub(in crate::state) fn show_event_causes(&mut self, event: sim::EventId) {
+        self.leave_scene();
         self.why = Some(event);
         // The lanes highlight the event's causes.
         (self.saved.layout.time, self.are_lanes_open) = (true, true);
@@ -60,6 +63,7 @@ impl State {
     }
 
     pub(in crate::state) fn show_tab(&mut self, tab: SidePanelTab) {
+        self.leave_scene_for_tab(tab);
         self.saved.layout.show_tab(tab);
         if self.is_debugging() {
             self.show_tab_in_debugger(tab);
@@ -87,6 +91,7 @@ impl State {
     pub(crate) fn is_selection_card_shown(&self) -> bool {
         let layout = &self.saved.layout;
         let is_inspected = layout.inspector && layout.drawer && layout.tab == SidePanelTab::Inspector;
+        let is_inspected = is_inspected && self.shown_scene().is_none();
         self.is_selected_by_user && !is_inspected && self.lesson_allows_ui_element("inspector")
     }
 }

@@ -6,7 +6,7 @@ use sim::names::{Name, NameKind};
 use sim::view::StatePanel;
 
 use crate::action::{
-    CHARTS_TAB_ID, OVERVIEW_TAB_ID, PictureId, RULES_TAB_ID, SidePanelTab, WindowLayoutMode,
+    CHARTS_TAB_ID, MESSAGES_TAB_ID, OVERVIEW_TAB_ID, PictureId, RULES_TAB_ID, SidePanelTab, WindowLayoutMode,
 };
 use crate::state::State;
 use crate::state::storage::saved_state::MAX_CHARTS_SHOWN;
@@ -20,7 +20,7 @@ pub(in crate::state) fn to_kebab_case(name: &str) -> String {
 }
 
 impl State {
-    /// The IDs of the tabs below the cluster diagram, in display order: Overview, the lab's own views, Charts and Rules. Tabs
+    /// The IDs of the tabs below the cluster diagram, in display order: Overview, the lab's own views, Messages, Charts and Rules. Tabs
     /// that are not available are left out.
     pub fn view_tab_ids(&self) -> Vec<&'static str> {
         self.view_ids().collect()
@@ -32,9 +32,13 @@ impl State {
         let strips = strips.filter(move |id| *id != STATE_TABLE_ID || has_state_table);
         let overview = self.lab().has_whiteboard().then_some(OVERVIEW_TAB_ID);
         let rules = self.has_rule_card().then_some(RULES_TAB_ID);
+        // A lesson chooses its own diagrams, and a lab's own view keeps its ID.
+        let has_own = self.displayed_view().strips.iter().any(|strip| strip.title == MESSAGES_TAB_ID);
+        let messages = (self.lesson.is_none() && !has_own).then_some(MESSAGES_TAB_ID);
         overview
             .into_iter()
             .chain(strips)
+            .chain(messages)
             .chain(self.saved.layout.figures.then_some(CHARTS_TAB_ID))
             .chain(rules)
     }
@@ -215,7 +219,10 @@ mod tests {
     #[test]
     fn the_strip_chosen_is_remembered_per_lab() {
         let mut state = state();
-        assert_eq!(state.view_tab_ids(), [OVERVIEW_TAB_ID, "Logs", CHARTS_TAB_ID, RULES_TAB_ID]);
+        assert_eq!(
+            state.view_tab_ids(),
+            [OVERVIEW_TAB_ID, "Logs", MESSAGES_TAB_ID, CHARTS_TAB_ID, RULES_TAB_ID]
+        );
         assert_eq!(state.active_view_id(), OVERVIEW_TAB_ID);
         state.apply_action(UiAction::ShowStrip(CHARTS_TAB_ID.to_owned()));
         assert!(state.is_charts_tab_shown() && state.active_lab_view().is_none());

@@ -1,0 +1,121 @@
+//! The scene of the open lesson step or story, and the choice between it and the workbench.
+
+use lessons::StepPhase;
+use run::scene::Scene;
+use sim::EventId;
+
+use super::State;
+use crate::action::{SidePanelTab, WindowLayoutMode};
+
+#[derive(Default)]
+pub(super) struct SceneState {
+    current: Option<Scene>,
+    /// What a lesson's scene was computed from. Matching its marks searches the trace, so an idle frame must not repeat it.
+    inputs: Option<LessonSceneInputs>,
+    /// Whether the learner chose the scene or the workbench, and when. The choice lapses when the occasion changes.
+    choice: Option<(Occasion, bool)>,
+}
+
+/// A run and, in a lesson, a step before or after it is done. Finishing a step thus brings back the figure that explains it.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct Occasion {
+    run: u32,
+    step: Option<(usize, bool)>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+struct LessonSceneInputs {
+    occasion: Occasion,
+    phase: StepPhase,
+    trace_version: u64,
+    shown_events: EventId,
+}
+
+impl State {
+    /// The scene of the open lesson step or story as of the latest frame, even while the workbench covers it.
+    #[doc(hidden)]
+    pub fn scene(&self) -> Option<&Scene> {
+        self.scene.current.as_ref()
+    }
+
+    /// The scene, if the stage shows it in place of the workbench.
+    pub(crate) fn shown_scene(&self) -> Option<&Scene> {
+        let choice = self.scene.choice.filter(|(occasion, _)| *occasion == self.occasion());
+        let is_chosen = || choice.map_or_else(|| !self.needs_workbench(), |(_, is_scene)| is_scene);
+        self.scene().filter(|_| self.can_show_scene() && !self.is_debugging() && is_chosen())
+    }
+
+    /// Whether there is a scene behind the workbench or the debugger.
+    pub(crate) fn is_scene_covered(&self) -> bool {
+        self.scene().is_some() && self.can_show_scene() && self.shown_scene().is_none()
+    }
+
+    fn can_show_scene(&self) -> bool {
+        self.stage == WindowLayoutMode::AllPanels
+            && self.beside.is_none()
+            && self.shown_exercise().is_none()
+            && !self.is_welcome_screen()
+    }
+
+    /// Whether the learner's task is in a panel that a scene does not have, such as the editor.
+    fn needs_workbench(&self) -> bool {
+        let Some(open) = &self.lesson else { return self.has_editor() };
+        let step = open.current_step();
+        step.is_programming_exercise() && open.phase() != StepPhase::Done
+            || step.show.iter().any(|part| part == "story") && !self.is_prediction_pending()
+    }
+
+    pub(crate) fn occasion(&self) -> Occasion {
+        let step = self.lesson.as_ref().map(|open| (open.step_index(), open.phase() == StepPhase::Done));
+        Occasion { run: self.run_navigation_index(), step }
+    }
+
+    pub(super) fn open_scene(&mut self) {
+        self.scene.choice = Some((self.occasion(), true));
+        self.close_debugger();
+    }
+
+    pub(super) fn open_workbench(&mut self) {
+        self.scene.choice = Some((self.occasion(), false));
+    }
+
+    /// Leaves the scene for something that only the workbench can show. A story that begins later still gets its scene.
+    pub(super) fn leave_scene(&mut self) {
+        if self.scene().is_some() {
+            self.open_workbench();
+        }
+    }
+
+    /// Leaves the scene, unless `tab` is its text.
+    pub(super) fn leave_scene_for_tab(&mut self, tab: SidePanelTab) {
+        let tells_story = matches!(tab, SidePanelTab::Verdict | SidePanelTab::ViolationSearch);
+        if tab != SidePanelTab::Lesson && (self.lesson.is_some() || !tells_story) {
+            self.leave_scene();
+        }
+    }
+
+    /// Makes the next frame compute the scene again.
+    pub(super) fn invalidate_scene(&mut self) {
+        self.scene.inputs = None;
+    }
+
+    pub(super) fn update_scene(&mut self) {
+        let Some(open) = self.lesson.as_ref().filter(|_| !self.is_counterexample_open()) else {
+            self.scene.inputs = None;
+            self.scene.current = if self.lesson.is_none() { self.story_scene() } else { None };
+            return;
+        };
+
+        // During a seek, the trace may not have reached the moment shown.
+        let inputs = self.working.is_none().then(|| LessonSceneInputs {
+            occasion: self.occasion(),
+            phase: open.phase(),
+            trace_version: self.playback.trace_version(),
+            shown_events: self.playback.shown_event_count(),
+        });
+        if inputs.is_none() || inputs != self.scene.inputs {
+            self.scene.current = open.session().scene(&self.playback);
+            self.scene.inputs = inputs;
+        }
+    }
+}
