@@ -4,6 +4,10 @@ use potholes::state::State;
 use potholes::state::gallery::all_gallery_failures;
 use potholes::state::headline::VerdictHeadline;
 use potholes::theme::Verdict;
+use run::Playback;
+use run::diagram::MessageDiagram;
+use run::scene::{FigureContent, Target};
+use run::story::Story;
 use serde_json::Value;
 use sim::RunPosition;
 
@@ -35,6 +39,60 @@ fn the_window_and_the_command_line_lead_with_the_same_sentence() {
             assert_eq!(json["story"]["anomaly"], badge.short, "{}", failure.title);
         }
     }
+}
+
+/// Plays a run to its end, and tells its failure.
+fn tell(run: run::Run) -> Option<(Playback, Story)> {
+    let mut playback = Playback::new(run);
+    playback.seek(RunPosition::end_of(playback.run().end));
+    while playback.advance_seek_and_checks(MAX_EVENTS) != run::PlaybackProgress::Done {}
+    let story = Story::tell(playback.run(), playback.harm()?.clone());
+    Some((playback, story))
+}
+
+/// Asserts that the story's diagram shows the event of each mark, and returns whether there is a diagram.
+fn assert_marks_are_shown(playback: &Playback, story: &Story) -> bool {
+    let Some(scene) = story.scene() else { return false };
+    let FigureContent::Messages(spec) = &scene.figures[0].content else { panic!("a story has a diagram") };
+    let diagram = MessageDiagram::of(playback, spec, &scene.marks);
+    assert!(story.smaller_run.is_none() && scene.marks.len() + 1 >= story.steps.len());
+    for mark in &scene.marks {
+        let step = &story.steps[mark.index];
+        assert_eq!((mark.moment, &mark.target.events[..]), (Some(step.moment), &[step.event][..]));
+        assert_eq!(playback.trace().event(step.event).map(|event| event.at), Some(step.at), "{}", step.text);
+        // A lane is always shown, so it proves nothing.
+        let target = Target { actors: Vec::new(), ..mark.target.clone() };
+        assert!(diagram.shows(&target), "{}: {}", story.headline, step.text);
+    }
+    let drawn = Vec::from_iter(diagram.arrows.iter().flat_map(|arrow| arrow.messages()));
+    assert!(drawn.iter().all(|message| spec.messages.contains(message)), "{}", story.headline);
+    true
+}
+
+#[test]
+fn a_storys_diagram_shows_every_mark_and_only_the_storys_messages() {
+    let labs = sample_labs(catalog::labs(), &["chain", "lock", "2pc"]);
+    let runs = all_gallery_failures().map(|failure| failure.parse_run().unwrap());
+    let runs = runs.filter(|run| labs.iter().any(|lab| lab.about().id == run.lab_id()));
+    let shown = runs.filter_map(tell).filter(|(playback, story)| assert_marks_are_shown(playback, story));
+    assert!(shown.count() >= 3);
+}
+
+#[test]
+fn a_storys_conclusions_use_the_letters_of_its_marks_only_beside_its_scene() {
+    let run = run::Run::parse(include_str!("../gallery/paid-twice.txt"), catalog::LABS).unwrap().run;
+    let (_, story) = tell(run).unwrap();
+    let number = story.mechanism.as_ref().unwrap().step.unwrap();
+    let letter = story.scene().unwrap().marks[number - 1].letter();
+    assert!(story.cause.contains(&format!("in step {number},")), "{}", story.cause);
+    assert!(story.conclusions_beside_scene()[0].contains(&format!("in step {letter},")));
+}
+
+#[test]
+fn a_story_that_is_not_about_messages_has_no_scene() {
+    let run = run::Run::parse(include_str!("../gallery/everything-moves.txt"), catalog::LABS).unwrap().run;
+    let (_, story) = tell(run).unwrap();
+    assert!(!story.steps.is_empty() && story.scene().is_none());
 }
 
 #[testkit::needs(deep)]

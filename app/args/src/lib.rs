@@ -65,6 +65,25 @@ pub fn python_module_request(matches: &clap::ArgMatches) -> Option<Option<&PathB
     matches.contains_id(PYTHON_MODULE_FLAG).then(|| matches.get_one(PYTHON_MODULE_FLAG))
 }
 
+const SCENE_ONLY_FLAG: &str = "scene";
+
+/// An option of `picture`, for which the exhaustive [`ScreenshotArgs`] has no field.
+fn scene_only_flag() -> clap::Arg {
+    let help =
+        "Save only the scene: the figures of a lesson step, or the message diagram of a failure's story";
+    clap::Arg::new(SCENE_ONLY_FLAG)
+        .long(SCENE_ONLY_FLAG)
+        .action(clap::ArgAction::SetTrue)
+        .conflicts_with_all(["beside", "strip", "no_captions"])
+        .help(help)
+}
+
+/// Whether the command line is a `picture` with `--scene`.
+#[doc(hidden)]
+pub fn wants_only_scene(matches: &clap::ArgMatches) -> bool {
+    matches.subcommand_matches("picture").is_some_and(|picture| picture.get_flag(SCENE_ONLY_FLAG))
+}
+
 const EXIT_CODES_HELP: &str = "\
 Exit codes:
   0  No guarantee was violated
@@ -239,7 +258,7 @@ pub enum CliCommand {
     /// Save a screenshot of the window at the end of a run.
     ///
     /// This needs no display, and the output is reproducible.
-    #[command(after_help = FAULT_COMMANDS_HELP)]
+    #[command(arg = scene_only_flag(), after_help = FAULT_COMMANDS_HELP)]
     Picture(ScreenshotArgs),
     /// Grade students' submissions for an assignment, and print one line per submission.
     ///
@@ -628,8 +647,8 @@ pub struct ScreenshotArgs {
     /// Pixels per point, from 1 to 4.
     #[arg(long, value_name = "N", default_value = "1")]
     pub scale: String,
-    /// The PNG file to write.
-    #[arg(short, long, value_name = "FILE.png")]
+    /// The PNG or SVG file to write.
+    #[arg(short, long, value_name = "FILE.png|FILE.svg")]
     pub output: PathBuf,
 }
 

@@ -220,13 +220,33 @@ pub enum WhatIfAnalysisAction {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExportRequest {
     pub format: ExportFormat,
-    /// The time range to export, such as `1s..2.5s`.
+    /// The time range to export, such as `1s..2.5s`, or `scene` for the figures of the open lesson step or story.
     pub window: String,
     /// Whether to export only the causes and effects that are currently highlighted in the app. It has no effect if none are
     /// highlighted.
     pub causes: bool,
     /// The file's name.
     pub name: String,
+}
+
+impl ExportRequest {
+    const SCENE: &str = "scene";
+
+    /// The ways to save the scene of `run`, each with its label in menus.
+    pub(crate) fn for_scene(run: &run::Run) -> [(&'static str, Self); 2] {
+        let request = |format: ExportFormat| {
+            let name = format!("{}-{}-scene{}", run.lab_id(), run.seed, format.file_extension());
+            Self { format, window: Self::SCENE.to_owned(), causes: false, name }
+        };
+        [
+            ("Save the scene as SVG", request(ExportFormat::Svg)),
+            ("Save the scene as PNG", request(ExportFormat::Png)),
+        ]
+    }
+
+    pub(crate) fn is_for_scene(&self) -> bool {
+        self.window == Self::SCENE
+    }
 }
 
 /// A user action on the backup of the app's saved state. The app makes this backup when the state cannot be read or causes a

@@ -64,7 +64,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use clap::{CommandFactory, FromArgMatches};
+use clap::{ArgMatches, CommandFactory, FromArgMatches};
 
 use args::adapt::AdaptArgs;
 use args::class::{ClassOptions, assignments_folder};
@@ -179,7 +179,7 @@ pub fn run_with_environment(
                 &mut out,
             ),
         },
-        Some(order) => dispatch_command(order, &class, InspectOptions::read(&matches), &mut out),
+        Some(order) => dispatch_command(order, &class, &matches, &mut out),
     };
     done.unwrap_or_else(|error| {
         out.print_error(&format!("potholes: {error}"));
@@ -190,7 +190,7 @@ pub fn run_with_environment(
 fn dispatch_command(
     command: CliCommand,
     class: &ClassOptions,
-    inspect: Option<InspectOptions>,
+    matches: &ArgMatches,
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     overwrite::ensure_inputs_not_overwritten(&command)?;
@@ -201,7 +201,9 @@ fn dispatch_command(
         CliCommand::Run { what, to } => run::run_simulation_command(&what, &to, out),
         CliCommand::Sweep(args) => sweep::run_sweep_command(&args, out),
         CliCommand::Break(args) => violation_search::run_violation_search(&args, out),
-        CliCommand::Replay { from, to } => run::run_replay_command(&from, &to, inspect.as_ref(), out),
+        CliCommand::Replay { from, to } => {
+            run::run_replay_command(&from, &to, InspectOptions::read(matches).as_ref(), out)
+        }
         CliCommand::Debug(args) => debug::run_debug_command(&args, out),
         CliCommand::Figure(args) => figure::run_figure_command(&args, out),
         CliCommand::Check(args) => check::run_check_command(&args, out),
@@ -209,7 +211,9 @@ fn dispatch_command(
         CliCommand::Lesson { order: command } => lessons::run_lesson_command(&command, out),
         CliCommand::Grade(args) => grade::run_grade_command(&args, class, out),
         CliCommand::Serve(args) => serve::run_serve_command(&args, out),
-        CliCommand::Picture(picture) => screenshot::run_screenshot_command(&picture, out),
+        CliCommand::Picture(picture) => {
+            screenshot::run_screenshot_command(&picture, args::wants_only_scene(matches), out)
+        }
         CliCommand::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(shell, &mut Cli::command(), "potholes", &mut script);

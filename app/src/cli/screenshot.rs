@@ -12,7 +12,7 @@ use super::window::{self, LaunchTarget};
 use super::{EXIT_OK, lessons};
 use crate::action::{self, Selection, UiAction};
 use crate::files::program_folder::{self, WatchedProgram};
-use crate::raster::{self, ScreenshotOptions};
+use crate::raster::{self, ImageFormat, ScreenshotOptions};
 use crate::screenshot;
 use crate::shell::App;
 use crate::state::State;
@@ -28,10 +28,14 @@ const MAX_IMAGE_SIDE_POINTS: u16 = 8_192;
 /// The limit on pixels in the image. A larger image is probably a typo, and could exhaust memory.
 const MAX_IMAGE_PIXELS: f32 = 36e6;
 
-/// Runs `potholes picture`: renders the window and writes it to a PNG file.
-pub(crate) fn run_screenshot_command(args: &ScreenshotArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
+/// Runs `potholes picture`: renders the window, or only its scene, and writes it to a PNG or SVG file.
+pub(crate) fn run_screenshot_command(
+    args: &ScreenshotArgs,
+    is_scene_only: bool,
+    out: &mut Console<'_>,
+) -> Result<u8, CliError> {
     let shot = parse_screenshot_options(args)?;
-    check_png_extension(&args.output)?;
+    let format = image_format(&args.output)?;
     let mut state = build_app_state(args, out)?;
     if let Some(beside) = &args.beside {
         if args.lab.is_none() && args.open.is_none() {
@@ -51,10 +55,15 @@ pub(crate) fn run_screenshot_command(args: &ScreenshotArgs, out: &mut Console<'_
         let tab = find_tab_id(&state, tab_name)?;
         state.apply_action(UiAction::ShowStrip(tab.to_owned()));
     }
-    atomic_write::write_atomically(
-        &args.output,
-        raster::encode_png(&App::render_screenshot_with_captions(state, shot, !args.no_captions)),
-    )?;
+    let file = match format {
+        _ if is_scene_only => App::render_scene(state, shot, format)
+            .map_err(|why| CliError::Other(format!("--scene: {why}")))?,
+        ImageFormat::Png => {
+            raster::encode_png(&App::render_screenshot_with_captions(state, shot, !args.no_captions))
+        }
+        ImageFormat::Svg => App::render_window_as_svg(state, shot, !args.no_captions).into_bytes(),
+    };
+    atomic_write::write_atomically(&args.output, file)?;
     Ok(EXIT_OK)
 }
 
@@ -96,13 +105,12 @@ fn find_tab_id(state: &State, tab_name: &str) -> Result<&'static str, CliError> 
     })
 }
 
-/// Checks that the output's name ends in `.png`.
-fn check_png_extension(path: &Path) -> Result<(), CliError> {
-    let is_png = path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("png"));
-    if is_png {
-        Ok(())
-    } else {
-        Err(CliError::Other(format!("-o {}: the file name must end in .png", path.display())))
+/// The format that the output's name asks for.
+fn image_format(path: &Path) -> Result<ImageFormat, CliError> {
+    match path.extension() {
+        Some(ending) if ending.eq_ignore_ascii_case("png") => Ok(ImageFormat::Png),
+        Some(ending) if ending.eq_ignore_ascii_case("svg") => Ok(ImageFormat::Svg),
+        _ => Err(CliError::Other(format!("-o {}: the file name must end in .png or .svg", path.display()))),
     }
 }
 

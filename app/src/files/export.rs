@@ -5,11 +5,12 @@ use eframe::egui::{Color32, Frame, Theme, vec2};
 use run::Run;
 use run::export::svg::{DiagramStyle, Rgb};
 use run::export::{ExportFormat, ExportSelection, ExportSource, TimeRange, mermaid, perfetto, shiviz, svg};
+use run::scene::FigureContent;
 use sim::{RunPosition, TimelineData};
 
 use crate::action::{ExportRequest, Selection};
 use crate::causal_filter::CausalFilter;
-use crate::raster::{self, ScreenshotOptions};
+use crate::raster::{self, ScreenshotOptions, TextAlternative};
 use crate::state::State;
 use crate::state::storage::saved_state::ThemeChoice;
 use crate::theme::{self, Palette};
@@ -82,6 +83,44 @@ pub fn export_current_run(state: &State, export: &ExportRequest) -> Result<Vec<u
         ThemeChoice::System | ThemeChoice::Dark => Theme::Dark,
     };
     render_export(&source, &part, export.format, theme)
+}
+
+/// Puts the open scene into words, for the readers of a saved picture who cannot see it.
+pub(crate) fn describe_scene(state: &State) -> Option<TextAlternative> {
+    let scene = state.scene()?;
+    let run = title_for_export(state.playback.run());
+    let title = match scene.figures.iter().find_map(|figure| figure.title.as_ref()) {
+        Some(title) => format!("{title} ({run})"),
+        None => run,
+    };
+
+    let figures = scene.figures.iter().map(|figure| {
+        let kind = match &figure.content {
+            FigureContent::Cluster(_) => "The cluster",
+            FigureContent::Messages(_) => "A message diagram",
+            FigureContent::Panel(_) => "A panel of the lab",
+            FigureContent::Code(_) => "Code",
+        };
+        let texts = figure.title.iter().chain(&figure.caption).map(String::as_str);
+        Vec::from_iter(std::iter::once(kind).chain(texts)).join(". ")
+    });
+    let marks = scene.marks.iter().map(|mark| {
+        format!("{}: {} ({})", mark.letter(), mark.phrase.trim_end_matches('.'), mark.description)
+    });
+    Some(TextAlternative { title, description: figures.chain(marks).map(|line| line + ".\n").collect() })
+}
+
+/// Says why there is no scene to save, and what to do instead.
+pub(crate) fn why_there_is_no_scene(state: &State) -> String {
+    let reason = match state.story().map(|builder| builder.story()) {
+        _ if state.lesson.is_some() => "this lesson step has no scene. Save the whole window instead",
+        Some(story) if story.smaller_run.is_some() => {
+            "this story's steps describe a smaller rerun. Select a step to open that run, and save its scene"
+        }
+        Some(_) => "this story has no message diagram. Save the whole window instead",
+        None => "there is no scene. Open a lesson step that has one, or the story of a failure",
+    };
+    reason.to_owned()
 }
 
 fn svg_diagram_style(palette: &Palette) -> DiagramStyle {

@@ -15,11 +15,14 @@
 #[cfg(test)]
 pub mod kittest;
 mod screenshot;
+mod svg;
 #[cfg(test)]
 mod tests;
 mod triangle;
 
+pub(crate) use screenshot::{ImageFormat, begin_export, is_export, take_svg};
 pub use screenshot::{ScreenshotOptions, take_screenshot};
+pub(crate) use svg::TextAlternative;
 
 use std::collections::BTreeMap;
 

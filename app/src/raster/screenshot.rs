@@ -1,10 +1,10 @@
 //! Takes a screenshot of a UI without a window, a real clock or a GPU.
 
 use eframe::egui::{
-    Color32, ColorImage, Context, FullOutput, Pos2, RawInput, Rect, Theme, Ui, Vec2, ViewportId,
+    Color32, ColorImage, Context, FullOutput, Id, Pos2, RawInput, Rect, Theme, Ui, Vec2, ViewportId,
 };
 
-use super::SoftwareRenderer;
+use super::{SoftwareRenderer, TextAlternative, svg};
 use crate::theme::{self, Palette};
 
 /// The options for a screenshot.
@@ -26,14 +26,18 @@ impl Default for ScreenshotOptions {
     }
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ImageFormat {
+    Png,
+    Svg,
+}
+
 /// The time between two frames, in seconds.
 const FRAME_SECONDS: f64 = 1.0 / 60.0;
 
 /// Runs `app` in a fresh context with the app's theme, and returns its last frame as an image.
 pub fn take_screenshot(options: ScreenshotOptions, mut app: impl FnMut(&mut Ui)) -> ColorImage {
-    let context = Context::default();
-    theme::install_theme(&context);
-    theme::set_theme_preference(&context, options.theme.into());
+    let context = themed_context(options.theme);
     let mut renderer = SoftwareRenderer::default();
     let last = options.frames.max(1) - 1;
     for frame_index in 0..last {
@@ -56,6 +60,29 @@ pub fn take_screenshot(options: ScreenshotOptions, mut app: impl FnMut(&mut Ui))
     )
 }
 
+/// Like [`take_screenshot`], but returns an SVG file.
+pub(crate) fn take_svg(
+    options: ScreenshotOptions,
+    alternative: &TextAlternative,
+    mut app: impl FnMut(&mut Ui),
+) -> String {
+    let context = themed_context(options.theme);
+    let mut shapes = Vec::new();
+    for frame_index in 0..options.frames.max(1) {
+        let mut output = context.run_ui(raw_input_for_frame(&options, frame_index), &mut app);
+        shapes = std::mem::take(&mut output.shapes);
+        output.drop_without_applying_deltas();
+    }
+    svg::document(&shapes, options.size, Palette::for_theme(options.theme == Theme::Dark).ground, alternative)
+}
+
+fn themed_context(theme: Theme) -> Context {
+    let context = Context::default();
+    theme::install_theme(&context);
+    theme::set_theme_preference(&context, theme.into());
+    context
+}
+
 fn apply_texture_changes(renderer: &mut SoftwareRenderer, mut output: FullOutput) {
     renderer.update_textures(&mut output.textures_delta);
     renderer.free_textures(&mut output.textures_delta);
@@ -73,4 +100,18 @@ fn raw_input_for_frame(options: &ScreenshotOptions, frame_index: u32) -> RawInpu
         viewport.native_pixels_per_point = Some(options.scale);
     }
     input
+}
+
+/// Whether this context draws a figure that is being saved, which has no use for buttons.
+pub(crate) fn is_export(context: &Context) -> bool {
+    context.data(|data| data.get_temp(export_id())).unwrap_or(false)
+}
+
+/// Makes [`is_export`] true.
+pub(crate) fn begin_export(context: &Context) {
+    context.data_mut(|data| data.insert_temp(export_id(), true));
+}
+
+fn export_id() -> Id {
+    Id::unique("is export")
 }

@@ -39,7 +39,7 @@ fn axis_length(needed: Time, whole: Time) -> Time {
 fn merge_close_steps(markers: &[(Time, String)], x: impl Fn(Time) -> f32) -> Vec<(Time, String)> {
     const MIN_STEP_DISTANCE: f32 = 14.0;
     let is_close = |one: &(Time, String), next: &(Time, String)| {
-        [one, next].iter().all(|(_, label)| label.parse::<u8>().is_ok())
+        [one, next].iter().all(|(_, label)| label.parse::<u8>().is_ok() || label.len() == 1)
             && (x(next.0) - x(one.0)).abs() < MIN_STEP_DISTANCE
     };
     let merge = |group: &[(Time, String)]| match group {

@@ -10,6 +10,7 @@ mod choice;
 pub(crate) mod code;
 mod code_row;
 mod field;
+pub(crate) mod marks;
 mod menu;
 pub mod qr;
 mod row;
@@ -37,6 +38,7 @@ pub(crate) use code_row::{code_row, code_row_height, code_row_lines, wrapped_cod
 pub use field::{slider, text_field};
 pub(crate) use menu::{MENU_MARGIN, max_menu_height, show_scrollable_menu};
 pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label, plain_key_value_row};
+pub(crate) use row::marked_step_row;
 pub use row::{
     full_width_separator, guarantee_status_row, heading_with_note, key_value_row, lesson_waiting_hint_row,
     numbered_step_row, shortcut_keycap, timed_event_row, verdict_heading,

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use eframe::egui::{
-    CornerRadius, CursorIcon, Galley, Label, Rect, Response, RichText, Role, Sense, Stroke, StrokeKind, Ui,
-    pos2, vec2,
+    CornerRadius, CursorIcon, Galley, Label, Pos2, Rect, Response, RichText, Role, Sense, Stroke, StrokeKind,
+    Ui, pos2, vec2,
 };
+use run::scene::Mark;
 
 use super::chip::verdict_icon;
+use super::marks;
 use super::{
     layout_single_line, layout_wrapped, paint_focus_ring, paint_text_centred, paint_text_left_aligned,
     paint_text_right_aligned, set_accessible_name, shortcut_font,
@@ -152,8 +154,40 @@ fn paint_row_highlight(ui: &Ui, response: &Response, rect: Rect) {
 /// Shows one clickable item of a numbered list, such as a key event in a run's summary. It is highlighted if `is_current` is
 /// true.
 pub fn numbered_step_row(ui: &mut Ui, number: usize, is_current: bool, text: &str) -> Response {
+    step_row(ui, &number.to_string(), text, |ui, _, centre| {
+        let palette = theme::palette(ui);
+        let (fill, ink) =
+            if is_current { (palette.act, palette.panel) } else { (palette.raised, palette.soft) };
+        let outline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.act);
+        ui.painter().circle(centre, STEP_DISC_RADIUS, fill, outline);
+        let font = theme::text_font(TextSize::Small, FontWeight::Semibold);
+        let digit = layout_single_line(ui, &number.to_string(), font, ink, f32::INFINITY);
+        ui.painter().galley(centre - digit.size() / 2.0, digit, ink);
+    })
+}
+
+/// Like [`numbered_step_row`], but with the badge of `mark`, which is lit while the row is pointed at or has the focus.
+pub(crate) fn marked_step_row(ui: &mut Ui, mark: &Mark, is_current: bool, text: &str) -> Response {
+    step_row(ui, &mark.letter().to_string(), text, |ui, response, centre| {
+        if response.hovered() || response.has_focus() {
+            marks::light(ui.ctx(), mark.index);
+        }
+        let act = theme::palette(ui).act;
+        if marks::lit(ui.ctx()) == Some(mark.index) {
+            ui.painter().rect_filled(response.rect, 4, act.gamma_multiply(0.12));
+        }
+        if is_current {
+            ui.painter().circle_stroke(centre, STEP_DISC_RADIUS + 1.0, Stroke::new(2.0, act));
+        }
+        marks::paint_badge(ui, centre, mark);
+    })
+}
+
+const STEP_DISC_RADIUS: f32 = 10.0;
+
+/// Shows the step called `name`. `paint_disc` is given the row's response and the centre of the disc in its margin.
+fn step_row(ui: &mut Ui, name: &str, text: &str, paint_disc: impl FnOnce(&Ui, &Response, Pos2)) -> Response {
     const TEXT_INDENT: f32 = 30.0;
-    const NUMBER_DISC_RADIUS: f32 = 10.0;
     let palette = theme::palette(ui);
     let width = ui.available_width();
     let words = layout_wrapped(
@@ -169,28 +203,12 @@ pub fn numbered_step_row(ui: &mut Ui, number: usize, is_current: bool, text: &st
         vec2(width, min_height.max(words.size().y + spacing::STANDARD_GAP)),
         Sense::click(),
     );
-    set_accessible_name(ui, &response, Role::Button, &format!("{number}. {text}"));
+    set_accessible_name(ui, &response, Role::Button, &format!("{name}. {text}"));
     if ui.is_rect_visible(rect) {
         paint_row_highlight(ui, &response, rect);
         let top = rect.center().y - words.size().y / 2.0;
         let first_row = words.rows.first().map_or(words.size().y, |row| row.height());
-        let centre = pos2(rect.left() + NUMBER_DISC_RADIUS + 1.0, top + first_row / 2.0);
-        let (fill, ink) =
-            if is_current { (palette.act, palette.panel) } else { (palette.raised, palette.soft) };
-        ui.painter().circle(
-            centre,
-            NUMBER_DISC_RADIUS,
-            fill,
-            Stroke::new(spacing::HAIRLINE_WIDTH, palette.act),
-        );
-        let digit = layout_single_line(
-            ui,
-            &number.to_string(),
-            theme::text_font(TextSize::Small, FontWeight::Semibold),
-            ink,
-            width,
-        );
-        ui.painter().galley(centre - digit.size() / 2.0, digit, ink);
+        paint_disc(ui, &response, pos2(rect.left() + STEP_DISC_RADIUS + 1.0, top + first_row / 2.0));
         paint_text_left_aligned(ui, rect, rect.left() + TEXT_INDENT, words);
     }
     response.on_hover_cursor(CursorIcon::PointingHand)

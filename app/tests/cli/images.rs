@@ -43,6 +43,39 @@ fn a_picture_applies_a_links_view_and_can_hide_its_captions() {
 }
 
 #[test]
+fn a_storys_scene_is_saved_without_the_window() {
+    let folder = Folder::new();
+    let run = concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/paid-twice.txt");
+    let save = |name: &str, options: &[&str]| {
+        let file = folder.file(name);
+        let said = say(&[&["picture", "--open", run, "--size", "1024x576", "-o", &file], options].concat());
+        assert_eq!(said.code, EXIT_OK, "{}", said.err);
+        std::fs::read_to_string(file).unwrap()
+    };
+    let scene = save("scene.svg", &["--scene", "--theme", "light"]);
+    assert!(scene.contains(">The bug</text>") && scene.contains("<desc>A message diagram."));
+    assert!(!scene.contains(">Show all<") && !scene.contains(">Share<") && !scene.contains(">Workbench<"));
+    assert!(save("window.svg", &[]).contains(">Share</text>"));
+
+    let mut options = resvg::usvg::Options::default();
+    options.fontdb_mut().load_font_data(include_bytes!("../../../assets/fonts/Inter.ttf").to_vec());
+    let tree = resvg::usvg::Tree::from_str(&scene, &options).unwrap();
+    let mut pixmap = resvg::tiny_skia::Pixmap::new(1024, 576).unwrap();
+    resvg::render(&tree, resvg::tiny_skia::Transform::default(), &mut pixmap.as_mut());
+    let ink = pixmap.pixels().iter().filter(|pixel| pixel.green() < 160).count();
+    assert!((2_000..100_000).contains(&ink), "{ink} pixels are dark");
+}
+
+#[test]
+fn a_picture_is_refused_without_a_scene_or_a_known_format() {
+    let folder = Folder::new();
+    for (name, why) in [("x.svg", "there is no scene"), ("x.gif", ".png or .svg")] {
+        let said = say(&["picture", "raft", "--for", "100ms", "--scene", "-o", &folder.file(name)]);
+        assert!(said.code == EXIT_INVALID_REQUEST && said.err.contains(why), "{}", said.err);
+    }
+}
+
+#[test]
 fn a_figure_is_listed_made_and_drawn() {
     let folder = Folder::new();
     let listed = say(&["figure", "raft"]);

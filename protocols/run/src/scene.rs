@@ -4,6 +4,7 @@
 
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::time::RunPosition;
+use sim::whiteboard::{DiagramItem, Panel};
 
 use crate::diagram::DiagramSpec;
 
@@ -76,6 +77,35 @@ pub struct Target {
 impl Mark {
     /// Badges have letters, because a number could be mistaken for a ballot, a term or a vector.
     pub fn letter(&self) -> char {
-        char::from(b'A' + (self.index % 26) as u8)
+        Self::letter_of(self.index)
     }
+
+    /// The letter of the mark with this index.
+    pub fn letter_of(index: usize) -> char {
+        char::from(b'A' + (index % 26) as u8)
+    }
+}
+
+impl Target {
+    /// Whether this points at an item of a panel. An actor's item is its heading.
+    pub fn selects(&self, item: &DiagramItem) -> bool {
+        if self.item_words.is_empty() {
+            let is_actor_alone = self.events.is_empty() && self.messages.is_empty();
+            return item.event.is_some_and(|event| self.events.contains(&event))
+                || item.message.is_some_and(|message| self.messages.contains(&message))
+                || is_actor_alone && item.actor().is_some_and(|actor| self.actors.contains(&actor));
+        }
+        let own = || item.words.iter().chain([&item.text]).flat_map(|text| words_of(text));
+        let mut wanted = self.item_words.iter().flat_map(|text| words_of(text));
+        wanted.all(|word| own().any(|other| other.eq_ignore_ascii_case(word)))
+    }
+}
+
+fn words_of(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+/// Whether the panel has an item that `target` points at.
+pub fn panel_shows(panel: &Panel, target: &Target) -> bool {
+    panel.diagram.items().into_iter().any(|item| target.selects(item))
 }

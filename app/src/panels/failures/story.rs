@@ -30,8 +30,8 @@ pub(super) fn current_step(playback: &Playback, moments: impl Iterator<Item = Ru
     (shown.at < playback.run().end || shown.at < moment.at + Span::secs(1)).then_some(index)
 }
 
-/// Shows the numbered steps, and highlights the latest that playback has reached. Clicking a step goes there, in the debugger if
-/// the nodes run a program.
+/// Shows the steps, with the badges of their marks if the story has a scene, and highlights the latest that playback has reached. Clicking a step goes there, in the debugger if
+/// the nodes run a program and no scene is shown.
 pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
     let (story, playback) = (builder.story(), &state.playback);
     if !builder.is_done() {
@@ -48,14 +48,26 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
         .filter(|_| story.smaller_run.is_none());
     // A lesson or a comparison keeps its own layout, and the story of a built-in lab refers to that lab's picture.
     let can_open = state.can_debug() && state.lesson.is_none() && state.beside.is_none();
-    let opens_debugger = state.is_debugging() || can_open && state.program_text().is_some();
+    let is_about_code = state.program_text().is_some() && state.shown_scene().is_none();
+    let opens_debugger = state.is_debugging() || can_open && is_about_code;
     let debug = |step: &Step| {
         state
             .queued_actions
             .push(CodeAction::OpenStoryStep { moment: step.moment, position: step.position() })
     };
     for (index, step) in story.steps.iter().enumerate() {
-        let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &plain(&step.text));
+        let (is_current, text) = (current == Some(index), plain(&step.text));
+        let row = match story.scene().map(|scene| scene.marks.iter().find(|mark| mark.index == index)) {
+            Some(Some(mark)) => {
+                run::on_demand::call(|| widgets::marked_step_row(ui, mark, is_current, &text))
+            }
+            // It only says what the story omits, so the diagram has nothing to mark.
+            Some(None) => {
+                ui.label(theme::secondary_text(ui, text));
+                continue;
+            }
+            None => widgets::numbered_step_row(ui, index + 1, is_current, &text),
+        };
         let names = playback.lab().names();
         let commands = step
             .faults
@@ -94,7 +106,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
 
 /// Shows the cause, the necessary conditions, the fix and what is still unknown.
 pub(super) fn show_conclusions(ui: &mut Ui, builder: &StoryBuilder) {
-    for paragraph in builder.story().conclusions() {
+    for paragraph in builder.story().conclusions_beside_scene() {
         ui.label(theme::body_text(crate::text_format::bind_units(&plain(paragraph))));
         ui.add_space(spacing::TIGHT_GAP);
     }

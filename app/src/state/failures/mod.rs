@@ -9,3 +9,4 @@ pub(super) mod hints;
 pub mod run_summary;
 pub mod search;
 pub(super) mod story;
+mod story_scene;

@@ -5,6 +5,7 @@ mod measures;
 mod outline;
 
 use lessons::assignment::design_test::Quantity;
+use run::scene::Mark;
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
 use run::{Playback, PlaybackProgress, Run};
 use sim::{Lab, RunPosition, Span, Time, TimedCommand};
@@ -43,6 +44,8 @@ pub struct RunSummary {
     pub without: Option<String>,
     /// The faults of each step, with the step's position. Each is paired with the text that a user would type.
     faults: Vec<(RunPosition, TimedCommand, String)>,
+    /// Whether the steps have the letters of a scene's marks instead of numbers.
+    has_letters: bool,
     /// The time range and the actors that the timeline shows with this summary.
     pub(in crate::state) timeline_auto_fit_target: TimelineAutoFitTarget,
 }
@@ -52,6 +55,11 @@ impl RunSummary {
     /// command.
     pub fn command_for_step(&self, step: &SummaryStep) -> Option<&str> {
         self.faults.iter().find(|(moment, ..)| *moment == step.moment).map(|(.., text)| text.as_str())
+    }
+
+    /// The number or the letter of the step with this index.
+    fn step_name(&self, index: usize) -> String {
+        if self.has_letters { Mark::letter_of(index).to_string() } else { (index + 1).to_string() }
     }
 
     /// Copies a story's text into this older form. Steps that describe a smaller rerun are left out.
@@ -68,6 +76,7 @@ impl RunSummary {
         self.faults = faults
             .map(|(moment, it)| (moment, it.clone(), lab.names().format_with_aliases(&it.command)))
             .collect();
+        self.has_letters = story.scene().is_some();
         self.because = story.conclusions().map(str::to_owned).collect();
         self.without = story.fix.as_ref().map(|fix| fix.set.clone());
         if let Some((from, to)) = &mut self.timeline_auto_fit_target.range {
@@ -250,14 +259,15 @@ impl RunSummaryState {
                     .map_or(RunPosition::START, |it| summary.position_before(it)),
             });
         }
-        for (number, step) in (1..).zip(&summary.chapters) {
+        for (index, step) in summary.chapters.iter().enumerate() {
             let mut changed_run = self.summarized_run.clone();
             for timed in &mut changed_run.commands {
                 timed.disabled |=
                     summary.faults.iter().any(|(moment, fault, _)| *moment == step.moment && fault == timed);
             }
             if changed_run != self.summarized_run {
-                let (words, playback_start) = (format!("Skip step {number}"), summary.position_before(step));
+                let words = format!("Skip step {}", summary.step_name(index));
+                let playback_start = summary.position_before(step);
                 alternatives.push(WhatIfAlternative { words, changed_run, playback_start });
             }
         }
@@ -467,14 +477,19 @@ impl State {
             .is_some_and(|summary| summary.tries.is_some() && !summary.is_summary_of(run))
     }
 
-    /// Returns a timeline marker for each step of the summary, as `(time, label)` with the labels "1", "2" and so on. Empty if
+    /// Returns a timeline marker for each step of the summary, as `(time, label)` with the step's number or letter. Empty if
     /// the run has been edited, or while the learner has a prediction question to answer.
     pub fn summary_step_markers(&self) -> impl Iterator<Item = (Time, String)> {
         let tale = self
             .visible_summary()
             .filter(|summary| !self.is_prediction_pending() && summary.is_summary_of(self.playback.run()));
-        let steps = tale.map_or(&[][..], |summary| &summary.generated_summary.chapters);
-        (1_u32..).zip(steps).map(|(number, step)| (step.moment.at, number.to_string()))
+        tale.into_iter().map(|summary| &summary.generated_summary).flat_map(|summary| {
+            summary
+                .chapters
+                .iter()
+                .enumerate()
+                .map(|(index, step)| (step.moment.at, summary.step_name(index)))
+        })
     }
 }
 

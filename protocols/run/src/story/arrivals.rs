@@ -98,6 +98,11 @@ impl Narrator<'_> {
                 format!("{from}'s {noun} from {sent} reaches {to} only now, out of order")
             }
         };
-        Some(Beat { actors: vec![from], ..Beat::new(event, Purpose::Fault, clause) })
+        let label = match oddity {
+            Oddity::Byzantine => "From a Byzantine node",
+            Oddity::Duplicate => "Arrives again",
+            Oddity::Late | Oddity::LateAndOvertaken => "Arrives late",
+        };
+        Some(Beat { actors: vec![from], ..Beat::new(event, Purpose::Fault, clause).labelled(label) })
     }
 }

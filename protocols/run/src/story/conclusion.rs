@@ -8,6 +8,7 @@ use super::mechanism::{Misfire, pseudocode_diff};
 use super::steps::{Beat, Purpose, polish};
 use super::{Conditions, Mechanism, Story};
 use crate::guarantee_status::ViolationCause;
+use crate::scene::Mark;
 use sim::command::TimedCommand;
 use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::{Name, NameKind};
@@ -26,14 +27,24 @@ pub(super) struct Conclusion<'a> {
     pub misfire: &'a Misfire,
     pub remedy: Option<&'a Remedy>,
     pub card: &'a RuleCard,
-}
-
-/// Refers to steps by number: "step 2" or "steps 1 and 3".
-fn name_steps(numbers: &[usize]) -> String {
-    format!("step{} {}", if numbers.len() == 1 { "" } else { "s" }, join_as_prose_list(numbers))
+    /// Whether the steps have the letters of a scene's marks instead of numbers.
+    pub has_letters: bool,
 }
 
 impl Conclusion<'_> {
+    /// Refers to the steps with these numbers: "step 2", "steps 1 and 3" or "steps A and C".
+    fn name_steps(&self, numbers: &[usize]) -> String {
+        let name = |number: &usize| match self.has_letters {
+            true => Mark::letter_of(number - 1).to_string(),
+            false => number.to_string(),
+        };
+        format!(
+            "step{} {}",
+            if numbers.len() == 1 { "" } else { "s" },
+            join_as_prose_list(numbers.iter().map(name))
+        )
+    }
+
     pub fn add_to(&self, story: &mut Story) {
         let first = self.misfire.firings.first();
         let step = first.and_then(|it| {
@@ -66,6 +77,12 @@ impl Conclusion<'_> {
 
     fn name_of_setting(&self, id: &str) -> Option<&'static Name> {
         self.failure.run.lab().names().get(NameKind::Setting, id)
+    }
+
+    /// Whether the fix turns off a pothole that is a bug, and not a real system's configuration.
+    pub fn has_planted_bug(&self) -> bool {
+        let pothole = self.remedy.and_then(|remedy| remedy.change.pothole);
+        pothole.is_some_and(|it| self.name_of_setting(it.id).and_then(Name::real_world_equivalent).is_none())
     }
 
     /// The indices of the settings that the failure needs.
@@ -109,12 +126,11 @@ impl Conclusion<'_> {
                 opening_of(card.pothole_explanation(id).or_else(doc).unwrap_or("")).trim_end_matches('.')
             )
         };
-        let steps = name_steps(&self.step_numbers(|beat| beat.purpose == Purpose::Misfire));
+        let steps = self.name_steps(&self.step_numbers(|beat| beat.purpose == Purpose::Misfire));
         let mut cause = match (self.remedy.and_then(|remedy| remedy.change.pothole), &self.minimal.cause) {
             (Some(pothole), _) => {
-                let is_real =
-                    self.name_of_setting(pothole.id).and_then(Name::real_world_equivalent).is_some();
-                let (what, kind) = if is_real { ("cause", "configuration") } else { ("bug", "pothole") };
+                let (what, kind) =
+                    if self.has_planted_bug() { ("bug", "pothole") } else { ("cause", "configuration") };
                 let opening = match step {
                     Some(_) if self.misfire.is_example => {
                         format!("The {what}, which acts in {steps} and at other times, is")
@@ -130,7 +146,10 @@ impl Conclusion<'_> {
             (_, ViolationCause::NotPromised { sentence }) => format!("This is not a bug. {sentence}"),
             (_, ViolationCause::Pothole { id, title }) => format!(
                 "The pothole “{title}” {}: {} No rerun showed that turning it off is enough to prevent this.",
-                step.map_or_else(|| "is on".to_owned(), |step| format!("changes the rule in step {step}")),
+                step.map_or_else(
+                    || "is on".to_owned(),
+                    |step| format!("changes the rule in {}", self.name_steps(&[step]))
+                ),
                 account(id)
             ),
             (_, cause) => cause.describe_for_lab(run.lab()),
@@ -166,8 +185,10 @@ impl Conclusion<'_> {
         };
         if let Some((instead, step)) = self.misfire.instead.as_ref().zip(step) {
             let does = format!(
-                "With the change made just before step {step}, {} {}",
-                instead.actor, instead.explanation
+                "With the change made just before {}, {} {}",
+                self.name_steps(&[step]),
+                instead.actor,
+                instead.explanation
             );
             sentence += &format!(" {}", polish(&run.lab().cast(&run.parameters), &does));
         } else if change.pothole.is_none() && self.card.pothole_explanation(&self.misfire.entry).is_none() {
@@ -200,13 +221,13 @@ impl Conclusion<'_> {
         let steps = self.step_numbers(|beat| !beat.faults.is_empty());
         match (faults.len(), faults.len().saturating_sub(steps.len())) {
             (..=MAX_COMMANDS_LISTED, _) => parts.extend(faults.iter().map(typed)),
-            (count, 0) => parts.push(format!("{count} faults and repairs, in {}", name_steps(&steps))),
+            (count, 0) => parts.push(format!("{count} faults and repairs, in {}", self.name_steps(&steps))),
             (count, _) if steps.is_empty() => {
                 parts.push(format!("{count} faults and repairs that set the timing"))
             }
             (_, others) => parts.push(format!(
                 "the faults in {}; {} that set the timing",
-                name_steps(&steps),
+                self.name_steps(&steps),
                 pluralize(others as u64, "other")
             )),
         }

@@ -237,7 +237,7 @@ pub(super) async fn summary_beat(reruns: &Reruns, failure: &Failure, beats: &[Be
     } else {
         format!("{omitted}; at this point, {}", join_as_prose_list(state))
     };
-    Beat::new(EventId(event.0.saturating_sub(1)), Purpose::Evidence, clause)
+    Beat { is_summary: true, ..Beat::new(EventId(event.0.saturating_sub(1)), Purpose::Evidence, clause) }
 }
 
 impl<'a> Fault<'a> {
@@ -472,6 +472,7 @@ impl<'a> Fault<'a> {
         Beat {
             actors,
             messages,
+            label: super::scene::fault_label(command).map(str::to_owned),
             faults: [self.timed].into_iter().chain(self.companions.iter().copied()).cloned().collect(),
             ..Beat::new(event, Purpose::Fault, clause)
         }
@@ -517,10 +518,10 @@ pub(super) async fn add_crashes(
     };
     let aborts = failure.trace.facts_by_name_up_to(failure.harm.event, "aborted");
     let aborts = aborts.filter(|it| it.is_from_kernel() && is_hit(it.actor)).take(MAX_FAULTS_TOLD);
-    let aborts =
-        Vec::from_iter(aborts.map(|it| {
-            Beat::new(it.event, Purpose::Fault, format!("{} crashes because of its disk", it.actor))
-        }));
+    let aborts = Vec::from_iter(aborts.map(|it| {
+        Beat::new(it.event, Purpose::Fault, format!("{} crashes because of its disk", it.actor))
+            .labelled("Crash")
+    }));
     beats.extend(aborts);
     let Some(remedy) = remedy.filter(|_| !failure.runs_program()) else { return };
     let mut all = restarts(&failure.trace, failure.harm.event);
@@ -558,7 +559,7 @@ pub(super) async fn add_crashes(
         let forgotten = Vec::from_iter(forgotten.take(2));
         if !forgotten.is_empty() {
             let clause = format!("after {node}'s restart, {}", join_as_prose_list(forgotten));
-            beats.push(Beat::new(restart, Purpose::Fault, clause));
+            beats.push(Beat::new(restart, Purpose::Fault, clause).labelled("State lost"));
         }
     }
 }

@@ -111,8 +111,16 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     let faults_left = minimal.run.commands.iter().filter(|it| !is_request(&it.command)).count();
     if !minimal.is_proved && faults_left - minimal.untested.len().min(faults_left) > MAX_UNSETTLED_FAULTS {
         let (misfire, remedy) = (&Misfire::default(), remedy.as_ref());
-        Conclusion { failure: &original, minimal: &minimal, beats: &[], misfire, remedy, card: &card }
-            .add_to(&mut story);
+        Conclusion {
+            failure: &original,
+            minimal: &minimal,
+            beats: &[],
+            misfire,
+            remedy,
+            card: &card,
+            has_letters: false,
+        }
+        .add_to(&mut story);
         story.unknown.push(format!(
             "The steps are unknown, because the budget ran out before the reruns could narrow down the run's {}. Try a \
              shorter run or fewer faults.",
@@ -183,8 +191,16 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         beats.push(faults::summary_beat(&reruns, &failure, &beats, *omitted).await);
     }
     (story.messages, story.steps) = (narrator.messages_of(&beats), narrator.steps(&mut beats));
-    Conclusion { failure: &failure, minimal: &minimal, beats: &beats, misfire, remedy, card: &card }
-        .add_to(&mut story);
+    let conclusion = Conclusion {
+        failure: &failure,
+        minimal: &minimal,
+        beats: &beats,
+        misfire,
+        remedy,
+        card: &card,
+        has_letters: false,
+    };
+    conclusion.add_to(&mut story);
     if !minimal.is_proved {
         let reason = if run.has_external_program() {
             "they need the program and take long"
@@ -195,7 +211,19 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
             "The reruns could not settle which of these steps are necessary, because {reason}."
         ));
     }
+    if story.smaller_run.is_none() {
+        crate::on_demand::call(|| add_scene(&mut story, &narrator, conclusion));
+    }
     story
+}
+
+fn add_scene(story: &mut Story, narrator: &Narrator<'_>, conclusion: Conclusion<'_>) {
+    story.scene = narrator.scene(conclusion.beats, &story.steps, conclusion.has_planted_bug());
+    if story.scene.is_some() {
+        let mut lettered = story.clone();
+        Conclusion { has_letters: true, ..conclusion }.add_to(&mut lettered);
+        story.lettered_conclusions = lettered.conclusions().map(str::to_owned).collect();
+    }
 }
 
 /// Answers the narrower question of [`CounterfactualCauses`]: at which event did a pothole take effect, and which of the run's

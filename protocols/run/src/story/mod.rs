@@ -16,6 +16,7 @@
 //! | `faults`, `arrivals` | What did each fault do? |
 //! | `links`, `program` | Which facts of a lab, or changes in a program's state, connect the faults with the harm? |
 //! | `steps`, `conclusion`, `markdown` | How is it told? |
+//! | `scene` | How is it drawn? |
 //! | `hints` | Which line of a learner's program is likely to be wrong? |
 //!
 //! A lab's sentences are only ever output. Events are chosen by their [subjects](sim::subject), their causal order and the reruns.
@@ -39,6 +40,7 @@ mod mechanism;
 mod program;
 mod replay;
 mod reruns;
+mod scene;
 mod steps;
 mod topic;
 
@@ -50,6 +52,7 @@ pub(crate) use reruns::{Meter, Task};
 
 use crate::debug::Position;
 use crate::run::Run;
+use crate::scene::Scene;
 use serde::Serialize;
 use sim::chaos::ChaosLevel;
 use sim::ids::{ActorId, EventId};
@@ -95,6 +98,11 @@ pub struct Story {
     /// The messages that the steps depend on.
     #[serde(skip)]
     messages: Vec<Message>,
+    #[serde(skip)]
+    scene: Option<Scene>,
+    /// If there is a scene, the conclusions as they read beside it.
+    #[serde(skip)]
+    lettered_conclusions: Vec<String>,
 }
 
 /// One step of a [`Story`].
@@ -262,6 +270,22 @@ impl Story {
         let fix = self.fix.as_ref().map(|fix| &fix.sentence);
         let all = [Some(&self.cause), conditions, fix].into_iter().flatten().chain(&self.unknown);
         all.map(String::as_str).filter(|text| !text.is_empty())
+    }
+
+    /// The steps as marks on a message diagram of the run that failed. There is none if the story is not about messages, or if
+    /// its steps describe a smaller rerun. A mark has the index of its step.
+    #[doc(hidden)]
+    pub fn scene(&self) -> Option<&Scene> {
+        self.scene.as_ref()
+    }
+
+    /// Like [`Self::conclusions`], but if there is a scene they refer to the steps by the letters of its marks.
+    #[doc(hidden)]
+    pub fn conclusions_beside_scene(&self) -> Vec<&str> {
+        match self.scene {
+            Some(_) => self.lettered_conclusions.iter().map(String::as_str).collect(),
+            None => self.conclusions().collect(),
+        }
     }
 }
 

@@ -58,6 +58,12 @@ pub(super) struct Beat {
     pub messages: Vec<MessageId>,
     pub code: Vec<(u32, String)>,
     pub line_step: Option<u32>,
+    /// A few words for its mark in a diagram.
+    pub label: Option<String>,
+    /// The ID of the fact that it tells.
+    pub fact: Option<&'static str>,
+    /// Whether it sums up what the story omits, so that its event is arbitrary.
+    pub is_summary: bool,
 }
 
 impl Beat {
@@ -71,12 +77,23 @@ impl Beat {
             messages: Vec::new(),
             code: Vec::new(),
             line_step: None,
+            label: None,
+            fact: None,
+            is_summary: false,
         }
+    }
+
+    pub fn labelled(self, label: &str) -> Self {
+        Self { label: Some(label.to_owned()), ..self }
     }
 
     pub fn of_fact(fact: &FactRecord<'_>, purpose: Purpose) -> Self {
         let actors = fact.subjects().into_iter().filter_map(|it| actor_of(&it));
-        Self { actors: actors.take(2).collect(), ..Self::new(fact.event, purpose, fact.sentence.to_string()) }
+        Self {
+            actors: actors.take(2).collect(),
+            fact: Some(fact.name),
+            ..Self::new(fact.event, purpose, fact.sentence.to_string())
+        }
     }
 
     pub fn of_rule(firing: &RuleFiring, purpose: Purpose) -> Self {
@@ -307,7 +324,9 @@ impl<'a> Narrator<'a> {
                 GuaranteeOfferStatus::No(_) => clause.to_owned(),
                 _ => format!("{clause}, which violates “{title}”"),
             };
-            beats.push(Beat::new(first.violation.event, Purpose::Evidence, clause));
+            beats.push(
+                Beat::new(first.violation.event, Purpose::Evidence, clause).labelled("First violation"),
+            );
         }
         if harm.guarantee().is_none() || self.failure.has_proof() {
             return;
@@ -403,26 +422,28 @@ impl<'a> Narrator<'a> {
         beats.iter().map(step).collect()
     }
 
+    /// The message in which a client sent `operation` to the node that answered it.
+    pub fn request_of(&self, operation: &OperationRecord) -> Option<MessageId> {
+        let mut sent = self
+            .failure
+            .sent_between(operation.invoked, Time::MAX)
+            .take_while(|(_, it)| it.sent_by <= last_event(operation));
+        let answered = |to| operation.answered_by.is_none_or(|node| node == to);
+        sent.find(|(_, it)| it.from == operation.client && answered(it.to)).map(|(id, _)| id)
+    }
+
     /// The messages that the beats depend on: those that they mention or that triggered them, and the witnesses' requests.
     pub fn messages_of(&self, beats: &[Beat]) -> Vec<Message> {
         let trace = &self.failure.trace;
-        let request_of = |operation: &OperationRecord| {
-            let mut sent = self
-                .failure
-                .sent_between(operation.invoked, Time::MAX)
-                .take_while(|(_, it)| it.sent_by <= last_event(operation));
-            let answered = |to| operation.answered_by.is_none_or(|node| node == to);
-            sent.find(|(_, it)| it.from == operation.client && answered(it.to)).map(|(id, _)| id)
-        };
         let mut ids: Vec<MessageId> = beats.iter().flat_map(|beat| beat.messages.iter().copied()).collect();
         ids.extend(beats.iter().filter_map(|beat| Some(self.failure.delivered(beat.event)?.0)));
-        ids.extend(self.witnesses.iter().filter_map(|operation| request_of(operation)));
+        ids.extend(self.witnesses.iter().filter_map(|operation| self.request_of(operation)));
         ids.order_with(Ord::cmp);
         ids.dedup();
         let explainer = TraceExplainer::new(trace);
         let message = |id: MessageId| {
             let arrow = trace.story.arrow(id)?;
-            let witness = self.witnesses.iter().find(|it| request_of(it) == Some(id));
+            let witness = self.witnesses.iter().find(|it| self.request_of(it) == Some(id));
             let answered = self.witnesses.iter().find(|it| it.completed_by == Some(arrow.end_event));
             let label = witness.map(|it| it.label.to_string()).or(answered.map(|it| it.result_label()));
             Some(Message {

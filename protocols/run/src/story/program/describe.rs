@@ -191,6 +191,18 @@ impl<'a> Inquiry<'a> {
         other.into_iter().chain(response).map(|it| format!("it {it}")).collect()
     }
 
+    /// Names what the call of `note` does in a few words, if it does more than send messages.
+    pub(super) fn label(&self, note: &Note) -> Option<String> {
+        let call = self.call(note.call);
+        let change = self.relevant_changes(note).into_iter().next();
+        match change {
+            _ if self.fails(call) => Some("Error".to_owned()),
+            _ if note.timeout.is_some() => Some("Timeout".to_owned()),
+            Some(change) => Some(self.printer().label(change)),
+            None => matches!(call.input, Input::Restart).then(|| "Restart".to_owned()),
+        }
+    }
+
     /// Words the call of `note` as a clause. `strike` is what a pothole makes it do.
     pub(super) fn describe(&self, note: &Note, strike: Option<&RuleFiring>) -> String {
         let (call, failure) = (self.call(note.call), self.narrator.failure);

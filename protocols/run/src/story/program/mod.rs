@@ -91,7 +91,7 @@ pub(super) async fn add_handlers(
         let purpose = if strike.is_some() { Purpose::Misfire } else { Purpose::Link };
         let beat = Beat::new(call.event, purpose, inquiry.describe(note, strike));
         let (actors, code) = (Vec::from_iter(call.sender()), source.excerpt(lines));
-        beats.push(Beat { actors, code, line_step, ..beat });
+        beats.push(Beat { actors, code, line_step, label: inquiry.label(note), ..beat });
     }
     beats.extend(inquiry.logged_exception());
 }

@@ -62,6 +62,21 @@ impl Printer<'_> {
         format!("{} {how}", show_path(path))
     }
 
+    /// Abbreviates a change for a diagram, as in “counts[n1] = 3” or “log + milk”.
+    pub fn label(&self, Change { path, was, now, index }: &Change) -> String {
+        let name = show_path(path).replace('`', "");
+        let scalar = |tree: &Tree| is_scalar(tree).then(|| self.plain(tree));
+        let detail = match (was.as_ref().map(items), now, index) {
+            (Some([]), Some(now), Some(_)) if let [item] = items(now) => {
+                scalar(item).map(|it| format!("+ {it}"))
+            }
+            (_, Some(now), None) => scalar(now).map(|value| format!("= {value}")),
+            (_, None, _) => Some("is gone".to_owned()),
+            _ => None,
+        };
+        format!("{name} {}", detail.as_deref().unwrap_or("changes"))
+    }
+
     /// Words a change whose two sides look alike when they are abbreviated, by the first part in which they differ.
     fn describe_hidden(&self, change: &Change, was: &Tree, now: &Tree) -> String {
         let mut inner = changed_paths(was, now, 1).pop().unwrap_or_default();
