@@ -2,14 +2,15 @@
 //!
 //! For every step it checks that the run reaches the `play` condition, that `until` is false before the solution and true after
 //! it, that the solution fails without any one of its actions, that exactly one choice is correct, and that every value in the
-//! prose matches the run. It also checks that every name in a condition exists in the lab, and replays the runs that
-//! the lesson's proofs link to.
+//! prose matches the run. It also checks that every name in a condition exists in the lab, that each mark is in its step's
+//! figures, and replays the runs that the lesson's proofs link to.
 
 use crate::condition::validation::ConditionValidator;
 use crate::condition::{Condition, ConditionEventWindow};
 use crate::file::{Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::prose::Paragraph;
+use crate::scene::SceneChecker;
 use crate::session::{LearnerAnswer, LessonSession, SolutionReplayError, StepPhase, starting_run};
 use run::Playback;
 use std::fmt;
@@ -99,6 +100,7 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
         }
         checked.events = checked.events.max(playback.shown_event_count().0);
         checked.wrong.extend(check_requested_panel_exists(step, &playback));
+        checked.wrong.extend(run::on_demand::call(|| SceneChecker::check(&session, &playback)));
         match session.advance_to_next_step(&mut playback) {
             Ok(true) => {}
             Ok(false) => break,

@@ -1,4 +1,4 @@
-//! Stores a step's exercise and notes.
+//! Stores a step's exercise, notes, scene and marks.
 //!
 //! [`LessonStep`] is a released, exhaustive struct, so it cannot gain fields. Its `show` list names what the step puts on screen,
 //! and these are further entries in that list. They contain a space, which no name in a `show:` line can. Only this module knows
@@ -7,6 +7,7 @@
 use crate::exercise::Spec;
 use crate::file::{Lesson, LessonStep};
 use crate::notes::Note;
+use crate::scene::WrittenMark;
 
 #[doc(hidden)]
 impl LessonStep {
@@ -26,6 +27,36 @@ impl LessonStep {
     /// The names in the step's `show:` line.
     pub(crate) fn ui_elements(&self) -> impl Iterator<Item = &str> {
         self.show.iter().map(String::as_str).filter(|entry| !entry.contains(' '))
+    }
+
+    /// The number and the text of each of the step's `scene:` lines.
+    pub(crate) fn scene_lines(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.show.iter().filter_map(|entry| {
+            let (line, text) = entry.strip_prefix("scene ")?.split_once(' ')?;
+            Some((line.parse().ok()?, text))
+        })
+    }
+
+    /// The marks in the step's text, its replies and its `then:` line, in that order.
+    pub(crate) fn marks(&self) -> impl Iterator<Item = WrittenMark> {
+        self.show.iter().filter_map(|entry| {
+            let mut parts = entry.strip_prefix("mark ")?.splitn(4, ' ');
+            let passage = parts.next()?.parse().ok()?;
+            let spans = parts.next()?.parse().ok()?..parts.next()?.parse().ok()?;
+            Some(WrittenMark { passage, spans, source: parts.next()?.to_owned() })
+        })
+    }
+
+    pub(crate) fn has_scene_or_marks(&self) -> bool {
+        self.show.iter().any(|entry| entry.starts_with("scene ") || entry.starts_with("mark "))
+    }
+
+    pub(crate) fn add_scene_line(&mut self, line: usize, text: &str) {
+        self.show.push(format!("scene {line} {text}"));
+    }
+
+    pub(crate) fn add_mark(&mut self, WrittenMark { passage, spans, source }: &WrittenMark) {
+        self.show.push(format!("mark {passage} {} {} {source}", spans.start, spans.end));
     }
 
     pub(crate) fn set_exercise(&mut self, spec: Spec) {

@@ -17,6 +17,8 @@
 //! Prose, at most 60 words.
 //! show: time logs                  UI elements that appear from this step on ([`REVEALABLE_UI_ELEMENTS`]);
 //!                                  `strip=open-rows` brings that view of the lab to the front
+//! scene: FIGURE | title | caption  a figure that replaces the workbench from this step on; a step may have two. In a lesson
+//!                                  with scenes, `[phrase](@ TARGET)` marks something in them (`web/manual/scenes.md`)
 //! first: command; until CONDITION  setup actions, performed as soon as the step is entered;
 //!                                  `lab paxos 1 seed=3` at the start of the line begins a new run;
 //!                                  `continue LESSON~STEP` carries the learner's program over from that step ([`crate::staged_challenges`])
@@ -132,8 +134,8 @@ pub struct LessonStep {
     pub lines: StepInstructionLineNumbers,
     /// The introductory text.
     pub prose: Vec<Paragraph>,
-    /// The UI elements that this step reveals. See [`REVEALABLE_UI_ELEMENTS`]. Any other entry is the step's exercise or one of
-    /// its notes, in an unspecified form.
+    /// The UI elements that this step reveals. See [`REVEALABLE_UI_ELEMENTS`]. Any other entry is the step's exercise, a note,
+    /// a figure or a mark, in an unspecified form.
     pub show: Vec<String>,
     /// The title of the lab's state panel to bring to the front, in lower case, such as `open rows`. Set by `show:
     /// strip=open-rows`.

@@ -42,6 +42,8 @@ mod proof;
 pub mod prose;
 #[doc(hidden)]
 pub mod recordings;
+#[doc(hidden)]
+pub mod scene;
 pub mod session;
 pub mod staged_challenges;
 pub mod step_references;

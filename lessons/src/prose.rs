@@ -114,7 +114,7 @@ impl ProseSpan {
     }
 }
 
-fn parse_markup(rest: &str) -> Result<Option<(ProseSpan, &str)>, String> {
+pub(crate) fn parse_markup(rest: &str) -> Result<Option<(ProseSpan, &str)>, String> {
     if let Some(inner) = rest.strip_prefix("**")
         && let Some((strong, after)) = inner.split_once("**")
     {
@@ -140,7 +140,7 @@ fn parse_markup(rest: &str) -> Result<Option<(ProseSpan, &str)>, String> {
 }
 
 /// The byte offset of the parenthesis that closes one opened just before `text`.
-fn find_closing_parenthesis(text: &str) -> Option<usize> {
+pub(crate) fn find_closing_parenthesis(text: &str) -> Option<usize> {
     let mut open = 1;
     for (at, c) in text.char_indices() {
         match c {

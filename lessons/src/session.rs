@@ -12,6 +12,7 @@ use crate::file::{AnswerChoice, HintKind, Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::header::LabRunSpec;
 use crate::prose::{Paragraph, RenderedProseSpan};
+use crate::scene::{SceneCache, StepPeriods};
 use run::failure_search::SearchBudget;
 use run::sorting::SharedSort;
 use run::{Playback, Run};
@@ -85,6 +86,16 @@ pub struct AnswerFeedback {
     pub see: Option<RunPosition>,
 }
 
+/// What the current step's text said about the run when the step was completed.
+#[derive(Clone, Debug)]
+struct StepOutcome {
+    /// For each choice, whether it was correct.
+    is_correct: Vec<bool>,
+    /// For each choice, its reply and the moment that its `see:` names.
+    replies: Vec<(Vec<RenderedProseSpan>, Option<RunPosition>)>,
+    closing_text: Vec<Vec<RenderedProseSpan>>,
+}
+
 /// A learner's progress through one lesson.
 #[derive(Clone, Debug)]
 pub struct LessonSession {
@@ -105,6 +116,10 @@ pub struct LessonSession {
     /// Whether to skip the `search` actions in a recorded solution, which test a program in many generated runs. A skipped search
     /// counts as passed. See [`LessonSession::skip_solution_program_tests`].
     skips_solution_program_tests: bool,
+    /// For each step that has been entered, the first event of its `first:` actions.
+    setup_starts: Vec<EventId>,
+    pub(crate) scene_cache: SceneCache,
+    outcome: Option<StepOutcome>,
 }
 
 /// The reason a recorded solution could not be carried out.
@@ -157,6 +172,9 @@ impl LessonSession {
             wait_action_ends_at: None,
             has_learner_requested_solution: false,
             skips_solution_program_tests: false,
+            setup_starts: Vec::new(),
+            scene_cache: SceneCache::default(),
+            outcome: None,
         };
         let mut playback = playback;
         session.enter_step(&mut playback).map_err(|e| e.to_string())?;
@@ -235,16 +253,29 @@ impl LessonSession {
         }
     }
 
+    /// Where a step that has been entered begins in the run.
+    pub(crate) fn periods_of_step(&self, index: usize) -> StepPeriods {
+        let checkpoint = self.checkpoints.get(index);
+        let start = checkpoint.map_or(EventId(0), |checkpoint| checkpoint.first_event_visible_to_conditions);
+        StepPeriods { setup: self.setup_starts.get(index).map_or(start, |setup| start.min(*setup)), start }
+    }
+
     /// Starts the current step: performs its setup actions (the `first:` line), and then saves the checkpoint to which the step
     /// rewinds.
     fn enter_step(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
         self.checkpoints.truncate(self.step_index);
         self.queued_actions.clear();
         self.wait_action_ends_at = None;
+        self.outcome = None;
         let lesson = self.lesson.clone();
+        let mut setup_start = playback.shown_event_count();
         for action in &lesson.steps[self.step_index].first {
             self.perform_action(action, playback)?;
+            // An action may rewind the run, or start another.
+            setup_start = setup_start.min(playback.shown_event_count());
         }
+        self.setup_starts.resize(self.step_index, setup_start);
+        self.setup_starts.push(setup_start);
         // A search made before this step used other settings, so it does not count.
         playback.record_violation_free_runs(&playback.parameters().clone(), 0);
         self.take_checkpoint(playback);
@@ -264,6 +295,8 @@ impl LessonSession {
         self.queued_actions.clear();
         self.wait_action_ends_at = None;
         self.has_learner_requested_solution = false;
+        self.scene_cache = SceneCache::default();
+        self.outcome = None;
         self.answers[self.step_index] = None;
         self.phase = match (&self.step().play, &self.step().predict) {
             (Some(_), _) => StepPhase::AutoPlaying,
@@ -415,10 +448,18 @@ impl LessonSession {
                 if !until.holds(playback, self.events_visible_to_step_conditions()) {
                     return None;
                 }
-                self.phase = StepPhase::Done;
+                self.finish_step(playback);
                 Some(StepPhaseChange::StepDone)
             }
             StepPhase::AwaitingPrediction | StepPhase::Done => None,
+        }
+    }
+
+    /// Keeps the outcome of a step that an answer has just completed. Later changes of position then leave its text as it is.
+    #[doc(hidden)]
+    pub fn keep_outcome(&mut self, playback: &Playback) {
+        if self.phase == StepPhase::Done && self.outcome.is_none() {
+            self.finish_step(playback);
         }
     }
 
@@ -476,7 +517,14 @@ impl LessonSession {
         &self.answers
     }
 
-    fn is_choice_correct(&self, choice: &AnswerChoice, playback: &Playback) -> bool {
+    fn is_choice_correct(&self, index: usize, playback: &Playback) -> bool {
+        if let Some(outcome) = &self.outcome {
+            return outcome.is_correct.get(index) == Some(&true);
+        }
+        let Some(choice) = self.step().predict.as_ref().and_then(|question| question.choices.get(index))
+        else {
+            return false;
+        };
         choice.right
             || choice
                 .when
@@ -486,12 +534,43 @@ impl LessonSession {
 
     /// The index of the first choice that is correct in this run.
     pub(crate) fn correct_choice(&self, playback: &Playback) -> Option<usize> {
-        self.step()
-            .predict
-            .as_ref()?
-            .choices
-            .iter()
-            .position(|choice| self.is_choice_correct(choice, playback))
+        let choices = &self.step().predict.as_ref()?.choices;
+        (0..choices.len()).find(|index| self.is_choice_correct(*index, playback))
+    }
+
+    /// Completes the step, and keeps what its text says about the run, so that looking at an earlier moment does not change it.
+    fn finish_step(&mut self, playback: &Playback) {
+        self.outcome = None;
+        self.phase = StepPhase::Done;
+        let choices = self.step().predict.as_ref().map_or(&[][..], |question| &question.choices);
+        let scope = self.events_visible_to_step_conditions();
+        self.outcome = Some(StepOutcome {
+            is_correct: (0..choices.len()).map(|index| self.is_choice_correct(index, playback)).collect(),
+            replies: choices.iter().map(|choice| self.render_reply(choice, playback, scope)).collect(),
+            closing_text: self.render_closing_text(playback),
+        });
+    }
+
+    /// A choice's reply, and the moment that its `see:` names.
+    fn render_reply(
+        &self,
+        choice: &AnswerChoice,
+        playback: &Playback,
+        scope: ConditionEventWindow,
+    ) -> (Vec<RenderedProseSpan>, Option<RunPosition>) {
+        let see = choice.see.as_ref().and_then(|see| match self.evaluate_jump_time(see, playback) {
+            ConditionValue::Happened(Some(time)) => Some(RunPosition::end_of(time)),
+            _ => None,
+        });
+        (choice.reply.render(playback, scope), see)
+    }
+
+    /// The index of the choice whose reply is shown: the learner's own or, if they were not sure, the correct one.
+    pub(crate) fn explained_choice(&self, playback: &Playback) -> Option<usize> {
+        match self.current_answer().filter(|_| self.phase == StepPhase::Done)? {
+            LearnerAnswer::Choice(index) => Some(index),
+            LearnerAnswer::NotSure => self.correct_choice(playback),
+        }
     }
 
     /// The feedback on the learner's answer. `None` until the step is done.
@@ -506,22 +585,15 @@ impl LessonSession {
         let (right, chosen, explained_index) = match self.answers[self.step_index]? {
             LearnerAnswer::Choice(index) => {
                 let choice = prediction.choices.get(index)?;
-                (Some(self.is_choice_correct(choice, playback)), choice.text.clone(), index)
+                (Some(self.is_choice_correct(index, playback)), choice.text.clone(), index)
             }
             LearnerAnswer::NotSure => (None, String::new(), truth?),
         };
-        let choice = &prediction.choices[explained_index];
-        let see = choice.see.as_ref().and_then(|see| match self.evaluate_jump_time(see, playback) {
-            ConditionValue::Happened(Some(index)) => Some(RunPosition::end_of(index)),
-            _ => None,
-        });
-        Some(AnswerFeedback {
-            right,
-            chosen,
-            truth: truth_text,
-            words: choice.reply.render(playback, scope),
-            see,
-        })
+        let (words, see) = match &self.outcome {
+            Some(outcome) => outcome.replies.get(explained_index)?.clone(),
+            None => self.render_reply(&prediction.choices[explained_index], playback, scope),
+        };
+        Some(AnswerFeedback { right, chosen, truth: truth_text, words, see })
     }
 
     /// Moves to the next step. Returns false if this is the last one.
@@ -590,10 +662,10 @@ impl LessonSession {
 
     /// The step's closing text. Empty until the step is done.
     pub fn render_closing_text(&self, playback: &Playback) -> Vec<Vec<RenderedProseSpan>> {
-        if self.phase == StepPhase::Done {
-            self.render_paragraphs(&self.step().then, playback)
-        } else {
-            Vec::new()
+        match &self.outcome {
+            Some(outcome) => outcome.closing_text.clone(),
+            None if self.phase == StepPhase::Done => self.render_paragraphs(&self.step().then, playback),
+            None => Vec::new(),
         }
     }
 
@@ -688,12 +760,15 @@ impl LessonSession {
             self.perform_action(action, playback)?;
         }
         self.complete_exercise();
+        if self.step().until.is_none() {
+            self.keep_outcome(playback);
+        }
         if let Some(until) = self.step().until.clone() {
             if !self.run_until(&until, playback) {
                 return Err(self.solution_error(format!("until: {until}"), CONDITION_NOT_MET_MESSAGE));
             }
             if self.phase == StepPhase::AwaitingLearnerAction {
-                self.phase = StepPhase::Done;
+                self.finish_step(playback);
             }
         }
         Ok(())

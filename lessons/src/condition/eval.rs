@@ -5,7 +5,10 @@ use run::Playback;
 use sim::debug::Root;
 use sim::groups::GroupPart;
 use sim::names::{DisplayNames, NameKind};
-use sim::timeline_data::{MessageOutcome, OperationOutcome, OperationRecord, RoleCategory};
+use sim::timeline_data::{
+    ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory,
+};
+use sim::trace::FactRecord;
 use sim::view::{ActorStatus, ActorView, LogCellState};
 use sim::{ActorId, EventId, Span, Time};
 use std::fmt;
@@ -515,6 +518,15 @@ impl FunctionCall<'_> {
     }
 
     pub fn matching_facts(&self) -> impl Iterator<Item = (Time, EventId)> {
+        let is_wanted = self.fact_filter();
+        self.playback.trace().facts.iter().filter_map(move |fact| {
+            (self.is_event_visible_to_condition(fact.event) && is_wanted(&fact))
+                .then_some((fact.at, fact.event))
+        })
+    }
+
+    /// Whether a fact has the name, the actor and the values that the arguments name.
+    pub fn fact_filter(&self) -> impl Fn(&FactRecord<'_>) -> bool {
         let (name, anybody) =
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
         let actors = if anybody { Vec::new() } else { self.actors_named_by_argument(1) };
@@ -528,54 +540,57 @@ impl FunctionCall<'_> {
             values
         };
         let wanted: Vec<Vec<String>> = (2..self.evaluated_arguments.len()).map(accepted_values).collect();
-        self.playback.trace().facts.iter().filter_map(move |fact| {
-            let fits = fact.name == name
-                && self.is_event_visible_to_condition(fact.event)
+        move |fact: &FactRecord<'_>| {
+            fact.name == name
                 && (anybody || actors.contains(&fact.actor))
                 && wanted.iter().enumerate().all(|(at, wordings)| {
                     wordings[0] == "*"
                         || fact.values.get(at).is_some_and(|value| wordings.contains(&value.to_string()))
-                });
-            fits.then_some((fact.at, fact.event))
-        })
+                })
+        }
     }
 
-    fn last_matching_command_time(&self) -> ConditionValue {
+    /// Whether a command had an effect and begins with the arguments of `did(…)`.
+    pub fn command_filter(&self) -> impl Fn(&ExecutedCommand) -> bool {
         let words = self.evaluated_arguments.iter().flatten().enumerate();
         let words: Vec<_> = words
             .map(|(at, word)| spelling::command_word_spellings(self.lab_display_names, at, word))
             .collect();
-        let marks = self
-            .playback
-            .timeline()
-            .marks
-            .iter()
-            .rev()
-            .filter(|mark| self.is_event_visible_to_condition(mark.event));
-        let mut fitting = marks.filter(|mark| {
-            let said: Vec<&str> = mark.text.split(' ').collect();
-            !mark.nothing_to_do
+        move |command: &ExecutedCommand| {
+            let said: Vec<&str> = command.text.split(' ').collect();
+            !command.nothing_to_do
                 && words.len() <= said.len()
                 && words
                     .iter()
                     .zip(&said)
                     .all(|(wanted, said)| wanted.iter().any(|word| word == "*" || word == said))
-        });
-        ConditionValue::Happened(fitting.next().map(|mark| mark.at))
+        }
+    }
+
+    fn last_matching_command_time(&self) -> ConditionValue {
+        let is_wanted = self.command_filter();
+        let mut commands = self.playback.timeline().marks.iter();
+        let last =
+            commands.rfind(|command| self.is_event_visible_to_condition(command.event) && is_wanted(command));
+        ConditionValue::Happened(last.map(|command| command.at))
+    }
+
+    /// Whether a message has the sender, the receiver and the kind that the arguments name.
+    pub fn message_filter(&self) -> impl Fn(&MessageArrow) -> bool {
+        let (from, to, kind) =
+            (self.actors_named_by_argument(0), self.actors_named_by_argument(1), self.argument_text(2));
+        let kinds = &self.playback.timeline().kinds;
+        move |arrow: &MessageArrow| {
+            let right_kind = matches!(kind.as_str(), "" | "*")
+                || kinds.get(usize::from(arrow.kind)).is_some_and(|k| *k == kind);
+            right_kind && from.contains(&arrow.from) && (to.is_empty() || to.contains(&arrow.to))
+        }
     }
 
     fn last_matching_message_time(&self, function_name: &str) -> ConditionValue {
-        let (from, to, kind) =
-            (self.actors_named_by_argument(0), self.actors_named_by_argument(1), self.argument_text(2));
-        let story = self.playback.timeline();
         let now = self.playback.shown_moment().at;
         let mut last: Option<Time> = None;
-        for arrow in &story.arrows {
-            let right_kind = matches!(kind.as_str(), "" | "*")
-                || story.kinds.get(usize::from(arrow.kind)).is_some_and(|k| *k == kind);
-            if !right_kind || !from.contains(&arrow.from) || !(to.is_empty() || to.contains(&arrow.to)) {
-                continue;
-            }
+        for arrow in self.playback.timeline().arrows.iter().filter(self.message_filter()) {
             let at = match function_name {
                 "sent" if self.is_event_visible_to_condition(arrow.sent_by) => Some(arrow.sent),
                 "received"

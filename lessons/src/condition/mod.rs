@@ -25,6 +25,7 @@
 
 mod eval;
 pub(crate) mod explanation;
+pub(crate) mod occurrences;
 mod parse;
 pub(crate) mod requests;
 mod sizes;

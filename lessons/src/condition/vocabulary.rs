@@ -5,7 +5,7 @@
 //! a warning and not an error.
 
 use super::{Condition, Expression};
-use crate::suggestions::closest_match;
+use crate::suggestions::{closest_match, unknown_word_message};
 use run::report::RunExecution;
 use run::{Playback, Run, randomize};
 use sim::Time;
@@ -24,7 +24,7 @@ const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 const MAX_EVENTS_PER_SAMPLE_RUN: u64 = 10_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum LabNameCategory {
+pub(crate) enum LabNameCategory {
     TraceFact,
     MessageType,
     ActorField,
@@ -32,6 +32,15 @@ enum LabNameCategory {
 }
 
 impl LabNameCategory {
+    fn noun(self) -> &'static str {
+        match self {
+            LabNameCategory::TraceFact => "fact",
+            LabNameCategory::MessageType => "message",
+            LabNameCategory::ActorField => "field",
+            LabNameCategory::Role => "role",
+        }
+    }
+
     fn to_name_kind(self) -> NameKind {
         match self {
             LabNameCategory::TraceFact => NameKind::Fact,
@@ -148,12 +157,8 @@ impl KnownLabNames {
         let mut names = Vec::new();
         collect_referenced_names(&condition.root, &mut names);
         let mut warnings = Vec::new();
-        let max_samples = MAX_NAME_DISCOVERY_RUNS + self.run.lab().potholes().len() as u64;
         for (category, name) in names {
-            while !self.is_known(category, &name) && self.sample_run_count < max_samples {
-                self.add_names_from_sample_run();
-            }
-            if !self.is_known(category, &name)
+            if !self.find_in_samples(category, &name)
                 && !warnings.contains(&self.unknown_name_warning(category, &name))
             {
                 warnings.push(self.unknown_name_warning(category, &name));
@@ -162,13 +167,26 @@ impl KnownLabNames {
         warnings
     }
 
+    /// Plays sample runs, up to a limit, until one has this name. Returns whether the name is known.
+    fn find_in_samples(&mut self, category: LabNameCategory, name: &str) -> bool {
+        let max_samples = MAX_NAME_DISCOVERY_RUNS + self.run.lab().potholes().len() as u64;
+        while !self.is_known(category, name) && self.sample_run_count < max_samples {
+            self.add_names_from_sample_run();
+        }
+        self.is_known(category, name)
+    }
+
+    /// Fails with a suggestion if no sample run has this name.
+    pub(crate) fn check_name(&mut self, category: LabNameCategory, name: &str) -> Result<(), String> {
+        if self.find_in_samples(category, name) {
+            return Ok(());
+        }
+        let known = self.known_names.iter().filter(|known| known.0 == category).map(|known| known.1);
+        Err(unknown_word_message(category.noun(), name, &Vec::from_iter(known)))
+    }
+
     fn unknown_name_warning(&self, category: LabNameCategory, name: &str) -> String {
-        let noun = match category {
-            LabNameCategory::TraceFact => "fact",
-            LabNameCategory::MessageType => "message",
-            LabNameCategory::ActorField => "field",
-            LabNameCategory::Role => "role",
-        };
+        let noun = category.noun();
         let ids = self.known_names.iter().filter(|known| known.0 == category).map(|known| known.1);
         let names = self.run.lab().names();
         let known: Vec<&str> = ids.clone().map(|id| names.alias_or_id(category.to_name_kind(), id)).collect();

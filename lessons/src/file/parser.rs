@@ -11,6 +11,7 @@ use crate::exercise::Spec;
 use crate::header::{ASSIGNMENT_HEADER_KEYS, ASSIGNMENT_REQUIREMENT_KEYS, LabRunSpec, display_file_name};
 use crate::notes::Note;
 use crate::prose::Paragraph;
+use crate::scene::{FigureLine, Passage, WrittenMark, parse_marked_paragraph, resembles_figure};
 use crate::suggestions::closest_match;
 use sim::Span;
 use sim::ordered::SortedSet;
@@ -43,15 +44,16 @@ impl Lesson {
             return Err(LessonFileError { file: display_file_name(id), line: 1, reason });
         }
         let text = crate::markdown::without_comments(text.trim_start_matches('\u{feff}'));
-        let lines = text.lines().map(str::trim_end).collect();
-        let mut reader = LessonParser { file_name: id, lines, line_index: 0, paragraph_start_index: 0 };
+        let lines: Vec<&str> = text.lines().map(str::trim_end).collect();
+        let has_scenes = lines.iter().any(|line| scene_value(line).is_some_and(resembles_figure));
+        let mut reader = LessonParser { file_name: id, lines, has_scenes, ..LessonParser::default() };
         let mut lesson = reader.parse_header()?;
         while reader.seek_non_blank_line() && reader.parse_program_block(&mut lesson)? {}
         while reader.seek_non_blank_line() {
             if lesson.steps.len() == MAX_STEPS_PER_LESSON {
                 return Err(reader.error(format!("a lesson is limited to {MAX_STEPS_PER_LESSON} steps")));
             }
-            let mut step = reader.parse_step()?;
+            let mut step = reader.parse_step(&lesson.steps)?;
             reader.parse_notes(&mut step)?;
             lesson.steps.push(step);
         }
@@ -105,6 +107,11 @@ pub(crate) fn starts_with_instruction(line: &str) -> bool {
     instruction_key(line).is_some()
 }
 
+/// The text after `scene:`, if the line starts with that.
+fn scene_value(line: &str) -> Option<&str> {
+    line.trim_start().strip_prefix("scene:").map(str::trim)
+}
+
 /// Whether a line is the heading of a step or a note.
 fn is_section_heading(line: &str) -> bool {
     ["##", "###"].iter().any(|marks| strip_leading_word(line, marks).is_some())
@@ -112,7 +119,7 @@ fn is_section_heading(line: &str) -> bool {
 
 /// Parses actions as in a `first:` line.
 pub(crate) fn parse_setup_actions(value: &str) -> Result<Vec<StepAction>, String> {
-    let parser = LessonParser { file_name: "", lines: Vec::new(), line_index: 0, paragraph_start_index: 0 };
+    let parser = LessonParser::default();
     parser.parse_actions(value, true).map_err(|error| error.reason)
 }
 
@@ -140,12 +147,17 @@ fn split_choice_and_condition(choice: &str) -> Option<(&str, &str)> {
         .find_map(|(at, _)| Some((&choice[..at], strip_leading_word(choice[at + 1..].trim_start(), "if")?)))
 }
 
+#[derive(Default)]
 struct LessonParser<'a> {
     file_name: &'a str,
     lines: Vec<&'a str>,
     line_index: usize,
     /// The index of the first line of the current paragraph.
     paragraph_start_index: usize,
+    /// Only a lesson with a scene has marks. In any other, text that looks like a mark or a `scene:` line is prose.
+    has_scenes: bool,
+    /// The marks of the current step so far.
+    marks: Vec<WrittenMark>,
 }
 
 impl LessonParser<'_> {
@@ -302,7 +314,7 @@ impl LessonParser<'_> {
         Ok(true)
     }
 
-    fn parse_step(&mut self) -> Result<LessonStep, LessonFileError> {
+    fn parse_step(&mut self, earlier: &[LessonStep]) -> Result<LessonStep, LessonFileError> {
         let line = self.current_line().unwrap_or_default();
         let heading = strip_leading_word(line, "##").and_then(|rest| rest.strip_suffix('}'));
         let Some((title, id)) = heading.and_then(|rest| rest.split_once("{#")) else {
@@ -315,11 +327,20 @@ impl LessonParser<'_> {
         let mut paragraph = String::new();
         while let Some(line) = self.current_line().map(str::to_owned) {
             // Before the instructions, a subheading is part of the text.
-            if strip_leading_word(&line, "##").is_some() || last > 0 && is_section_heading(&line) {
+            let is_text_over = last > 0 || step.scene_lines().next().is_some();
+            if strip_leading_word(&line, "##").is_some() || is_text_over && is_section_heading(&line) {
                 break;
             }
+            if let Some(value) = scene_value(&line).filter(|_| self.has_scenes) {
+                self.end_paragraph(&mut paragraph, &mut step.prose)?;
+                run::on_demand::call(|| FigureLine::check(value, &step, earlier))
+                    .map_err(|reason| self.error(reason))?;
+                step.add_scene_line(self.line_index + 1, value);
+                self.line_index += 1;
+                continue;
+            }
             let Some((key, value)) = self.split_instruction_key_value(&line)? else {
-                if last > 0 {
+                if is_text_over {
                     if line.trim().is_empty() {
                         self.line_index += 1;
                         continue;
@@ -344,6 +365,7 @@ impl LessonParser<'_> {
             self.parse_instruction(&mut step, &key, &value)?;
         }
         self.end_paragraph(&mut paragraph, &mut step.prose)?;
+        self.marks.drain(..).for_each(|mark| step.add_mark(&mark));
         let words: usize = step.prose.iter().map(Paragraph::word_count).sum();
         if words > MAX_PROSE_WORDS_PER_STEP {
             return Err(LessonFileError {
@@ -413,7 +435,8 @@ impl LessonParser<'_> {
         if !is_plain && !STEP_INSTRUCTION_KEYS.contains(&word.to_lowercase().as_str()) {
             return Ok(None);
         }
-        match closest_match(word, STEP_INSTRUCTION_KEYS.iter().copied()).filter(|_| key == word) {
+        let keys = STEP_INSTRUCTION_KEYS.iter().copied().chain(self.has_scenes.then_some("scene"));
+        match closest_match(word, keys).filter(|_| key == word) {
             Some(known) => {
                 Err(self.error(format!("unknown instruction “{word}:”; did you mean “{known}:”?")))
             }
@@ -440,24 +463,40 @@ impl LessonParser<'_> {
     }
 
     fn end_paragraph(
-        &self,
+        &mut self,
         paragraph: &mut String,
         prose: &mut Vec<Paragraph>,
     ) -> Result<(), LessonFileError> {
         if !paragraph.is_empty() {
-            prose.push(self.parse_paragraph(&std::mem::take(paragraph), self.paragraph_start_index)?);
+            let passage = Passage::Intro(prose.len());
+            prose.push(self.parse_paragraph(
+                &std::mem::take(paragraph),
+                self.paragraph_start_index,
+                passage,
+            )?);
         }
         Ok(())
     }
 
     /// Parses a paragraph that starts at line index `line_index`.
-    fn parse_paragraph(&self, text: &str, line_index: usize) -> Result<Paragraph, LessonFileError> {
+    fn parse_paragraph(
+        &mut self,
+        text: &str,
+        line_index: usize,
+        passage: Passage,
+    ) -> Result<Paragraph, LessonFileError> {
         let wrong = |reason| LessonFileError {
             file: display_file_name(self.file_name),
             line: line_index + 1,
             reason,
         };
-        Ok(Paragraph { line: line_index + 1, ..Paragraph::parse(text).map_err(wrong)? })
+        let parsed = match self.has_scenes {
+            true => run::on_demand::call(|| parse_marked_paragraph(text, passage)),
+            false => Paragraph::parse(text).map(|paragraph| (paragraph, Vec::new())),
+        };
+        let (paragraph, marks) = parsed.map_err(wrong)?;
+        self.marks.extend(marks);
+        Ok(Paragraph { line: line_index + 1, ..paragraph })
     }
 
     fn parse_condition(&self, text: &str) -> Result<Condition, LessonFileError> {
@@ -488,9 +527,9 @@ impl LessonParser<'_> {
                     }
                     _ => part.to_owned(),
                 };
-                step.show = value.split_whitespace().map(part).collect();
+                let parts: Vec<String> = value.split_whitespace().map(part).collect();
                 if let Some(unknown) =
-                    step.show.iter().find(|part| !REVEALABLE_UI_ELEMENTS.contains(&part.as_str()))
+                    parts.iter().find(|part| !REVEALABLE_UI_ELEMENTS.contains(&part.as_str()))
                 {
                     let reason = format!(
                         "“{unknown}” is not a UI element that a step can show; use one of {}",
@@ -498,6 +537,7 @@ impl LessonParser<'_> {
                     );
                     return Err(self.error(reason));
                 }
+                step.show.extend(parts);
             }
             "play" => {
                 (step.play, step.lines.play) = (Some(self.parse_condition(value)?), self.line_index + 1);
@@ -528,7 +568,7 @@ impl LessonParser<'_> {
                     text.push_str(more.trim());
                     self.line_index += 1;
                 }
-                step.then = vec![self.parse_paragraph(&text, began)?];
+                step.then = vec![self.parse_paragraph(&text, began, Passage::Closing)?];
             }
             hint => {
                 let after = hint.strip_prefix("hint ").and_then(|span| span.parse().ok());
@@ -645,7 +685,7 @@ impl LessonParser<'_> {
                     "the choice “{text}” has no reply. Add one on an indented line below it"
                 )));
             }
-            let reply = self.parse_paragraph(&reply, line)?;
+            let reply = self.parse_paragraph(&reply, line, Passage::Reply(choices.len()))?;
             choices.push(AnswerChoice { line, text, when, right, reply, see });
             self.line_index += 1;
             skip(self);

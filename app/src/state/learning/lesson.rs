@@ -439,7 +439,11 @@ impl ActiveLesson {
         self.reading = None;
         match action {
             action::LessonAction::Choose(at) => self.selected_answer_index = Some(*at),
-            action::LessonAction::SubmitAnswer => return Ok(self.submit_answer(saved)),
+            action::LessonAction::SubmitAnswer => {
+                let should_play = self.submit_answer(saved);
+                self.session.keep_outcome(playback);
+                return Ok(should_play);
+            }
             action::LessonAction::NextStep => {
                 if self.phase() != StepPhase::Done {
                     self.is_step_skipped = true;

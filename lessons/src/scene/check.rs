@@ -1,0 +1,175 @@
+//! Checks that a finished step's figures exist, and that they show what its marks point at.
+
+use run::Playback;
+use run::diagram::MessageDiagram;
+use run::scene::{FigureContent, Scene, Target};
+use sim::ActorId;
+use sim::code::{Language, TokenKind};
+use sim::rules::RuleCard;
+
+use super::FigureLine;
+use super::mark::TargetSpec;
+use super::resolve::{Resolution, panel_shows};
+use crate::LessonSession;
+use crate::check::LessonProblem;
+use crate::condition::validation::ConditionValidator;
+use crate::condition::vocabulary::{KnownLabNames, LabNameCategory};
+use crate::suggestions::unknown_word_message;
+
+pub(crate) struct SceneChecker<'a> {
+    session: &'a LessonSession,
+    playback: &'a Playback,
+    problems: Vec<LessonProblem>,
+}
+
+impl<'a> SceneChecker<'a> {
+    /// Returns the problems of the current step, which must be done.
+    pub(crate) fn check(session: &'a LessonSession, playback: &'a Playback) -> Vec<LessonProblem> {
+        let mut checker = Self { session, playback, problems: Vec::new() };
+        for (number, line) in &session.resolve_with_reply(playback, None).figures {
+            for reason in checker.unknown_names(line) {
+                checker.report(*number, &reason);
+            }
+        }
+        // No mark can be found in a figure that does not exist.
+        if !checker.problems.is_empty() {
+            return checker.problems;
+        }
+
+        let choices = session.step().predict.as_ref().map_or(0, |question| question.choices.len());
+        for choice in 0..choices.max(1) {
+            checker.check_marks(&session.resolve_with_reply(playback, Some(choice)));
+        }
+        checker.problems
+    }
+
+    fn report(&mut self, line: usize, reason: &str) {
+        let problem =
+            LessonProblem { line, reason: format!("step “{}”: {reason}", self.session.step().id) };
+        if !self.problems.contains(&problem) {
+            self.problems.push(problem);
+        }
+    }
+
+    fn unknown_names(&self, line: &FigureLine) -> Vec<String> {
+        let playback = self.playback;
+        let mut reasons =
+            Vec::from_iter(line.actors().iter().filter_map(|actor| self.check_actor(*actor).err()));
+        match &line.figure.content {
+            FigureContent::Cluster(_) => {}
+            FigureContent::Panel(spec) => reasons.extend(playback.panel(spec).err()),
+            FigureContent::Code(name) => reasons.extend(self.check_code_name(name).err()),
+            FigureContent::Messages(spec) => {
+                let mut known = KnownLabNames::new(playback.run());
+                known.add_names_from_playback(playback);
+                for kind in spec.only.iter().chain(&spec.except) {
+                    reasons.extend(known.check_name(LabNameCategory::MessageType, kind).err());
+                }
+                let in_bars = spec.bars.iter().flat_map(|bar| bar.ends.iter().chain([&bar.start]));
+                for fact in spec.facts.iter().chain(in_bars) {
+                    reasons.extend(known.check_name(LabNameCategory::TraceFact, fact).err());
+                }
+                reasons.extend(MessageDiagram::of(playback, spec, &[]).unknown_names());
+            }
+        }
+        reasons
+    }
+
+    fn check_actor(&self, actor: ActorId) -> Result<(), String> {
+        let timeline = self.playback.timeline();
+        if timeline.lane(actor).is_some() {
+            return Ok(());
+        }
+        let known = Vec::from_iter(timeline.lanes.iter().map(|lane| lane.actor.to_string()));
+        Err(format!("{actor} is not a node or client of this run, which has {}", known.join(", ")))
+    }
+
+    fn check_code_name(&self, name: &str) -> Result<(), String> {
+        let (lab, parameters) = (self.playback.lab(), self.playback.parameters());
+        let program = parameters.code().map(|code| code.text()).or(lab.code(parameters)).unwrap_or_default();
+        let card = RuleCard::parse(lab.card()).ok();
+        let mut known = function_names(program);
+        known.extend(card.iter().flat_map(|card| &card.rules).map(|rule| rule.id.as_str()));
+        if known.contains(&name) {
+            Ok(())
+        } else {
+            Err(unknown_word_message("function or rule", name, &known))
+        }
+    }
+
+    fn check_marks(&mut self, resolution: &Resolution) {
+        let (playback, step) = (self.playback, self.session.step());
+        let scene = resolution.scene();
+        let validator = ConditionValidator::new(Some(playback.run()));
+        for mark in &resolution.marks {
+            let phrase = mark.phrase(step);
+            for (spec, (target, descriptions)) in
+                mark.spec.targets.iter().zip(mark.parts(&resolution.figures, playback))
+            {
+                let is_found = !descriptions.is_empty();
+                let (written, unknown_name) = match spec {
+                    // Validation plays sample runs, so it is used only to explain a failure.
+                    TargetSpec::Events(_, call) if is_found => (call.to_string(), None),
+                    TargetSpec::Events(_, call) => {
+                        (call.to_string(), validator.validate_value_expression(call).err())
+                    }
+                    TargetSpec::Actors(actors) => {
+                        ("node(…)".to_owned(), actors.iter().find_map(|actor| self.check_actor(*actor).err()))
+                    }
+                    TargetSpec::Items(words) => (format!("item({})", words.join(", ")), None),
+                };
+                let reason = match unknown_name {
+                    Some(reason) => reason,
+                    None if !is_found && matches!(spec, TargetSpec::Items(_)) => {
+                        format!("{written} matches nothing in the scene's panels")
+                    }
+                    None if !is_found => format!(
+                        "{written} matches nothing in the scene's period. If it happened earlier, add “from=” to the “scene:” line"
+                    ),
+                    None if scene.as_ref().is_some_and(|scene| !shows(scene, &target, playback)) => format!(
+                        "{written} matches nothing in the scene's figures, although it is in the run ({}). Add its actor, message \
+                         or fact to a figure",
+                        descriptions[0]
+                    ),
+                    None => continue,
+                };
+                self.report(phrase.line, &format!("in the mark “{}”: {reason}", phrase.plain_text()));
+            }
+        }
+
+        for (number, line) in &resolution.figures {
+            let Some(letter) = line.shade else { continue };
+            let mark = resolution.marks.get(usize::from(letter as u8 - b'A'));
+            if !mark.is_some_and(|mark| {
+                mark.spec.targets.iter().any(|target| matches!(target, TargetSpec::Events(..)))
+            }) {
+                self.report(
+                    *number,
+                    &format!("“shade={letter}” needs a mark {letter} that points at an event"),
+                );
+            }
+        }
+    }
+}
+
+fn shows(scene: &Scene, target: &Target, playback: &Playback) -> bool {
+    scene.figures.iter().any(|figure| match &figure.content {
+        FigureContent::Messages(spec) => MessageDiagram::of(playback, spec, &scene.marks).shows(target),
+        FigureContent::Panel(_) => panel_shows(figure, target, playback),
+        FigureContent::Cluster(actors) => {
+            let handlers = target.events.iter().filter_map(|event| playback.trace().event(*event)?.actor);
+            handlers
+                .chain(target.actors.iter().copied())
+                .any(|actor| actors.is_empty() || actors.contains(&actor))
+        }
+        FigureContent::Code(_) => false,
+    })
+}
+
+/// The names of the functions that a Python or Rhai program defines.
+fn function_names(program: &str) -> Vec<&str> {
+    let tokens = Language::of(program).tokenize(program);
+    let words = tokens.filter(|(_, kind)| matches!(kind, TokenKind::Keyword | TokenKind::Identifier));
+    let words: Vec<&str> = words.map(|(range, _)| program[range].trim()).collect();
+    words.windows(2).filter(|pair| matches!(pair[0], "def" | "fn")).map(|pair| pair[1]).collect()
+}
