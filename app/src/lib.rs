@@ -72,6 +72,7 @@ pub mod causal_filter;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod cli;
 pub mod command;
+mod diagram;
 pub mod downloads;
 pub mod files;
 pub mod icons;

@@ -1,6 +1,7 @@
 //! What a message diagram is to show.
 
-use sim::ids::{ActorId, EventId};
+use sim::ids::{ActorId, EventId, MessageId};
+use sim::subject::Subject;
 
 /// The default shows every message but the routine ones, among whichever actors take part.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -12,17 +13,32 @@ pub struct DiagramSpec {
     /// The IDs of the kinds of message to show. Without any, all are shown but the routine ones and those in `except`.
     pub only: Vec<String>,
     pub except: Vec<String>,
+    /// If there are any, only these messages and the marked ones are shown.
+    pub messages: Vec<MessageId>,
     /// Names and values, such as `slot` and `1`. A message or a fact is hidden if it has another value under that name.
     pub subjects: Vec<(String, String)>,
-    /// The ID of an actor's field, whose value is shown beside each event that changes it.
+    /// The value to show beside each event that changes it: the ID of an actor's field, or a fact's ID and the position of one of its
+    /// values, as in `accepts.3`. Several can be joined by commas.
     pub value: Option<String>,
     /// The IDs of the facts to label.
     pub facts: Vec<String>,
+    pub bars: Vec<BarSpec>,
     pub colouring: Colouring,
     /// Whether to keep only what the marks need: their causal past, the losses, and what the marked events send.
     pub is_limited_to_marks: bool,
     /// The event whose past and future are shaded until the learner picks another.
     pub shaded_event: Option<EventId>,
+}
+
+/// A period on an actor's lane, such as a lease, which one fact starts and another ends.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct BarSpec {
+    /// What the period is called. If the starting fact names an actor, the label is that actor's: “c1's lease”.
+    pub noun: String,
+    /// The ID of the fact that starts it.
+    pub start: String,
+    /// The IDs of the facts that end it.
+    pub ends: Vec<String>,
 }
 
 /// What an arrow's colour stands for.
@@ -35,4 +51,47 @@ pub enum Colouring {
     /// The value that the message has under this name, such as `ballot`.
     Subject(String),
     None,
+}
+
+/// One of the values in [`DiagramSpec::value`].
+pub(super) enum ValueSpec<'a> {
+    Field(&'a str),
+    Fact { id: &'a str, index: usize },
+}
+
+impl DiagramSpec {
+    pub(super) fn values(&self) -> impl Iterator<Item = ValueSpec<'_>> {
+        self.value.iter().flat_map(|values| values.split(',')).map(|value| {
+            let fact = value.rsplit_once('.').and_then(|(id, position)| {
+                Some(ValueSpec::Fact { id, index: position.parse::<usize>().ok()?.checked_sub(1)? })
+            });
+            fact.unwrap_or(ValueSpec::Field(value))
+        })
+    }
+
+    /// Whether something with these subjects belongs in the diagram. It does if it has no value under a name.
+    pub(super) fn admits(&self, subjects: &[Subject]) -> bool {
+        self.subjects.iter().all(|(name, wanted)| {
+            let mut values = values_named(subjects, name, wanted).peekable();
+            values.peek().is_none() || values.any(|value| value == *wanted)
+        })
+    }
+}
+
+/// The values that `subjects` have under `name`. Only numbers have names, so if `example` is not a number, these are all the texts.
+pub(super) fn values_named<'a>(
+    subjects: &'a [Subject],
+    name: &'a str,
+    example: &str,
+) -> impl Iterator<Item = String> + use<'a> {
+    fn letters(word: &str) -> impl Iterator<Item = char> {
+        word.chars().filter(char::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase())
+    }
+
+    let is_number = example.parse::<u64>().is_ok();
+    subjects.iter().filter_map(move |subject| match subject {
+        Subject::Id { kind, value } if letters(kind).eq(letters(name)) => Some(value.to_string()),
+        Subject::Text(text) if !is_number => Some(text.to_string()),
+        _ => None,
+    })
 }

@@ -1,0 +1,318 @@
+//! Where a diagram's lanes, events, arrows and periods go.
+//!
+//! The code thinks in two axes, *along* the lanes and *across* them, so that it serves both directions of time.
+
+use eframe::egui::{Pos2, Rect, Vec2, lerp, pos2};
+use run::diagram::{Arrow, MessageDiagram, Period, PeriodKind};
+use sim::EventId;
+use sim::timeline_data::MessageOutcome;
+
+/// Each spacing that is tried is this fraction of the one before, so a growing diagram is seldom respaced.
+const SPACING_STEP: f32 = 0.87;
+/// The least distance between two columns, as a fraction of an arrow's length along the lanes.
+const COLUMN_FRACTION: f32 = 0.26;
+const MIN_COLUMN_GAP: f32 = 7.0;
+const MAX_LANE_GAP: f32 = 170.0;
+const CORNER_RADIUS: f32 = 9.0;
+/// The space between two values on one lane.
+const VALUE_GAP: f32 = 5.0;
+
+/// The direction in which time runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Flow {
+    #[default]
+    Rightwards,
+    Downwards,
+}
+
+impl Flow {
+    pub fn for_width(width: f32) -> Self {
+        if width < 500.0 { Self::Downwards } else { Self::Rightwards }
+    }
+
+    pub fn pick<T>(self, rightwards: T, downwards: T) -> T {
+        match self {
+            Self::Rightwards => rightwards,
+            Self::Downwards => downwards,
+        }
+    }
+
+    pub fn pos(self, along: f32, across: f32) -> Pos2 {
+        self.pick(pos2(along, across), pos2(across, along))
+    }
+
+    pub fn rect(self, along: [f32; 2], across: [f32; 2]) -> Rect {
+        Rect::from_two_pos(self.pos(along[0], across[0]), self.pos(along[1], across[1]))
+    }
+
+    pub fn along(self, vector: Vec2) -> f32 {
+        self.pick(vector.x, vector.y)
+    }
+
+    pub fn across(self, vector: Vec2) -> f32 {
+        self.pick(vector.y, vector.x)
+    }
+}
+
+/// The room that the values need.
+pub(super) struct ValueSizes {
+    /// One for each point, which is zero if it has no value.
+    pub points: Vec<Vec2>,
+    /// The size of each lane's first value.
+    pub lanes: Vec<Vec2>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Geometry {
+    pub flow: Flow,
+    /// The size of the drawing. If it is longer than the room for it, it scrolls.
+    pub size: Vec2,
+    /// Each lane's position across.
+    pub lanes: Vec<f32>,
+    pub lane_gap: f32,
+    /// Each column's position along the lanes.
+    pub columns: Vec<f32>,
+    /// Where whatever is still going on ends.
+    pub now: f32,
+    pub points: Vec<Pos2>,
+    /// Each arrow's path. That of a message in flight leads to where it is heading.
+    pub arrows: Vec<Vec<Pos2>>,
+    pub periods: Vec<Rect>,
+    /// Each long wait, with the index of the column that ends it.
+    pub breaks: Vec<(usize, Rect)>,
+}
+
+impl Geometry {
+    pub fn new(diagram: &MessageDiagram, flow: Flow, room: Vec2, values: &ValueSizes) -> Self {
+        let mut geometry = Self { flow, ..Self::default() };
+        geometry.place_lanes(diagram, flow.across(room), values);
+
+        let (longest, shortest) = flow.pick((170.0, 30.0), (64.0, 15.0));
+        let mut arrow_length = longest;
+        let length = loop {
+            let length = geometry.place_columns(diagram, arrow_length, values);
+            arrow_length *= SPACING_STEP;
+            if length <= flow.along(room) || arrow_length < shortest {
+                break length.max(flow.along(room));
+            }
+        };
+        geometry.size = flow.pos(length, flow.across(room)).to_vec2();
+
+        let top = geometry.lanes.first().copied().unwrap_or_default();
+        let position = |lane: Option<usize>, column: usize| {
+            flow.pos(geometry.columns[column], lane.map_or(top, |lane| geometry.lanes[lane]))
+        };
+        geometry.points = diagram.points.iter().map(|point| position(point.lane, point.column)).collect();
+        geometry.periods = diagram.periods.iter().map(|period| geometry.period(diagram, period)).collect();
+        geometry.place_breaks(diagram);
+        let mut tracks = Vec::new();
+        geometry.arrows =
+            diagram.arrows.iter().map(|arrow| geometry.path(diagram, arrow, &mut tracks)).collect();
+        geometry
+    }
+
+    /// Whether a lane's values go on its far side, which is where the last lane has room.
+    pub fn has_values_beyond(&self, lane: usize) -> bool {
+        lane > 0 && lane + 1 == self.lanes.len()
+    }
+
+    pub fn along_of(&self, diagram: &MessageDiagram, event: EventId) -> f32 {
+        self.columns.get(diagram.column_of(event)).copied().unwrap_or_default()
+    }
+
+    /// The positions of the outermost lanes, widened by `margin`.
+    pub fn span(&self, margin: f32) -> [f32; 2] {
+        let end = |lane: Option<&f32>| lane.copied().unwrap_or_default();
+        [end(self.lanes.first()) - margin, end(self.lanes.last()) + margin]
+    }
+
+    fn place_lanes(&mut self, diagram: &MessageDiagram, breadth: f32, values: &ValueSizes) {
+        let flow = self.flow;
+        let count = diagram.lanes.len();
+        let margin = |lane: usize, least: f32| {
+            let on_lane =
+                diagram.points.iter().zip(&values.points).filter(|(point, _)| point.lane == Some(lane));
+            let sizes = on_lane.map(|(_, size)| size).chain(values.lanes.get(lane));
+            let widest = sizes.map(|size| flow.across(*size)).fold(0.0, f32::max);
+            least.max(widest + flow.pick(38.0, 14.0)).min(breadth * 0.32)
+        };
+        let near = margin(0, flow.pick(54.0, 40.0));
+        let far = margin(count.saturating_sub(1), flow.pick(54.0, 40.0));
+
+        let gaps = count.saturating_sub(1) as f32;
+        self.lane_gap = ((breadth - near - far) / gaps.max(1.0)).min(MAX_LANE_GAP * flow.pick(1.0, 1.3));
+        let first = near + (breadth - near - far - self.lane_gap * gaps) / 2.0;
+        self.lanes = (0..count).map(|lane| (first + self.lane_gap * lane as f32).round()).collect();
+    }
+
+    /// Returns the length that the diagram needs.
+    fn place_columns(&mut self, diagram: &MessageDiagram, arrow_length: f32, values: &ValueSizes) -> f32 {
+        let flow = self.flow;
+        let gap = (arrow_length * COLUMN_FRACTION).max(MIN_COLUMN_GAP);
+        let mut sent_from = vec![None; diagram.columns.len()];
+        for arrow in &diagram.arrows {
+            if let Some(end) = arrow.ended_by {
+                let latest = &mut sent_from[diagram.column_of(end)];
+                *latest = (*latest).max(Some(diagram.column_of(arrow.sent_by)));
+            }
+        }
+
+        // For each lane, the position from which there is room for another value.
+        let mut free_from: Vec<f32> = values.lanes.iter().map(|size| flow.along(*size) + VALUE_GAP).collect();
+        let mut points = diagram.points.iter().zip(&values.points).peekable();
+        self.columns.clear();
+        for (index, column) in diagram.columns.iter().enumerate() {
+            let step = if column.wait.is_some() { self.break_length() + 2.0 * gap.min(16.0) } else { gap };
+            let mut along = self.columns.last().map_or(flow.pick(34.0, 22.0), |previous| previous + step);
+            if let Some(sent) = sent_from[index].and_then(|sent: usize| self.columns.get(sent)) {
+                along = along.max(sent + arrow_length);
+            }
+
+            let mut halves = Vec::new();
+            while let Some((point, size)) = points.next_if(|(point, _)| point.column == index) {
+                halves
+                    .extend(point.lane.filter(|_| size.x > 0.0).map(|lane| (lane, flow.along(*size) / 2.0)));
+            }
+            along = halves.iter().map(|(lane, half)| free_from[*lane] + half).fold(along, f32::max).round();
+            for (lane, half) in halves {
+                free_from[lane] = along + half + VALUE_GAP;
+            }
+            self.columns.push(along);
+        }
+
+        // There is always room for one more arrow, so that sending a message moves nothing.
+        let last = self.columns.last().copied().unwrap_or_default();
+        self.now = last + arrow_length.min(flow.pick(64.0, 30.0));
+        free_from.into_iter().fold(self.now + 8.0, f32::max)
+    }
+
+    fn break_length(&self) -> f32 {
+        self.flow.pick(36.0, 20.0)
+    }
+
+    fn place_breaks(&mut self, diagram: &MessageDiagram) {
+        let half = self.break_length() / 2.0;
+        let across = self.flow.pick(self.span(22.0), [0.0, self.size.x]);
+        for index in (1..self.columns.len()).filter(|index| diagram.columns[*index].wait.is_some()) {
+            let middle = (self.columns[index - 1] + self.columns[index]) / 2.0;
+            self.breaks.push((index, self.flow.rect([middle - half, middle + half], across)));
+        }
+    }
+
+    fn period(&self, diagram: &MessageDiagram, period: &Period) -> Rect {
+        let start = period.start.map_or(0.0, |event| self.along_of(diagram, event));
+        let end = period.end.map_or(self.now, |event| self.along_of(diagram, event));
+        let lane = self.lanes[period.lane];
+        let across = match period.kind {
+            PeriodKind::Operation => [lane - 4.0, lane + 4.0],
+            PeriodKind::Bar => [lane - self.flow.pick(24.0_f32, 14.0).min(self.lane_gap * 0.6), lane],
+            PeriodKind::Down | PeriodKind::Paused => [lane - 10.0, lane + 10.0],
+            PeriodKind::Partition => {
+                let half = self.flow.pick(9.0_f32, 5.0).min(self.lane_gap / 5.0);
+                [lane + self.lane_gap / 2.0 - half, lane + self.lane_gap / 2.0 + half]
+            }
+            PeriodKind::Fault => [lane - 9.0, lane - 6.0],
+        };
+        self.flow.rect([start, end.max(start + 4.0)], across)
+    }
+
+    /// `tracks` holds the lines along the lanes that earlier arrows have taken, each as its position across and its end.
+    fn path(&self, diagram: &MessageDiagram, arrow: &Arrow, tracks: &mut Vec<(f32, f32)>) -> Vec<Pos2> {
+        let flow = self.flow;
+        let start = self.along_of(diagram, arrow.sent_by);
+        let end = arrow.ended_by.map_or(self.now, |event| self.along_of(diagram, event));
+        let (from, to) = (self.lanes[arrow.from], self.lanes[arrow.to]);
+        if arrow.from == arrow.to {
+            let corners = [(start, from), (start, from - 14.0), (end, from - 14.0), (end, from)];
+            return rounded(&corners.map(|(along, across)| flow.pos(along, across)));
+        }
+
+        let direction = (to - from).signum();
+        let to = match arrow.fate {
+            MessageOutcome::InFlight | MessageOutcome::Delivered => to,
+            MessageOutcome::ReceiverDown | MessageOutcome::QueueFull => to - direction * 16.0,
+            _ => self.barrier(diagram, arrow).unwrap_or(to - direction * self.lane_gap * 0.42),
+        };
+        let waits = self
+            .breaks
+            .iter()
+            .any(|(column, _)| start < self.columns[*column] && self.columns[*column] <= end);
+        if !waits && !arrow.was_held {
+            return vec![flow.pos(start, from), flow.pos(end, to)];
+        }
+
+        // A message that waits runs along the lanes, so that its length does not flatten it across the whole picture.
+        let mut track = from + direction * self.lane_gap * 0.42;
+        for _ in 0..4 {
+            if tracks.iter().any(|(taken, until)| (taken - track).abs() < 4.0 && *until > start) {
+                track += direction * (self.lane_gap * 0.1).min(7.0);
+            }
+        }
+        tracks.push((track, end));
+        let turn = ((end - start) / 3.0).min(flow.pick(22.0, 12.0));
+        let mut corners = vec![flow.pos(start, from), flow.pos(start + turn, track)];
+        if arrow.ended_by.is_none() {
+            corners.push(flow.pos(end, track));
+        } else {
+            corners.extend([flow.pos(end - turn, track), flow.pos(end, to)]);
+        }
+        rounded(&corners)
+    }
+
+    /// The position across of the partition that stopped a message.
+    fn barrier(&self, diagram: &MessageDiagram, arrow: &Arrow) -> Option<f32> {
+        let crossed = arrow.from.min(arrow.to)..arrow.from.max(arrow.to);
+        let barriers = diagram.periods.iter().filter(|period| {
+            arrow.fate == MessageOutcome::LostToPartition
+                && period.kind == PeriodKind::Partition
+                && crossed.contains(&period.lane)
+                && period.start <= arrow.ended_by
+                && period.end.is_none_or(|end| Some(end) > arrow.ended_by)
+        });
+        let nearest = barriers.min_by_key(|period| period.lane.abs_diff(arrow.from))?;
+        Some(self.lanes[nearest.lane] + self.lane_gap / 2.0)
+    }
+}
+
+/// The path through `corners`, with each corner rounded off.
+fn rounded(corners: &[Pos2]) -> Vec<Pos2> {
+    let mut path = vec![corners[0]];
+    for three in corners.windows(3) {
+        let corner = three[1];
+        let towards = |other: Pos2| {
+            corner + (other - corner).normalized() * CORNER_RADIUS.min(corner.distance(other) / 2.0)
+        };
+        let (before, after) = (towards(three[0]), towards(three[2]));
+        path.extend(
+            [0.0, 0.25, 0.5, 0.75, 1.0]
+                .map(|share| before.lerp(corner, share).lerp(corner.lerp(after, share), share)),
+        );
+    }
+    path.extend(corners.last());
+    path
+}
+
+/// The point that is `share` of the way along a path, and the path's direction there.
+pub(super) fn point_on(path: &[Pos2], share: f32) -> (Pos2, Vec2) {
+    let total: f32 = path.windows(2).map(|pair| pair[0].distance(pair[1])).sum();
+    let mut left = lerp(0.0..=total, share);
+    let mut found = (path[0], Vec2::X);
+    for pair in path.windows(2).filter(|pair| pair[0] != pair[1]) {
+        let (length, direction) = (pair[0].distance(pair[1]), (pair[1] - pair[0]).normalized());
+        found = (pair[0] + direction * left.min(length), direction);
+        if left <= length {
+            break;
+        }
+        left -= length;
+    }
+    found
+}
+
+pub(super) fn distance_to_path(path: &[Pos2], point: Pos2) -> f32 {
+    let distance = |pair: &[Pos2]| {
+        let segment = pair[1] - pair[0];
+        let share = (point - pair[0]).dot(segment) / segment.length_sq().max(f32::EPSILON);
+        point.distance(pair[0] + segment * share.clamp(0.0, 1.0))
+    };
+    path.windows(2).map(distance).fold(f32::INFINITY, f32::min)
+}

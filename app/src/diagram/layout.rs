@@ -1,0 +1,481 @@
+//! Lays out a diagram: its geometry, the outlines of its marks, and as many labels as fit, the most important first.
+
+use eframe::egui::{Pos2, Rect, Vec2, vec2};
+use run::diagram::{Anchor, Arrow, MessageDiagram, PeriodKind, Tint};
+use run::scene::Mark;
+use sim::time::Span;
+use sim::timeline_data::MessageOutcome;
+
+use super::geometry::{Flow, Geometry, ValueSizes, point_on};
+use super::placer::{Candidate, Placer, around, beside_path, path_crosses};
+use crate::widgets::marks::BADGE_SIZE;
+
+/// The space between a badge and its label.
+pub(super) const BADGE_GAP: f32 = 5.0;
+/// The space between a value and its frame.
+pub(super) const VALUE_PADDING: Vec2 = vec2(6.0, 3.0);
+/// The distance from a marked event to its outline.
+const OUTLINE_RADIUS: f32 = 9.0;
+/// Marked events on neighbouring lanes share an outline if they are at most this far apart along the lanes.
+const MAX_GROUP_SPREAD: f32 = 70.0;
+/// How many separate parts of one mark get a badge.
+const MAX_BADGES_PER_MARK: usize = 4;
+/// The cost of a label that hides a piece of an arrow. The costs of other flaws are relative to it.
+const ARROW_COST: f32 = 8.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Style {
+    /// The label of a message or a period.
+    Label,
+    /// What is said in passing, such as the length of a wait.
+    Aside,
+    /// A framed value.
+    Value,
+    Mark,
+}
+
+/// Returns the size of a text, given the width at which to wrap it.
+pub(super) type Measure<'a> = &'a dyn Fn(&str, Style, f32) -> Vec2;
+
+#[derive(Clone, Debug)]
+pub(super) struct Label {
+    /// Includes the badge or the frame.
+    pub rect: Rect,
+    pub text: String,
+    pub style: Style,
+    pub wrap_width: f32,
+    pub tint: Tint,
+    pub is_violation: bool,
+    /// The position in the list of marks of the mark whose badge it begins with.
+    pub badge: Option<usize>,
+    /// Whether a line runs behind it.
+    pub is_crossed: bool,
+    /// What it is about, if it is too far away for that to be obvious.
+    pub leader: Option<Pos2>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Layout {
+    pub geometry: Geometry,
+    pub labels: Vec<Label>,
+    /// What each mark points at.
+    pub anchors: Vec<Vec<Anchor>>,
+    /// Each with the position of its mark in the list.
+    pub outlines: Vec<(usize, Rect)>,
+}
+
+struct Labeller<'a> {
+    diagram: &'a MessageDiagram,
+    geometry: &'a Geometry,
+    measure: Measure<'a>,
+    placer: Placer,
+    labels: Vec<Label>,
+    /// The items that a mark's label describes, so that they need no note of their own.
+    described: Vec<Anchor>,
+}
+
+impl Layout {
+    pub fn new(
+        diagram: &MessageDiagram,
+        marks: &[Mark],
+        flow: Flow,
+        room: Vec2,
+        measure: Measure<'_>,
+    ) -> Self {
+        let size = |text: String| match text.is_empty() {
+            true => Vec2::ZERO,
+            false => measure(&text, Style::Value, value_width(flow)) + 2.0 * VALUE_PADDING,
+        };
+        let values = ValueSizes {
+            points: diagram.points.iter().map(|point| size(value_text(&point.values))).collect(),
+            lanes: diagram.lanes.iter().map(|lane| size(value_text(lane.first_value.as_slice()))).collect(),
+        };
+        let geometry = Geometry::new(diagram, flow, room, &values);
+        let anchors: Vec<Vec<Anchor>> = marks.iter().map(|mark| diagram.anchors(&mark.target)).collect();
+
+        let mut labeller = Labeller::new(diagram, &geometry, measure);
+        labeller.label_values(&values);
+        labeller.label_periods(true);
+        let mut outlines = Vec::new();
+        for (index, (mark, anchors)) in marks.iter().zip(&anchors).enumerate() {
+            outlines.extend(
+                labeller.label_mark(index, mark, anchors).into_iter().map(|outline| (index, outline)),
+            );
+        }
+        labeller.label_arrows(&anchors);
+        labeller.label_periods(false);
+        labeller.label_asides();
+
+        let labels = labeller.labels;
+        Self { geometry, labels, anchors, outlines }
+    }
+
+    /// The position in the list of a mark that points at an arrow.
+    pub fn mark_of_arrow(&self, arrow: usize) -> Option<usize> {
+        self.anchors.iter().position(|anchors| is_arrow_among(anchors, arrow))
+    }
+}
+
+pub(super) fn is_arrow_among(anchors: &[Anchor], arrow: usize) -> bool {
+    anchors.contains(&Anchor::Arrow(arrow)) || anchors.contains(&Anchor::ArrowEnd(arrow))
+}
+
+fn value_width(flow: Flow) -> f32 {
+    flow.pick(150.0, 84.0)
+}
+
+/// A list has one item on each line.
+fn value_text(values: &[String]) -> String {
+    values.join("\n").replace(", ", "\n")
+}
+
+fn arrow_text(arrow: &Arrow) -> String {
+    match arrow.folded.len() {
+        0 => arrow.label.clone(),
+        repeats => format!("{} ×{}", arrow.label, repeats + 1),
+    }
+}
+
+/// A duration to two significant digits.
+pub(super) fn roughly(span: Span) -> Span {
+    let unit = 10_u64.pow(span.0.checked_ilog10().unwrap_or(0).saturating_sub(1));
+    Span(span.0.saturating_add(unit / 2) / unit * unit)
+}
+
+fn square(centre: Pos2, radius: f32) -> Rect {
+    Rect::from_center_size(centre, Vec2::splat(2.0 * radius))
+}
+
+impl<'a> Labeller<'a> {
+    fn new(diagram: &'a MessageDiagram, geometry: &'a Geometry, measure: Measure<'a>) -> Self {
+        let flow = geometry.flow;
+        let mut placer = Placer::new(Rect::from_min_size(Pos2::ZERO, geometry.size).shrink(1.0));
+        for lane in &geometry.lanes {
+            // Where time runs downwards, most labels are wider than the gap between two lanes.
+            let line = [flow.pos(0.0, *lane), flow.pos(flow.along(geometry.size), *lane)];
+            placer.avoid_path(&line, flow.pick(ARROW_COST * 1.2, ARROW_COST / 4.0));
+        }
+        for (arrow, path) in diagram.arrows.iter().zip(&geometry.arrows) {
+            placer.avoid_path(path, ARROW_COST);
+            if let Some(end) = path.last().filter(|_| arrow.ended_by.is_some()) {
+                placer.reserve(square(*end, 4.0));
+            }
+        }
+        for (_, position) in
+            diagram.points.iter().zip(&geometry.points).filter(|(point, _)| point.lane.is_some())
+        {
+            placer.reserve(square(*position, 3.0));
+        }
+        for area in &geometry.periods {
+            placer.avoid_area(*area, ARROW_COST / 3.0);
+        }
+        Self { diagram, geometry, measure, placer, labels: Vec::new(), described: Vec::new() }
+    }
+
+    /// A label that has its size, but no position yet.
+    fn label(&self, text: String, style: Style, tint: Tint) -> Label {
+        let flow = self.geometry.flow;
+        let wrap_width = if style == Style::Value { value_width(flow) } else { flow.pick(210.0, 130.0) };
+        let size = if text.is_empty() { Vec2::ZERO } else { (self.measure)(&text, style, wrap_width) };
+        let size = if style == Style::Value { size + 2.0 * VALUE_PADDING } else { size };
+        let rect = Rect::from_min_size(Pos2::ZERO, size);
+        Label {
+            rect,
+            text,
+            style,
+            wrap_width,
+            tint,
+            is_violation: false,
+            badge: None,
+            is_crossed: false,
+            leader: None,
+        }
+    }
+
+    fn badge(&self, mark: usize, text: String) -> Label {
+        let label = self.label(text, Style::Mark, Tint::Plain);
+        let text_width = if label.text.is_empty() { 0.0 } else { BADGE_GAP + label.rect.width() };
+        let size = vec2(BADGE_SIZE + text_width, label.rect.height().max(BADGE_SIZE));
+        Label { rect: Rect::from_min_size(Pos2::ZERO, size), badge: Some(mark), ..label }
+    }
+
+    /// Returns whether there was a spot for it. If it ends up far from `item`, a line leads there.
+    fn place(&mut self, label: Label, candidates: &[Candidate], max_cost: f32, item: Option<Rect>) -> bool {
+        let Some((rect, is_crossed)) = self.placer.place(candidates, max_cost) else { return false };
+        let leader =
+            item.filter(|item| !item.expand(12.0).intersects(rect)).map(|item| item.clamp(rect.center()));
+        self.labels.push(Label { rect, is_crossed, leader, ..label });
+        true
+    }
+
+    /// The direction from a lane to the side that has most room.
+    fn outwards(&self, lane: usize) -> Vec2 {
+        self.geometry.flow.pos(0.0, if self.geometry.has_values_beyond(lane) { 1.0 } else { -1.0 }).to_vec2()
+    }
+
+    fn label_values(&mut self, sizes: &ValueSizes) {
+        let (diagram, geometry) = (self.diagram, self.geometry);
+        let first_values = diagram.lanes.iter().enumerate().map(|(index, lane)| {
+            let position =
+                geometry.flow.pos(geometry.flow.along(sizes.lanes[index]) / 2.0 + 1.0, geometry.lanes[index]);
+            (lane.first_value.as_slice(), Some(index), position, false)
+        });
+        let changes = diagram.points.iter().zip(&geometry.points);
+        let changes =
+            changes.map(|(point, position)| (&point.values[..], point.lane, *position, point.is_violation));
+
+        for (values, lane, position, is_violation) in first_values.chain(changes) {
+            let Some(lane) = lane.filter(|_| !values.is_empty()) else { continue };
+            let label = Label { is_violation, ..self.label(value_text(values), Style::Value, Tint::Plain) };
+            let item = square(position, 7.0);
+            // Values line up beside their lane, unless that would hide several arrows.
+            let mut candidates = around(item, label.rect.size(), self.outwards(lane), 2);
+            for (_, cost) in &mut candidates {
+                *cost *= 5.0;
+            }
+            self.place(label, &candidates, f32::INFINITY, Some(item));
+        }
+    }
+
+    /// Labels the periods whose label fits inside them, or else the others.
+    fn label_periods(&mut self, inside: bool) {
+        let (diagram, geometry) = (self.diagram, self.geometry);
+        for (index, (period, area)) in diagram.periods.iter().zip(&geometry.periods).enumerate() {
+            // An operation's arrows or notes say what it is.
+            if period.kind == PeriodKind::Operation || self.described.contains(&Anchor::Period(index)) {
+                continue;
+            }
+            let style = if period.kind == PeriodKind::Bar { Style::Label } else { Style::Aside };
+            let label = self.label(period.label.clone(), style, period.tint);
+            let size = label.rect.size();
+
+            let steps = (0..12).map(|step| step as f32);
+            if inside {
+                let spot = |step: f32| {
+                    let corner = area.left_center() + vec2(10.0 + step * 24.0, -size.y / 2.0);
+                    (Rect::from_min_size(corner, size), step * 0.2)
+                };
+                let candidates: Vec<_> =
+                    steps.map(spot).filter(|(rect, _)| area.contains_rect(*rect)).collect();
+                if self.place(label, &candidates, f32::INFINITY, None) {
+                    self.described.push(Anchor::Period(index));
+                }
+            } else {
+                let flow = geometry.flow;
+                let spots = |step: f32| {
+                    let start = flow.along(area.min.to_vec2()) + step * 20.0;
+                    let end = (start + flow.along(size)).min(flow.along(area.max.to_vec2()));
+                    let part = flow
+                        .rect([start, end], [area.min, area.max].map(|corner| flow.across(corner.to_vec2())));
+                    let spots = around(part, size, flow.pos(0.0, -1.0).to_vec2(), 1).into_iter();
+                    spots.map(move |(rect, cost)| (rect, cost + step * 0.3))
+                };
+                let steps = steps.take_while(|step| step * 20.0 < flow.along(area.size()));
+                let candidates: Vec<_> = steps.flat_map(spots).collect();
+                self.place(label, &candidates, 3.0 * ARROW_COST, None);
+            }
+        }
+    }
+
+    /// Places a mark's badges, and returns its outlines.
+    fn label_mark(&mut self, index: usize, mark: &Mark, anchors: &[Anchor]) -> Vec<Rect> {
+        let (diagram, geometry) = (self.diagram, self.geometry);
+        let mut events = Vec::new();
+        let mut arrows = Vec::new();
+        // Each with the side on which its badge should go, and whether it is outlined.
+        let mut items: Vec<(Rect, Vec2, bool)> = Vec::new();
+        for anchor in anchors {
+            match *anchor {
+                Anchor::Arrow(arrow) => arrows.push(arrow),
+                Anchor::ArrowEnd(arrow) => {
+                    let end = geometry.arrows[arrow].last().copied().unwrap_or_default();
+                    match diagram.arrows[arrow].fate {
+                        MessageOutcome::Delivered => events.push((diagram.arrows[arrow].to, end)),
+                        _ => items.push((square(end, 7.0), Vec2::X, false)),
+                    }
+                }
+                Anchor::Point(point) => match diagram.points[point].lane {
+                    Some(lane) => events.push((lane, geometry.points[point])),
+                    None => items.push((square(geometry.points[point], 14.0), self.outwards(0), false)),
+                },
+                Anchor::Command { point, lane } => {
+                    let along = geometry.columns[diagram.points[point].column];
+                    events.push((lane, geometry.flow.pos(along, geometry.lanes[lane])));
+                }
+                Anchor::Period(period) => items.push((geometry.periods[period], self.outwards(0), true)),
+                Anchor::Lane(lane) => {
+                    items.push((
+                        square(geometry.flow.pos(12.0, geometry.lanes[lane]), 2.0),
+                        self.outwards(0),
+                        false,
+                    ));
+                }
+            }
+        }
+        let groups =
+            self.group(events).into_iter().map(|(lane, outline)| (outline, self.outwards(lane), true));
+        items.splice(0..0, groups);
+        for (outline, ..) in items.iter().filter(|(.., is_outlined)| *is_outlined) {
+            self.placer.avoid_area(*outline, ARROW_COST / 2.0);
+        }
+
+        // The first badge that finds a spot carries the mark's label.
+        let mut text = mark.label.clone();
+        let mut fans: Vec<usize> = arrows.iter().map(|arrow| diagram.arrows[*arrow].fan).collect();
+        fans.sort_unstable();
+        fans.dedup();
+        for fan in fans.into_iter().take(MAX_BADGES_PER_MARK) {
+            let members: Vec<usize> =
+                arrows.iter().copied().filter(|arrow| diagram.arrows[*arrow].fan == fan).collect();
+            // Without a label of its own, the badge goes with the message's.
+            let label = match text.take() {
+                Some(text) => self.badge(index, text),
+                None if self.described.contains(&Anchor::Arrow(fan)) => self.badge(index, String::new()),
+                None => {
+                    self.described.push(Anchor::Arrow(fan));
+                    let arrow = &diagram.arrows[fan];
+                    Label { tint: arrow.tint, ..self.badge(index, arrow_text(arrow)) }
+                }
+            };
+            let middle = square(point_on(&geometry.arrows[members[0]], 0.5).0, 2.0);
+            let candidates = self.beside_arrows(&members, label.rect.size());
+            if !self.place(label.clone(), &candidates, f32::INFINITY, None) {
+                self.place_badge(label, middle, Vec2::X);
+            }
+        }
+        for (item, side, _) in items.iter().take(MAX_BADGES_PER_MARK) {
+            self.place_badge(self.badge(index, text.take().unwrap_or_default()), *item, *side);
+        }
+
+        if mark.label.is_some() {
+            self.described.extend(anchors.iter().filter_map(|anchor| match *anchor {
+                Anchor::Point(point) | Anchor::Command { point, .. } => Some(Anchor::Point(point)),
+                _ => None,
+            }));
+        }
+        items.into_iter().filter(|(.., is_outlined)| *is_outlined).map(|(outline, ..)| outline).collect()
+    }
+
+    /// If there is no room for the label, the badge is placed alone.
+    fn place_badge(&mut self, label: Label, item: Rect, side: Vec2) {
+        let alone = label.badge.map(|mark| self.badge(mark, String::new()));
+        for label in std::iter::once(label).chain(alone) {
+            let candidates = around(item, label.rect.size(), side, 7);
+            if self.place(label, &candidates, f32::INFINITY, Some(item)) {
+                return;
+            }
+        }
+    }
+
+    /// Outlines marked events, together wherever that takes in no other event. Returns each outline with its first lane, largest first.
+    fn group(&self, mut events: Vec<(usize, Pos2)>) -> Vec<(usize, Rect)> {
+        let flow = self.geometry.flow;
+        let on_lanes =
+            self.diagram.points.iter().zip(&self.geometry.points).filter(|(point, _)| point.lane.is_some());
+        let others: Vec<Pos2> = on_lanes
+            .map(|(_, position)| *position)
+            .filter(|position| events.iter().all(|event| event.1 != *position))
+            .collect();
+
+        events.sort_by_key(|(lane, _)| *lane);
+        let mut groups: Vec<([usize; 2], Rect)> = Vec::new();
+        for (lane, position) in events {
+            let outline = square(position, OUTLINE_RADIUS);
+            let group = groups.iter_mut().find(|([_, last], group)| {
+                let joined = group.union(outline);
+                lane <= last + 1
+                    && flow.along(joined.size()) <= MAX_GROUP_SPREAD
+                    && !others.iter().any(|other| joined.shrink(3.0).contains(*other))
+            });
+            match group {
+                Some(([_, last], group)) => (*last, *group) = (lane, group.union(outline)),
+                None => groups.push(([lane, lane], outline)),
+            }
+        }
+        groups.sort_by_key(|([first, last], _)| std::cmp::Reverse(last - first));
+        groups.into_iter().map(|([first, _], outline)| (first, outline)).collect()
+    }
+
+    /// Spots beside any of these arrows. One that is nearer to another arrow would mislead, so it costs more.
+    fn beside_arrows(&self, arrows: &[usize], size: Vec2) -> Vec<Candidate> {
+        let paths = &self.geometry.arrows;
+        let mut candidates: Vec<Candidate> =
+            arrows.iter().flat_map(|arrow| beside_path(&paths[*arrow], size, 0.45)).collect();
+        let region = candidates.iter().fold(Rect::NOTHING, |region, (rect, _)| region.union(*rect));
+        let is_rival =
+            |other: &usize| !arrows.contains(other) && Rect::from_points(&paths[*other]).intersects(region);
+        let rivals: Vec<usize> = (0..paths.len()).filter(is_rival).take(24).collect();
+        for (rect, cost) in &mut candidates {
+            if rivals.iter().any(|rival| path_crosses(&paths[*rival], rect.expand(9.0))) {
+                *cost += 1.5;
+            }
+        }
+        candidates
+    }
+
+    fn label_arrows(&mut self, anchors: &[Vec<Anchor>]) {
+        let arrows = &self.diagram.arrows;
+        let members = |fan: usize| (fan..arrows.len()).filter(move |arrow| arrows[*arrow].fan == fan);
+        let is_marked = |fan: usize| {
+            members(fan).any(|arrow| anchors.iter().any(|anchors| is_arrow_among(anchors, arrow)))
+        };
+        let mut fans: Vec<usize> = (0..arrows.len()).filter(|arrow| arrows[*arrow].fan == *arrow).collect();
+        fans.retain(|fan| !self.described.contains(&Anchor::Arrow(*fan)));
+        fans.sort_by_cached_key(|fan| !is_marked(*fan));
+
+        for fan in fans {
+            let label = self.label(arrow_text(&arrows[fan]), Style::Label, arrows[fan].tint);
+            let candidates = self.beside_arrows(&members(fan).collect::<Vec<_>>(), label.rect.size());
+            self.place(label, &candidates, 2.9 * ARROW_COST, None);
+        }
+    }
+
+    /// Labels the facts, the waits and the held messages.
+    fn label_asides(&mut self) {
+        let (diagram, geometry) = (self.diagram, self.geometry);
+        for (index, point) in diagram.points.iter().enumerate() {
+            let Some(note) = point.note.clone().filter(|_| !self.described.contains(&Anchor::Point(index)))
+            else {
+                continue;
+            };
+            let label =
+                Label { is_violation: point.is_violation, ..self.label(note, Style::Aside, Tint::Plain) };
+            let item = square(geometry.points[index], 5.0);
+            let candidates = around(item, label.rect.size(), self.outwards(point.lane.unwrap_or(0)), 4);
+            self.place(label, &candidates, 3.0 * ARROW_COST, Some(item));
+        }
+
+        for (column, area) in &geometry.breaks {
+            let wait = roughly(diagram.columns[*column].wait.unwrap_or(Span::ZERO));
+            for text in [format!("{wait} later"), wait.to_string()] {
+                let label = self.label(text, Style::Aside, Tint::Plain);
+                let size = label.rect.size();
+                let beyond = vec2(0.0, size.y / 2.0 + 2.0);
+                let ends = [(area.center_bottom() + beyond, 0.0), (area.center_top() - beyond, 1.0)];
+                let within = (0..=16).map(|step| {
+                    let across = geometry.flow.pick(vec2(0.0, area.height()), vec2(area.width(), 0.0));
+                    (area.center() + across * (0.5 - step as f32 / 16.0), 2.0 + step as f32 * 0.05)
+                });
+                let spots = ends.into_iter().filter(|_| geometry.flow == Flow::Rightwards).chain(within);
+                let candidates: Vec<_> =
+                    spots.map(|(centre, cost)| (Rect::from_center_size(centre, size), cost)).collect();
+                if self.place(label, &candidates, 2.0 * ARROW_COST, None) {
+                    break;
+                }
+            }
+        }
+
+        for (index, arrow) in
+            diagram.arrows.iter().enumerate().filter(|(index, arrow)| arrow.was_held && arrow.fan == *index)
+        {
+            let time = |event| diagram.point_index(event).map(|point| diagram.points[point].at);
+            let text = match arrow.ended_by.and_then(time).zip(time(arrow.sent_by)) {
+                Some((end, start)) => format!("held for {}", roughly(end.since(start))),
+                None => "held".to_owned(),
+            };
+            let label = self.label(text, Style::Aside, arrow.tint);
+            let candidates = beside_path(&geometry.arrows[index], label.rect.size(), 0.65);
+            self.place(label, &candidates, ARROW_COST, None);
+        }
+    }
+}

@@ -1,0 +1,349 @@
+//! Draws the message diagram of a run, which `run::diagram` describes.
+//!
+//! `layout` decides where everything goes, with `geometry` for the lines and `placer` for the labels. Its result is kept until the
+//! diagram or its size changes. `paint` and `input` run in every frame.
+
+mod geometry;
+mod input;
+mod layout;
+mod paint;
+mod placer;
+
+use eframe::egui::{
+    Align, Color32, CursorIcon, Layout as UiLayout, Rect, Role, ScrollArea, Sense, Stroke, StrokeKind, Ui,
+    UiBuilder, Vec2, WidgetInfo, pos2, vec2,
+};
+use run::Playback;
+use run::diagram::{Anchor, DiagramSpec, LiveDiagram, MessageDiagram, Tint};
+use run::scene::Mark;
+use sim::EventId;
+use sim::kit::join_as_prose_list;
+
+use crate::action::{Selection, UiAction};
+use crate::raster::is_export;
+use crate::theme::{self, FontWeight};
+use crate::widgets::{self, marks};
+use geometry::Flow;
+use input::Hit;
+use layout::{Layout, Style};
+use paint::Picture;
+
+/// The room for the lanes' headings, along the lanes.
+const HEADING_WIDTH: f32 = 92.0;
+const HEADING_HEIGHT: f32 = 36.0;
+const FOOTER_HEIGHT: f32 = 22.0;
+const LINK_WIDTH: f32 = 78.0;
+const KEYS: &str =
+    "The arrow keys go through the events and the actors, and Enter selects a message in flight.";
+
+#[derive(Default)]
+pub(crate) struct DiagramView {
+    live: LiveDiagram,
+    layout: Layout,
+    /// The diagram's revision, the size and the marks' labels that `layout` was made for.
+    laid_out_for: Option<(u64, Vec2, Vec<Option<String>>)>,
+    spec: DiagramSpec,
+    trace_version: u64,
+    shows_all: bool,
+    /// The event whose past and future are shaded.
+    shaded: Option<EventId>,
+    /// The part of the layout that was last scrolled into view.
+    followed: Option<Rect>,
+}
+
+impl DiagramView {
+    pub fn default_title(_: &Playback, spec: &DiagramSpec) -> String {
+        match &spec.subjects[..] {
+            [] => "Messages".to_owned(),
+            subjects => {
+                format!(
+                    "Messages for {}",
+                    join_as_prose_list(subjects.iter().map(|(name, value)| format!("{name} {value}")))
+                )
+            }
+        }
+    }
+
+    pub fn preferred_height(&self, width: f32) -> f32 {
+        let lanes = if self.spec.actors.is_empty() { 5 } else { self.spec.actors.len() };
+        Flow::for_width(width).pick(170.0 + 70.0 * lanes as f32, 460.0)
+    }
+
+    pub fn show(
+        &mut self,
+        ui: &mut Ui,
+        rect: Rect,
+        playback: &Playback,
+        spec: &DiagramSpec,
+        marks: &[Mark],
+        selection: &Selection,
+    ) -> Vec<UiAction> {
+        self.update(playback, spec, marks);
+
+        let flow = Flow::for_width(rect.width());
+        let (figure, footer) = rect.split_top_bottom_at_y(rect.bottom() - FOOTER_HEIGHT);
+        let (headings, body) = flow.pick(
+            figure.split_left_right_at_x(figure.left() + HEADING_WIDTH),
+            figure.split_top_bottom_at_y(figure.top() + HEADING_HEIGHT),
+        );
+        if body.size().min_elem() < HEADING_HEIGHT {
+            return Vec::new();
+        }
+        self.lay_out(ui, flow, body.size(), marks);
+
+        let mut actions = Vec::new();
+        let mut ui = ui.new_child(UiBuilder::new().id_salt("message diagram").max_rect(rect));
+        self.headings(&ui, headings, marks, selection, &mut actions);
+        let mut inside = ui.new_child(UiBuilder::new().max_rect(body));
+        inside.shrink_clip_rect(body);
+        let scroll = flow.pick(ScrollArea::horizontal(), ScrollArea::vertical());
+        scroll.auto_shrink(false).animated(false).show(&mut inside, |ui| {
+            self.body(ui, playback, marks, selection, &mut actions);
+        });
+        self.footer(&mut ui, footer, flow);
+        actions
+    }
+
+    fn update(&mut self, playback: &Playback, spec: &DiagramSpec, marks: &[Mark]) {
+        let is_new_spec = *spec != self.spec;
+        if is_new_spec {
+            self.spec.clone_from(spec);
+            self.shows_all = false;
+        }
+        if is_new_spec || playback.trace_version() != self.trace_version {
+            self.trace_version = playback.trace_version();
+            self.shaded = spec.shaded_event;
+        }
+        self.live.update(playback, spec, marks, self.shows_all);
+    }
+
+    fn lay_out(&mut self, ui: &Ui, flow: Flow, room: Vec2, marks: &[Mark]) {
+        let key = Some((self.live.revision(), room, marks.iter().map(|mark| mark.label.clone()).collect()));
+        if key != self.laid_out_for {
+            let measure =
+                |text: &str, style, wrap_width| paint::galley(ui, text, style, wrap_width).size().ceil();
+            self.layout = Layout::new(self.live.diagram(), marks, flow, room.floor(), &measure);
+            self.laid_out_for = key;
+        }
+    }
+
+    fn body(
+        &mut self,
+        ui: &mut Ui,
+        playback: &Playback,
+        marks: &[Mark],
+        selection: &Selection,
+        actions: &mut Vec<UiAction>,
+    ) {
+        let diagram = self.live.diagram();
+        let (rect, response) = ui.allocate_exact_size(self.layout.geometry.size, Sense::click());
+        let picture = Picture {
+            ui,
+            playback,
+            diagram,
+            layout: &self.layout,
+            marks,
+            offset: rect.min.round().to_vec2(),
+        };
+        let hit = picture.hit(&response);
+        picture.point_and_click(&response, hit, &mut self.shaded, actions);
+        picture.handle_keys(&response, selection, &mut self.shaded, actions);
+        let shaded = self.shaded.and_then(|event| diagram.point_index(event));
+
+        // The name and the summary stay the same while the run plays, so that a screen reader stays quiet.
+        response.widget_info(|| WidgetInfo::labeled(Role::Canvas, true, "Message diagram"));
+        let chosen = shaded
+            .filter(|_| response.has_focus())
+            .map(|point| picture.describe_point(&diagram.points[point]));
+        ui.ctx().accesskit_node_builder(response.id, |node| {
+            node.set_description(summary(&self.spec));
+            if let Some(chosen) = chosen {
+                node.set_value(chosen);
+            }
+        });
+
+        if let Some(cone) = self.shaded.and_then(|event| diagram.cone(event)) {
+            picture.cone(&cone);
+        }
+        picture.lanes_and_periods();
+        picture.outlines();
+        let (hovered_arrow, hovered_event) = match hit {
+            Some(Hit::Arrow(arrow)) => (Some(arrow), None),
+            Some(Hit::Point(point)) => (None, Some(diagram.points[point].event)),
+            Some(Hit::Period(_)) | None => (None, None),
+        };
+        picture.arrows(selection, hovered_arrow);
+        picture.points([self.shaded, hovered_event]);
+        picture.labels(actions);
+        let playhead = picture.playhead().filter(|_| !is_export(ui.ctx()));
+        if let Some(playhead) = playhead {
+            picture.veil(playhead);
+        }
+        if response.has_focus() {
+            ui.painter().rect_stroke(
+                rect.intersect(ui.clip_rect()),
+                4.0,
+                theme::focus_ring_stroke(ui),
+                StrokeKind::Inside,
+            );
+        }
+
+        let is_pointed_at = |anchors: &[Anchor]| match hit {
+            Some(Hit::Arrow(arrow)) => layout::is_arrow_among(anchors, arrow),
+            Some(Hit::Point(point)) => anchors.contains(&Anchor::Point(point)),
+            Some(Hit::Period(period)) => anchors.contains(&Anchor::Period(period)),
+            None => false,
+        };
+        if let Some((mark, _)) =
+            marks.iter().zip(&self.layout.anchors).find(|(_, anchors)| is_pointed_at(anchors))
+        {
+            marks::light(ui.ctx(), mark.index);
+        }
+
+        // A long diagram scrolls to whatever has last drawn attention, but otherwise stays where the reader put it.
+        let geometry = &self.layout.geometry;
+        let spot = |along: f32| geometry.flow.rect([along - 50.0, along + 50.0], [0.0, 1.0]);
+        let lit = marks::lit(ui.ctx()).filter(|_| !ui.rect_contains_pointer(rect));
+        let badge = self
+            .layout
+            .labels
+            .iter()
+            .find(|label| label.badge.is_some_and(|mark| Some(marks[mark].index) == lit));
+        let chosen = shaded
+            .filter(|_| response.has_focus())
+            .map(|point| geometry.columns[diagram.points[point].column]);
+        let followed = badge.map_or_else(
+            || spot(chosen.or(playhead).unwrap_or(geometry.now)),
+            |badge| badge.rect.expand(30.0),
+        );
+        if self.followed.replace(followed) != Some(followed) {
+            ui.scroll_to_rect(followed.translate(picture.offset).intersect(rect), None);
+        }
+    }
+
+    fn headings(
+        &self,
+        ui: &Ui,
+        area: Rect,
+        marks: &[Mark],
+        selection: &Selection,
+        actions: &mut Vec<UiAction>,
+    ) {
+        let (diagram, geometry, palette) = (self.live.diagram(), &self.layout.geometry, theme::palette(ui));
+        let flow = geometry.flow;
+        let mut previous = Rect::NOTHING;
+        for (index, (lane, across)) in diagram.lanes.iter().zip(&geometry.lanes).enumerate() {
+            let font = theme::text_font_sized(15.0, FontWeight::Semibold);
+            let name = ui.painter().layout_no_wrap(lane.actor.to_string(), font, Color32::PLACEHOLDER);
+            let edge_room = 2.0 * across.min(area.width() - across);
+            let room = flow.pick(
+                vec2(HEADING_WIDTH - 8.0, geometry.lane_gap),
+                vec2(geometry.lane_gap.min(edge_room) - 4.0, 54.0),
+            );
+            let kind = Some(paint::galley(ui, lane.kind, Style::Aside, flow.pick(room.x, f32::INFINITY)))
+                .filter(|kind| kind.size().x <= room.x && kind.size().y + name.size().y <= room.y);
+
+            let size = kind.as_ref().map_or(name.size(), |kind| {
+                vec2(name.size().x.max(kind.size().x), name.size().y + kind.size().y)
+            });
+            let corner = flow.pick(vec2(4.0, across - size.y / 2.0), vec2(across - size.x / 2.0, 1.0));
+            let rect = Rect::from_min_size(area.min + corner, size);
+            // With very many lanes, only some have room for a name.
+            if rect.intersects(previous) || !area.expand(0.5).contains_rect(rect) {
+                continue;
+            }
+            previous = rect.shrink(0.5);
+
+            // A lane that the spec does not name may appear while the run plays, so the keyboard reaches it through the diagram.
+            let is_fixed = self.spec.actors.contains(&lane.actor);
+            let id = ui.scope_id().with(("lane", lane.actor));
+            let response =
+                ui.interact(rect.expand(4.0), id, if is_fixed { Sense::click() } else { Sense::CLICK });
+            let is_selected = selection.contains_actor(lane.actor);
+            if is_fixed {
+                response.widget_info(|| {
+                    WidgetInfo::selected(Role::Button, true, is_selected, format!("Lane of {}", lane.actor))
+                });
+            }
+            if response.clicked() {
+                let adds = ui.input(|input| input.modifiers.shift);
+                actions.push(if adds {
+                    UiAction::Toggle(lane.actor)
+                } else {
+                    UiAction::Select(Selection::Actor(lane.actor))
+                });
+            }
+
+            let mark = marks
+                .iter()
+                .zip(&self.layout.anchors)
+                .find(|(_, anchors)| anchors.contains(&Anchor::Lane(index)));
+            let outline = match mark {
+                _ if is_selected || response.has_focus() => palette.act,
+                Some((mark, _)) => marks::colour(ui, mark.index),
+                None => Color32::TRANSPARENT,
+            };
+            let fill = if response.hovered() { palette.raised } else { Color32::TRANSPARENT };
+            ui.painter().rect(
+                rect.expand2(vec2(4.0, 1.0)),
+                6.0,
+                fill,
+                Stroke::new(1.4, outline),
+                StrokeKind::Middle,
+            );
+            response.on_hover_cursor(CursorIcon::PointingHand);
+
+            let left = |width: f32| flow.pick(rect.left(), rect.center().x - width / 2.0);
+            let below_name = rect.top() + name.size().y;
+            let colour =
+                actor_colour(diagram, index).map_or(palette.text, |tint| paint::tint_colour(palette, tint));
+            ui.painter().galley(pos2(left(name.size().x), rect.top()), name, colour);
+            if let Some(kind) = kind {
+                ui.painter().galley(pos2(left(kind.size().x), below_name), kind, palette.faint);
+            }
+        }
+    }
+
+    fn footer(&mut self, ui: &mut Ui, area: Rect, flow: Flow) {
+        let diagram = self.live.diagram();
+        let has_link = !is_export(ui.ctx());
+        let room = area.width() - if has_link { LINK_WIDTH } else { 0.0 } - 4.0;
+        let key = if self.shaded.is_some_and(|event| diagram.point_index(event).is_some()) {
+            "Blue is the event's past and purple its future, by the arrows drawn."
+        } else {
+            flow.pick("Time runs to the right, not to scale.", "Time runs down.")
+        };
+        let (in_full, in_brief) = (diagram.tally.describe(true), diagram.tally.describe(false));
+        let omitted = format!("{} not drawn.", diagram.tally.total - diagram.tally.drawn);
+        let texts = [format!("{key} {in_full}"), format!("{key} {in_brief}"), in_brief, omitted];
+        let mut galleys = texts.iter().map(|text| paint::galley(ui, text, Style::Aside, f32::INFINITY));
+        if let Some(text) = galleys.find(|text| text.size().x <= room) {
+            let rect = Rect::from_min_size(area.left_center() + vec2(4.0, -text.size().y / 2.0), text.size());
+            ui.painter().galley(rect.min, text, theme::palette(ui).faint);
+        }
+
+        if has_link {
+            let builder = UiBuilder::new().max_rect(area).layout(UiLayout::right_to_left(Align::Center));
+            let link = widgets::text_link(
+                &mut ui.new_child(builder),
+                if self.shows_all { "Show less" } else { "Show all" },
+            );
+            let link = if in_full.is_empty() { link } else { link.on_hover_text(in_full) };
+            self.shows_all ^= link.clicked();
+        }
+    }
+}
+
+/// A lane's name is coloured only if its colour is in use.
+fn actor_colour(diagram: &MessageDiagram, lane: usize) -> Option<Tint> {
+    let tint = Tint::Actor(diagram.lanes[lane].actor);
+    let is_used = diagram.arrows.iter().any(|arrow| arrow.tint == tint)
+        || diagram.periods.iter().any(|period| period.tint == tint);
+    is_used.then_some(tint)
+}
+
+fn summary(spec: &DiagramSpec) -> String {
+    let actors =
+        if spec.actors.is_empty() { "the actors".to_owned() } else { join_as_prose_list(&spec.actors) };
+    format!("The messages between {actors}, in the order in which they were sent and received. {KEYS}")
+}

@@ -1,0 +1,306 @@
+//! Paints a diagram that has been laid out.
+
+use std::sync::Arc;
+
+use eframe::egui::{Color32, Galley, Pos2, Rect, Shape, Stroke, StrokeKind, Ui, Vec2, vec2};
+use run::Playback;
+use run::diagram::{Anchor, Arrow, Cone, MessageDiagram, PeriodKind, Tint};
+use run::scene::Mark;
+use sim::timeline_data::MessageOutcome;
+use sim::{ActorId, EventId};
+
+use super::geometry::point_on;
+use super::layout::{BADGE_GAP, Label, Layout, Style, VALUE_PADDING, is_arrow_among};
+use crate::action::{Selection, UiAction};
+use crate::theme::{self, FontWeight, Palette, blend_colours};
+use crate::widgets::marks::{self, BADGE_SIZE};
+
+const ARROW_WIDTH: f32 = 1.4;
+const MARKED_ARROW_WIDTH: f32 = 2.6;
+const DOT_RADIUS: f32 = 3.5;
+/// The series colours of clients and of values, in an order that keeps the first few far apart.
+const DISTINCT_SERIES: [usize; 6] = [1, 4, 2, 3, 0, 5];
+
+/// Lays out a text in no particular colour.
+pub(super) fn galley(ui: &Ui, text: &str, style: Style, wrap_width: f32) -> Arc<Galley> {
+    let font = match style {
+        Style::Label => theme::text_font_sized(13.5, FontWeight::Medium),
+        Style::Aside => theme::text_font_sized(13.0, FontWeight::Regular),
+        Style::Value => theme::text_font_sized(13.0, FontWeight::Medium),
+        Style::Mark => theme::text_font_sized(14.0, FontWeight::Semibold),
+    };
+    ui.painter().layout(text.to_owned(), font, Color32::PLACEHOLDER, wrap_width)
+}
+
+pub(super) fn tint_colour(palette: &Palette, tint: Tint) -> Color32 {
+    let index = |actor: ActorId| usize::from(actor.number().saturating_sub(1));
+    match tint {
+        Tint::Plain => palette.soft,
+        Tint::Actor(node) if node.is_node() => palette.series_colour(index(node)),
+        Tint::Actor(client) => tint_colour(palette, Tint::Value(index(client))),
+        Tint::Value(index) => palette.series_colour(DISTINCT_SERIES[index % DISTINCT_SERIES.len()]),
+    }
+}
+
+/// One frame of a diagram.
+pub(super) struct Picture<'a> {
+    pub ui: &'a Ui,
+    pub playback: &'a Playback,
+    pub diagram: &'a MessageDiagram,
+    pub layout: &'a Layout,
+    pub marks: &'a [Mark],
+    /// Where the layout's origin is on the screen.
+    pub offset: Vec2,
+}
+
+impl Picture<'_> {
+    fn palette(&self) -> &'static Palette {
+        theme::palette(self.ui)
+    }
+
+    /// An opaque wash of a colour, so that overlapping shapes leave no seams.
+    fn wash(&self, colour: Color32, weight_of_256: u16) -> Color32 {
+        blend_colours(self.palette().canvas, colour, weight_of_256)
+    }
+
+    fn pos(&self, along: f32, across: f32) -> Pos2 {
+        self.layout.geometry.flow.pos(along, across) + self.offset
+    }
+
+    fn is_lit(&self, mark: usize) -> bool {
+        marks::lit(self.ui.ctx()) == Some(self.marks[mark].index)
+    }
+
+    /// How much of its path a message has covered.
+    pub fn progress(&self, arrow: &Arrow) -> f32 {
+        if arrow.ended_by.is_some() || arrow.was_held {
+            return 1.0;
+        }
+        let view = self.playback.view();
+        let Some(flight) = view.flights.iter().find(|flight| flight.id == arrow.message) else { return 0.9 };
+        let share = view.moment.at.since(flight.sent).seconds()
+            / flight.arrives.since(flight.sent).seconds().max(1e-9);
+        0.15 + 0.75 * share.min(1.0) as f32
+    }
+
+    pub fn cone(&self, cone: &Cone) {
+        let geometry = &self.layout.geometry;
+        let half = (geometry.lane_gap * 0.3).min(34.0);
+        let length = geometry.flow.along(geometry.size);
+        let sides = [
+            (&cone.future, self.palette().candidate, length, -7.0),
+            (&cone.past, self.palette().act, 0.0, 7.0),
+        ];
+        for (columns, colour, edge, overhang) in sides {
+            let fill = self.wash(colour, 30);
+            let reach = |lane: usize| columns[lane].map(|column| geometry.columns[column] + overhang);
+            let quad = |(near, from): (f32, f32), (far, to): (f32, f32)| {
+                let corners =
+                    vec![self.pos(edge, from), self.pos(near, from), self.pos(far, to), self.pos(edge, to)];
+                self.ui.painter().add(Shape::convex_polygon(corners, fill, Stroke::new(1.0, fill)));
+            };
+            for (lane, across) in geometry.lanes.iter().enumerate() {
+                let Some(along) = reach(lane) else { continue };
+                quad((along, across - half), (along, across + half));
+                if let Some((next, next_across)) =
+                    geometry.lanes.get(lane + 1).and_then(|next| Some((reach(lane + 1)?, next)))
+                {
+                    quad((along, across + half), (next, next_across - half));
+                }
+            }
+        }
+    }
+
+    pub fn lanes_and_periods(&self) {
+        let (painter, palette, geometry) = (self.ui.painter(), self.palette(), &self.layout.geometry);
+        for (_, area) in &geometry.breaks {
+            painter.rect_filled(area.translate(self.offset), 5.0, palette.soft.gamma_multiply(0.09));
+        }
+        for lane in &geometry.lanes {
+            let line = [self.pos(0.0, *lane), self.pos(geometry.flow.along(geometry.size), *lane)];
+            painter.line_segment(line, Stroke::new(1.2, self.wash(palette.link, 190)));
+        }
+
+        for (period, area) in self.diagram.periods.iter().zip(&geometry.periods) {
+            let (area, colour) = (area.translate(self.offset), tint_colour(palette, period.tint));
+            let (radius, fill, edge) = match period.kind {
+                PeriodKind::Operation => (4.0, self.wash(colour, 95), Color32::TRANSPARENT),
+                PeriodKind::Bar => (4.0, self.wash(colour, 36), self.wash(colour, 170)),
+                PeriodKind::Down | PeriodKind::Paused => (5.0, self.wash(palette.down, 56), palette.down),
+                PeriodKind::Partition => (9.0, self.wash(palette.down, 70), Color32::TRANSPARENT),
+                PeriodKind::Fault => (1.5, self.wash(palette.candidate, 170), Color32::TRANSPARENT),
+            };
+            painter.rect(area, radius, fill, Stroke::new(1.0, edge), StrokeKind::Inside);
+        }
+    }
+
+    pub fn outlines(&self) {
+        let geometry = &self.layout.geometry;
+        for (mark, outline) in &self.layout.outlines {
+            let colour = marks::colour(self.ui, self.marks[*mark].index);
+            let stroke = Stroke::new(if self.is_lit(*mark) { 2.5 } else { 1.4 }, colour);
+            let outline = outline.translate(self.offset);
+            self.ui.painter().rect(outline, 9.0, colour.gamma_multiply(0.08), stroke, StrokeKind::Middle);
+        }
+
+        // A command that concerns no lane in particular is a line across all of them.
+        for (mark, anchors) in self.marks.iter().zip(&self.layout.anchors) {
+            for anchor in anchors {
+                if let Anchor::Point(point) = *anchor
+                    && self.diagram.points[point].lane.is_none()
+                {
+                    let along = geometry.columns[self.diagram.points[point].column];
+                    let line = geometry.span(14.0).map(|across| self.pos(along, across));
+                    let stroke = Stroke::new(1.2, marks::colour(self.ui, mark.index));
+                    self.ui.painter().add(Shape::dashed_line(&line, stroke, 4.0, 4.0));
+                }
+            }
+        }
+    }
+
+    pub fn arrows(&self, selection: &Selection, hovered: Option<usize>) {
+        let palette = self.palette();
+        for (index, (arrow, path)) in self.diagram.arrows.iter().zip(&self.layout.geometry.arrows).enumerate()
+        {
+            if !self.ui.is_rect_visible(Rect::from_points(path).translate(self.offset).expand(8.0)) {
+                continue;
+            }
+            let mut lit_marks = self.layout.anchors.iter().enumerate().filter(|(mark, _)| self.is_lit(*mark));
+            let is_picked = lit_marks.any(|(_, anchors)| is_arrow_among(anchors, index))
+                || *selection == Selection::Message(arrow.message);
+            let is_bold = is_picked || hovered == Some(index) || self.layout.mark_of_arrow(index).is_some();
+            let colour = if is_picked { palette.act } else { tint_colour(palette, arrow.tint) };
+            self.arrow(
+                arrow,
+                path,
+                Stroke::new(if is_bold { MARKED_ARROW_WIDTH } else { ARROW_WIDTH }, colour),
+            );
+        }
+    }
+
+    fn arrow(&self, arrow: &Arrow, path: &[Pos2], stroke: Stroke) {
+        let (painter, flow) = (self.ui.painter(), self.layout.geometry.flow);
+        let (end, direction) = point_on(path, self.progress(arrow));
+        let is_before_end = |corner: &&Pos2| flow.along(end - **corner) > 0.0;
+        let corners = path[1..path.len() - 1].iter().filter(is_before_end);
+        let mut line: Vec<Pos2> =
+            path[..1].iter().chain(corners).map(|corner| *corner + self.offset).collect();
+        let end = end + self.offset;
+
+        match arrow.fate {
+            MessageOutcome::InFlight => {
+                line.push(end);
+                painter.line(line, stroke);
+                painter.circle(end, 5.0, self.palette().canvas, Stroke::new(2.2, stroke.color));
+            }
+            MessageOutcome::Delivered => {
+                let tip = end - direction * DOT_RADIUS;
+                let base = tip - direction * (7.0 + stroke.width * 1.4);
+                let wing = direction.rot90() * (2.6 + stroke.width * 0.8);
+                line.push(base);
+                painter.line(line, stroke);
+                painter.add(Shape::convex_polygon(
+                    vec![tip, base + wing, base - wing],
+                    stroke.color,
+                    Stroke::NONE,
+                ));
+            }
+            _ => {
+                line.push(end - direction * 5.0);
+                painter.line(line, stroke);
+                for arm in [vec2(5.0, 5.0), vec2(5.0, -5.0)] {
+                    painter.line_segment([end - arm, end + arm], Stroke::new(2.2, self.palette().text));
+                }
+            }
+        }
+    }
+
+    pub fn points(&self, ringed: [Option<EventId>; 2]) {
+        let (painter, palette) = (self.ui.painter(), self.palette());
+        for (point, position) in self.diagram.points.iter().zip(&self.layout.geometry.points) {
+            let position = *position + self.offset;
+            if point.lane.is_none() || !self.ui.clip_rect().expand(8.0).contains(position) {
+                continue;
+            }
+            if ringed.contains(&Some(point.event)) {
+                painter.circle_filled(position, 11.0, palette.act.gamma_multiply(0.35));
+            }
+            let (radius, colour) =
+                if point.is_violation { (5.5, palette.broken) } else { (DOT_RADIUS, palette.soft) };
+            painter.circle(position, radius, colour, Stroke::new(1.0, palette.canvas));
+        }
+    }
+
+    /// Paints the labels that are wholly in view.
+    pub fn labels(&self, actions: &mut Vec<UiAction>) {
+        let visible = self.ui.clip_rect().expand(0.5);
+        let is_visible = |label: &&Label| visible.contains_rect(label.rect.translate(self.offset));
+        for label in self.layout.labels.iter().filter(is_visible) {
+            if let Some(item) = label.leader {
+                let line = [item + self.offset, label.rect.clamp(item) + self.offset];
+                self.ui.painter().add(Shape::dashed_line(
+                    &line,
+                    Stroke::new(1.0, self.palette().faint),
+                    2.0,
+                    2.0,
+                ));
+            }
+        }
+        for (index, label) in self.layout.labels.iter().enumerate().filter(|(_, label)| is_visible(label)) {
+            self.label(index, label, actions);
+        }
+    }
+
+    fn label(&self, index: usize, label: &Label, actions: &mut Vec<UiAction>) {
+        let (painter, palette) = (self.ui.painter(), self.palette());
+        let rect = label.rect.translate(self.offset);
+        let mut colour = if label.is_violation { palette.broken } else { tint_colour(palette, label.tint) };
+        let mut left = rect.left();
+        if label.style == Style::Value {
+            let edge = if label.is_violation { palette.broken } else { palette.link };
+            painter.rect(rect, 5.0, palette.panel, Stroke::new(1.0, edge), StrokeKind::Inside);
+            colour = palette.text;
+            left += VALUE_PADDING.x;
+        } else if label.is_crossed {
+            painter.rect_filled(rect.expand2(vec2(1.5, 0.0)), 4.0, palette.canvas.gamma_multiply(0.88));
+        }
+
+        if let Some(position) = label.badge {
+            let mark = &self.marks[position];
+            if self.ui.rect_contains_pointer(rect) {
+                marks::light(self.ui.ctx(), mark.index);
+            }
+            let centre = rect.left_center() + vec2(BADGE_SIZE / 2.0, 0.0);
+            if marks::badge(self.ui, centre, mark, index).clicked() {
+                actions.extend(mark.moment.map(UiAction::Seek));
+            }
+            if label.tint == Tint::Plain || self.is_lit(position) {
+                colour = marks::colour(self.ui, mark.index);
+            }
+            left += BADGE_SIZE + BADGE_GAP;
+        }
+
+        let text = galley(self.ui, &label.text, label.style, label.wrap_width);
+        painter.galley(Pos2::new(left, rect.center().y - text.size().y / 2.0), text, colour);
+    }
+
+    /// The playhead's position along the lanes, if anything after it is drawn.
+    pub fn playhead(&self) -> Option<f32> {
+        let shown = self.playback.shown_event_count();
+        let reached = self.diagram.points.partition_point(|point| point.event < shown);
+        self.diagram.points.get(reached)?;
+        let last = reached.checked_sub(1).map(|last| self.diagram.points[last].column);
+        Some(last.map_or(2.0, |column| self.layout.geometry.columns[column] + 5.0))
+    }
+
+    /// Fades what comes after the playhead.
+    pub fn veil(&self, playhead: f32) {
+        let geometry = &self.layout.geometry;
+        let flow = geometry.flow;
+        let breadth = flow.across(geometry.size);
+        let later = flow.rect([playhead, flow.along(geometry.size)], [0.0, breadth]).translate(self.offset);
+        self.ui.painter().rect_filled(later, 0.0, self.palette().canvas.gamma_multiply(0.55));
+        let line = [self.pos(playhead, 0.0), self.pos(playhead, breadth)];
+        self.ui.painter().line_segment(line, Stroke::new(1.5, self.palette().act));
+    }
+}

@@ -1,0 +1,168 @@
+//! Finds what lasts a while: clients' operations, crashes, pauses, other faults and the spec's bars.
+
+use std::ops::Range;
+
+use sim::command::Command;
+use sim::ids::{ActorId, EventId};
+use sim::names::NameKind;
+use sim::timeline_data::{TimelineActorState, Value};
+use sim::trace::FactRecord;
+
+use super::replay::FaultPeriod;
+use super::{BarSpec, MessageDiagram, Period, PeriodKind, Source, Tint};
+
+/// How many of the latest operations are considered.
+const MAX_OPERATIONS: usize = 200;
+/// How many facts before the diagram are searched for the start of a bar.
+const MAX_EARLIER_FACTS: usize = 2_000;
+
+/// Adds the periods that overlap `events`.
+pub(super) fn add(source: &Source<'_>, events: &Range<EventId>, diagram: &mut MessageDiagram) {
+    let mut periods = operations(source, diagram);
+    for (lane, actor) in diagram.lanes.iter().map(|lane| lane.actor).enumerate() {
+        periods.extend(stops(source, lane, actor));
+    }
+    for bar in &source.spec.bars {
+        periods.extend(bars(source, diagram, bar));
+    }
+    for fault in &source.replay.faults {
+        periods.extend(fault_periods(diagram, fault));
+    }
+
+    let is_marked = |event: EventId| source.marked_events().any(|marked| marked == event);
+    periods.retain(|period| {
+        period.end.is_none_or(|end| end >= events.start) || period.start.is_some_and(is_marked)
+    });
+    periods.retain(|period| period.start < Some(events.end));
+    for period in &mut periods {
+        period.start = period.start.filter(|start| *start >= events.start || is_marked(*start));
+        period.end = period.end.filter(|end| *end < events.end);
+    }
+    diagram.periods = periods;
+}
+
+fn operations(source: &Source<'_>, diagram: &MessageDiagram) -> Vec<Period> {
+    let all = &source.trace.story.operations;
+    let invoked = &all[..all.partition_point(|operation| operation.invoked_by < source.window.end)];
+    let is_drawn = |event: EventId| {
+        diagram.arrows.iter().any(|arrow| arrow.sent_by == event || arrow.ended_by == Some(event))
+            || source.marked_events().any(|marked| marked == event)
+    };
+    invoked[invoked.len().saturating_sub(MAX_OPERATIONS)..]
+        .iter()
+        .filter(|operation| {
+            !source.is_limited()
+                || is_drawn(operation.invoked_by)
+                || operation.completed_by.is_some_and(is_drawn)
+        })
+        .filter_map(|operation| {
+            Some(Period {
+                kind: PeriodKind::Operation,
+                lane: diagram.lane_of(operation.client)?,
+                start: Some(operation.invoked_by),
+                end: operation.completed_by,
+                label: operation.label.to_string(),
+                tint: Tint::Actor(operation.client),
+            })
+        })
+        .collect()
+}
+
+/// The periods in which an actor is down or paused.
+fn stops(source: &Source<'_>, lane: usize, actor: ActorId) -> Vec<Period> {
+    let bands = source.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
+    let first = bands.partition_point(|band| band.event < source.window.start).saturating_sub(1);
+    let last = bands.partition_point(|band| band.event < source.window.end);
+    let period = |index: usize| {
+        let (kind, label) = match bands[index].state {
+            TimelineActorState::Down => (PeriodKind::Down, "down"),
+            TimelineActorState::Paused => (PeriodKind::Paused, "paused"),
+            TimelineActorState::Up | TimelineActorState::Role(_) => return None,
+        };
+        let end = bands.get(index + 1).map(|next| next.event);
+        Some(Period {
+            kind,
+            lane,
+            start: Some(bands[index].event),
+            end,
+            label: label.to_owned(),
+            tint: Tint::Plain,
+        })
+    };
+    (first..last).filter_map(period).collect()
+}
+
+/// The actors that `event` crashed or paused.
+pub(super) fn actors_stopped_by<'a>(
+    source: &Source<'a>,
+    event: EventId,
+) -> impl Iterator<Item = ActorId> + use<'a> {
+    let stopped = source.trace.story.lanes.iter().filter(move |lane| {
+        lane.bands.get(lane.bands.partition_point(|band| band.event < event)).is_some_and(|band| {
+            band.event == event && matches!(band.state, TimelineActorState::Down | TimelineActorState::Paused)
+        })
+    });
+    stopped.map(|lane| lane.actor)
+}
+
+fn bars(source: &Source<'_>, diagram: &MessageDiagram, bar: &BarSpec) -> Vec<Period> {
+    let facts = &source.trace.facts;
+    let is_called = |fact: &FactRecord<'_>, word: &str| {
+        source.trace.names().id_for_alias(NameKind::Fact, word) == fact.name
+    };
+    let first = facts.first_fact_index_from_event(source.window.start).saturating_sub(MAX_EARLIER_FACTS);
+    let mut periods: Vec<Period> = Vec::new();
+    for fact in facts.range(first..facts.first_fact_index_from_event(source.window.end)) {
+        let Some(lane) = diagram.lane_of(fact.actor) else { continue };
+        let starts = is_called(&fact, &bar.start);
+        if !starts && !bar.ends.iter().any(|end| is_called(&fact, end)) {
+            continue;
+        }
+
+        if let Some(open) = periods.iter_mut().rfind(|period| period.lane == lane) {
+            open.end.get_or_insert(fact.event);
+        }
+        if starts {
+            let owner = fact.values.iter().find_map(|value| match value {
+                Value::Actor(actor) => Some(*actor),
+                _ => None,
+            });
+            periods.push(Period {
+                kind: PeriodKind::Bar,
+                lane,
+                start: Some(fact.event),
+                end: None,
+                label: owner.map_or_else(|| bar.noun.clone(), |owner| format!("{owner}'s {}", bar.noun)),
+                tint: Tint::Actor(owner.unwrap_or(fact.actor)),
+            });
+        }
+    }
+    periods
+}
+
+fn fault_periods(diagram: &MessageDiagram, period: &FaultPeriod) -> Vec<Period> {
+    let FaultPeriod { fault, start, end } = period;
+    let at = |kind, lane, label| Period { kind, lane, start: *start, end: *end, label, tint: Tint::Plain };
+    if !matches!(fault.mend, Command::Mend(_)) {
+        // A fault of the whole network names no actors.
+        let lane = match fault.sides.first() {
+            Some(side) => side.iter().find_map(|actor| diagram.lane_of(*actor)),
+            None => (!diagram.lanes.is_empty()).then_some(0),
+        };
+        return lane.map(|lane| at(PeriodKind::Fault, lane, fault.text.clone())).into_iter().collect();
+    }
+
+    let side_of = |actor: ActorId| fault.sides.iter().position(|side| side.contains(&actor));
+    let sides: Vec<(usize, usize)> = diagram
+        .lanes
+        .iter()
+        .enumerate()
+        .filter_map(|(index, lane)| Some((index, side_of(lane.actor)?)))
+        .collect();
+    let borders: Vec<usize> =
+        sides.windows(2).filter(|pair| pair[0].1 != pair[1].1).map(|pair| pair[0].0).collect();
+    // A single line tells the whole truth only if it has every lane on its proper side.
+    let is_plain = borders.len() == 1 && sides.len() == diagram.lanes.len() && !fault.one_way;
+    let label = if is_plain { "partition".to_owned() } else { format!("partition {}", fault.text) };
+    borders.into_iter().map(|lane| at(PeriodKind::Partition, lane, label.clone())).collect()
+}

@@ -1,0 +1,195 @@
+//! Chooses the events to draw, says what is beside each, and puts them into columns.
+
+use std::ops::Range;
+
+use sim::ids::EventId;
+use sim::lab::InvariantMode;
+use sim::names::NameKind;
+use sim::ordered::{SortedMap, SortedSet};
+use sim::time::{Span, Time};
+use sim::timeline_data::{MessageOutcome, OperationOutcome};
+use sim::trace::EventKind;
+
+use super::spec::ValueSpec;
+use super::{Column, MessageDiagram, PeriodKind, Point, Source};
+
+/// Events on different lanes share a column if they are at most this far apart, unless one causes the other.
+const SIMULTANEOUS: Span = Span::millis(10);
+/// A wait is drawn as a break if it is this long, and several times as long as the fastest message.
+const MIN_BREAK: Span = Span::millis(120);
+const MIN_FLIGHTS_PER_BREAK: u64 = 3;
+/// How many of the latest events are drawn only for a value or a fact.
+const MAX_ANNOTATED_EVENTS: usize = 200;
+const MAX_VALUE_CHARS: usize = 60;
+const MAX_NOTE_CHARS: usize = 32;
+
+#[derive(Default)]
+pub(super) struct Annotation {
+    values: Vec<String>,
+    note: Option<String>,
+}
+
+pub(super) type Annotations = SortedMap<EventId, Annotation>;
+
+/// The chosen values and facts of each event that has any.
+pub(super) fn annotations(source: &Source<'_>) -> Annotations {
+    let (spec, facts, names) = (source.spec, &source.trace.facts, source.trace.names());
+    let mut annotations = Annotations::new();
+    if !spec.facts.is_empty() || spec.value.is_some() {
+        let first = facts.first_fact_index_from_event(source.window.start);
+        for fact in facts.range(first..facts.first_fact_index_from_event(source.window.end)) {
+            let is_called = |word: &str| names.id_for_alias(NameKind::Fact, word) == fact.name;
+            let is_labelled = spec.facts.iter().any(|word| is_called(word));
+            let values = spec.values().filter_map(|value| match value {
+                ValueSpec::Fact { id, index } if is_called(id) => {
+                    fact.values.get(index).map(ToString::to_string)
+                }
+                _ => None,
+            });
+            let values: Vec<String> = values.collect();
+            if (!is_labelled && values.is_empty()) || !spec.admits(&fact.subjects()) {
+                continue;
+            }
+
+            let annotation = annotations.entry(fact.event).or_default();
+            annotation.values.extend(values);
+            if is_labelled {
+                let is_short = fact.sentence.chars().count() <= MAX_NOTE_CHARS;
+                let title = || names.title(NameKind::Fact, fact.name).into_owned();
+                annotation.note = Some(if is_short { fact.sentence.to_string() } else { title() });
+            }
+        }
+    }
+
+    for (event, value) in &source.replay.changes {
+        annotations.entry(*event).or_default().values.push(value.clone());
+    }
+    annotations
+}
+
+/// Adds the points and the columns, once the arrows and the periods are known.
+pub(super) fn add(
+    source: &Source<'_>,
+    period: &Range<EventId>,
+    mut annotations: Annotations,
+    diagram: &mut MessageDiagram,
+) {
+    let trace = source.trace;
+    let lane_of = |event: EventId| diagram.lane_of(trace.event(event)?.actor?);
+    let is_command = |event: EventId| {
+        trace
+            .event(event)
+            .is_some_and(|record| matches!(record.kind, EventKind::Command(_) | EventKind::FaultEnded))
+    };
+
+    let arrow_ends: SortedSet<EventId> =
+        diagram.arrows.iter().flat_map(|arrow| [Some(arrow.sent_by), arrow.ended_by]).flatten().collect();
+    let mut events = arrow_ends.clone();
+    events.extend(diagram.periods.iter().flat_map(|period| [period.start, period.end]).flatten());
+    events.extend(source.marked_events().filter(|event| lane_of(*event).is_some() || is_command(*event)));
+    let annotated =
+        annotations.keys().rev().filter(|event| period.contains(*event) && lane_of(**event).is_some());
+    events.extend(annotated.take(MAX_ANNOTATED_EVENTS).copied());
+    note_operations(source, diagram, &arrow_ends, &mut annotations);
+
+    let mut points = Vec::new();
+    for event in events.iter().copied() {
+        let Some(record) = trace.event(event) else { continue };
+        let Annotation { values, mut note } = annotations.remove(&event).unwrap_or_default();
+        let is_edge = diagram.periods.iter().any(|period| [period.start, period.end].contains(&Some(event)));
+        if let (EventKind::Command(index), false) = (record.kind, is_edge) {
+            note = trace.story.marks.get(index as usize).map(|command| command.describe(trace.names()));
+        }
+        points.push(Point {
+            event,
+            at: record.at,
+            lane: lane_of(event),
+            column: 0,
+            values: values.iter().map(|value| shorten::to_fit(value, MAX_VALUE_CHARS)).collect(),
+            note: note.map(|note| shorten::to_fit(&note, 2 * MAX_NOTE_CHARS)),
+            is_violation: is_violation(source, event),
+        });
+    }
+
+    diagram.columns = assign_columns(source, diagram, &mut points, &is_command);
+    diagram.points = points;
+}
+
+/// Says how an operation began and ended, wherever no arrow does.
+fn note_operations(
+    source: &Source<'_>,
+    diagram: &MessageDiagram,
+    arrow_ends: &SortedSet<EventId>,
+    annotations: &mut Annotations,
+) {
+    let operations = &source.trace.story.operations;
+    for period in diagram.periods.iter().filter(|period| period.kind == PeriodKind::Operation) {
+        let mut note = |event: EventId, text: String| {
+            annotations.entry(event).or_default().note.get_or_insert(text);
+        };
+        if let Some(start) = period.start.filter(|start| !arrow_ends.contains(start)) {
+            note(start, period.label.clone());
+        }
+
+        let Some(end) = period.end else { continue };
+        let earlier = &operations[..operations.partition_point(|operation| operation.invoked_by <= end)];
+        let Some(operation) = earlier.iter().rfind(|operation| operation.completed_by == Some(end)) else {
+            continue;
+        };
+        match operation.outcome {
+            OperationOutcome::Unknown => note(end, "gives up".to_owned()),
+            OperationOutcome::Failed => note(end, "fails".to_owned()),
+            _ if !arrow_ends.contains(&end) => {
+                note(end, operation.result_text().unwrap_or_else(|| "ok".to_owned()))
+            }
+            _ => {}
+        }
+    }
+}
+
+fn is_violation(source: &Source<'_>, event: EventId) -> bool {
+    let violations = source.trace.violations.iter().filter(|violation| violation.event == event);
+    violations.filter_map(|violation| source.playback.lab().invariants().get(violation.invariant)).any(
+        |invariant| {
+            invariant.mode == InvariantMode::Always
+                && source.playback.violation_counts_as_failure(invariant.name, event)
+        },
+    )
+}
+
+/// A point's column depends only on the points before it, so a growing diagram keeps its columns.
+fn assign_columns(
+    source: &Source<'_>,
+    diagram: &MessageDiagram,
+    points: &mut [Point],
+    is_command: &dyn Fn(EventId) -> bool,
+) -> Vec<Column> {
+    let delivered = diagram.arrows.iter().filter(|arrow| arrow.fate == MessageOutcome::Delivered);
+    let flights = delivered.filter_map(|arrow| source.trace.story.arrow(arrow.message));
+    let fastest = flights.map(|flight| flight.ended.since(flight.sent)).min().unwrap_or(Span::ZERO);
+    let min_break = MIN_BREAK.max(Span(fastest.0.saturating_mul(MIN_FLIGHTS_PER_BREAK)));
+
+    let mut columns: Vec<Column> = Vec::new();
+    let mut busy_lanes = Vec::new();
+    let mut column_time = Time::ZERO;
+    let mut previous_time = None;
+    for point in points {
+        let shares_column = columns.last().is_some_and(|column| {
+            let ends_here = diagram.arrows.iter().find(|arrow| arrow.ended_by == Some(point.event));
+            point.at.since(column_time) <= SIMULTANEOUS
+                && is_command(point.event) == is_command(column.first_event)
+                && point.lane.is_none_or(|lane| !busy_lanes.contains(&lane))
+                && ends_here.is_none_or(|arrow| arrow.sent_by < column.first_event)
+        });
+        if !shares_column {
+            let wait = previous_time.map(|time| point.at.since(time)).filter(|wait| *wait >= min_break);
+            columns.push(Column { first_event: point.event, wait });
+            busy_lanes.clear();
+            column_time = point.at;
+        }
+        busy_lanes.extend(point.lane);
+        previous_time = Some(point.at);
+        point.column = columns.len() - 1;
+    }
+    columns
+}

@@ -1,0 +1,193 @@
+//! Collects by replay what the trace does not record: the contents of messages, the values of fields and the faults in force.
+
+use sim::command::Command;
+use sim::ids::{ActorId, EventId, MessageId};
+use sim::kit::join_as_prose_list;
+use sim::names::NameKind;
+use sim::ordered::{SortedMap, SortedSet};
+use sim::subject::{MessageContents, Subject};
+use sim::trace::{EventKind, Trace};
+use sim::view::ActiveFault;
+
+use super::spec::{ValueSpec, values_named};
+use super::{Colouring, DiagramSpec, Source};
+use crate::Playback;
+use crate::debug::Replay;
+
+pub(super) struct Observer {
+    replay: Replay,
+    /// The first message that was sent during the replay.
+    first_sent: MessageId,
+    /// The messages that were in flight at the start.
+    carried_over: Vec<MessageId>,
+    pub contents: SortedMap<MessageId, MessageContents>,
+    pub held: SortedSet<MessageId>,
+    pub faults: Vec<FaultPeriod>,
+    fields: Vec<String>,
+    /// The chosen fields of each actor at the start.
+    pub first_values: SortedMap<ActorId, Vec<String>>,
+    values: SortedMap<ActorId, Vec<String>>,
+    pub changes: Vec<(EventId, String)>,
+    /// The IDs of all fields that have been seen.
+    known_fields: SortedSet<&'static str>,
+}
+
+pub(super) struct FaultPeriod {
+    pub fault: ActiveFault,
+    pub start: Option<EventId>,
+    pub end: Option<EventId>,
+}
+
+impl Observer {
+    pub fn new(playback: &Playback, spec: &DiagramSpec, start: EventId) -> Self {
+        let replay = Replay::before(playback, start);
+        let in_flight = replay.simulation.messages_since(MessageId(0));
+        let contents: SortedMap<_, _> = in_flight.into_iter().map(|message| (message.id, message)).collect();
+        let names = playback.trace().names();
+        let fields = spec.values().filter_map(|value| match value {
+            ValueSpec::Field(field) => Some(names.id_for_alias(NameKind::Field, field).to_owned()),
+            ValueSpec::Fact { .. } => None,
+        });
+        let mut observer = Self {
+            first_sent: replay.simulation.messages(),
+            carried_over: contents.keys().copied().collect(),
+            replay,
+            contents,
+            held: SortedSet::new(),
+            faults: Vec::new(),
+            fields: fields.collect(),
+            first_values: SortedMap::new(),
+            values: SortedMap::new(),
+            changes: Vec::new(),
+            known_fields: SortedSet::new(),
+        };
+
+        observer.observe_faults(None);
+        for lane in &playback.timeline().lanes {
+            let values = observer.read_fields(lane.actor);
+            observer.values.insert(lane.actor, values);
+        }
+        observer.first_values = observer.values.clone();
+        observer
+    }
+
+    /// Every message that was in flight at some time during the replay, in order.
+    pub fn messages(&self) -> impl Iterator<Item = MessageId> {
+        self.carried_over().chain((self.first_sent.0..self.replay.simulation.messages().0).map(MessageId))
+    }
+
+    pub fn carried_over(&self) -> impl Iterator<Item = MessageId> {
+        self.carried_over.iter().copied()
+    }
+
+    pub fn advance_to(&mut self, trace: &Trace, end: EventId) {
+        while self.replay.simulation.events() < end {
+            let event = self.replay.simulation.events();
+            let may_change_faults = trace.event(event).is_some_and(|record| match record.kind {
+                EventKind::Command(index) => {
+                    !trace.story.marks.get(index as usize).is_some_and(|command| command.is_client_request())
+                }
+                kind => kind == EventKind::FaultEnded,
+            });
+            if may_change_faults {
+                // The command may release them.
+                let flights = self.replay.simulation.view().flights;
+                self.held.extend(flights.iter().filter(|flight| flight.held).map(|flight| flight.id));
+            }
+
+            let next_message = self.replay.simulation.messages();
+            if self.replay.step() == 0 {
+                return;
+            }
+
+            if self.replay.simulation.messages() > next_message {
+                for message in self.replay.simulation.messages_since(next_message) {
+                    self.contents.insert(message.id, message);
+                }
+            }
+            if may_change_faults {
+                self.observe_faults(Some(event));
+            }
+            for event in (event.0..self.replay.simulation.events().0).map(EventId) {
+                if let Some(actor) = trace.event(event).and_then(|record| record.actor) {
+                    self.observe_fields(actor, event);
+                }
+            }
+        }
+    }
+
+    fn observe_faults(&mut self, event: Option<EventId>) {
+        let mut faults = self.replay.simulation.view().broken;
+        // The trace has the crashes and pauses, and a dropped message is drawn as a loss.
+        faults.retain(|fault| {
+            !fault.pothole
+                && !matches!(fault.mend, Command::Restart(_) | Command::Resume(_) | Command::DropNext { .. })
+        });
+
+        for period in self.faults.iter_mut().filter(|period| period.end.is_none()) {
+            match faults.iter().position(|fault| *fault == period.fault) {
+                Some(index) => drop(faults.remove(index)),
+                None => period.end = event,
+            }
+        }
+        self.faults.extend(faults.into_iter().map(|fault| FaultPeriod { fault, start: event, end: None }));
+    }
+
+    /// The value of each chosen field, which is empty if the actor does not have it.
+    fn read_fields(&mut self, actor: ActorId) -> Vec<String> {
+        if self.fields.is_empty() {
+            return Vec::new();
+        }
+        let fields = self.replay.simulation.actor_view(actor).map(|view| view.fields).unwrap_or_default();
+        self.known_fields.extend(fields.iter().map(|field| field.id));
+        let value = |id: &String| fields.iter().find(|field| field.id == id).map(|field| field.value.clone());
+        self.fields.iter().map(|id| value(id).unwrap_or_default()).collect()
+    }
+
+    fn observe_fields(&mut self, actor: ActorId, event: EventId) {
+        let values = self.read_fields(actor);
+        let previous = self.values.entry(actor).or_default();
+        for (index, value) in values.iter().enumerate() {
+            if !value.is_empty() && previous.get(index) != Some(value) {
+                self.changes.push((event, value.clone()));
+            }
+        }
+        *previous = values;
+    }
+
+    /// See [`super::MessageDiagram::unknown_names`].
+    pub fn unknown_names(&self, source: &Source<'_>) -> Vec<String> {
+        let mut errors = Vec::new();
+        for field in self.fields.iter().filter(|field| !self.known_fields.contains(field.as_str())) {
+            let known = join_as_prose_list(self.known_fields.iter());
+            errors.push(format!("no actor has a field called “{field}”. The fields are {known}"));
+        }
+
+        // A diagram that is still empty has nothing to compare with.
+        if self.contents.is_empty() {
+            return errors;
+        }
+        let subjects = source.spec.subjects.iter().map(|(name, value)| (name, value.as_str()));
+        let colour = match &source.spec.colouring {
+            Colouring::Subject(name) => Some((name, "0")),
+            _ => None,
+        };
+        for (name, value) in subjects.chain(colour) {
+            let has_it =
+                |message: &MessageContents| values_named(&message.subjects, name, value).next().is_some();
+            if !self.contents.values().any(has_it) {
+                let all = self.contents.values().flat_map(|message| &message.subjects);
+                let known: SortedSet<String> = all
+                    .filter_map(|subject| match subject {
+                        Subject::Id { kind, .. } => Some(kind.to_lowercase()),
+                        _ => None,
+                    })
+                    .collect();
+                let known =
+                    if known.is_empty() { "none".to_owned() } else { join_as_prose_list(known.iter()) };
+                errors.push(format!("no message has a subject called “{name}”. These messages have {known}"));
+            }
+        }
+        errors
+    }
+}

@@ -1,0 +1,81 @@
+//! Accounts for every message in a diagram's period.
+
+use sim::kit::{join_as_prose_list, pluralize};
+use sim::ordered::SortedMap;
+
+/// The drawn, folded and hidden messages add up to the total.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Tally {
+    /// The messages that were in flight at any time in the period.
+    pub total: u64,
+    pub drawn: u64,
+    pub folded: u64,
+    pub hidden: SortedMap<HiddenReason, u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum HiddenReason {
+    /// Its sender or its receiver has no lane.
+    OtherActors,
+    OtherKinds,
+    OtherSubjects,
+    Routine,
+    ToItself,
+    /// The marks do not need it.
+    Unmarked,
+    /// It was sent before the part that there is room for.
+    Earlier,
+    Later,
+}
+
+impl HiddenReason {
+    /// The words that follow a number of messages.
+    fn phrase(self) -> &'static str {
+        match self {
+            Self::OtherActors => "with other actors",
+            Self::OtherKinds => "of other kinds",
+            Self::OtherSubjects => "on other subjects",
+            Self::Routine => "routine",
+            Self::ToItself => "from a node to itself",
+            Self::Unmarked => "away from the marks",
+            Self::Earlier => "earlier",
+            Self::Later => "later",
+        }
+    }
+}
+
+impl Tally {
+    pub(super) fn hide(&mut self, reason: HiddenReason, count: u64) {
+        if count > 0 {
+            *self.hidden.entry(reason).or_default() += count;
+        }
+    }
+
+    /// Adds messages that were never looked at.
+    pub(super) fn leave_out(&mut self, reason: HiddenReason, count: u64) {
+        self.total += count;
+        self.hide(reason, count);
+    }
+
+    pub fn hidden_count(&self) -> u64 {
+        self.hidden.values().sum()
+    }
+
+    /// Says what is not drawn, with or without the reasons. It is empty if everything is drawn.
+    pub fn describe(&self, gives_reasons: bool) -> String {
+        let are = |count: u64, noun: &str| {
+            format!("{} {}", pluralize(count, noun), if count == 1 { "is" } else { "are" })
+        };
+        let mut sentences = Vec::new();
+        if self.folded > 0 {
+            sentences.push(format!("{} folded.", are(self.folded, "repeat")));
+        }
+        if self.hidden_count() > 0 {
+            let reasons = self.hidden.iter().map(|(reason, count)| format!("{count} {}", reason.phrase()));
+            let reasons =
+                if gives_reasons { format!(": {}", join_as_prose_list(reasons)) } else { String::new() };
+            sentences.push(format!("{} hidden{reasons}.", are(self.hidden_count(), "message")));
+        }
+        sentences.join(" ")
+    }
+}
