@@ -122,6 +122,11 @@ macro_rules! conformance {
         }
 
         #[test]
+        fn panels_have_ids_and_their_arrows_are_traced_messages() {
+            $crate::conformance::panels::check_panels(&$lab);
+        }
+
+        #[test]
         fn guarantees_hold_with_extreme_settings() {
             $crate::conformance::assert_extreme_settings_safe(&$lab);
         }

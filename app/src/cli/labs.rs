@@ -2,13 +2,14 @@
 
 mod text;
 
-use ::run::{Run, api};
+use ::run::{Playback, Run, api};
 use console::{CliError, Console, Table};
 use lessons::condition::{ObservedProtocolNames, collect_names_from_sample_runs};
 use serde_json::{Value, json};
 use sim::names::{Name, NameKind};
 use sim::rules::{PseudocodeLine, Rule, RuleCard};
-use sim::{Lab, Parameters};
+use sim::whiteboard::Panel;
+use sim::{Lab, Parameters, RunPosition, Time};
 
 use super::{EXIT_OK, run_spec};
 
@@ -75,15 +76,24 @@ fn trace_ids_from_sample_runs(lab: &'static dyn Lab) -> ObservedProtocolNames {
 pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_>) -> Result<u8, CliError> {
     let lab = run_spec::find_lab(id)?;
     let observed = trace_ids_from_sample_runs(lab);
+    let panels = sample_panels(lab);
     if json {
-        out.print_json(&lab_json(lab, &observed))?;
+        out.print_json(&lab_json(lab, &observed, &panels))?;
     } else {
-        out.print_line(&text::format_lab(lab, &observed))?;
+        out.print_line(&text::format_lab(lab, &observed, &panels))?;
     }
     Ok(EXIT_OK)
 }
 
-fn lab_json(lab: &dyn Lab, observed: &ObservedProtocolNames) -> Value {
+/// The panels that a scene can show with the lab's default settings, a second into a run.
+fn sample_panels(lab: &'static dyn Lab) -> Vec<Panel> {
+    let mut playback = Playback::new(Run::new(lab));
+    playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
+    while playback.advance_seek_and_checks(100_000) != ::run::PlaybackProgress::Done {}
+    playback.panels()
+}
+
+fn lab_json(lab: &dyn Lab, observed: &ObservedProtocolNames, panels: &[Panel]) -> Value {
     let mut document = api::lab_to_json(lab);
     for (key, ids) in
         [("facts", &observed.facts), ("messages", &observed.messages), ("fields", &observed.fields)]
@@ -99,6 +109,11 @@ fn lab_json(lab: &dyn Lab, observed: &ObservedProtocolNames) -> Value {
         }
     }
     document["names"] = entries.into();
+    let panel_json = |panel: &Panel| {
+        let subjects: Value = panel.subjects.iter().map(|(name, _)| *name).collect();
+        json!({ "id": panel.id, "title": panel.title, "subjects": subjects })
+    };
+    document["panels"] = panels.iter().map(panel_json).collect();
     let card = protocol_rule_summary(lab);
     document["rules"] = card.rules.iter().map(rule_json).collect();
     document["differences"] = card.differences_from_real_system.into();

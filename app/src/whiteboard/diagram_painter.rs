@@ -66,6 +66,8 @@ pub(super) struct DiagramPainter<'p, 'a> {
     /// The factor by which the diagram is enlarged. Text is set at its final size and position, so that it stays sharp. All other
     /// shapes and all rectangles are scaled after drawing.
     pub zoom: f32,
+    /// Whether the diagram is a scene's figure, in which a mark may point at any one item.
+    pub is_figure: bool,
     /// The rectangles of the text drawn so far.
     pub text_rects: Vec<Rect>,
     /// The areas that labels must not overlap in addition to `text_rects`, such as bars, dots and graph cards.
@@ -79,6 +81,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         Self {
             painter,
             zoom: 1.0,
+            is_figure: false,
             text_rects: Vec::new(),
             label_obstacles: Vec::new(),
             interactive_item_rects: Vec::new(),
@@ -224,9 +227,9 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             self.painter.hatch_rect(rect, palette.hairline);
         }
         match style {
-            ItemStyle::PendingSeriesColour(_) => {
-                self.painter.stroke_dashed_rect(rect, Stroke::new(2.0, colour))
-            }
+            ItemStyle::PendingSeriesColour(_) => self
+                .painter
+                .stroke_dashed_rect(rect, Stroke::new(if self.is_figure { 1.0 } else { 2.0 }, colour)),
             ItemStyle::Pending => self.painter.stroke_dashed_rect(rect, Stroke::new(1.0, colour)),
             ItemStyle::Violation => self.painter.stroke_rect(rect, 2, Stroke::new(2.0, colour)),
             _ => self.painter.stroke_rect(rect, 2, Stroke::new(1.0, colour)),
@@ -242,7 +245,9 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
     /// Like [`DiagramPainter::draw_labelled_box`], but not interactive, and with the label's second line only if `has_caption`
     /// is set.
     pub fn draw_cell(&mut self, rect: Rect, item: &'a DiagramItem, has_caption: bool) {
-        self.draw_box(rect, item.style);
+        if !item.is_bare {
+            self.draw_box(rect, item.style);
+        }
         self.draw_cell_label(rect, item, has_caption);
     }
 

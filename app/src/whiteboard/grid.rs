@@ -57,8 +57,11 @@ fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> Gr
     let (count, widest) =
         (widths.len().max(1) as f32, widths.iter().copied().fold(COLUMN_WIDTH_RANGE[0], f32::max));
     let (mean, room) = (widths.iter().sum::<f32>() / count, (width - row_heading_width - 2.0) / count);
-    let is_uneven =
-        grid.focused_column.is_none() && widths.len() > 1 && (mean.ceil()..widest).contains(&room);
+    // A column of remarks should not make the boxes beside it as wide as itself.
+    let has_remarks = grid.column_headings.last().is_some_and(String::is_empty) && pen.is_figure;
+    let is_uneven = grid.focused_column.is_none()
+        && widths.len() > 1
+        && (has_remarks && mean.ceil() <= room || (mean.ceil()..widest).contains(&room));
     GridDimensions {
         row_heading_width,
         column_width: if is_uneven { mean.ceil() } else { widest },
@@ -196,7 +199,7 @@ fn draw_band<'a>(
                 cell_at(*other).zip(cell).is_some_and(|(a, b)| (&a.text, a.style) == (&b.text, b.style))
             };
             let equal = (index..visible_range.end).take_while(is_equal).count();
-            let end = index + if equal >= MIN_MERGED_CELLS && !is_log { equal } else { 1 };
+            let end = index + if equal >= MIN_MERGED_CELLS && !is_log && !pen.is_figure { equal } else { 1 };
             if let Some(cell) = cell {
                 pen.draw_cell(place(index..end), cell, !repeats);
             }

@@ -126,14 +126,27 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
     for arrow in
         lanes.arrows.iter().filter(|arrow| arrow.to.1 >= lanes.start_time && arrow.from.1 <= lanes.end_time)
     {
-        let end = |(lane, time): (usize, Time)| Some(pos2(x(time), *anchors.get(lane)?));
+        let end =
+            |(lane, time): (usize, Time)| Some(pos2(scale.value_to_x(time.seconds()), *anchors.get(lane)?));
         let (Some(from), Some(mut to)) = (end(arrow.from), end(arrow.to)) else { continue };
         if arrow.item.style == ItemStyle::Pending && arrow.from.0 != arrow.to.0 {
             // A message in flight stops half a lane short of its receiver, or it would seem to have arrived.
             to.y -= (to.y - from.y) / (2 * arrow.from.0.abs_diff(arrow.to.0)) as f32;
         }
-        pen.draw_arrow([from, to], arrow.item.style);
-        pen.label_obstacles.push(arrowhead_bounds(from, to));
+        let [from, to] = clip_line([from, to], across);
+        if arrow.item.is_bare {
+            let colour = pen.line_colour(arrow.item.style).gamma_multiply(0.55);
+            pen.painter.shapes.push(Shape::line_segment([from, to], (4.0, colour)));
+        } else if arrow.to.1 > lanes.end_time {
+            pen.draw_line([from, to], arrow.item.style);
+        } else {
+            pen.draw_arrow([from, to], arrow.item.style);
+            pen.label_obstacles.push(arrowhead_bounds(from, to));
+        }
+        if pen.is_figure {
+            pen.interactive_item_rects
+                .push((Rect::from_center_size(from.lerp(to, 0.5), vec2(12.0, 12.0)), &arrow.item));
+        }
         let along = [0.5, 0.3, 0.7].map(|share| {
             label_positions_beside(Rect::from_center_size(from.lerp(to, share), vec2(2.0, 0.0)))
         });
@@ -150,6 +163,14 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         }
     }
     draw_time_axis(pen, &scale, y);
+}
+
+/// Cuts off the parts of a line outside `across`. Moving its ends to the edges instead would show a wrong time of arrival.
+fn clip_line([from, to]: [Pos2; 2], across: Rangef) -> [Pos2; 2] {
+    [from, to].map(|end| match end.x.within(across.min, across.max) {
+        x if x == end.x || from.x == to.x => pos2(x, end.y),
+        x => from.lerp(to, (x - from.x) / (to.x - from.x)),
+    })
 }
 
 /// The area that a label must leave free for the head of an arrow to be visible.
@@ -225,5 +246,16 @@ fn draw_time_axis(pen: &mut DiagramPainter<'_, '_>, scale: &AxisScale, y: f32) {
         let anchor = if x > scale.across.max - 20.0 { Align2::RIGHT_TOP } else { Align2::CENTER_TOP };
         let text = format!("{} s", (tick * 1e6).round() / 1e6);
         pen.draw_text(pos2(x, y + 3.0), anchor, diagram_painter::small_font(), &text, palette.faint, 60.0);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_arrow_that_leaves_the_period_does_not_reach_its_lane() {
+        let clipped = clip_line([pos2(50.0, 0.0), pos2(150.0, 40.0)], Rangef::new(0.0, 100.0));
+        assert_eq!(clipped, [pos2(50.0, 0.0), pos2(100.0, 20.0)]);
     }
 }

@@ -5,24 +5,29 @@
 
 mod chart;
 mod diagram_painter;
+mod freshness;
 mod graph;
 mod grid;
 mod lanes;
+mod mark_layout;
 mod meters;
 mod panel_layout;
+mod panel_view;
 mod pointer;
 mod selection;
+mod token_ring;
 pub(crate) mod views;
 
 use eframe::egui::{Pos2, Rect, Role, ScrollArea, Sense, Ui, UiBuilder, Vec2, WidgetInfo, vec2};
 use run::Playback;
-use sim::RunPosition;
 
 use crate::action::{OVERVIEW_TAB_ID, PictureId, Selection, UiAction};
 use crate::canvas::labels::LabelCache;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme;
+use freshness::Freshness;
 use panel_layout::{CachedShapeLayer, LaidOutPanel, LayoutOptions, OmittedCaptions};
+pub(crate) use panel_view::PanelView;
 use pointer::WhiteboardInteraction;
 use views::LabViewLayout as _;
 
@@ -30,8 +35,6 @@ use views::LabViewLayout as _;
 pub const PREFERRED_WHITEBOARD_HEIGHT: f32 = 330.0;
 /// The horizontal and vertical margin, in points, between the Overview tab's edges and its panels of diagrams.
 const PANELS_MARGIN: Vec2 = vec2(16.0, 4.0);
-/// The minimum time between two layouts of the Overview tab's diagrams while playback is moving.
-const REDRAW_INTERVAL_SECONDS: f64 = 0.14;
 
 /// A second panel is shown only if the view has this much area, in square points, for each word in the two panels.
 const MIN_AREA_PER_WORD: f32 = 4_700.0;
@@ -44,21 +47,6 @@ struct DiagramSizeHint {
     /// The width at which the diagram looks best. The more it exceeds the minimum width, the larger the diagram's share of the
     /// spare width in its row.
     preferred_width: f32,
-}
-
-/// The inputs that invalidate the cached layout of the Overview tab's diagrams when they change. The playback position also does,
-/// but is tracked separately.
-#[derive(PartialEq)]
-struct LayoutCacheKey {
-    view_size: Vec2,
-    pixels_per_point: f32,
-    is_dark_theme: bool,
-    /// The value of [`Playback::trace_version`], which changes when the run is replaced, edited or branched.
-    history_revision: u64,
-    /// The number of guarantees known to be violated. It can change while playback is paused, because a checker may reach its
-    /// verdict late.
-    violation_count: usize,
-    presentation: Presentation,
 }
 
 /// Which parts of the whiteboard are shown.
@@ -98,14 +86,9 @@ pub struct OverviewTab {
     panels: Vec<LaidOutPanel>,
     /// The size of the whole laid-out whiteboard, in points. It may be taller than the tab.
     whiteboard_size: Vec2,
-    /// The conditions under which the cached panels were laid out, or `None` before the first layout. Holds the cache key, then
-    /// the playback position with a hash of the events up to it, then egui's clock time in seconds.
-    last_layout_stamp: Option<(LayoutCacheKey, (RunPosition, u64), f64)>,
-    /// The playback position in the previous frame, and a hash of the run's events up to it. A change in either means that
-    /// playback is moving.
-    previous_frame_run_position: Option<(RunPosition, u64)>,
-    /// The font atlas's fill ratio in the last frame. If it drops, the atlas was rebuilt and cached text shapes are invalid.
-    font_atlas_fill_ratio: f32,
+    freshness: Freshness,
+    /// The presentation that the cached panels were laid out for.
+    laid_out_presentation: Presentation,
 }
 
 impl OverviewTab {
@@ -157,42 +140,19 @@ impl OverviewTab {
         actions
     }
 
-    /// Lays out the whiteboard again if its cached layout is out of date. During playback, this happens at most once per
-    /// `REDRAW_INTERVAL_SECONDS`.
     fn relayout_if_stale(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2, has_header: bool) {
-        let cache_key = LayoutCacheKey {
-            view_size,
-            pixels_per_point: ui.pixels_per_point(),
-            is_dark_theme: theme::palette(ui).dark,
-            history_revision: playback.trace_version(),
-            violation_count: playback
-                .guarantee_statuses()
-                .iter()
-                .filter(|promise| promise.broken.is_some())
-                .count(),
-            presentation: self.presentation,
-        };
-        let (shown, now) = ((playback.shown_moment(), playback.trace_digest()), ui.input(|input| input.time));
-        let is_moving = self.previous_frame_run_position.replace(shown) != Some(shown);
-        let fill = ui.fonts(|fonts| fonts.font_atlas_fill_ratio());
-        let is_atlas_new = fill < std::mem::replace(&mut self.font_atlas_fill_ratio, fill);
-        match self.last_layout_stamp.as_ref().filter(|(before, ..)| *before == cache_key && !is_atlas_new) {
-            Some((_, moment, _)) if *moment == shown => {}
-            Some((.., at)) if is_moving && now - at < REDRAW_INTERVAL_SECONDS => ui.ctx().request_repaint(),
-            _ => {
-                self.lay_out(ui, playback, view_size, has_header);
-                self.last_layout_stamp = Some((cache_key, shown, now));
-            }
+        let is_same_size = self.freshness.view_size() == Some(view_size);
+        let is_changed =
+            std::mem::replace(&mut self.laid_out_presentation, self.presentation) != self.presentation;
+        if !self.freshness.renew(ui, playback, view_size, is_changed) {
+            return;
         }
-    }
 
-    fn lay_out(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2, has_header: bool) {
         let all = playback.overview_diagrams().map_or(&[][..], |whiteboard| &whiteboard.panels);
         let Presentation { has_one_panel, hides_violation_notes, .. } = self.presentation;
         let (first, mut panels) = selection::panels_to_show(all, self.presentation);
         // While a run plays, a picture may shrink or lose its second panel, but never the reverse, so that it does not flicker.
-        let is_continued = std::mem::replace(&mut self.shown_panel, first) == first
-            && self.last_layout_stamp.as_ref().is_some_and(|(before, ..)| before.view_size == view_size);
+        let is_continued = std::mem::replace(&mut self.shown_panel, first) == first && is_same_size;
         let max_zooms: Vec<f32> = self.panels.iter().filter(|_| is_continued).map(|it| it.zoom).collect();
         if has_one_panel && (max_zooms.len() == 1 || !has_header) {
             panels.truncate(1);

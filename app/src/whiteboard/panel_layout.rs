@@ -14,7 +14,7 @@ use sim::view::HashRingView;
 use sim::whiteboard::{Diagram, DiagramItem, GraphLayout, ItemStyle, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
-use super::{DiagramSizeHint, chart, graph, grid, lanes, meters, pointer};
+use super::{DiagramSizeHint, chart, graph, grid, lanes, meters, pointer, token_ring};
 use crate::canvas::labels::LabelCache;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, FontWeight, TextSize};
@@ -272,7 +272,7 @@ fn lay_out_panel<'a>(
 
 /// Scales all shapes except text by `zoom` and turns them into a single mesh, so that frames do not tessellate them again. The
 /// text goes on top.
-fn merge_non_text_into_mesh(painter: &Painter, shapes: Vec<Shape>, zoom: f32) -> Vec<Shape> {
+pub(super) fn merge_non_text_into_mesh(painter: &Painter, shapes: Vec<Shape>, zoom: f32) -> Vec<Shape> {
     let options = TessellationOptions {
         coarse_tessellation_culling: false,
         ..painter.ctx().tessellation_options(|it| *it)
@@ -293,7 +293,11 @@ fn merge_non_text_into_mesh(painter: &Painter, shapes: Vec<Shape>, zoom: f32) ->
     texts
 }
 
-fn diagram_size_hint(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, width: f32) -> DiagramSizeHint {
+pub(super) fn diagram_size_hint(
+    pen: &mut DiagramPainter<'_, '_>,
+    diagram: &Diagram,
+    width: f32,
+) -> DiagramSizeHint {
     match diagram {
         Diagram::Grid(grid) => grid::size_hint(pen, grid, width),
         Diagram::Lanes(lanes) => lanes::size_hint(pen, lanes, width),
@@ -303,27 +307,34 @@ fn diagram_size_hint(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, width:
             min_size: vec2(340.0, views::ring::preferred_height(ring)),
             preferred_width: 420.0,
         },
+        Diagram::TokenRing(_) => token_ring::SIZE_HINT,
         _ => chart::CHART_SIZE_HINT,
     }
 }
 
-fn draw_diagram<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, diagram: &'a Diagram) {
+pub(super) fn draw_diagram<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, diagram: &'a Diagram) {
     match diagram {
         Diagram::Grid(grid) => grid::draw_grid(pen, rect, grid),
         Diagram::Lanes(lanes) => lanes::draw_lanes(pen, rect, lanes),
         Diagram::Graph(graph) => graph::draw_graph(pen, rect, graph),
         Diagram::Chart(chart) => chart::draw_chart(pen, rect, chart),
         Diagram::MeterBars(meters) => meters::draw_meters(pen, rect, meters),
+        // The first lesson has no ring.
+        Diagram::TokenRing(ring) => run::on_demand::call(|| token_ring::draw(pen, rect, ring)),
         _ => {}
     }
 }
 
 /// A panel's description for screen readers: its notes, and the labels in its diagram. A grid is read by row, with the columns' names.
-fn accessible_description(panel: &Panel) -> String {
+pub(super) fn accessible_description(panel: &Panel) -> String {
     const MAX_SCREEN_READER_ITEMS: usize = 60;
     let label = |item: &DiagramItem| (!item.text.is_empty()).then(|| pointer::single_line_label(item));
     let mut parts: Vec<String> = panel.notes.iter().filter_map(label).collect();
-    if let sim::whiteboard::Diagram::Grid(grid) = &panel.diagram {
+    if let Diagram::TokenRing(ring) = &panel.diagram {
+        parts.extend(label(&ring.summary));
+        let keys = ring.keys.iter().take(MAX_SCREEN_READER_ITEMS);
+        parts.extend(keys.map(|key| key.item.tooltip.clone()).filter(|sentence| !sentence.is_empty()));
+    } else if let sim::whiteboard::Diagram::Grid(grid) = &panel.diagram {
         // Each row gets the same share, and keeps its last cells, which in a log are the newest.
         let share = (MAX_SCREEN_READER_ITEMS / grid.rows.len().max(1)).max(1);
         parts.extend(grid.column_markers.iter().filter_map(|(_, marker)| label(marker)));

@@ -71,7 +71,13 @@ fn draw_and_check_whiteboard(playback: &mut Playback, time: Time) -> Whiteboard 
     let picture = playback.overview_diagrams().expect("the lab has no whiteboard").clone();
     let context = || playback.run().to_text(Some(playback.shown_moment()), None);
     assert!((1..=4).contains(&picture.panels.len()), "{} panels\n{}", picture.panels.len(), context());
-    assert!(picture.items().len() <= MAX_WHITEBOARD_ITEMS, "{} items\n{}", picture.items().len(), context());
+    // A ring with many tokens draws them as mere arcs.
+    let tokens = picture.panels.iter().map(|panel| match &panel.diagram {
+        Diagram::TokenRing(ring) => ring.tokens.len(),
+        _ => 0,
+    });
+    let items = picture.items().len() - tokens.sum::<usize>();
+    assert!(items <= MAX_WHITEBOARD_ITEMS, "{items} items\n{}", context());
     for panel in &picture.panels {
         assert!(!panel.title.is_empty() && is_well_formed(&panel.diagram), "{panel:#?}\n{}", context());
     }

@@ -178,7 +178,7 @@ impl RequestTimeline {
         let mut lanes = Swimlanes { lanes, ..Swimlanes::new(self.shown_period) };
         past.add_partition_bars(&mut lanes);
         let note = self.anomaly_caption.clone().or_else(|| describe_shown_violation(past));
-        Panel::new(title, Diagram::Lanes(lanes)).with_violation_note(note)
+        Panel::new(title, Diagram::Lanes(lanes)).with_id("requests").with_violation_note(note)
     }
 }
 

@@ -39,6 +39,10 @@ pub struct CompletedAt(pub u64);
 pub struct MessageContents {
     /// The message's ID.
     pub id: MessageId,
+    /// Its [label](crate::protocol::Message::label), such as `add milk`.
+    pub label: String,
+    /// A hash of its contents.
+    pub digest: u64,
     /// What it is about.
     pub subjects: Vec<Subject>,
     /// Its body as JSON, if it is a program's message.

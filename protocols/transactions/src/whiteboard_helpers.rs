@@ -119,24 +119,16 @@ impl<'a> SequenceDiagram<'a> {
             self.actor_activity_times.last().filter(|_| !is_transaction_running).map_or(now, |(at, _)| *at);
         let (mut from, mut to) = (first, last);
         let period = (Time(first.0.saturating_sub(Span::millis(500).0)), last + Span::millis(200));
-        for (message, kind) in past.messages(period) {
-            let (Some(sender), Some(receiver)) = (self.lane_index(message.from), self.lane_index(message.to))
-            else {
-                continue;
-            };
-            let Some(arrow_label) =
-                arrow_label(kind).filter(|_| self.is_message_part_of_transaction(&message))
-            else {
-                continue;
-            };
-            let (text, style, ended) = match message.end {
-                MessageOutcome::Delivered => (arrow_label.to_owned(), ItemStyle::Plain, message.ended),
-                MessageOutcome::InFlight => (arrow_label.to_owned(), ItemStyle::Pending, past.now()),
-                _ => (format!("{arrow_label} lost"), ItemStyle::Down, message.ended),
-            };
-            (from, to) = (from.min(message.sent), to.max(ended.min(period.1)));
-            let item = DiagramItem::new(&text, style);
-            self.add_arrow(LaneArrow { from: (sender, message.sent), to: (receiver, ended), item });
+        for (id, message, kind) in past.messages_with_ids(period) {
+            let has_lanes = [message.from, message.to].iter().all(|actor| self.lane_actors.contains(actor));
+            let label =
+                arrow_label(kind).filter(|_| has_lanes && self.is_message_part_of_transaction(&message));
+            let Some(label) = label else { continue };
+            let text = if message.end.is_lost() { format!("{label} lost") } else { label.to_owned() };
+            let item = DiagramItem::new(&text, ItemStyle::Plain);
+            let Some(arrow) = past.message_arrow(id, &|actor| self.lane_index(actor), item) else { continue };
+            (from, to) = (from.min(message.sent), to.max(arrow.to.1.min(period.1)));
+            self.add_arrow(arrow);
         }
         (self.lanes.start_time, self.lanes.end_time) = padded_time_axis(from, to);
         for (lane, actor) in self.lanes.lanes.iter_mut().zip(self.lane_actors) {
@@ -161,8 +153,10 @@ impl<'a> SequenceDiagram<'a> {
     /// `MAX_REPEATED_ARROWS`). Arrows for lost messages go first in the list, so that their labels get space before the others.
     fn add_arrow(&mut self, arrow: LaneArrow) {
         let arrows = &mut self.lanes.arrows;
-        let is_same =
-            |it: &&LaneArrow| (it.from.0, it.to.0, &it.item) == (arrow.from.0, arrow.to.0, &arrow.item);
+        let is_same = |other: &&LaneArrow| {
+            (other.from.0, other.to.0, &other.item.text, other.item.style)
+                == (arrow.from.0, arrow.to.0, &arrow.item.text, arrow.item.style)
+        };
         match (arrow.item.style, arrows.iter().filter(is_same).count()) {
             (ItemStyle::Down, 0) => arrows.insert(0, arrow),
             (ItemStyle::Down, _) | (_, MAX_REPEATED_ARROWS..) => {}

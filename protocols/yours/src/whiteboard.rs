@@ -52,7 +52,10 @@ pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar
                 panels.push(panel);
             }
         }
-        if nodes.iter().any(|node| node.role.is_some_and(|role| role.version > 0)) {
+        number_repeated_ids(&mut panels);
+        if past.is_requested("leaders")
+            || nodes.iter().any(|node| node.role.is_some_and(|role| role.version > 0))
+        {
             panels.push(terms_panel(&nodes, past));
         }
     }
@@ -68,6 +71,16 @@ pub(super) fn draw(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar
         panels[0].add_note(&warning, ItemStyle::InTransition);
     }
     Whiteboard { panels }
+}
+
+/// Gives a program's second table the ID `table-2`, and so on.
+fn number_repeated_ids(panels: &mut [Panel]) {
+    for index in (0..panels.len()).rev() {
+        let earlier = panels[..index].iter().filter(|panel| panel.id == panels[index].id).count();
+        if earlier > 0 {
+            panels[index].id += &format!("-{}", earlier + 1);
+        }
+    }
 }
 
 fn drawing_of(cluster: &Cluster<'_, UserProgramProtocol>) -> Option<Drawing> {
@@ -91,10 +104,10 @@ pub(super) fn log_strip(cluster: &Cluster<'_, UserProgramProtocol>) -> Option<St
 }
 
 fn own_panel(spec: &Spec, nodes: &[DrawnNode], violation: Option<&str>) -> Panel {
-    let (diagram, key) = match spec.shape {
-        Shape::Log => log::draw(spec, nodes, violation),
-        Shape::Ring => ring::draw(spec, nodes),
-        Shape::Table => table::draw(spec, nodes),
+    let (id, (diagram, key)) = match spec.shape {
+        Shape::Log => ("log", log::draw(spec, nodes, violation)),
+        Shape::Ring => ("ring", ring::draw(spec, nodes)),
+        Shape::Table => ("table", table::draw(spec, nodes)),
     };
     let subjects = spec.subjects();
     let title = match spec.text("title") {
@@ -117,7 +130,7 @@ fn own_panel(spec: &Spec, nodes: &[DrawnNode], violation: Option<&str>) -> Panel
         note if spec.shape == Shape::Table => format!("{note} {key}"),
         note => note.to_owned(),
     };
-    let mut panel = Panel::new(&title, diagram);
+    let mut panel = Panel::new(&title, diagram).with_id(id);
     panel.notes.extend((!note.is_empty()).then(|| DiagramItem::new(note.trim_end(), ItemStyle::Faint)));
     panel
 }
@@ -144,7 +157,7 @@ fn terms_panel(nodes: &[DrawnNode], past: &TraceSoFar<'_>) -> Panel {
         }
         lanes.lanes.push(lane);
     }
-    Panel::new("Leaders over time", Diagram::Lanes(lanes))
+    Panel::new("Leaders over time", Diagram::Lanes(lanes)).with_id("leaders")
 }
 
 /// Builds the table of the state that an external program reports, with a column for each node and a row for each state field.
@@ -182,7 +195,7 @@ fn reported_state_panel(cluster: &Cluster<'_, UserProgramProtocol>) -> Panel {
     }
     let needs_hint = grid.rows.len() == 1;
     let is_full = grid.rows.len() > MAX_SHOWN_FIELDS;
-    let mut panel = Panel::new("Each node's reported state", Diagram::Grid(grid));
+    let mut panel = Panel::new("Each node's reported state", Diagram::Grid(grid)).with_id("state");
     panel.notes.extend(needs_hint.then(|| DiagramItem::new(super::view::STATE_LINE_HINT, ItemStyle::Faint)));
     panel
         .notes
@@ -245,7 +258,7 @@ fn requests_panel(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<
         Some(_) => "Client requests".to_owned(),
         None => format!("Client requests ({})", workload_name(settings.workload)),
     };
-    Panel::new(&title, Diagram::Lanes(lanes))
+    Panel::new(&title, Diagram::Lanes(lanes)).with_id("requests")
 }
 
 fn describe_violation(past: &TraceSoFar<'_>) -> Option<String> {

@@ -7,6 +7,7 @@ use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{FaultClass, GuaranteeClaim, InvariantMode};
 use sim::names::{DisplayNames, Name, NameKind};
 use sim::rules::RuleCard;
+use sim::whiteboard::Panel;
 use sim::{Lab, Parameters};
 
 use crate::cli::wording;
@@ -16,7 +17,7 @@ const WRAP_WIDTH_CHARS: usize = 94;
 
 /// Formats the description that `potholes lab` prints. It covers the lab's settings, planted bugs, guarantees, commands, metrics
 /// and rules, and the names of its roles, timers, messages and so on.
-pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames) -> String {
+pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames, panels: &[Panel]) -> String {
     let about = lab.about();
     let defaults = Parameters::defaults(lab.parameters()).with_name_aliases(lab.names());
     let claims = lab.claims(&defaults);
@@ -72,7 +73,18 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames) -> Str
         }
         table.append_to(&mut lines, heading);
     }
+    panels_table(panels)
+        .append_to(&mut lines, "Panels with the default settings (use in lessons as `scene: NAME`)");
     lines.join("\n")
+}
+
+fn panels_table(panels: &[Panel]) -> Table {
+    let mut table = Table::new();
+    for panel in panels {
+        let subjects = panel.subjects.iter().map(|(name, _)| format!(" [{name}=…]"));
+        table.add_row([&format!("{}{}", panel.id, String::from_iter(subjects)), &panel.title]);
+    }
+    table
 }
 
 fn rules_table(lab: &dyn Lab, card: &RuleCard) -> Table {

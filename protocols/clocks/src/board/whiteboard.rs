@@ -1,13 +1,14 @@
-//! The whiteboard: posts in a space-time diagram, beside the message board in timestamp order and each
-//! server's clock error.
+//! The whiteboard: posts in a space-time diagram, beside the message board in timestamp order. A scene can also ask
+//! for two posts' vectors, compared entry by entry.
 
 use super::Invariant::*;
-use sim::whiteboard::ItemStyle::{Faint, Violation};
+use sim::whiteboard::ItemStyle::{Faint, Plain, Violation};
 
 use super::settings::PostSortOrder;
 use super::{Fact, Invariant, MessageBoard, Post, Settings, Timestamps, view};
 use crate::sync::signed_difference_nanos;
 use sim::prelude::drawing::*;
+use sim::timeline_data::MessageOutcome;
 
 /// The maximum number of recent posts that the whiteboard shows.
 const MAX_SHOWN_POSTS: usize = 5;
@@ -22,13 +23,18 @@ pub(super) fn draw(cluster: &Cluster<'_, MessageBoard>, past: &TraceSoFar<'_>) -
         Fact::Posted { post, .. } => Some((at, &**post)),
         _ => None,
     });
-    let mut posts: Vec<TimedPost<'_>> = posted.take(MAX_SHOWN_POSTS).collect();
+    let start = past.scene_start().unwrap_or(Time::ZERO);
+    let mut posts: Vec<TimedPost<'_>> =
+        posted.take_while(|(at, _)| *at >= start).take(MAX_SHOWN_POSTS).collect();
     posts.reverse();
     let problem = describe_violation(cluster.settings, past, &posts);
     let culprit = problem.as_ref().and_then(|(post, _)| *post);
     let mut board = sorted_board_panel(cluster.settings, &posts, culprit);
     board.notes.extend(problem.map(|(_, note)| DiagramItem::new(&note, Violation)));
-    Whiteboard { panels: vec![space_time_panel(cluster, past, &posts, culprit), board] }
+
+    let mut panels = vec![space_time_panel(cluster, past, &posts, culprit), board];
+    panels.extend(past.is_requested("vectors").then(|| vectors_panel(cluster.settings, past)));
+    Whiteboard { panels }
 }
 
 /// Explains the invariant violation that the diagram should show, or returns `None` if there is none. The result is the post that
@@ -72,7 +78,7 @@ fn describe_violation<'a>(
 }
 
 fn post_style(post: &Post, culprit: Option<&Post>) -> ItemStyle {
-    let colour = ItemStyle::series_colour_for(Settings::server_index(post.id.origin).into());
+    let colour = ItemStyle::series_colour_for(u64::from(post.id.origin.number()).saturating_sub(1));
     if culprit.is_some_and(|culprit| culprit.id == post.id) { Violation } else { colour }
 }
 
@@ -95,7 +101,12 @@ fn space_time_panel(
         let error =
             at_post.or_else(|| running().map(|(_, _, wall, _)| signed_difference_nanos(wall, cluster.now)));
         let clock = error.map_or("down".to_owned(), |it| format!("clock {}", view::describe_offset(it)));
-        lanes.lanes.push(past.lane_with_downtime(&format!("server {server}\n{clock}"), server, period));
+        let heading = match cluster.settings.order {
+            // Lamport timestamps do not depend on the wall clocks.
+            PostSortOrder::LamportTimestamp => format!("server {server}"),
+            _ => format!("server {server}\n{clock}"),
+        };
+        lanes.lanes.push(past.lane_with_downtime(&heading, server, period));
     }
     let lane = |server| usize::from(Settings::server_index(server));
     for (at, post) in posts {
@@ -103,14 +114,95 @@ fn space_time_panel(
             .tooltip(&format!("{} posts “{}”", post.client, post.text));
         lanes.lanes[lane(post.id.origin)].points.push((*at, item));
     }
-    for (at, server, fact) in past.facts::<Fact>(period) {
-        let Fact::Heard { post, .. } = fact else { continue };
-        if let Some((sent, _)) = posts.iter().find(|(_, shown)| shown.id == post.id) {
-            let (to, item) = ((lane(server), at), DiagramItem::new("", post_style(post, None)));
-            lanes.arrows.push(LaneArrow { from: (lane(post.id.origin), *sent), to, item });
+    add_post_messages(past, &mut lanes, posts);
+    past.add_partition_bars(&mut lanes);
+    Panel::new("Posts in true time", Diagram::Lanes(lanes)).with_id("posts")
+}
+
+/// Draws each message that brought one of `posts` to a server, and each broadcast of one that is lost or still in flight.
+fn add_post_messages(past: &TraceSoFar<'_>, lanes: &mut Swimlanes, posts: &[TimedPost<'_>]) {
+    let shown = |id| posts.iter().map(|(_, post)| *post).find(|post| post.id == id);
+    for (at, _, event, fact) in past.facts_with_events::<Fact>((lanes.start_time, lanes.end_time)) {
+        let (post, messages) = match fact {
+            Fact::Heard { post, .. } => (shown(post.id), Vec::from_iter(past.message_handled_in(event))),
+            Fact::Released { id, .. } => {
+                let sent = past.messages_with_ids((at, at)).into_iter();
+                let undelivered = sent.filter(|(_, message, _)| {
+                    message.sent_by == event && message.end != MessageOutcome::Delivered
+                });
+                (shown(*id), undelivered.map(|(id, ..)| id).collect())
+            }
+            _ => continue,
+        };
+        let Some(post) = post else { continue };
+        for id in messages {
+            // One message can carry several posts.
+            if lanes.arrows.iter().all(|arrow| arrow.item.message != Some(id)) {
+                past.add_message(
+                    lanes,
+                    id,
+                    DiagramItem::new("", post_style(post, None)).with_words(&post.text),
+                );
+            }
         }
     }
-    Panel::new("Posts in true time", Diagram::Lanes(lanes))
+}
+
+/// Compares the vectors of the posts named `first` and `second`, which by default are the latest two.
+fn vectors_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
+    let posted = past.facts::<Fact>((Time::ZERO, past.now())).rev().filter_map(|(.., fact)| match fact {
+        Fact::Posted { post, .. } => Some(&**post),
+        _ => None,
+    });
+    let posts = Vec::from_iter(posted);
+    let latest = |age: usize| posts.get(age).map_or("", |post| &*post.text);
+    let names = [past.subject("first").unwrap_or(latest(1)), past.subject("second").unwrap_or(latest(0))];
+    let pair = names.map(|name| posts.iter().copied().find(|post| *post.text == *name));
+
+    let servers = Vec::from_iter(settings.server_ids());
+    let mut grid = Grid::with_columns("", servers.iter().map(ToString::to_string).chain([String::new()]));
+    for (index, name) in names.into_iter().enumerate().filter(|(_, name)| !name.is_empty()) {
+        let Some(post) = pair[index] else {
+            grid.push_row(
+                DiagramItem::new(name, Faint),
+                servers.iter().map(|_| DiagramItem::new("?", Faint)),
+            );
+            continue;
+        };
+        let other = pair[1 - index];
+        let counter =
+            |post: &Post, server| post.stamps.vector.counter_at_index(Settings::server_index(server));
+        let lead = |server| {
+            let entries = (counter(post, server), counter(other?, server));
+            (entries.0 > entries.1).then_some(entries)
+        };
+        let cell = |server: &ActorId| {
+            let text = counter(post, *server).to_string();
+            match lead(*server) {
+                Some(_) => DiagramItem::new(&text, post_style(post, None)).with_words("greater"),
+                None => DiagramItem::new(&text, Faint),
+            }
+        };
+        let verdict = other.map(|other| {
+            let leads = servers
+                .iter()
+                .filter_map(|server| lead(*server))
+                .map(|(own, other)| format!("{own} > {other}"));
+            let text = match Vec::from_iter(leads) {
+                leads if leads.is_empty() => {
+                    format!("no entry is greater\n{} had seen “{name}”", other.id.origin)
+                }
+                leads => format!("{}\n{} had not seen “{name}”", leads.join(", "), other.id.origin),
+            };
+            DiagramItem::new(&text, Plain).with_words("verdict").bare()
+        });
+        grid.push_row(
+            DiagramItem::new(name, post_style(post, None)),
+            servers.iter().map(cell).chain(verdict),
+        );
+    }
+    let panel = Panel::new("Entry by entry", Diagram::Grid(grid)).with_id("vectors");
+    panel.with_subject("first", &names[0]).with_subject("second", &names[1])
 }
 
 /// Builds a table of the posts and their timestamps, sorted as on the message board. `culprit` is the post to highlight for
@@ -135,5 +227,5 @@ fn sorted_board_panel(settings: &Settings, posts: &[TimedPost<'_>], culprit: Opt
         let cells = texts.iter().enumerate().map(|(column, text)| DiagramItem::new(text, cell_style(column)));
         grid.push_row(DiagramItem::new(&post.text, post_style(post, culprit)), cells);
     }
-    Panel::new(&format!("Message board, sorted by {clock} timestamp"), Diagram::Grid(grid))
+    Panel::new(&format!("Message board, sorted by {clock} timestamp"), Diagram::Grid(grid)).with_id("board")
 }

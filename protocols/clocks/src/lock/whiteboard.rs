@@ -7,7 +7,9 @@ use super::{
     StoreTokenCheck,
 };
 use sim::command::{ClockChange, Command};
+use sim::ids::EventId;
 use sim::prelude::drawing::*;
+use sim::timeline_data::MessageOutcome;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Pending, Plain, Violation};
 
 /// The maximum number of recent leases that the timeline shows. After an invariant violation the timeline may show more, because
@@ -25,13 +27,13 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>
     let mut sketch = LeaseTimeline::new(settings, past, period);
     // A lease that is in view may have been granted before the period.
     let earlier = Time(period.0.0.saturating_sub(settings.ttl.0 * 2));
-    for (at, actor, fact) in past.facts::<Fact>((earlier, period.1)) {
-        sketch.add_fact(at, actor, fact);
+    for (at, actor, event, fact) in past.facts_with_events::<Fact>((earlier, period.1)) {
+        sketch.add_fact(at, actor, event, fact);
     }
     // The node's clock may also drift, so it knows best when a key that is still valid will expire.
     for (id, node) in cluster.running(Actor::voter) {
         let lane = sketch.lease_activity_by_lane.iter_mut().find(|(actor, ..)| *actor == id);
-        if let (Some((_, Some(lease), _)), Some(key), Some((_, wall))) =
+        if let (Some((_, Some(lease))), Some(key), Some((_, wall))) =
             (lane, node.held_lock(), cluster.clock_readings(id))
         {
             lease.expires_at = match key.until.0.checked_sub(wall.on_wall_clock().0) {
@@ -57,8 +59,8 @@ struct LeaseTimeline<'a> {
     settings: &'a Settings,
     trace_so_far: &'a TraceSoFar<'a>,
     diagram: Swimlanes,
-    /// For each lane of the diagram: its actor, that actor's current lease, and when the actor last sent a write.
-    lease_activity_by_lane: Vec<(ActorId, Option<LeaseInterval>, Time)>,
+    /// For each lane of the diagram: its actor, and that actor's current lease.
+    lease_activity_by_lane: Vec<(ActorId, Option<LeaseInterval>)>,
     max_token: u64,
     /// The shopping list entries that were erased when a client wrote back an outdated copy of the list. Each is a day and a
     /// value, as in `tue tea`.
@@ -72,7 +74,7 @@ impl<'a> LeaseTimeline<'a> {
         let (mut diagram, mut lease_activity_by_lane) = (Swimlanes::new(period), Vec::new());
         for actor in settings.lock_nodes().chain(client_ids(settings.clients)).chain([Settings::STORE_NODE]) {
             diagram.lanes.push(past.lane_with_downtime(&cast.kind_prefixed_id(actor), actor, period));
-            lease_activity_by_lane.push((actor, None, Time::ZERO));
+            lease_activity_by_lane.push((actor, None));
         }
         Self {
             settings,
@@ -106,7 +108,7 @@ impl<'a> LeaseTimeline<'a> {
         end.since(start)
     }
 
-    fn add_fact(&mut self, at: Time, actor: ActorId, fact: &'a Fact) {
+    fn add_fact(&mut self, at: Time, actor: ActorId, event: EventId, fact: &'a Fact) {
         let (lane, ttl) = (self.lane_index(actor), self.settings.ttl);
         let lease = |client: &ActorId, token: u64, length: Span| {
             Some(LeaseInterval { client: *client, token, started_at: at, expires_at: at + length })
@@ -146,16 +148,38 @@ impl<'a> LeaseTimeline<'a> {
                 self.switch_lane_lease(lane, at, None);
                 self.diagram.lanes[lane].add_bar(at, at + *span, DiagramItem::new("grants nothing", Pending));
             }
-            Fact::Sends { .. } => self.lease_activity_by_lane[lane].2 = at,
-            _ => self.add_store_fact(at, lane, fact),
+            Fact::Sends { .. } => self.add_undelivered_write(at, event),
+            _ => self.add_store_fact(at, lane, event, fact),
         }
+    }
+
+    /// Draws the write that a client sent in `event`, if it is lost or still in flight.
+    fn add_undelivered_write(&mut self, at: Time, event: EventId) {
+        let past = self.trace_so_far;
+        for (id, message, _) in past.messages_with_ids((at, at)) {
+            if message.sent_by == event && message.end != MessageOutcome::Delivered {
+                past.add_message(&mut self.diagram, id, DiagramItem::new("write", Plain));
+            }
+        }
+    }
+
+    /// Whether the lease under which `client` sent the request that the store handles in `event` has ended by then.
+    fn arrives_after_lease(&self, client: ActorId, at: Time, event: EventId) -> bool {
+        let past = self.trace_so_far;
+        let sent =
+            past.message_handled_in(event).and_then(|id| past.message(id)).map_or(at, |request| request.sent);
+        let (_, lease) = self.lease_activity_by_lane[self.lane_index(client)];
+        lease.is_none_or(|lease| lease.started_at > sent || lease.expires_at <= at)
     }
 
     /// Draws an event at the store, such as an accepted write, a rejected request or a lost update. `lane` is the index of the
     /// store's row in the timeline. Facts of other kinds are ignored.
-    fn add_store_fact(&mut self, at: Time, lane: usize, fact: &'a Fact) {
+    fn add_store_fact(&mut self, at: Time, lane: usize, event: EventId, fact: &'a Fact) {
         let (client, item) = match fact {
-            Fact::Took { client, text, lock } => (*client, self.record_accepted_write(*client, text, *lock)),
+            Fact::Took { client, text, lock } => {
+                let is_late = self.arrives_after_lease(*client, at, event);
+                (*client, self.record_accepted_write(*client, text, *lock, is_late))
+            }
             Fact::Refused { client, why: RejectionReason::Newer(token) } => {
                 let note = format!(
                     "The store rejected {client}'s request, because it had already seen fencing token {token}."
@@ -166,13 +190,20 @@ impl<'a> LeaseTimeline<'a> {
             Fact::Undone { client, text } => {
                 self.entries_lost_to_stale_write = text;
                 let lost = text.replace(", ", ",").replace(' ', "=");
-                let note = format!(
-                    "{client} wrote after its lease had ended, and the store accepted the stale write, erasing {lost}."
-                );
+                let note = match self.arrives_after_lease(*client, at, event) {
+                    true => format!(
+                        "{client}'s write arrived after its lease had ended, and the store accepted it, erasing {lost}."
+                    ),
+                    false => format!(
+                        "Another write reached the store after {client} had read the list, so {client}'s write erased {lost}."
+                    ),
+                };
                 self.explanatory_note = Some(DiagramItem::new(&note, Violation));
                 if let Some((_, item)) = self.diagram.lanes[lane].points.last_mut() {
-                    *item = DiagramItem::new(&format!("{client}'s stale write erases {lost}"), Violation);
+                    *item = DiagramItem::new(&format!("{client}'s write erases {lost}"), Violation)
+                        .for_event(event);
                 }
+                // The store has just reported that it took this write, so the last arrow is the write's.
                 if let Some(arrow) = self.diagram.arrows.last_mut() {
                     arrow.item.style = Violation;
                 }
@@ -188,22 +219,29 @@ impl<'a> LeaseTimeline<'a> {
             }
             _ => return,
         };
-        let from = self.lane_index(client);
-        let sent_at = self.lease_activity_by_lane[from].2;
-        if sent_at + self.settings.ttl > at {
-            let item = DiagramItem::new("", item.style);
-            self.diagram.arrows.push(LaneArrow { from: (from, sent_at), to: (lane, at), item });
+        if let Some(id) = self.trace_so_far.message_handled_in(event) {
+            self.trace_so_far.add_message(&mut self.diagram, id, DiagramItem::new("", item.style));
         }
-        self.diagram.lanes[lane].points.push((at, item));
+        self.diagram.lanes[lane].points.push((at, item.for_event(event)));
         let note = format!("The store accepted a write that {client}'s token does not allow.");
         self.mark_violation(TokenPermissionsEnforced, lane, at, "not authorised", &note);
     }
 
-    fn record_accepted_write(&mut self, client: ActorId, entry: &str, token: u64) -> DiagramItem {
+    fn record_accepted_write(
+        &mut self,
+        client: ActorId,
+        entry: &str,
+        token: u64,
+        is_late: bool,
+    ) -> DiagramItem {
         let (entry, highest) = (entry.replace(' ', "="), self.max_token);
         self.max_token = highest.max(token);
         if token >= highest {
-            return DiagramItem::new(&entry, Plain).tooltip(&format!("{client} writes {entry}"));
+            let item = match is_late {
+                true => DiagramItem::new(&format!("{client}'s late write"), InTransition),
+                false => DiagramItem::new(&entry, Plain),
+            };
+            return item.tooltip(&format!("{client} writes {entry}"));
         }
         let note = format!(
             "The store accepted {client}'s write with fencing token {token} after it had seen token {highest}."
@@ -224,7 +262,7 @@ impl<'a> LeaseTimeline<'a> {
     /// Sets the current lease of timeline row `lane` to `next`. If the row already had a lease, draws that lease as ending at
     /// `at`.
     fn switch_lane_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
-        let (actor, lease, _) = &mut self.lease_activity_by_lane[lane];
+        let (actor, lease) = &mut self.lease_activity_by_lane[lane];
         if let Some(lease) = std::mem::replace(lease, next) {
             draw_lease(&mut self.diagram.lanes[lane], *actor, lease, at);
         }
@@ -232,14 +270,14 @@ impl<'a> LeaseTimeline<'a> {
 
     fn into_panel(mut self) -> Panel {
         let now = self.trace_so_far.now();
-        for ((actor, lease, _), lane) in self.lease_activity_by_lane.iter().zip(&mut self.diagram.lanes) {
+        for ((actor, lease), lane) in self.lease_activity_by_lane.iter().zip(&mut self.diagram.lanes) {
             let Some(lease) = *lease else { continue };
             draw_lease(lane, *actor, lease, now);
             if lease.expires_at > now {
                 lane.add_bar(now, lease.expires_at, DiagramItem::new("until expiry", Pending));
             }
         }
-        let mut panel = Panel::new("Who holds the lock", Diagram::Lanes(self.diagram));
+        let mut panel = Panel::new("Who holds the lock", Diagram::Lanes(self.diagram)).with_id("leases");
         panel.notes.extend(self.explanatory_note);
         panel
     }
@@ -281,4 +319,5 @@ fn store_panel(cluster: &Cluster<'_, DistributedLock>, erased: &str) -> Panel {
         card.heading = DiagramItem::new("store n1 is down", Down).selecting(Settings::STORE_NODE);
     }
     Panel::new("Protected data", Diagram::Graph(Graph { cards: vec![card], ..Graph::default() }))
+        .with_id("store")
 }

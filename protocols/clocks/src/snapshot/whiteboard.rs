@@ -2,8 +2,9 @@
 //! recorded.
 
 use super::{ChandyLamport, Fact, SnapshotId};
+use sim::ids::{EventId, MessageId};
 use sim::prelude::drawing::*;
-use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Violation};
+use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
 
 /// How far back in the trace the whiteboard looks for a snapshot to draw, unless the network is so slow that one takes longer.
 const MAX_SHOWN_SNAPSHOT_AGE: Span = Span::secs(8);
@@ -14,7 +15,10 @@ struct Transfer {
     receiver_index: usize,
     coins: u64,
     sent_at: Time,
+    sent_in: EventId,
     received_at: Option<Time>,
+    /// The message that brought the coins, which may be a retransmission.
+    delivered_by: Option<MessageId>,
     /// Whether the send (index 0) and the receipt (index 1) of this transfer came after the snapshot's cut. An event is after the
     /// cut if its branch had already recorded its balance. A transfer that has not arrived counts as received after the cut.
     endpoints_after_cut: [bool; 2],
@@ -69,7 +73,9 @@ impl SnapshotCut {
         let mut cut = Self { id, recorded_balances, in_flight_coins_by_receiver, ..Self::default() };
         // The transfers before this index have all arrived.
         let mut settled = 0;
-        for (at, actor, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| actor.is_node()) {
+        for (at, actor, event, fact) in
+            past.facts_with_events::<Fact>(period).filter(|(_, actor, ..)| actor.is_node())
+        {
             let me = branch_index(actor);
             let has_recorded = cut.recorded_balances[me].is_some();
             match *fact {
@@ -87,7 +93,9 @@ impl SnapshotCut {
                     receiver_index: branch_index(to),
                     coins,
                     sent_at: at,
+                    sent_in: event,
                     received_at: None,
+                    delivered_by: None,
                     endpoints_after_cut: [has_recorded, true],
                 }),
                 Fact::Got { coins, from } => {
@@ -96,6 +104,7 @@ impl SnapshotCut {
                     let arrived = open.find(|it| (it.sender_index, it.receiver_index, it.coins) == key);
                     if let Some(transfer) = arrived {
                         (transfer.received_at, transfer.endpoints_after_cut[1]) = (Some(at), has_recorded);
+                        transfer.delivered_by = past.message_handled_in(event);
                     }
                     settled +=
                         cut.transfers[settled..].iter().take_while(|it| it.received_at.is_some()).count();
@@ -132,27 +141,41 @@ impl SnapshotCut {
         let recorded =
             (0..).zip(&self.recorded_balances).filter_map(|(lane, it)| Some((lane, it.as_ref()?.0)));
         for (from, to) in recorded.clone().zip(recorded.skip(1)) {
-            lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", Leader).tooltip("The cut") });
+            let item = DiagramItem::new("", Leader).tooltip("The cut").with_words("cut").bare();
+            lanes.arrows.push(LaneArrow { from, to, item });
         }
         for transfer in &self.transfers {
             let (verdict, style) = self.transfer_label_and_style(transfer);
             let end = transfer.received_at.unwrap_or(past.now());
-            // An arrow that ended at the edge, or at the present, would seem to arrive there.
-            let style = if style == Plain && transfer.received_at.is_none() { Pending } else { style };
             if style == Violation {
+                lanes.start_time = lanes.start_time.min(transfer.sent_at);
                 lanes.end_time = lanes.end_time.max(transfer.received_at.unwrap_or(past.time_in_view()));
+            } else if end < period.0 || transfer.sent_at > period.1 {
+                continue;
             }
-            if style == Violation || end >= period.0 && transfer.sent_at <= period.1 {
-                let item =
-                    DiagramItem::new(&format!("{}{verdict}", pluralize(transfer.coins, "coin")), style);
-                let from = (transfer.sender_index, transfer.sent_at.min(period.1));
-                lanes.arrows.push(LaneArrow { from, to: (transfer.receiver_index, end.max(period.0)), item });
+
+            // If the coins came by a retransmission, the first attempt is drawn too.
+            let mut sent = past.messages_with_ids((transfer.sent_at, transfer.sent_at)).into_iter();
+            let first = sent.find(|(_, message, _)| {
+                message.sent_by == transfer.sent_in
+                    && message.to.is_node()
+                    && branch_index(message.to) == transfer.receiver_index
+            });
+            let first = first.map(|(id, ..)| id);
+            let carrier = transfer.delivered_by.or(first);
+            if let Some(id) = first.filter(|_| first != carrier) {
+                past.add_message(&mut lanes, id, DiagramItem::new("", Faint));
+            }
+            if let Some(id) = carrier {
+                let label = format!("{}{verdict}", pluralize(transfer.coins, "coin"));
+                past.add_message(&mut lanes, id, DiagramItem::new(&label, style));
             }
         }
         let title =
             self.id.map_or("Transfers between branches".to_owned(), |id| format!("The cut of snapshot {id}"));
-        let key = "The cut joins the instants at which the branches record their balances. Other arrows are transfers.";
-        Panel::new(&title, Diagram::Lanes(lanes)).with_note(key, Faint)
+        let key =
+            "The cut joins the instants at which the branches record their balances. Arrows are transfers.";
+        Panel::new(&title, Diagram::Lanes(lanes)).with_id("cut").with_note(key, Faint)
     }
 
     fn recorded_state_panel(&self, expected: u64) -> Panel {
@@ -172,6 +195,6 @@ impl SnapshotCut {
             }
             None => (format!("The bank has {} in all.", pluralize(expected, "coin")), Faint),
         };
-        Panel::new("Recorded state", Diagram::Grid(grid)).with_note(&note, style)
+        Panel::new("Recorded state", Diagram::Grid(grid)).with_id("recorded").with_note(&note, style)
     }
 }

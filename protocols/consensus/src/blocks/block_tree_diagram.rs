@@ -84,7 +84,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
     }
     // The shop is the last node.
     let (Some(shop_chain), Some(sale_coins)) = (chains.last(), sale_coins) else {
-        return Panel::new("Block tree", Diagram::Graph(Graph::default()));
+        return Panel::new("Block tree", Diagram::Graph(Graph::default())).with_id("blocks");
     };
     let facts = past.facts((Time::ZERO, past.time_in_view())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM);
     let recent_fork_events =
@@ -115,7 +115,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
     let mut graph = scene.build_graph(*heights.start());
     graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridClippedOnLeft };
     let title = format!("Block tree (the first branch is the chain of the shop, {})", shop_chain.node_id);
-    let mut panel = Panel::new(&title, Diagram::Graph(graph));
+    let mut panel = Panel::new(&title, Diagram::Graph(graph)).with_id("blocks");
     scene.add_explanatory_notes(&mut panel, past, fork_height);
     panel
 }

@@ -86,7 +86,7 @@ fn log_entries_panel(settings: &Settings, rows: &[LogDiagramRow<'_>]) -> Panel {
         };
         grid.push_row(copy.heading.clone(), columns.clone().map(cell));
     }
-    let panel = Panel::new("Append-only transparency log of payments", Diagram::Grid(grid));
+    let panel = Panel::new("Append-only transparency log of payments", Diagram::Grid(grid)).with_id("log");
     let Some(position) = conflict else {
         return panel.with_note("Dashed: not yet confirmed by a majority of the witnesses.", Faint);
     };
@@ -113,5 +113,5 @@ fn tree_heads_panel(settings: &Settings, rows: &[LogDiagramRow<'_>]) -> Panel {
         let size = DiagramItem::new(&size.to_string(), Plain);
         grid.push_row(copy.heading.clone(), [Some(size), root, Some(status)]);
     }
-    Panel::new("Signed tree heads", Diagram::Grid(grid))
+    Panel::new("Signed tree heads", Diagram::Grid(grid)).with_id("tree-heads")
 }

@@ -3,6 +3,7 @@
 use super::log::{AcceptedValue, Ballot, Slot, SlotValue};
 use super::{Actor, Fact, PaxosNode, PaxosStore, ProposerRole, Settings};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM, last_log_positions};
+use sim::ids::EventId;
 use sim::prelude::drawing::*;
 
 /// The maximum number of slots shown for each acceptor.
@@ -21,11 +22,22 @@ struct BallotRound<'a> {
     /// The acceptors whose promise for another ballot the proposer wrongly counted towards this one, each with the ballot that it
     /// really promised.
     promises_counted_from_other_ballots: Vec<(ActorId, Ballot)>,
+    /// When the ballot was first mentioned.
+    began: Time,
+    rejected_by: Vec<ActorId>,
+    /// The acceptors that have since replaced this ballot's value with that of a lower ballot, which only a bug allows.
+    overwritten_at: Vec<ActorId>,
+    /// The event of each acceptor's latest promise or vote.
+    events: SortedMap<ActorId, EventId>,
+    chosen_in: Option<EventId>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> Whiteboard {
+    let chosen_slot =
+        past.subject("slot").and_then(|slot| slot.parse().ok()).filter(|slot| *slot > 0).map(Slot);
+    let end = if chosen_slot.is_some() { past.now() } else { past.time_in_view() };
     let mut facts: Vec<_> =
-        past.facts((Time::ZERO, past.time_in_view())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
+        past.facts_with_events((Time::ZERO, end)).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
     facts.reverse();
     let on_violation = past.shown_violation().is_some();
     let slot = facts.iter().rev().find_map(|(.., fact)| match fact {
@@ -33,19 +45,26 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
         Fact::Accepts { slot, .. } | Fact::Chosen { slot, .. } if on_violation => Some(*slot),
         _ => None,
     });
-    let slot = slot.unwrap_or(Slot(1));
-    let mut ballots = ballots_panel(cluster.settings, &recent_rounds(&facts, slot), slot, on_violation);
+    let slot = chosen_slot.or(slot).unwrap_or(Slot(1));
+
+    let mut rounds = recent_rounds(&facts, slot, past.scene_start());
+    add_rejections(&mut rounds, past);
+    let mut ballots = ballots_panel(cluster.settings, &rounds, slot, on_violation);
     whiteboard_helpers::add_violation_note(&mut ballots, past);
-    let logs = slots_panel(cluster, on_violation.then_some(slot));
+    let logs = slots_panel(cluster, chosen_slot.or(on_violation.then_some(slot))).with_subject("slot", &slot);
     Whiteboard { panels: vec![logs, ballots] }
 }
 
 /// Summarises from `facts` how the acceptors voted on `shown_slot` in recent ballots. Returns at most [`MAX_SHOWN_BALLOTS`]
-/// rounds, lowest ballot first.
-fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> Vec<BallotRound<'a>> {
+/// rounds, lowest ballot first. The ballots before the first proposal are left out, unless they began in a scene.
+fn recent_rounds<'a>(
+    facts: &[(Time, ActorId, EventId, &'a Fact)],
+    shown_slot: Slot,
+    scene_start: Option<Time>,
+) -> Vec<BallotRound<'a>> {
     let mut rounds: Vec<BallotRound<'a>> = Vec::new();
     let mut ballot_by_proposer = SortedMap::new();
-    for (_, actor, fact) in facts {
+    for (at, actor, event, fact) in facts {
         let (ballot, value) = match fact {
             Fact::Begins { ballot } => {
                 ballot_by_proposer.insert(*actor, *ballot);
@@ -55,6 +74,12 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> V
             Fact::Promised { ballot, .. } => (*ballot, None),
             Fact::Proposes { slot, ballot, payload } if *slot == shown_slot => (*ballot, Some(payload)),
             Fact::Accepts { slot, ballot, payload } if *slot == shown_slot => (*ballot, Some(payload)),
+            Fact::Chosen { slot, ballot, counted: true, .. } if *slot == shown_slot => {
+                if let Some(round) = rounds.iter_mut().rfind(|round| round.ballot == *ballot) {
+                    round.chosen_in.get_or_insert(*event);
+                }
+                continue;
+            }
             _ => continue,
         };
         // A proposer that forgets its ballot can reuse it for another value, which then gets a row of its own.
@@ -63,10 +88,19 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> V
         };
         let index = rounds.iter().rposition(fits).unwrap_or_else(|| {
             let index = rounds.partition_point(|round| round.ballot <= ballot);
-            rounds.insert(index, BallotRound { ballot, value, ..BallotRound::default() });
+            rounds.insert(index, BallotRound { ballot, value, began: *at, ..BallotRound::default() });
             index
         });
+        for higher in rounds.iter_mut().filter(|round| value.is_some() && round.ballot > ballot) {
+            if higher.accepted_by.contains(actor) && higher.value != value {
+                higher.overwritten_at.push(*actor);
+            }
+        }
+
         let round = &mut rounds[index];
+        if !matches!(fact, Fact::Granted { .. }) {
+            round.events.insert(*actor, *event);
+        }
         match fact {
             Fact::Granted { ballot: old, .. } if *old == ballot => {}
             Fact::Granted { ballot: old, by } => round.promises_counted_from_other_ballots.push((*by, *old)),
@@ -78,16 +112,46 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> V
             _ => round.promised_by.push(*actor),
         }
     }
-    rounds.drain(..rounds.iter().position(|round| round.value.is_some()).unwrap_or(0));
+    let matters = |round: &BallotRound<'_>| {
+        round.value.is_some() || scene_start.is_some_and(|start| round.began >= start)
+    };
+    rounds.drain(..rounds.iter().position(matters).unwrap_or(0));
     while rounds.len() > MAX_SHOWN_BALLOTS {
         rounds.remove(rounds[..rounds.len() - 1].iter().position(|round| round.value.is_none()).unwrap_or(0));
     }
     rounds
 }
 
+/// Notes which acceptors have refused a message of each ballot. They report no fact then, so this reads their responses.
+fn add_rejections(rounds: &mut [BallotRound<'_>], past: &TraceSoFar<'_>) {
+    let Some(start) = rounds.iter().map(|round| round.began).min() else { return };
+    let begun = past.facts::<Fact>((start, past.now())).filter_map(|(at, proposer, fact)| match fact {
+        Fact::Begins { ballot } => Some((at, proposer, *ballot)),
+        _ => None,
+    });
+    let begun = Vec::from_iter(begun);
+
+    let messages = past.messages((start, past.now()));
+    for (refusal, _) in messages.iter().filter(|(_, kind)| *kind == "refused") {
+        let Some(request) = past.message_handled_in(refusal.sent_by).and_then(|id| past.message(id)) else {
+            continue;
+        };
+        let latest = begun.iter().rfind(|(at, proposer, _)| *proposer == request.from && *at <= request.sent);
+        let Some((.., ballot)) = latest else { continue };
+        for round in rounds.iter_mut().filter(|round| round.ballot == *ballot) {
+            round.rejected_by.push(refusal.from);
+        }
+    }
+}
+
+/// A ballot has its proposer's colour.
+fn ballot_colour(ballot: Ballot, settings: &Settings) -> u8 {
+    (ballot.owner(settings.nodes).number().saturating_sub(1) % 6) as u8
+}
+
 fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on_violation: bool) -> Panel {
     let acceptors = settings.node_ids().map(|id| id.to_string());
-    let mut grid = Grid::with_columns("", ["result".to_owned()].into_iter().chain(acceptors));
+    let mut grid = Grid::with_columns("", acceptors.chain(["result".to_owned()]));
     let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
     // A ballot can still succeed while a majority has accepted it or has promised nothing higher.
     let is_preempted = |index: usize| {
@@ -99,26 +163,30 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
     };
     for (index, round) in rounds.iter().enumerate() {
         let proposer = round.ballot.owner(settings.nodes);
-        let heading = format!("ballot {}\nproposer {proposer}", round.ballot);
-        let heading = DiagramItem::new(&heading, ItemStyle::Plain).selecting(proposer);
+        let heading = format!("ballot {}\nled by {proposer}", round.ballot);
+        let colour = ballot_colour(round.ballot, settings);
+        let heading = DiagramItem::new(&heading, ItemStyle::SeriesColour(colour)).selecting(proposer);
         let conflicts = on_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
         let (votes, majority) = (round.accepted_by.len(), settings.majority());
-        let result = match round.value {
+        let mut result = match round.value {
             Some(value) if is_chosen(round) => {
                 let style = if conflicts { ItemStyle::Violation } else { ItemStyle::Leader };
                 DiagramItem::new(&format!("{}\nchosen", value.short_label()), style)
             }
             // A promise that can be forgotten settles nothing.
             _ if is_preempted(index) && !settings.potholes.forget_promise => {
-                DiagramItem::new("preempted", ItemStyle::Down)
+                DiagramItem::new("preempted", ItemStyle::Down).bare()
             }
-            Some(_) => DiagramItem::new(&format!("{votes} of {majority}\nvotes"), ItemStyle::Pending),
-            None => DiagramItem::new("phase 1", ItemStyle::Pending),
+            Some(_) => DiagramItem::new(&format!("{votes} of {majority}\nvotes"), ItemStyle::Pending).bare(),
+            None => DiagramItem::new("phase 1", ItemStyle::Pending).bare(),
         };
-        let votes = settings.node_ids().map(|id| vote_cell(round, id));
-        grid.push_row(heading, [Some(result)].into_iter().chain(votes));
+        result.event = round.chosen_in;
+        let votes = settings.node_ids().map(|id| vote_cell(round, id, colour));
+        grid.push_row(heading, votes.chain([Some(result)]));
     }
-    let mut panel = Panel::new(&format!("Acceptors' votes for slot {slot}"), Diagram::Grid(grid));
+    let mut panel = Panel::new(&format!("Acceptors' votes for slot {slot}"), Diagram::Grid(grid))
+        .with_id("votes")
+        .with_subject("slot", &slot);
     let key = match rounds {
         [] => "No ballot has started recently.",
         _ => "A value is chosen once a majority of the acceptors accept it in one ballot.",
@@ -133,18 +201,27 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
     panel
 }
 
-/// Returns the table cell that shows whether `acceptor` promised or accepted in `round`, or `None` if it did neither.
-fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> {
+/// Returns the table cell that shows how `acceptor` responded in `round`, or `None` if it has not.
+fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId, colour: u8) -> Option<DiagramItem> {
     let is_stale = round.promises_counted_from_other_ballots.iter().any(|(id, _)| *id == acceptor);
-    let (status, style) = match is_stale {
-        true => ("old promise", ItemStyle::Violation),
-        false => ("accepted", ItemStyle::series_colour_for(round.ballot.0)),
+    let vote = round.value.filter(|_| round.accepted_by.contains(&acceptor)).map(SlotValue::short_label);
+    let (has_promised, has_rejected) =
+        (round.promised_by.contains(&acceptor), round.rejected_by.contains(&acceptor));
+    let (text, style) = match vote {
+        Some(value) if is_stale => (format!("{value}\nold promise"), ItemStyle::Violation),
+        Some(value) if round.overwritten_at.contains(&acceptor) => {
+            (format!("{value}\nreplaced"), ItemStyle::Down)
+        }
+        Some(value) => (format!("{value}\naccepted"), ItemStyle::SeriesColour(colour)),
+        None if is_stale => ("old promise".to_owned(), ItemStyle::Violation),
+        None if has_promised && has_rejected => ("rejected\nlater".to_owned(), ItemStyle::Faint),
+        None if has_rejected => ("rejected".to_owned(), ItemStyle::Faint),
+        None if has_promised => ("promised".to_owned(), ItemStyle::PendingSeriesColour(colour)),
+        None => return None,
     };
-    match round.value.filter(|_| round.accepted_by.contains(&acceptor)) {
-        Some(value) => Some(DiagramItem::new(&format!("{}\n{status}", value.short_label()), style)),
-        None if is_stale => Some(DiagramItem::new(status, style)),
-        None => round.promised_by.contains(&acceptor).then(|| DiagramItem::new("promised", ItemStyle::Faint)),
-    }
+    let mut cell = DiagramItem::new(&text, style);
+    cell.event = round.events.get(&acceptor).copied();
+    Some(cell)
 }
 
 /// Builds the diagram panel that shows each acceptor's promised ballot and log. `focus` is the slot of an invariant violation,
@@ -167,12 +244,16 @@ fn slots_panel(cluster: &Cluster<'_, PaxosStore>, focus: Option<Slot>) -> Panel 
         let promise = if promised.0 == 0 { "no promise".to_owned() } else { format!("promised {promised}") };
         let cell = |slot| {
             let AcceptedValue { ballot, payload, chosen } = disk.vote_in_slot(Slot(slot))?;
-            let style = if *chosen { ItemStyle::series_colour_for(ballot.0) } else { ItemStyle::Pending };
+            let style = if *chosen {
+                ItemStyle::SeriesColour(ballot_colour(*ballot, cluster.settings))
+            } else {
+                ItemStyle::Pending
+            };
             Some(DiagramItem::new(&format!("{}\nballot {ballot}", payload.short_label()), style))
         };
         let heading = DiagramItem::new(&format!("{role} {id}\n{promise}"), style).selecting(id);
         grid.push_row(heading, columns.clone().map(cell));
     }
     let key = "Dashed: accepted, but not known to be chosen.";
-    Panel::new("Each replica's log", Diagram::Grid(grid)).with_note(key, ItemStyle::Faint)
+    Panel::new("Each replica's log", Diagram::Grid(grid)).with_id("logs").with_note(key, ItemStyle::Faint)
 }

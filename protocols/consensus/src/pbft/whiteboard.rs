@@ -6,7 +6,7 @@ use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED_PER_DIAGRAM, last_log_po
 use sim::command::{ActorSelector, Command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
-use sim::timeline_data::{MessageOutcome, TimelineActorState};
+use sim::timeline_data::TimelineActorState;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
 /// The maximum number of sequence numbers (columns) in the grid that shows each replica's order of requests.
@@ -192,7 +192,7 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
         grid.push_row(replica_heading(past, replica), columns.clone().map(cell));
     }
     let when = if on_violation { format!(" at {}", past.time_in_view()) } else { String::new() };
-    let mut panel = Panel::new(&format!("Order of requests{when}"), Diagram::Grid(grid));
+    let mut panel = Panel::new(&format!("Order of requests{when}"), Diagram::Grid(grid)).with_id("order");
     let (replicas, f, quorum) = (settings.replica_count(), settings.f, settings.quorum_size());
     let faults = sim::kit::pluralize(f.into(), "Byzantine fault");
     let text = format!("{replicas} replicas use quorums of {quorum} to tolerate {faults}.");
@@ -219,7 +219,7 @@ fn phases_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<
     });
     let (title, period, request) =
         latest.unwrap_or_else(|| ("No recent request".to_owned(), past.timeline_window(step * 5), None));
-    Panel::new(&title, Diagram::Lanes(message_lanes(settings, past, period, request)))
+    Panel::new(&title, Diagram::Lanes(message_lanes(settings, past, period, request))).with_id("phases")
 }
 
 /// Builds a sequence diagram of the messages sent during `period`. With `request` set to `(time of the pre-prepare, sequence
@@ -235,7 +235,7 @@ fn message_lanes(
     let mut starts = [None; PHASE_NAMES.len()];
     let cause_of = |(at, actor, fact)| Some((at, actor, sent_message_kind(fact, request?.1)?));
     let causes: Vec<(Time, ActorId, &str)> = past.facts(period).filter_map(cause_of).collect();
-    for (message, kind) in past.messages(period) {
+    for (id, message, kind) in past.messages_with_ids(period) {
         let phase =
             if message.from.is_client() { Some(0) } else { PHASE_NAMES.iter().position(|id| *id == kind) };
         let cause = (time_of_send_decision(past, message.sent_by), message.from);
@@ -247,19 +247,19 @@ fn message_lanes(
             None => *phase > 4,
         };
         let Some(phase) = phase.filter(belongs) else { continue };
-        let mut lane = |actor| whiteboard_helpers::find_or_append_index(&mut actors, actor);
-        let (style, ended) = match message.end {
-            MessageOutcome::Delivered => (ItemStyle::series_colour_for(phase as u64), message.ended),
-            MessageOutcome::InFlight => (Pending, past.now()),
-            _ => (Down, message.ended),
+        for actor in [message.from, message.to] {
+            whiteboard_helpers::find_or_append_index(&mut actors, actor);
+        }
+        let item =
+            DiagramItem::new("", ItemStyle::series_colour_for(phase as u64)).tooltip(PHASE_NAMES[phase]);
+        let lane_of = |actor| actors.iter().position(|other| *other == actor);
+        let Some(arrow) = past.message_arrow(id, &lane_of, item) else { continue };
+        let is_repeat = |old: &LaneArrow| {
+            (old.from.0, old.to.0, &old.item.tooltip) == (arrow.from.0, arrow.to.0, &arrow.item.tooltip)
         };
-        let (from, to) = ((lane(message.from), message.sent), (lane(message.to), ended));
-        let item = DiagramItem::new("", style).tooltip(PHASE_NAMES[phase]);
-        let is_repeat =
-            |old: &LaneArrow| (old.from.0, old.to.0, &old.item.tooltip) == (from.0, to.0, &item.tooltip);
         if !lanes.arrows.iter().any(is_repeat) {
-            lanes.end_time = lanes.end_time.max(ended);
-            lanes.arrows.push(LaneArrow { from, to, item });
+            lanes.end_time = lanes.end_time.max(arrow.to.1);
+            lanes.arrows.push(arrow);
         }
         starts[phase].get_or_insert(message.sent);
     }

@@ -76,7 +76,7 @@ fn logs_panel(past: &TraceSoFar<'_>, servers: &[ServerLog<'_>], leader: Option<&
         let marker = DiagramItem::new(&format!("commit index {committed}"), ItemStyle::Leader);
         grid.column_markers.push(((committed + 1 - columns.start()) as usize, marker));
     }
-    let mut panel = Panel::new("Replicated log", Diagram::Grid(grid));
+    let mut panel = Panel::new("Replicated log", Diagram::Grid(grid)).with_id("logs");
     whiteboard_helpers::add_violation_note(&mut panel, past);
     if panel.notes.is_empty() {
         let key = "Colours show terms. Dashed: the server does not know that the entry is committed.";
@@ -183,7 +183,8 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     let rivals =
         leaders.iter().find_map(|(term, id)| Some((term, id, other_leader_of_term(&leaders, *term, *id)?)));
     lanes.lanes.extend(whiteboard_helpers::client_lanes(past, period, cluster.settings.clients));
-    let mut panel = Panel::new("Leader elections and client requests", Diagram::Lanes(lanes));
+    let mut panel =
+        Panel::new("Leader elections and client requests", Diagram::Lanes(lanes)).with_id("elections");
     if let Some((term, one, other)) = rivals {
         let text = format!("{one} and {other} were both elected leader in term {term}.");
         panel.add_note(&text, ItemStyle::Violation);

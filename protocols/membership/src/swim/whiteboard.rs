@@ -18,12 +18,17 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
     let stuck = cluster.settings.member_ids().zip(&lanes.lanes).find(|(_, lane)| is_stuck(lane));
     let mut beliefs = status_matrix_panel(cluster, past, stuck.map(|(member, _)| member));
     beliefs.notes = note.map_or(beliefs.notes, |note| vec![DiagramItem::new(&note, Violation)]);
-    let history = if lanes.lanes.iter().all(|lane| lane.points.is_empty() && lane.bars.is_empty()) {
-        probes_panel(cluster, past)
-    } else {
-        Panel::new("Failures, suspicions and verdicts", Diagram::Lanes(with_partition_lane(past, lanes)))
-    };
-    Whiteboard { panels: vec![beliefs, history] }
+    let is_uneventful = lanes.lanes.iter().all(|lane| lane.points.is_empty() && lane.bars.is_empty());
+
+    let mut panels = vec![beliefs];
+    if is_uneventful || past.is_requested("probes") {
+        panels.push(probes_panel(cluster, past));
+    }
+    if !is_uneventful || past.is_requested("suspicions") {
+        let lanes = Diagram::Lanes(with_partition_lane(past, lanes));
+        panels.push(Panel::new("Failures, suspicions and verdicts", lanes).with_id("suspicions"));
+    }
+    Whiteboard { panels }
 }
 
 /// Whether the lab's diagram is showing a violation of `invariant`. It shows the run's first violation for a short time after it
@@ -70,7 +75,7 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck
         }
         grid.rows.push(row);
     }
-    let panel = Panel::new("Membership lists: who believes what", Diagram::Grid(grid));
+    let panel = Panel::new("Membership lists: who believes what", Diagram::Grid(grid)).with_id("beliefs");
     let is_lasting = is_illustrating_violation_of(past, HealthyMembersRejoin);
     let prefix = if is_lasting { "Long after all faults healed," } else { "False belief:" };
     match mistake {
@@ -92,7 +97,7 @@ fn lane_index(member: ActorId) -> usize {
 fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
     let period = past.timeline_window(cluster.settings.period);
     let mut lanes = member_lanes(cluster.settings, past, period);
-    for (message, kind) in past.messages(period).into_iter().filter(|(it, _)| it.ended <= past.now()) {
+    for (id, _, kind) in past.messages_with_ids(period) {
         let (label, style) = match kind {
             "ping" => ("ping", ItemStyle::SeriesColour(0)),
             "ack" | "reached" => ("ack", ALIVE_STYLE),
@@ -100,12 +105,11 @@ fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
             "beat" => ("", ItemStyle::SeriesColour(0)),
             _ => continue,
         };
-        let style = if message.end.is_lost() { Down } else { style };
-        let (from, to) = ((lane_index(message.from), message.sent), (lane_index(message.to), message.ended));
-        lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new(label, style) });
+        past.add_message(&mut lanes, id, DiagramItem::new(label, style));
     }
     let sent = if cluster.settings.detector == FailureDetector::Swim { "Probes" } else { "Heartbeats" };
-    Panel::new(&format!("{sent} in the last protocol period"), Diagram::Lanes(lanes))
+    let when = if past.scene_start().is_some() { "over time" } else { "in the last protocol period" };
+    Panel::new(&format!("{sent} {when}"), Diagram::Lanes(lanes)).with_id("probes")
 }
 
 /// Builds the timeline of suspicions, declared deaths and refutations, with one lane per member. Also returns a note for the user

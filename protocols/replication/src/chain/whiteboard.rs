@@ -84,7 +84,7 @@ fn draw_replicas_panel(
     }
     let title = if is_chain { "Replication chain" } else { "Primary and standbys" };
     let note = "Each replica's latest writes. A dirty write is not yet known to be committed.";
-    Panel::new(title, Diagram::Graph(graph)).with_note(note, Faint)
+    Panel::new(title, Diagram::Graph(graph)).with_id("replicas").with_note(note, Faint)
 }
 
 fn replica_card(

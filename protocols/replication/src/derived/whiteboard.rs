@@ -135,7 +135,7 @@ fn draw_node_cards(
         }
     }
     let feed = if cluster.settings.potholes.dual_write { "notifications" } else { "its change log" };
-    Panel::new(&format!("The store and the copies fed by {feed}"), Diagram::Graph(graph))
+    Panel::new(&format!("The store and the copies fed by {feed}"), Diagram::Graph(graph)).with_id("copies")
 }
 
 /// Returns the changes to document `id` on the node that runs the service `kind`, oldest first, from the last three
@@ -209,7 +209,7 @@ fn draw_document_history_panel(
     }
     past.add_partition_bars(&mut lanes);
     add_reads_lane(&mut lanes, past, document, reads, violating_read);
-    let panel = Panel::new(&format!("History of {document}"), Diagram::Lanes(lanes));
+    let panel = Panel::new(&format!("History of {document}"), Diagram::Lanes(lanes)).with_id("history");
     let legend = "Each copy lags behind the store. Its box highlights the documents that are stale.";
     match violating_read {
         Some(read) => panel.with_note(&describe_violating_read(&read, &store_history), Violation),
@@ -235,11 +235,17 @@ fn add_reads_lane(
         let point_style = if style == Violation { style } else { Plain };
         let point = DiagramItem::new(&format!("{} reads {text}", read.client), point_style);
         readers.points.push((read.received_at, point));
-        if let Some(kind) = ServiceKind::of_node(read.served_by) {
-            let sent = past.send_time(read.served_by, read.client, read.received_at);
-            let (from, to) = ((kind as usize, sent), (ServiceKind::ALL.len(), read.received_at));
-            lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", style) });
-        }
+        let lane_of = |actor: ActorId| match actor.is_client() {
+            true => Some(ServiceKind::ALL.len()),
+            false => ServiceKind::of_node(actor).map(|kind| kind as usize),
+        };
+        let mut facts = past.facts_with_events::<Fact>((read.received_at, read.received_at));
+        let response = facts
+            .find(|(_, actor, ..)| *actor == read.client)
+            .and_then(|(_, _, event, _)| past.message_handled_in(event));
+        lanes
+            .arrows
+            .extend(response.and_then(|id| past.message_arrow(id, &lane_of, DiagramItem::new("", style))));
     }
     lanes.lanes.push(readers);
 }

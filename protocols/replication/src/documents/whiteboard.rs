@@ -25,7 +25,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -
         device_card(device, cluster.actor_state(device), replica, &own)
     });
     let graph = Graph { cards: cards.collect(), ..Graph::default() };
-    let mut documents = Panel::new("Document on each device", Diagram::Graph(graph));
+    let mut documents = Panel::new("Document on each device", Diagram::Graph(graph)).with_id("documents");
     let hint = "Click an item to delete it. Its colour shows which device added it.";
     let (note, style) = anomalies.first().map_or((hint, Faint), |it| (&it.explanation, Violation));
     documents.add_note(note, style);
@@ -145,22 +145,30 @@ fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly
             lane.points.push((*at, DiagramItem::new(&change.edit.label(), style)));
         }
     }
-    for (at, device, fact) in facts {
+    for (at, _, event, fact) in past.facts_with_events::<Fact>(period) {
         let is_violation = past.violation().is_some_and(|it| it.at == at);
         let style = if is_violation { Violation } else { Faint };
-        let (from, label) = match fact {
-            Fact::Takes { change, .. } if is_quiet || is_violation => {
-                let Some((made, _)) = edits.iter().find(|(_, it)| *it == &**change) else { continue };
-                ((row(change.id.device()), *made), "")
+        let label = match fact {
+            Fact::Takes { change, .. }
+                if (is_quiet || is_violation) && edits.iter().any(|(_, edit)| *edit == &**change) =>
+            {
+                ""
             }
-            Fact::Copied { from, replaced } if is_violation || is_quiet && (*replaced || shows_merges) => (
-                (row(*from), past.send_time(*from, device, at)),
-                if *replaced { "overwrites" } else { "full copy" },
-            ),
+            Fact::Copied { replaced, .. } if is_violation || is_quiet && (*replaced || shows_merges) => {
+                if *replaced {
+                    "overwrites"
+                } else {
+                    "full copy"
+                }
+            }
             _ => continue,
         };
-        lanes.arrows.push(LaneArrow { from, to: (row(device), at), item: DiagramItem::new(label, style) });
+        // One message can carry several edits.
+        let is_new = |id: &_| lanes.arrows.last().is_none_or(|arrow| arrow.item.message != Some(*id));
+        if let Some(id) = past.message_handled_in(event).filter(is_new) {
+            past.add_message(&mut lanes, id, DiagramItem::new(label, style));
+        }
     }
     past.add_partition_bars(&mut lanes);
-    Panel::new("Edits and syncs", Diagram::Lanes(lanes))
+    Panel::new("Edits and syncs", Diagram::Lanes(lanes)).with_id("edits")
 }

@@ -1,9 +1,13 @@
 //! The lab's whiteboard: one key's versions on the nodes of its preference list, the requests for that key, and the hash ring.
 
+use super::node::ring_from_members;
 use super::ring::key_ring_position;
 use super::store::DEFAULT_KEY;
 use super::version::TOMBSTONE_TEXT;
-use super::{ConflictResolution, DynamoLab, Fact, Invariant, Key, ResponseVersionInfo, VersionSet, view};
+use super::{
+    ConflictResolution, DynamoLab, Fact, Invariant, Key, MembershipView, ResponseVersionInfo, Ring,
+    VersionSet, view,
+};
 use crate::whiteboard_helpers::{
     RequestTimeline, anomaly_search_period, is_showing_violation_of, victim_first,
 };
@@ -33,6 +37,10 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
         let key = key.or(usual).unwrap_or_else(|| DEFAULT_KEY.into());
         DisplayedKey { key, resurrected_at: None }
     });
+    let focus = match past.subject("key") {
+        Some(key) if *key != *focus.key => DisplayedKey { key: key.into(), resurrected_at: None },
+        _ => focus,
+    };
     requests.recent_ops.retain(|operation| operation.key == focus.key);
 
     let ring = view::merged_membership_ring(cluster);
@@ -40,13 +48,58 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
     let lanes =
         owners.iter().map(|id| replica_lane(past, *id, &focus, requests.shown_period, has_background_load));
     let title = format!("Requests for key “{}”", focus.key);
-    let panels = vec![
-        draw_versions_panel(cluster, &owners, &focus),
-        requests.draw_panel(past, &title, lanes.collect(), &|id| format!("client {id}")),
+    let mut panels = vec![
+        draw_versions_panel(cluster, &owners, &focus).with_subject("key", &focus.key),
+        requests
+            .draw_panel(past, &title, lanes.collect(), &|id| format!("client {id}"))
+            .with_subject("key", &focus.key),
         Panel::new("Consistent-hashing ring", Diagram::Ring(view::hash_ring_view(cluster, &ring)))
+            .with_id("ring")
             .with_note("Beside a key, a hollow dot is a replica that lacks it.", ItemStyle::Faint),
     ];
+    panels.extend(
+        past.is_requested("preference-list").then(|| preference_list_panel(cluster, &ring, &focus.key)),
+    );
     Whiteboard { panels }
+}
+
+/// Draws the ring with one key on it, and lists the nodes in the order in which a walk from that key meets them.
+fn preference_list_panel(cluster: &Cluster<'_, DynamoLab>, ring: &Ring, key: &Key) -> Panel {
+    let (settings, position) = (cluster.settings, key_ring_position(key));
+    let node_item = |node: ActorId| {
+        let colour = ItemStyle::series_colour_for(u64::from(node.number()).saturating_sub(1));
+        DiagramItem::new(&node.to_string(), colour).selecting(node)
+    };
+    let token = |(position, node): (u32, ActorId), change| RingToken {
+        position,
+        item: node_item(node).with_words("token"),
+        change,
+    };
+
+    let initial = ring_from_members(&MembershipView::initial(settings.nodes), settings.points);
+    let removed = initial.tokens().iter().filter(|old| !ring.tokens().contains(old));
+    let mut tokens =
+        Vec::from_iter(ring.tokens().iter().map(|current| token(*current, TokenChange::Unchanged)));
+    tokens.extend(removed.map(|old| token(*old, TokenChange::Removed)));
+    tokens.sort_by_key(|token| token.position);
+
+    let stores = view::node_storage_views(cluster);
+    let mut table = Grid::with_columns("", ["role", "stores"]);
+    for (rank, node) in (0..).zip(ring.replicas_at(position, stores.len() as u16)) {
+        let entry =
+            stores.iter().find(|store| store.id == node).and_then(|store| store.durable.entries.get(key));
+        let value = entry.map_or("–".to_owned(), ToString::to_string);
+        let (role, style) = if rank < settings.n { ("replica", Plain) } else { ("fallback", Faint) };
+        table.push_row(node_item(node), [DiagramItem::new(role, style), DiagramItem::new(&value, style)]);
+    }
+
+    let caption = join_with(ring.replicas_at(position, settings.n).iter(), ", ");
+    let keys = vec![RingKey { position, item: DiagramItem::new(key, Plain).with_words("key"), caption }];
+    let summary = DiagramItem::new("Preference list", Plain).with_words("summary");
+    let diagram = Diagram::TokenRing(TokenRing { tokens, keys, summary, table });
+    Panel::new(&format!("The replicas of key “{key}”"), diagram)
+        .with_id("preference-list")
+        .with_subject("key", key)
 }
 
 /// Returns when `invariant` was violated, or `None` if the lab's diagram is not currently showing a violation of it.
@@ -123,7 +176,7 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
         }
         grid.push_row(DiagramItem::new(&format!("{part} {id}{status}"), style).selecting(id), [cell]);
     }
-    let mut panel = Panel::new(&format!("Versions of key “{key}”"), Diagram::Grid(grid));
+    let mut panel = Panel::new(&format!("Versions of key “{key}”"), Diagram::Grid(grid)).with_id("versions");
     let (n, r, w) = (settings.n, settings.r, settings.w);
     panel.add_note(&format!("Quorums: N={n}, W={w}, R={r}"), Faint);
     if let Some((node, direction)) = most_skewed_clock(cluster).filter(|_| shows_timestamps) {

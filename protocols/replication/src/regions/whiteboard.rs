@@ -104,7 +104,7 @@ fn draw_regions_panel(cluster: &ClusterState<'_>, violating_replica: Option<Viol
         graph.add_edge(1, side, label.tooltip("The one-way latency of replication."));
     }
     let note = "Each replica's latest write. The eu/ rows have their own leader, and must stay in Europe.";
-    Panel::new("Replicas in each region", Diagram::Graph(graph)).with_note(note, Faint)
+    Panel::new("Replicas in each region", Diagram::Graph(graph)).with_id("regions").with_note(note, Faint)
 }
 
 /// Adds a line to a region's `card` with the role and latest write of node `id`'s replica of `range`, highlighted if

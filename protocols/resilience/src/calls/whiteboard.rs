@@ -67,7 +67,7 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
     let goodput = DiagramItem::new("goodput", ItemStyle::SeriesColour(0))
         .tooltip("Calls that completed before their deadline.");
     chart.add_curve(goodput, SeriesStyle::Line, answers);
-    Panel::new("Load and goodput", Diagram::Chart(chart)).with_violation_note(note)
+    Panel::new("Load and goodput", Diagram::Chart(chart)).with_id("load").with_violation_note(note)
 }
 
 /// Shades the time ranges on `chart` in which any circuit breaker was open or half-open, and marks the last time that a cache was
@@ -145,6 +145,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
     let served_late = is_late.then(|| "A node served a request after its device had given up.".to_owned());
     let legend = "Outline: what a service can serve within the deadline. Dashed: waiting for the next tier.";
     Panel::new("Request queues", Diagram::MeterBars(meters))
+        .with_id("queues")
         .with_violation_note(describe_cache_stampede(settings, facts).or(backlog).or(served_late))
         .with_note(legend, ItemStyle::Faint)
 }
@@ -226,6 +227,6 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
         let (caller, retries) = (actor_label(id, settings), pluralize(made, "retry"));
         format!("Retry storm: {caller} made {retries}, but its budget allows {allowed}.")
     });
-    let panel = Panel::new("Circuit breakers and retries", Diagram::Grid(grid));
+    let panel = Panel::new("Circuit breakers and retries", Diagram::Grid(grid)).with_id("breakers");
     panel.with_violation_note(early).with_violation_note(storm)
 }

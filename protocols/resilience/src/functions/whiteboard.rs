@@ -70,6 +70,7 @@ fn connections_chart(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts:
         chart.add_curve(DiagramItem::new("refused", ItemStyle::Violation), SeriesStyle::Dots, refusals);
     }
     Panel::new("Database connections", Diagram::Chart(chart))
+        .with_id("connections")
         .with_violation_note(is_exhausted.then_some(note))
 }
 
@@ -105,6 +106,7 @@ fn scaling_chart_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, fact
     let is_cpu_only = cluster.settings.potholes.scale_on_cpu;
     let title = if is_cpu_only { "Autoscaler (measures only CPU)" } else { "Autoscaler" };
     Panel::new(title, Diagram::Chart(chart))
+        .with_id("scaling")
         .with_violation_note(worst.map(|(_, error)| format!("Platform {error}.")))
 }
 
@@ -155,7 +157,8 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     };
     let share = (others.into(), DiagramItem::default());
     meters.push(meter(office, &format!("back office {office}"), value, vec![share]));
-    let panel = Panel::new("Connections held by serverless functions", Diagram::MeterBars(meters));
+    let panel =
+        Panel::new("Connections held by serverless functions", Diagram::MeterBars(meters)).with_id("holders");
     let mut key = match has_own_pool {
         true => format!("Each instance keeps its own pool of {INSTANCE_POOL_SIZE}, even while frozen."),
         false => "Instances borrow a connection for each query.".to_owned(),
@@ -225,5 +228,7 @@ fn orders_by_status_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pane
     };
     let describe = |&(id, item, _)| format!("The valid order {id} ({item}) was dead-lettered{reason}.");
     let dead_lettered = valid_dead.last().map(describe);
-    Panel::new("Orders", Diagram::Grid(grid)).with_violation_note(swallowed.or(dead_lettered))
+    Panel::new("Orders", Diagram::Grid(grid))
+        .with_id("orders")
+        .with_violation_note(swallowed.or(dead_lettered))
 }

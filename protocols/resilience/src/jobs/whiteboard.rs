@@ -63,7 +63,12 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     };
     let is_empty = scene.try_choose_focused_job(past).is_none();
     let mut panels = vec![scene.histories_panel(is_empty)];
-    panels.extend((!is_empty).then(|| scene.timeline_panel(past)));
+    if !is_empty {
+        panels.push(scene.timeline_panel(past));
+    } else if past.is_requested("timeline") {
+        let lanes = Swimlanes::new(past.timeline_window(Span::secs(1)));
+        panels.push(Panel::new("No workflow has started", Diagram::Lanes(lanes)).with_id("timeline"));
+    }
     Whiteboard { panels }
 }
 
@@ -234,7 +239,7 @@ impl WorkflowWhiteboard<'_> {
         let wrong = rows.iter().find_map(|row| row.cells.iter().position(is_wrong));
         let focus = wrong.unwrap_or(rows.first().map_or(0, |row| row.cells.len().saturating_sub(1)));
         let grid = Grid { rows, focused_column: Some(focus), ..Grid::with_columns("activity", 1..=width) };
-        let panel = Panel::new("Workflow histories and replay", Diagram::Grid(grid));
+        let panel = Panel::new("Workflow histories and replay", Diagram::Grid(grid)).with_id("histories");
         match self.focused_job_problem {
             Some(problem) => panel.with_note(&self.describe_problem(problem), Violation),
             None if has_no_jobs => panel.with_note("No workflow has started yet.", Faint),
@@ -331,5 +336,6 @@ impl WorkflowWhiteboard<'_> {
             lanes.lanes.push(lane);
         }
         Panel::new(&capitalized(&format!("{} over time", self.focused_job.describe())), Diagram::Lanes(lanes))
+            .with_id("timeline")
     }
 }

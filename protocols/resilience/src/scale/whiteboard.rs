@@ -23,6 +23,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
         Architecture::Microservices => call_chain_panel(cluster, &recent),
     };
     let last = overbilling_panel(cluster.settings, members, &facts)
+        .filter(|_| !past.is_requested("latency"))
         .unwrap_or_else(|| latency_panel(cluster.settings, &recent, &facts));
     Whiteboard { panels: vec![first, utilisation_panel(cluster, members), last] }
 }
@@ -130,7 +131,7 @@ fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
         let left = f64::from(settings.threads) + 0.5;
         chart.labelled_x_ranges.push((left, right, DiagramItem::new("out of threads", ItemStyle::Violation)));
     }
-    let mut panel = Panel::new("Throughput against servers", Diagram::Chart(chart));
+    let mut panel = Panel::new("Throughput against servers", Diagram::Chart(chart)).with_id("throughput");
     let servers = pluralize(members.count().into(), "server");
     if let Some(orders) = orders {
         let note = match is_out {
@@ -171,7 +172,7 @@ fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Pane
         let name = format!("{}. {}", step as u8 + 1, node_label(node, settings));
         graph.cards.push(card(node, name).placed_at(column, row));
     }
-    Panel::new("Microservices, called in series", Diagram::Graph(graph))
+    Panel::new("Microservices, called in series", Diagram::Graph(graph)).with_id("services")
 }
 
 fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
@@ -194,6 +195,7 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
         "With one thread per peer, every server needs {needed} threads but may have only {limit}, so all reject requests."
     );
     Panel::new("CPU use in the last second", Diagram::MeterBars(members.iter().map(meter).collect()))
+        .with_id("cpu")
         .with_violation_note(is_out.then_some(problem))
         .with_note("Grey: orders and reads. Coloured: coordination.", ItemStyle::Faint)
 }
@@ -216,7 +218,7 @@ fn overbilling_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts
     let note = format!(
         "The deployment missed {culprit}. Its old code reads the gift flag as “charge again”, and took {coins} coins instead of {owed}."
     );
-    let panel = Panel::new(&format!("Bill for {client}'s gift order"), Diagram::Grid(grid));
+    let panel = Panel::new(&format!("Bill for {client}'s gift order"), Diagram::Grid(grid)).with_id("bill");
     Some(panel.with_violation_note(Some(note)))
 }
 
@@ -258,5 +260,5 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
     };
     let problem = (is_slow && worst > target.seconds() * 1e3)
         .then(|| format!("Orders take up to {worst:.0} ms against a target of {}{cause}.", target.rounded()));
-    Panel::new("Order latency", Diagram::Chart(chart)).with_violation_note(problem)
+    Panel::new("Order latency", Diagram::Chart(chart)).with_id("latency").with_violation_note(problem)
 }

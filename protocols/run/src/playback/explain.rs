@@ -33,7 +33,7 @@ impl Playback {
     }
 
     /// Returns the violation to show in the lab's diagrams, which is the one that the verdict and the story lead with.
-    fn violation_to_draw(&self) -> Option<Violation<'_>> {
+    pub(super) fn violation_to_draw(&self) -> Option<Violation<'_>> {
         let harm = self.harm()?;
         // Settings such as a slow network exceed the usual time limit, and the picture should not stop for that.
         let id = harm.guarantee().filter(|id| {

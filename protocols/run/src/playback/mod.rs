@@ -20,6 +20,7 @@ mod edit;
 mod explain;
 mod keyframes;
 mod lesson_support;
+mod panel;
 mod seek;
 
 pub(crate) use seek::position_after_events;

@@ -56,7 +56,7 @@ fn lookup_load_panel(
     if chart.series[0].points.iter().any(|(_, rate)| rate * 12.0 > capacity) {
         chart.limit_lines.push((capacity, DiagramItem::new("capacity", Plain)));
     }
-    let mut panel = Panel::new("Lookups at the metadata service", Diagram::Chart(chart));
+    let mut panel = Panel::new("Lookups at the metadata service", Diagram::Chart(chart)).with_id("lookups");
     if is_overloaded {
         let text = format!(
             "Retry storm: storage servers send {} per second, against a capacity of {capacity:.0}. Goodput has fallen to {} per second.",
@@ -111,7 +111,7 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
         true => "A storage server needs a lookup at an index server for every client request.",
         false => "A storage server needs a lease, which it renews with a lookup at an index server.",
     };
-    Panel::new("Servers now", Diagram::MeterBars(meters)).with_note(dependency, Faint)
+    Panel::new("Servers now", Diagram::MeterBars(meters)).with_id("servers").with_note(dependency, Faint)
 }
 
 /// Draws the timeline of index server restarts, one storage server's lease and the clients' outcomes during `period`. `violated`
@@ -148,7 +148,7 @@ fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time
     }
     past.add_partition_bars(&mut lanes);
     lanes.lanes.push(client_lane(past, period, violated == "progress"));
-    let mut panel = Panel::new("Outages", Diagram::Lanes(lanes));
+    let mut panel = Panel::new("Outages", Diagram::Lanes(lanes)).with_id("outages");
     if violated == "progress" {
         note = Some("Client requests keep failing, although all faults have healed.".to_owned());
     }

@@ -219,7 +219,7 @@ fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel
     StatePanel::table("Placements", legend, (0..shards).map(|at| format!("s{at}")), rows)
 }
 
-pub(super) fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> HashRingView {
+fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> HashRingView {
     let members = map.members.iter().map(|node| u32::from(node.number()));
     let ring = HashRing::new(members, cluster.settings.points);
     let shown = |place: u64| (place >> 32) as u32;

@@ -1,7 +1,10 @@
 //! The lab's picture: which server holds which shard, beside the hash ring or the history of one shard's ownership.
 
+mod placement;
+
 use super::{Actor, DurableShards, Fact, Invariant, Settings, Shard, ShardMap, ShardStatus, ShardingLab};
 use super::{client, view};
+use placement::Placement;
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
@@ -27,13 +30,25 @@ pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) ->
     let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
     let map = view::authoritative_map(cluster);
     let scene = WhiteboardInputs { cluster, trace_so_far: past, map, violated_guarantee };
-    let focus = scene.focused_shard_index().unwrap_or(0);
+    let named = past
+        .subject("shard")
+        .and_then(|name| scene.map.shards.iter().position(|shard| *scene.shard_name(shard) == *name));
+    let focus = named.or_else(|| scene.focused_shard_index()).unwrap_or(0);
+    let has_ring = cluster.settings.uses_hash_ring();
+    let shows_ring = has_ring && violated_guarantee.is_empty();
+    let placement = || {
+        let previous_owners = scene.owners_before_rebalance().into_iter().map(|(owner, _)| owner).collect();
+        Placement { settings: cluster.settings, map: &scene.map, previous_owners }
+    };
+
     let mut panels = vec![scene.draw_shards_panel(focus)];
-    if cluster.settings.uses_hash_ring() && violated_guarantee.is_empty() {
-        panels.push(Panel::new("Hash ring", Diagram::Ring(view::hash_ring_view(cluster, &scene.map))));
-    } else {
+    if shows_ring || has_ring && past.is_requested("ring") {
+        panels.push(placement().ring_panel());
+    }
+    if !shows_ring || past.is_requested("ownership") {
         panels.extend(scene.map.shards.get(focus).map(|shard| scene.draw_ownership_timeline(shard)));
     }
+    panels.extend(past.is_requested("placement").then(|| placement().table_panel()));
     Whiteboard { panels }
 }
 
@@ -148,7 +163,7 @@ impl WhiteboardInputs<'_> {
         let focused_column = (map.shards.len() > fit).then_some(focused_index);
         let grid =
             Grid { corner_label: corner.into(), column_headings, rows, focused_column, ..Grid::default() };
-        let mut panel = Panel::new("Shards and their servers", Diagram::Grid(grid));
+        let mut panel = Panel::new("Shards and their servers", Diagram::Grid(grid)).with_id("shards");
         let legend = "“e1” means that the server has owned the shard since epoch 1. Dashed cells are moving.";
         panel.notes = if notes.is_empty() { vec![DiagramItem::new(legend, Faint)] } else { notes };
         panel
@@ -264,7 +279,7 @@ impl WhiteboardInputs<'_> {
         let length = length.max(self.cluster.settings.latency_max * 15);
         let (period, focus) = (past.timeline_window(length), past.time_in_view());
         let (mut lanes, mut owners, mut note) = (Swimlanes::new(period), Vec::new(), None);
-        let (mut servers, proof) = (Vec::new(), past.counterexample_operations());
+        let proof = past.counterexample_operations();
         for server in self.cluster.settings.server_ids() {
             let mut lane = past.lane_with_downtime(&format!("server {server}"), server, period);
             let tenures = self.ownership_periods(server, shard, period.0);
@@ -278,7 +293,8 @@ impl WhiteboardInputs<'_> {
             let answered = proof.iter().filter(|it| it.answered_by == Some(server));
             for operation in answered.filter(|_| !self.violated_guarantee.is_empty()) {
                 let mark = DiagramItem::new(&operation.result_label(), Violation);
-                let served = operation.completed.map(|at| past.send_time(server, operation.client, at));
+                let response = operation.completed_by.and_then(|event| past.message_handled_in(event));
+                let served = response.and_then(|id| past.message(id)).map(|message| message.sent);
                 lane.points.push((served.unwrap_or(operation.invoked), mark));
                 // The first of them may be too early for the timeline.
                 let all = join_as_prose_list(
@@ -290,18 +306,19 @@ impl WhiteboardInputs<'_> {
                 ));
             }
             if !tenures.is_empty() || !lane.points.is_empty() || server == shard.wanted {
-                servers.push(server);
                 lanes.lanes.push(lane);
             }
         }
-        lanes.arrows = self.transfer_arrows(shard, &servers, period);
+        self.add_handoffs(&mut lanes, shard, period);
         if owners.len() > 1 {
             note = Some(format!(
                 "{} both owned {name} at {focus}, so each could accept writes that the other never sees.",
                 join_as_prose_list(&owners)
             ));
         }
-        let panel = Panel::new(&format!("Ownership of shard {name}"), Diagram::Lanes(lanes));
+        let panel = Panel::new(&format!("Ownership of shard {name}"), Diagram::Lanes(lanes))
+            .with_id("ownership")
+            .with_subject("shard", &name);
         match note {
             Some(note) => panel.with_note(&note, Violation),
             None => panel.with_note("Dots are requests that the server served.", Faint),
@@ -337,18 +354,15 @@ impl WhiteboardInputs<'_> {
         note
     }
 
-    /// Returns a timeline arrow for each handoff of `shard` during `period`, from the old owner's lane to the new owner's.
-    /// `servers` lists the server of each lane, in order.
-    fn transfer_arrows(&self, shard: &Shard, servers: &[ActorId], period: (Time, Time)) -> Vec<LaneArrow> {
-        let lane = |server: ActorId| servers.iter().position(|it| *it == server);
-        let transfer = |(at, to, fact): (Time, ActorId, &Fact)| match fact {
-            Fact::Took { shard: it, from, .. } if it.id == shard.id => Some(LaneArrow {
-                from: (lane(*from)?, self.trace_so_far.send_time(*from, to, at)),
-                to: (lane(to)?, at),
-                item: DiagramItem::new("handoff", InTransition),
-            }),
-            _ => None,
-        };
-        self.trace_so_far.facts(period).filter_map(transfer).collect()
+    /// Draws each message that handed `shard` to a new owner during `period`.
+    fn add_handoffs(&self, lanes: &mut Swimlanes, shard: &Shard, period: (Time, Time)) {
+        let past = self.trace_so_far;
+        for (_, _, event, fact) in past.facts_with_events::<Fact>(period) {
+            if matches!(fact, Fact::Took { shard: taken, .. } if taken.id == shard.id)
+                && let Some(id) = past.message_handled_in(event)
+            {
+                past.add_message(lanes, id, DiagramItem::new("handoff", InTransition));
+            }
+        }
     }
 }

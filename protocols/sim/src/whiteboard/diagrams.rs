@@ -296,6 +296,15 @@ impl Diagram {
                 }
             }
             Diagram::Ring(_) => {}
+            Diagram::TokenRing(ring) => {
+                items.extend(ring.tokens.iter().map(|token| &token.item));
+                items.extend(ring.keys.iter().map(|key| &key.item));
+                items.push(&ring.summary);
+                for row in &ring.table.rows {
+                    items.push(&row.heading);
+                    items.extend(row.cells.iter().flatten());
+                }
+            }
         }
         items
     }

@@ -5,16 +5,23 @@
 //! state and its [`TraceSoFar`] at the moment shown, and never affects the run.
 
 mod diagrams;
+mod message_arrows;
 mod partitions;
+mod request;
+mod token_ring;
 mod trace_so_far;
 
 pub use diagrams::{
     Axis, Chart, Edge, Graph, GraphCard, GraphLayout, Grid, GridRow, IntervalBar, Lane, LaneArrow, MeterBar,
     Series, SeriesStyle, Swimlanes,
 };
+#[doc(hidden)]
+pub use request::PanelRequest;
+#[doc(hidden)]
+pub use token_ring::{RingKey, RingToken, TokenChange, TokenRing};
 pub use trace_so_far::{TraceSoFar, Violation};
 
-use crate::ids::ActorId;
+use crate::ids::{ActorId, EventId, MessageId};
 use crate::view::HashRingView;
 
 /// A lab's diagram of its current state. Its panels are side by side if they fit, and stacked otherwise.
@@ -34,12 +41,34 @@ pub struct Panel {
     pub notes: Vec<DiagramItem>,
     /// The diagram drawn below the title.
     pub diagram: Diagram,
+    /// The name by which a lesson asks for the panel, such as `votes`. It never changes. Empty if the lab gave it none.
+    #[doc(hidden)]
+    pub id: String,
+    /// What a lesson may choose the panel to be about, each with the value that is shown, such as `slot` and `1`.
+    #[doc(hidden)]
+    pub subjects: Vec<(&'static str, String)>,
 }
 
 impl Panel {
     /// Creates a panel that shows `diagram` under `title`, with no notes below it yet.
     pub fn new(title: &str, diagram: Diagram) -> Self {
-        Self { title: title.to_owned(), notes: Vec::new(), diagram }
+        Self { title: title.to_owned(), notes: Vec::new(), diagram, id: String::new(), subjects: Vec::new() }
+    }
+
+    /// Sets the name by which a lesson asks for the panel.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_id(mut self, id: &str) -> Self {
+        id.clone_into(&mut self.id);
+        self
+    }
+
+    /// Declares a subject that the lab reads with [`TraceSoFar::subject`], and the value of it that the panel shows.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_subject(mut self, name: &'static str, shown: &dyn std::fmt::Display) -> Self {
+        self.subjects.push((name, shown.to_string()));
+        self
     }
 
     /// Adds a line below the diagram.
@@ -66,6 +95,9 @@ pub enum Diagram {
     MeterBars(Vec<MeterBar>),
     /// A consistent-hashing ring.
     Ring(HashRingView),
+    /// A large consistent-hashing ring with labelled tokens and keys, which shows what a change of membership moved.
+    #[doc(hidden)]
+    TokenRing(TokenRing),
 }
 
 /// How a diagram item is drawn. Do not rely on the style alone to convey meaning: the item's text must convey it too.
@@ -128,6 +160,18 @@ pub struct DiagramItem {
     pub tooltip: String,
     /// The action that a click on the item performs.
     pub click_action: ClickAction,
+    /// Words by which a lesson's mark can find the item, besides those of its label and its headings.
+    #[doc(hidden)]
+    pub words: Vec<String>,
+    /// The event that the item stands for.
+    #[doc(hidden)]
+    pub event: Option<EventId>,
+    /// The traced message that an arrow stands for; see [`TraceSoFar::message_arrow`].
+    #[doc(hidden)]
+    pub message: Option<MessageId>,
+    /// Whether a cell is drawn without its box, or an arrow as a mere line, which cannot be mistaken for a message.
+    #[doc(hidden)]
+    pub is_bare: bool,
 }
 
 impl DiagramItem {
@@ -154,6 +198,39 @@ impl DiagramItem {
     #[must_use]
     pub fn selecting(self, actor: ActorId) -> Self {
         self.with_click_action(ClickAction::SelectActor(actor))
+    }
+
+    /// Adds words, separated by spaces, by which a lesson's mark can find the item.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_words(mut self, words: &str) -> Self {
+        self.words.extend(words.split_whitespace().map(str::to_owned));
+        self
+    }
+
+    /// Sets the event that the item stands for, so that a mark on that event finds it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_event(mut self, event: EventId) -> Self {
+        self.event = Some(event);
+        self
+    }
+
+    /// Leaves out a cell's box or an arrow's head.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn bare(mut self) -> Self {
+        self.is_bare = true;
+        self
+    }
+
+    /// The actor that a click on the item selects.
+    #[doc(hidden)]
+    pub fn actor(&self) -> Option<ActorId> {
+        match self.click_action {
+            ClickAction::SelectActor(actor) => Some(actor),
+            _ => None,
+        }
     }
 }
 

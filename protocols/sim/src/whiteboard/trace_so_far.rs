@@ -1,7 +1,7 @@
 //! The part of a trace that a picture may read: everything up to the moment shown, and nothing after it.
 
-use super::{DiagramItem, ItemStyle, Lane};
-use crate::ids::{ActorId, EventId, OperationId};
+use super::{DiagramItem, ItemStyle, Lane, PanelRequest};
+use crate::ids::{ActorId, EventId, MessageId, OperationId};
 use crate::protocol::data::Fact;
 use crate::time::{Span, Time};
 use crate::timeline_data::{
@@ -31,6 +31,7 @@ pub struct TraceSoFar<'a> {
     next_event_id: EventId,
     now: Time,
     violation: Option<Violation<'a>>,
+    pub(super) request: Option<PanelRequest<'a>>,
 }
 
 impl<'a> TraceSoFar<'a> {
@@ -42,7 +43,7 @@ impl<'a> TraceSoFar<'a> {
 
     /// Creates a view of the first `event_count` events of a trace, as seen at time `now`.
     pub fn new(trace: &'a Trace, event_count: EventId, now: Time, violation: Option<Violation<'a>>) -> Self {
-        Self { trace, next_event_id: event_count, now, violation }
+        Self { trace, next_event_id: event_count, now, violation, request: None }
     }
 
     /// The simulated time of the moment being displayed, where this view of the trace ends.
@@ -66,8 +67,12 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// Returns the (start, end) of the period that a timeline should show. The period has the given `length` and ends shortly
-    /// after [`TraceSoFar::time_in_view`]. Early in a run, it is moved later so that it starts at time zero.
+    /// after [`TraceSoFar::time_in_view`]. Early in a run, it is moved later so that it starts at time zero. In a
+    /// lesson's scene, it covers the step instead.
     pub fn timeline_window(&self, length: Span) -> (Time, Time) {
+        if let Some(window) = self.scene_window(length) {
+            return window;
+        }
         let to = (self.time_in_view() + Span(length.0 / 10)).max(Time::ZERO + length);
         (Time(to.0 - length.0), to)
     }
@@ -83,6 +88,16 @@ impl<'a> TraceSoFar<'a> {
             let (at, actor, index) = facts.locate_protocol_fact(index)?;
             Some((at, actor, stated?.get(index)?))
         })
+    }
+
+    /// Like [`TraceSoFar::facts`], but each fact also has the event in which it was reported.
+    #[doc(hidden)]
+    pub fn facts_with_events<F: Fact>(
+        &self,
+        period: (Time, Time),
+    ) -> impl DoubleEndedIterator<Item = (Time, ActorId, EventId, &'a F)> + use<'a, F> {
+        let records = self.trace.facts.range(self.fact_index_range(period));
+        records.filter_map(|record| Some((record.at, record.actor, record.event, record.downcast()?)))
     }
 
     fn fact_index_range(&self, (from, to): (Time, Time)) -> Range<usize> {
@@ -123,20 +138,41 @@ impl<'a> TraceSoFar<'a> {
 
     /// Returns the messages sent between `from` and `to`, oldest first, each with the ID of its message kind. A message that is
     /// delivered or lost after the moment being displayed is reported as still in flight.
-    pub fn messages(&self, (from, to): (Time, Time)) -> Vec<(MessageArrow, &'static str)> {
+    pub fn messages(&self, period: (Time, Time)) -> Vec<(MessageArrow, &'static str)> {
+        self.messages_with_ids(period).into_iter().map(|(_, message, kind)| (message, kind)).collect()
+    }
+
+    /// Like [`TraceSoFar::messages`], but each message also has its ID.
+    #[doc(hidden)]
+    pub fn messages_with_ids(
+        &self,
+        (from, to): (Time, Time),
+    ) -> Vec<(MessageId, MessageArrow, &'static str)> {
         let story = &self.trace.story;
         let end =
             story.arrows.partition_point(|arrow| arrow.sent_by < self.next_event_id && arrow.sent <= to);
         let range = limit_to_newest_records(story.arrows.partition_point(|arrow| arrow.sent < from)..end);
-        let as_of_now = |mut arrow: MessageArrow| {
-            if arrow.ended > self.now
-                || arrow.end == MessageOutcome::Delivered && arrow.end_event >= self.next_event_id
-            {
-                (arrow.end, arrow.ended) = (MessageOutcome::InFlight, Time::MAX);
-            }
-            (arrow, story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default())
+        let describe = |(index, arrow): (usize, MessageArrow)| {
+            let kind = story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
+            (MessageId(index as u64), self.message_as_of_now(arrow), kind)
         };
-        story.arrows.range(range).map(as_of_now).collect()
+        range.clone().zip(story.arrows.range(range)).map(describe).collect()
+    }
+
+    /// A message as of the moment being displayed, or `None` if it has not been sent by then.
+    #[doc(hidden)]
+    pub fn message(&self, id: MessageId) -> Option<MessageArrow> {
+        let arrow = self.trace.story.arrow(id)?;
+        (arrow.sent_by < self.next_event_id && arrow.sent <= self.now).then(|| self.message_as_of_now(arrow))
+    }
+
+    fn message_as_of_now(&self, mut arrow: MessageArrow) -> MessageArrow {
+        if arrow.ended > self.now
+            || arrow.end == MessageOutcome::Delivered && arrow.end_event >= self.next_event_id
+        {
+            (arrow.end, arrow.ended) = (MessageOutcome::InFlight, Time::MAX);
+        }
+        arrow
     }
 
     /// If `event` completes a disk sync, returns the event that requested the sync.
@@ -144,18 +180,6 @@ impl<'a> TraceSoFar<'a> {
     pub fn sync_request(&self, event: EventId) -> Option<EventRecord> {
         let synced = self.trace.event(event).filter(|record| record.kind == EventKind::DiskSynced)?;
         self.trace.event(synced.trigger)
-    }
-
-    /// When `sender` sent the message that made `receiver` report a fact at the time `handled`. Returns `handled` if there is none.
-    #[doc(hidden)]
-    pub fn send_time(&self, sender: ActorId, receiver: ActorId, handled: Time) -> Time {
-        let arrows = self.trace.facts.range(self.fact_index_range((handled, handled))).filter_map(|fact| {
-            // The receiver may have waited for its disk before it acted.
-            let event = self.sync_request(fact.event).or_else(|| self.trace.event(fact.event))?;
-            let EventKind::Deliver(id) = event.kind else { return None };
-            self.trace.story.arrow(id)
-        });
-        arrows.filter(|it| (it.from, it.to) == (sender, receiver)).map(|it| it.sent).next().unwrap_or(handled)
     }
 
     /// An actor's states (its roles, crashes and pauses) that overlap a period, each with its start and its end so far.

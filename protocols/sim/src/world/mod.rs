@@ -712,6 +712,8 @@ impl<P: Protocol> Running for World<P> {
             let message = self.messages_and_disks.get_message(handle)?;
             Some(MessageContents {
                 id: flights.get(handle).id,
+                label: message.label(),
+                digest: message.trace_digest(0),
                 subjects: subjects_of(message),
                 body: message.program_body(),
             })

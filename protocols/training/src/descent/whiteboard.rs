@@ -115,7 +115,7 @@ fn loss_chart_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     let workers = DiagramItem::new(&pluralize(settings.workers.into(), "worker"), style);
     chart.add_curve(workers, SeriesStyle::Line, points(&curve));
     chart.add_curve(DiagramItem::new("single machine", Plain), SeriesStyle::Dashed, points(&expected));
-    let mut panel = Panel::new("Training loss", Diagram::Chart(chart));
+    let mut panel = Panel::new("Training loss", Diagram::Chart(chart)).with_id("loss");
     let stale = if settings.staleness > 0 { ", with stale gradients," } else { "" };
     let text = match (alone == actual, differs) {
         (false, _) => {
@@ -213,6 +213,7 @@ impl<'a> GradientExchangeSnapshot<'a> {
             graph.add_edge(index, (index + 1) % count, item);
         }
         Panel::new(&format!("Ring all-reduce of step {}", self.step_number + 1), Diagram::Graph(graph))
+            .with_id("exchange")
     }
 
     /// Draws the workers around the parameter server. A worker's arrow points to the server while it waits for the sum of all
@@ -239,6 +240,7 @@ impl<'a> GradientExchangeSnapshot<'a> {
             }
         }
         Panel::new(&format!("Gradient exchange of step {}", self.step_number + 1), Diagram::Graph(graph))
+            .with_id("exchange")
     }
 
     /// Draws a grid with a row per worker and a column per gradient chunk. Each cell counts the gradients summed so
@@ -263,7 +265,7 @@ impl<'a> GradientExchangeSnapshot<'a> {
             grid.rows.push(row);
         }
         let key = "Each cell counts the workers whose gradients have been summed.";
-        Panel::new("Gradient chunks", Diagram::Grid(grid)).with_note(key, Faint)
+        Panel::new("Gradient chunks", Diagram::Grid(grid)).with_id("chunks").with_note(key, Faint)
     }
 
     /// Returns a sentence for the diagram that says what went wrong with the gradient exchange. It recognises a corrupt gradient

@@ -61,7 +61,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> 
     let oracle = cluster.settings.node_layout().oracle();
     let state = if cluster.actor_state(oracle).is_some() { "" } else { ", down" };
     let title = format!("Versions, locks and snapshots (timestamp oracle {oracle}{state})");
-    let mut panel = Panel::new(&title, Diagram::Grid(timestamp_grid(lines)));
+    let mut panel = Panel::new(&title, Diagram::Grid(timestamp_grid(lines))).with_id("versions");
     let mut problems: Vec<_> = split.map(|it| it.description).into_iter().chain(selection.anomaly).collect();
     problems.extend(describe_reissued_timestamps(&facts).filter(|_| is_recent));
     let overdraft = accounts.chunks(2).find_map(|both| describe_overdraft(cluster, both));

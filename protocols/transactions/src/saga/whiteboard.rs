@@ -177,7 +177,8 @@ fn sequence_panel(
     let panel = Panel::new(
         &title,
         Diagram::Lanes(sequence.into_lane_diagram(is_open, sequence_diagram_message_label)),
-    );
+    )
+    .with_id("order");
     // The diagram stays near a violation, while the counts beside it go on.
     let end = whiteboard_helpers::diagram_time_range(past).1;
     let mut later = past.facts::<Fact>((end, past.now()));
@@ -240,6 +241,7 @@ fn steps_panel(
         graph.add_edge(from, to, DiagramItem::new("", style));
     }
     Panel::new("Steps and compensations", Diagram::Graph(graph))
+        .with_id("steps")
         .with_note("After a failure, compensations run in reverse order.", Faint)
 }
 

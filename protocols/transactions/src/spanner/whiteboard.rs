@@ -167,7 +167,7 @@ fn timeline_panel(
     if claimed < settings.doubt {
         title += &format!(" (really ±{})", settings.doubt);
     }
-    Panel::new(&title, Diagram::Lanes(lanes))
+    Panel::new(&title, Diagram::Lanes(lanes)).with_id("transactions")
 }
 
 /// The label and style of the timeline bar for a client's transaction. A completed read is labelled with the balances that it
@@ -238,6 +238,7 @@ fn versions_panel(
     let commit_wait =
         "Commit wait: a leader acknowledges a commit only once its timestamp is certainly in the past.";
     Panel::new("Versions and locks", Diagram::Grid(grid))
+        .with_id("versions")
         .with_note("A read sees the versions to the left of its snapshot.", Faint)
         .with_note(commit_wait, Faint)
 }

@@ -196,7 +196,7 @@ fn sequence_panel(
     }
     open |= id.is_some_and(|id| !draw_node_states_for_transaction(&mut sequence, facts, id, anomaly));
     let lanes = sequence.into_lane_diagram(open && anomaly.is_none(), label_for_message_kind);
-    Panel::new(&title, Diagram::Lanes(lanes))
+    Panel::new(&title, Diagram::Lanes(lanes)).with_id("phases")
 }
 
 /// Draws the states that each node went through in transaction `id`, highlighting `anomaly`. Returns true if the coordinator is
@@ -297,5 +297,5 @@ fn accounts_panel(cluster: &Cluster<'_, TwoPhaseCommit>, logs: &[(ActorId, &Tran
     }
     let note =
         "A participant that has voted yes is in doubt, and keeps its locks until it learns the decision.";
-    Panel::new("Account balances and locks", Diagram::Grid(grid)).with_note(note, Faint)
+    Panel::new("Account balances and locks", Diagram::Grid(grid)).with_id("accounts").with_note(note, Faint)
 }

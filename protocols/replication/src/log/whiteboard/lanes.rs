@@ -42,7 +42,9 @@ impl WhiteboardScene<'_> {
         lanes.lanes.extend(self.cluster.settings.consumer_ids().map(|id| self.consumer_lane(id)));
         self.trace_so_far.add_partition_bars(&mut lanes);
         let note = "A consumer's dots are the records that it finishes processing.";
-        Panel::new("Consumer group over time", Diagram::Lanes(lanes)).with_note(note, Faint)
+        Panel::new("Consumer group over time", Diagram::Lanes(lanes))
+            .with_id("consumers")
+            .with_note(note, Faint)
     }
 
     fn coordinator_lane(&self) -> Lane {
@@ -150,7 +152,7 @@ impl WhiteboardScene<'_> {
         lanes.lanes.push(producers);
         lanes.lanes.extend(self.cluster.settings.broker_ids().map(|id| self.broker_lane(id, partition)));
         self.trace_so_far.add_partition_bars(&mut lanes);
-        Panel::new("Leaders and in-sync replicas over time", Diagram::Lanes(lanes))
+        Panel::new("Leaders and in-sync replicas over time", Diagram::Lanes(lanes)).with_id("leaders")
     }
 
     fn broker_lane(&self, id: ActorId, shown: u16) -> Lane {

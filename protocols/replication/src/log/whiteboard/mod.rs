@@ -51,9 +51,13 @@ pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, trace_so_far: &TraceSoFar
     let kind = scene.anomaly.as_ref().map(|it| it.kind);
     let concerns_brokers = matches!(kind, Some(AckedRecordLost | DuplicateOfOffset(_)));
     let shows_leaders = cluster.settings.consumers == 0 || concerns_brokers;
-    let lanes = if shows_leaders { scene.draw_leaders_timeline(first) } else { scene.draw_group_timeline() };
+    let leaders =
+        (shows_leaders || trace_so_far.is_requested("leaders")).then(|| scene.draw_leaders_timeline(first));
+    let consumers =
+        (!shows_leaders || trace_so_far.is_requested("consumers")).then(|| scene.draw_group_timeline());
     let others = (1..=cluster.settings.partitions).filter(|it| *it != first);
-    let panels = [partition, lanes].into_iter().chain(others.map(|it| scene.draw_partition_panel(it)));
+    let others = others.map(|it| scene.draw_partition_panel(it));
+    let panels = [partition].into_iter().chain(leaders).chain(consumers).chain(others);
     Whiteboard { panels: panels.collect() }
 }
 
@@ -120,7 +124,9 @@ impl WhiteboardScene<'_> {
         if let Some(watermark) = watermark.filter(|_| settings.consumers > 0) {
             key += &format!(" Consumer lag: {}.", watermark.saturating_sub(committed));
         }
-        Panel::new(&format!("Log of partition p{partition}"), Diagram::Grid(grid)).with_note(&key, Faint)
+        Panel::new(&format!("Log of partition p{partition}"), Diagram::Grid(grid))
+            .with_id(&format!("log-p{partition}"))
+            .with_note(&key, Faint)
     }
 
     /// Builds the "acked to producer" row of the grid that shows `partition`'s log, with one column per offset. It has a cell for

@@ -1,0 +1,146 @@
+//! Places the outlines, badges and labels of a scene's marks on a panel's items.
+
+use eframe::egui::{Align2, Pos2, Rect, Vec2, pos2, vec2};
+use run::scene::Mark;
+use sim::whiteboard::DiagramItem;
+
+use crate::widgets::marks::BADGE_SIZE;
+
+/// The gap between a badge and its label.
+const LABEL_GAP: f32 = 5.0;
+/// Items that are at most this far apart share an outline.
+const MAX_JOINED_GAP: f32 = 6.0;
+
+pub(super) struct PlacedMark {
+    /// The mark's position in the scene's list.
+    pub position: usize,
+    pub outlines: Vec<Rect>,
+    pub badge: Pos2,
+    /// Where the label goes, if the mark has one and there is room.
+    pub label: Option<Rect>,
+}
+
+/// Places the marks that point at any of `items`, within `bounds` and clear of `obstacles` if possible. `label_width` measures text.
+pub(super) fn place_marks(
+    marks: &[Mark],
+    items: &[(Rect, DiagramItem)],
+    obstacles: &[Rect],
+    bounds: Rect,
+    label_width: &mut dyn FnMut(&str) -> f32,
+) -> Vec<PlacedMark> {
+    let mut taken = obstacles.to_vec();
+    let mut placed = Vec::new();
+    for (position, mark) in marks.iter().enumerate() {
+        let selected = items.iter().filter(|(_, item)| mark.target.selects(item));
+        let outlines = join_neighbours(selected.map(|(rect, _)| *rect));
+        let Some(first) = outlines.first() else { continue };
+
+        let with_label = mark.label.as_deref().map(|label| BADGE_SIZE + LABEL_GAP + label_width(label));
+        let mut candidates = with_label.into_iter().chain([BADGE_SIZE]).flat_map(|width| {
+            let outlines = &outlines;
+            [6.0, 24.0].into_iter().flat_map(move |gap| {
+                outlines.iter().flat_map(move |outline| {
+                    places_around(outline.expand(gap), vec2(width, BADGE_SIZE), bounds)
+                })
+            })
+        });
+        let free = candidates.find(|(place, _)| {
+            bounds.contains_rect(*place) && !taken.iter().any(|other| other.intersects(*place))
+        });
+        // An item's corner has no text.
+        let corner = Rect::from_center_size(
+            bounds.shrink(BADGE_SIZE / 2.0).clamp(first.left_top()),
+            Vec2::splat(BADGE_SIZE),
+        );
+        let (place, is_badge_last) = free.unwrap_or((corner, false));
+        taken.push(place.expand(2.0));
+
+        let (badge_x, label) = match is_badge_last {
+            true => {
+                (place.right() - BADGE_SIZE / 2.0, place.with_max_x(place.right() - BADGE_SIZE - LABEL_GAP))
+            }
+            false => {
+                (place.left() + BADGE_SIZE / 2.0, place.with_min_x(place.left() + BADGE_SIZE + LABEL_GAP))
+            }
+        };
+        let badge = pos2(badge_x, place.center().y);
+        placed.push(PlacedMark { position, outlines, badge, label: Some(label).filter(Rect::is_positive) });
+    }
+    placed
+}
+
+/// Joins the rectangles that are side by side in a row or a column.
+fn join_neighbours(rects: impl Iterator<Item = Rect>) -> Vec<Rect> {
+    let mut joined: Vec<Rect> = Vec::new();
+    for rect in rects {
+        let is_neighbour = |other: &&mut Rect| {
+            (other.x_range() == rect.x_range() || other.y_range() == rect.y_range())
+                && other.expand(MAX_JOINED_GAP).intersects(rect)
+        };
+        match joined.iter_mut().find(is_neighbour) {
+            Some(other) => *other = other.union(rect),
+            None => joined.push(rect),
+        }
+    }
+    joined
+}
+
+/// The places of this size that touch `around`, best first. Each says whether the badge goes at its right end, next to the item.
+fn places_around(around: Rect, size: Vec2, bounds: Rect) -> [(Rect, bool); 8] {
+    let right = (Align2::LEFT_CENTER.anchor_size(around.right_center(), size), false);
+    let left = (Align2::RIGHT_CENTER.anchor_size(around.left_center(), size), true);
+    let [outer, inner] = if around.center().x >= bounds.center().x { [right, left] } else { [left, right] };
+    let from_badge = |y: f32, is_badge_last: bool| {
+        let offset = if is_badge_last { size.x - BADGE_SIZE / 2.0 } else { BADGE_SIZE / 2.0 };
+        (Rect::from_min_size(pos2(around.center().x - offset, y), size), is_badge_last)
+    };
+    let (below, above) = (around.bottom(), around.top() - size.y);
+    let centred = |y: f32| (Rect::from_min_size(pos2(around.center().x - size.x / 2.0, y), size), false);
+    [
+        outer,
+        inner,
+        centred(below),
+        from_badge(below, false),
+        from_badge(below, true),
+        centred(above),
+        from_badge(above, false),
+        from_badge(above, true),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use run::scene::Target;
+    use sim::whiteboard::ItemStyle;
+
+    #[test]
+    fn neighbours_share_an_outline_and_a_label_needs_room() {
+        let cell = |left: f32, text| {
+            (
+                Rect::from_min_size(pos2(left, 30.0), vec2(40.0, 30.0)),
+                DiagramItem::new(text, ItemStyle::Plain),
+            )
+        };
+        let items = [cell(0.0, "book"), cell(43.0, "book"), cell(86.0, "bike")];
+        let mark = |word: &str| Mark {
+            index: 0,
+            phrase: String::new(),
+            label: Some("chosen".to_owned()),
+            target: Target { item_words: vec![word.to_owned()], ..Target::default() },
+            moment: None,
+            description: String::new(),
+        };
+        let obstacles = Vec::from_iter(items.iter().map(|(rect, _)| *rect));
+        let bounds = Rect::from_min_size(Pos2::ZERO, vec2(130.0, 100.0));
+        let place = |width: f32| {
+            place_marks(&[mark("tea"), mark("book")], &items, &obstacles, bounds, &mut |_| width)
+        };
+
+        let placed = place(40.0);
+        assert_eq!((placed.len(), placed[0].position), (1, 1), "nothing has the word “tea”");
+        assert_eq!(placed[0].outlines, [items[0].0.union(items[1].0)]);
+        assert!(placed[0].label.is_some_and(|label| obstacles.iter().all(|item| !item.intersects(label))));
+        assert_eq!(place(400.0)[0].label, None);
+    }
+}

@@ -1,0 +1,127 @@
+//! Pictures of which server each shard belongs to, and of what the latest join or leave moved.
+
+use super::server_colour;
+use crate::placement::hash::splitmix;
+use crate::placement::ring::HashRing;
+use crate::store::{Settings, Shard, ShardMap};
+use sim::prelude::drawing::*;
+use sim::whiteboard::ItemStyle::{Faint, Plain};
+
+pub(super) struct Placement<'a> {
+    pub settings: &'a Settings,
+    pub map: &'a ShardMap,
+    /// Each shard's owner before the latest join or leave. Empty if there has been none.
+    pub previous_owners: Vec<ActorId>,
+}
+
+impl Placement<'_> {
+    /// Each shard with its previous owner, if it has moved.
+    fn moves(&self) -> impl Iterator<Item = (&Shard, Option<ActorId>)> {
+        let shards = self.map.shards.iter().enumerate();
+        shards.map(|(index, shard)| {
+            (shard, self.previous_owners.get(index).copied().filter(|old| *old != shard.wanted))
+        })
+    }
+
+    fn name(&self, shard: &Shard) -> Arc<str> {
+        self.settings.range_name(shard.low, shard.high)
+    }
+
+    fn shard_item(&self, text: &str, shard: &Shard, moved_from: Option<ActorId>) -> DiagramItem {
+        let (name, owner) = (self.name(shard), shard.wanted);
+        let (fate, detail) = match moved_from {
+            Some(old) => ("moved", format!("Shard {name} moves from {old} to {owner}.")),
+            None => ("stayed", format!("Shard {name} belongs to {owner}.")),
+        };
+        DiagramItem::new(text, server_colour(owner))
+            .tooltip(&detail)
+            .with_words(&format!("shard {fate} {owner}"))
+    }
+
+    fn summary(&self) -> String {
+        let shards = pluralize(self.map.shards.len() as u64, "shard");
+        if self.previous_owners.is_empty() {
+            return format!("{shards} on {}", pluralize(self.map.members.len() as u64, "server"));
+        }
+        let moved = self.moves().filter(|(_, old)| old.is_some()).count();
+        let is_done = self.map.shards.iter().all(Shard::is_settled_on_planned_owner);
+        format!("{moved} of {shards} {}", if is_done { "moved" } else { "must move" })
+    }
+
+    /// A column for each shard, with its owner before and after.
+    pub fn table_panel(&self) -> Panel {
+        let mut grid = Grid::with_columns("shard", self.map.shards.iter().map(|shard| self.name(shard)));
+        let has_changed = !self.previous_owners.is_empty();
+        if has_changed {
+            let cell = |owner: &ActorId| DiagramItem::new(&owner.to_string(), server_colour(*owner));
+            grid.push_row(DiagramItem::new("before", Plain), self.previous_owners.iter().map(cell));
+        }
+        let cells = self.moves().map(|(shard, old)| self.shard_item(&shard.wanted.to_string(), shard, old));
+        grid.push_row(DiagramItem::new(if has_changed { "after" } else { "server" }, Plain), cells);
+        Panel::new(&self.summary(), Diagram::Grid(grid)).with_id("placement")
+    }
+
+    pub fn ring_panel(&self) -> Panel {
+        let key = |(shard, old): (&Shard, Option<ActorId>)| RingKey {
+            position: (splitmix(u64::from(shard.low)) >> 32) as u32,
+            item: self.shard_item(&self.name(shard), shard, old),
+            caption: old.map_or(String::new(), |old| format!("{old} → {}", shard.wanted)),
+        };
+        let mut keys = Vec::from_iter(self.moves().map(key));
+        keys.sort_by_key(|key| key.position);
+
+        let servers =
+            Vec::from_iter(SortedSet::from_iter(self.map.members.iter().chain(&self.map.before).copied()));
+        let ring = TokenRing {
+            tokens: self.tokens(&servers),
+            keys,
+            summary: DiagramItem::new(&self.summary(), Plain).with_words("summary"),
+            table: self.shard_counts(&servers),
+        };
+        Panel::new("Hash ring", Diagram::TokenRing(ring))
+            .with_id("ring")
+            .with_note("Each dot is a shard, and belongs to the next token clockwise.", Faint)
+    }
+
+    fn tokens(&self, servers: &[ActorId]) -> Vec<RingToken> {
+        let ring =
+            HashRing::new(servers.iter().map(|server| u32::from(server.number())), self.settings.points);
+        let mut counts: SortedMap<ActorId, u32> = SortedMap::new();
+        let token = |(position, number): &(u64, u32)| {
+            let server = ActorId::node(*number as u16);
+            let change = match (self.map.before.contains(&server), self.map.members.contains(&server)) {
+                (false, _) => TokenChange::Added,
+                (_, false) => TokenChange::Removed,
+                _ => TokenChange::Unchanged,
+            };
+            let ordinal = counts.get(&server).map_or(1, |count| count + 1);
+            counts.insert(server, ordinal);
+            let item = DiagramItem::new(&server.to_string(), server_colour(server)).selecting(server);
+            RingToken {
+                position: (position >> 32) as u32,
+                item: item.with_words(&format!("token {ordinal}")),
+                change,
+            }
+        };
+        ring.virtual_nodes().iter().map(token).collect()
+    }
+
+    fn shard_counts(&self, servers: &[ActorId]) -> Grid {
+        let has_changed = !self.previous_owners.is_empty();
+        let mut grid =
+            Grid::with_columns("", if has_changed { &["before", "after"][..] } else { &["shards"] });
+        for server in servers {
+            let before = self.previous_owners.iter().filter(|owner| *owner == server).count();
+            let after = self.map.shards.iter().filter(|shard| shard.wanted == *server).count();
+            let cell = |count: usize, members: &[ActorId], style| match members.contains(server) {
+                true => DiagramItem::new(&count.to_string(), style),
+                false => DiagramItem::new("–", Faint),
+            };
+            let style = if has_changed && before == after { Faint } else { Plain };
+            let cells = has_changed.then(|| cell(before, &self.map.before, Faint)).into_iter();
+            let heading = DiagramItem::new(&server.to_string(), server_colour(*server)).selecting(*server);
+            grid.push_row(heading, cells.chain([cell(after, &self.map.members, style)]));
+        }
+        grid
+    }
+}
