@@ -187,9 +187,16 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
         let answer = answer.or_else(|| Some(course.attempt.as_ref()?.answer.clone()));
         let answer = answer.map(|text| format!("<p><strong>Answer:</strong> {}</p>\n", escape_markup(&text)));
         let (name, [width, height]) = (format!("lesson-{id}-{number}.png"), PICTURE_SIZE);
-        let alt = match step.exercise() {
-            Some(_) => "The diagram of the exercise, with its solution.".to_owned(),
-            None => escape_markup(&format!("The cluster after this step. {}", app.state().narration_line())),
+        let alt = match (step.exercise(), course.session().scene(playback)) {
+            (Some(_), _) => "The diagram of the exercise, with its solution.".to_owned(),
+            (None, Some(scene)) => {
+                let marks =
+                    scene.marks.iter().map(|mark| format!(" {}: {}.", mark.letter(), mark.description));
+                escape_markup(&format!("The figures after this step.{}", String::from_iter(marks)))
+            }
+            (None, None) => {
+                escape_markup(&format!("The cluster after this step. {}", app.state().narration_line()))
+            }
         };
         let _ = write!(
             body,

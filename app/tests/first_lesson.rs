@@ -69,7 +69,7 @@ fn skipping_a_step_shows_its_outcome() {
     window.get_by_role_and_label(Role::Button, "Skip").click();
     window.run_steps(3);
     assert_eq!((course(&window).step_index(), course(&window).phase()), (1, StepPhase::Done));
-    window.get_by_label("In this run, the result was “OK”.");
+    window.get_by_label("Result: OK");
     window.get_by_role_and_label(Role::Button, "Continue").click();
     window.run_steps(3);
     assert_eq!(course(&window).step_index(), 2);

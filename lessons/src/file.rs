@@ -27,7 +27,7 @@
 //! meanwhile: words                 the text shown while it plays
 //! predict: a question?
 //! - a choice | if CONDITION        correct if the condition holds in this run; `- * choice` in a transfer question
-//!   its reply. see: EXPRESSION     the time that "Show me" jumps to, in this step or earlier
+//!   its reply. see: EXPRESSION     the time that its link jumps to, in this step or earlier
 //! do: command; command             the recorded solution; also `wait 2s`, `until CONDITION`, `back #id`,
 //!                                  `look EXPRESSION` to jump to that time; `program NAME`, or `program own` for the lab's;
 //!                                  `search 100` to require that 100 runs violate no guarantee
@@ -198,7 +198,7 @@ pub struct AnswerChoice {
     pub right: bool,
     /// The feedback for a learner who picks this choice.
     pub reply: Paragraph,
-    /// An expression for the time that the feedback's "Show me" link jumps to.
+    /// An expression for the time that the feedback's link jumps to.
     pub see: Option<Condition>,
 }
 

@@ -82,7 +82,7 @@ pub struct AnswerFeedback {
     pub truth: String,
     /// The explanation to show.
     pub words: Vec<RenderedProseSpan>,
-    /// The position in the run that the feedback's "Show me" link jumps to. `None` if there is no such link.
+    /// The position in the run that the feedback's link jumps to. `None` if there is no such link.
     pub see: Option<RunPosition>,
 }
 
@@ -566,7 +566,8 @@ impl LessonSession {
     }
 
     /// The index of the choice whose reply is shown: the learner's own or, if they were not sure, the correct one.
-    pub(crate) fn explained_choice(&self, playback: &Playback) -> Option<usize> {
+    #[doc(hidden)]
+    pub fn explained_choice(&self, playback: &Playback) -> Option<usize> {
         match self.current_answer().filter(|_| self.phase == StepPhase::Done)? {
             LearnerAnswer::Choice(index) => Some(index),
             LearnerAnswer::NotSure => self.correct_choice(playback),
@@ -881,7 +882,7 @@ impl LessonSession {
         SolutionReplayError { step: self.step().id.clone(), action, reason: reason.to_owned() }
     }
 
-    /// Evaluates the expression that gives the target time of a "Show me" link or a `look` action. It first considers only the
+    /// Evaluates the expression that gives the target time of a reply's `see:` link or a `look` action. It first considers only the
     /// events that the current step's conditions see. If the event that the expression names is not among them, it considers the
     /// whole run.
     pub(crate) fn evaluate_jump_time(

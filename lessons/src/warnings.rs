@@ -5,7 +5,9 @@ use crate::assignment::{Assignment, AssignmentStartingRun, Grader};
 use crate::check::{LessonProblem, step_expressions};
 use crate::condition::Condition;
 use crate::condition::vocabulary::KnownLabNames;
+use crate::file::LessonStep;
 use crate::handle::LessonHandle;
+use crate::prose::ProseSpan;
 use crate::session::{LearnerAnswer, LessonSession, StepPhase, starting_run};
 use run::Run;
 use sim::{ProgramSource, RunPosition};
@@ -30,8 +32,25 @@ fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
                 |reason| LessonProblem { line, reason: format!("step “{}”: {reason}", step.id) };
             warnings.extend(vocabulary.unknown_name_warnings(condition).into_iter().map(warning));
         }
+        warnings.extend(unread_mark_warnings(step));
     }
     warnings
+}
+
+/// Returns a warning for each paragraph in which a mark has been left as text, because the lesson has no scene.
+fn unread_mark_warnings(step: &LessonStep) -> impl Iterator<Item = LessonProblem> {
+    let replies = step.predict.iter().flat_map(|question| &question.choices).map(|choice| &choice.reply);
+    let is_unread = |span: &ProseSpan| matches!(span, ProseSpan::Plain(text) if text.contains("](@ "));
+    let paragraphs = step.prose.iter().chain(replies).chain(&step.then);
+    paragraphs.filter(move |paragraph| paragraph.pieces.iter().any(is_unread)).map(|paragraph| {
+        LessonProblem {
+            line: paragraph.line,
+            reason: format!(
+                "step “{}”: a mark is shown as it is written, because the lesson has no “scene:” line",
+                step.id
+            ),
+        }
+    })
 }
 
 /// Plays the lesson's solution and adds the names that appear in the run to `vocabulary`. Returns `None` as soon as playing

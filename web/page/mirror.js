@@ -8,6 +8,8 @@
 // focus when the user tabs into the editor, and is visible only while it has it.
 
 const MOST = 600;
+// How long an announcement stays in the page at least, so that a screen reader can fetch its text.
+const MIN_ANNOUNCEMENT_MS = 2000;
 // Neighbouring controls with one of these roles form a group with the other.
 const GROUP_ROLES = { radio: 'radiogroup', tab: 'tablist' };
 // The attribute that says whether a control with this role is on. For any other role, it is `aria-checked`.
@@ -15,15 +17,18 @@ const ON_ATTRIBUTES = { button: 'aria-pressed', tab: 'aria-selected' };
 
 const box = ({ x, y, w, h }) => ({ left: `${x}px`, top: `${y}px`, width: `${w}px`, height: `${h}px` });
 
-// Puts a group before each run of radio buttons or tabs. A radio group is named by the text before it, such as a question.
-function withGroups(nodes) {
+// Puts a group before each run of radio buttons or tabs. A radio group is named by the text before it, such as a question,
+// unless that text has just been announced.
+function withGroups(nodes, announced) {
   const all = [];
   let group;
   for (const [index, node] of nodes.entries()) {
     const role = GROUP_ROLES[node.role];
     const previous = nodes[index - 1];
     if (role && previous?.role !== node.role) {
-      const name = role === 'tablist' ? (node.name.includes('.py') ? 'Files' : 'Panels') : previous?.name ?? 'Options';
+      const isAnnounced = previous?.name.endsWith('?') && announced.includes(previous.name);
+      const question = isAnnounced ? 'Choices' : previous?.name ?? 'Options';
+      const name = role === 'tablist' ? (node.name.includes('.py') ? 'Files' : 'Panels') : question;
       group = { id: `group-${node.id}`, role, name, on: null, enabled: true, place: node.place, members: [] };
       all.push(group);
     }
@@ -35,7 +40,7 @@ function withGroups(nodes) {
 
 export class Mirror {
   constructor(program, canvas, mirror, live) {
-    Object.assign(this, { program, canvas, mirror, live, seen: 0, elements: new Map() });
+    Object.assign(this, { program, canvas, mirror, live, seen: 0, announced: new Set(), elements: new Map() });
     const target = (event) => event.target.closest('[data-node]')?.dataset.node;
     mirror.addEventListener('click', (event) => {
       const id = target(event);
@@ -68,11 +73,18 @@ export class Mirror {
     addEventListener('pointerdown', () => { this.hasTabbed = false; }, true);
   }
 
-  // Adds the lines of `text` that are new to the live region, so that only those are announced.
+  // Announces the lines of `text` that are new. They become one paragraph, because screen readers shuffle those that arrive together.
   announce(text) {
     const lines = new Set(text.split('\n').filter(Boolean));
-    for (const line of [...this.live.children]) if (!lines.delete(line.textContent)) line.remove();
-    for (const line of lines) this.live.append(Object.assign(document.createElement('p'), { textContent: line }));
+    const added = [...lines].filter((line) => !this.announced.has(line));
+    this.announced = lines;
+    for (const paragraph of [...this.live.children]) {
+      const isCurrent = paragraph.lines.some((line) => lines.has(line));
+      if (!isCurrent && performance.now() - paragraph.addedAt > MIN_ANNOUNCEMENT_MS) paragraph.remove();
+    }
+    if (added.length === 0) return;
+    const textContent = added.map((line) => (/[.?!:]”?$/.test(line) ? line : `${line}.`)).join(' ');
+    this.live.append(Object.assign(document.createElement('p'), { textContent, lines: added, addedAt: performance.now() }));
   }
 
   updateEditor(nodes, focus) {
@@ -103,11 +115,10 @@ export class Mirror {
     if (!text) return;
     const { revision, nodes, focus, live, title } = JSON.parse(text);
     this.seen = revision;
-    this.announce(live);
     if (title && title !== document.title) document.title = document.getElementById('title').textContent = title;
     this.updateEditor(nodes, focus);
 
-    const shown = withGroups(nodes.slice(0, MOST).filter((node) => node.role !== 'textarea'));
+    const shown = withGroups(nodes.slice(0, MOST).filter((node) => node.role !== 'textarea'), live);
     const roles = new Map(shown.map((node) => [node.id, node.role]));
     for (const [id, element] of this.elements) {
       // An ID can pass to another kind of widget, which must not inherit any attribute.
@@ -122,6 +133,8 @@ export class Mirror {
     if (active?.drawn.role === 'textbox') this.textField?.setAttribute('aria-label', active.drawn.name);
     if (active) this.canvas.setAttribute('aria-activedescendant', active.id);
     else this.canvas.removeAttribute('aria-activedescendant');
+    // A change of focus interrupts speech, so the announcement comes after it.
+    this.announce(live);
   }
 
   // Creates or updates the element for a node, writing only the attributes that have changed.

@@ -76,6 +76,11 @@ impl AccessibleNodes {
                 continue;
             }
             stack.extend(node.children().iter().rev().map(|child| child.0));
+            // A lesson's announcement repeats text that is on screen, so it is only spoken. It comes before any other.
+            if node.role() == Role::Status && node.live().is_some() {
+                live.insert(0, node.label().unwrap_or_default().to_owned());
+                continue;
+            }
             let Some(read) = to_accessible_node(id, node, &by_id, zoom) else { continue };
             if node.live().is_some_and(|live| live != accesskit::Live::Off) {
                 live.push(match read.role {
@@ -360,6 +365,22 @@ mod tests {
             ui.label("not read aloud");
         });
         assert_eq!(nodes.live_region_text, "n1 was elected");
+    }
+
+    #[test]
+    fn an_announcement_comes_first_and_cannot_be_browsed() {
+        let (_, nodes) = frames(Vec::new(), |ui| {
+            for (text, role) in [("n1 was elected", Role::Label), ("Step 2 of 6.", Role::Status)] {
+                let response = ui.label(text);
+                ui.ctx().accesskit_node_builder(response.id, |node| {
+                    node.set_role(role);
+                    node.set_label(text);
+                    node.set_live(accesskit::Live::Polite);
+                });
+            }
+        });
+        assert_eq!(nodes.live_region_text, "Step 2 of 6.\nn1 was elected");
+        assert!(nodes.in_reading_order.iter().all(|node| node.name != "Step 2 of 6."));
     }
 
     #[test]

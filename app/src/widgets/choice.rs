@@ -15,7 +15,11 @@ use crate::theme::{self, FontWeight, TextSize, spacing};
 
 /// Shows a full-width radio button.
 pub fn radio_row(ui: &mut Ui, is_selected: bool, text: &str) -> Response {
-    row_with_check_mark(ui, Role::RadioButton, is_selected, text, |ui, centre, is_selected, hovered| {
+    sized_radio_row(ui, is_selected, text, TextSize::Body)
+}
+
+pub(crate) fn sized_radio_row(ui: &mut Ui, is_selected: bool, text: &str, size: TextSize) -> Response {
+    row_with_check_mark(ui, Role::RadioButton, is_selected, text, size, |ui, centre, is_selected, hovered| {
         let palette = theme::palette(ui);
         let line = match (is_selected, hovered) {
             (true, _) => palette.act,
@@ -31,23 +35,30 @@ pub fn radio_row(ui: &mut Ui, is_selected: bool, text: &str) -> Response {
 
 /// Shows a full-width checkbox.
 pub fn checkbox_row(ui: &mut Ui, is_checked: bool, text: &str) -> Response {
-    row_with_check_mark(ui, Role::CheckBox, is_checked, text, |ui, centre, is_checked, hovered| {
-        let palette = theme::palette(ui);
-        let square = Rect::from_center_size(centre, Vec2::splat(15.0));
-        let corner = CornerRadius::same(4);
-        if is_checked {
-            ui.painter().rect_filled(square, corner, palette.act);
-            icons::paint_icon(ui.painter(), Icon::Check, centre, 12.0, palette.on_act);
-        } else {
-            let line = if hovered { palette.text } else { palette.faint };
-            ui.painter().rect_stroke(
-                square,
-                corner,
-                Stroke::new(spacing::LINE_WIDTH, line),
-                StrokeKind::Inside,
-            );
-        }
-    })
+    row_with_check_mark(
+        ui,
+        Role::CheckBox,
+        is_checked,
+        text,
+        TextSize::Body,
+        |ui, centre, is_checked, hovered| {
+            let palette = theme::palette(ui);
+            let square = Rect::from_center_size(centre, Vec2::splat(15.0));
+            let corner = CornerRadius::same(4);
+            if is_checked {
+                ui.painter().rect_filled(square, corner, palette.act);
+                icons::paint_icon(ui.painter(), Icon::Check, centre, 12.0, palette.on_act);
+            } else {
+                let line = if hovered { palette.text } else { palette.faint };
+                ui.painter().rect_stroke(
+                    square,
+                    corner,
+                    Stroke::new(spacing::LINE_WIDTH, line),
+                    StrokeKind::Inside,
+                );
+            }
+        },
+    )
 }
 
 /// Shows a row that starts with a mark. `paint_mark` draws the mark, given its centre and whether the row is selected and hovered.
@@ -56,6 +67,7 @@ fn row_with_check_mark(
     role: Role,
     is_selected: bool,
     text: &str,
+    text_size: TextSize,
     paint_mark: impl FnOnce(&Ui, eframe::egui::Pos2, bool, bool),
 ) -> Response {
     const CHECK_MARK_WIDTH: f32 = 24.0;
@@ -64,7 +76,7 @@ fn row_with_check_mark(
     let galley = layout_wrapped(
         ui,
         text,
-        TextSize::Body,
+        text_size,
         FontWeight::Regular,
         palette.text,
         (width - CHECK_MARK_WIDTH).max(24.0),

@@ -21,6 +21,7 @@ const HALO_WIDTH: f32 = 3.0;
 struct Lit {
     index: usize,
     pass: u64,
+    is_by_focus: bool,
 }
 
 fn lit_id() -> Id {
@@ -29,22 +30,37 @@ fn lit_id() -> Id {
 
 /// The index of the mark that the learner is pointing at or has focused.
 pub(crate) fn lit(ctx: &Context) -> Option<usize> {
+    current(ctx).map(|lit| lit.index)
+}
+
+fn current(ctx: &Context) -> Option<Lit> {
     let lit: Lit = ctx.data(|data| data.get_temp(lit_id()))?;
     let age = ctx.cumulative_pass_nr().saturating_sub(lit.pass);
     if age == 1 && ctx.input(|input| !input.events.is_empty()) {
         // The pointer or the focus may have left, and it takes another pass to put the light out.
         ctx.request_repaint();
     }
-    (age <= 1).then_some(lit.index)
+    (age <= 1).then_some(lit)
 }
 
 /// Lights a mark for this pass and the next, so that it is also lit in whatever was painted before this call.
 pub(crate) fn light(ctx: &Context, index: usize) {
+    set_lit(ctx, index, false);
+}
+
+/// Like [`light`], but gives way to a mark that the learner is pointing at.
+pub(crate) fn light_by_focus(ctx: &Context, index: usize) {
+    if current(ctx).is_none_or(|lit| lit.is_by_focus) {
+        set_lit(ctx, index, true);
+    }
+}
+
+fn set_lit(ctx: &Context, index: usize, is_by_focus: bool) {
     if lit(ctx) != Some(index) {
         ctx.request_repaint();
     }
     let pass = ctx.cumulative_pass_nr();
-    ctx.data_mut(|data| data.insert_temp(lit_id(), Lit { index, pass }));
+    ctx.data_mut(|data| data.insert_temp(lit_id(), Lit { index, pass, is_by_focus }));
 }
 
 /// The colour of a mark's phrase, its badge and the outline of its item.

@@ -31,14 +31,14 @@ pub use chip::{
 };
 pub(crate) use choice::tab_bar_min_width;
 pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots, tab_bar};
-pub(crate) use choice::{progress_dots_with_skips, responsive_option_picker};
+pub(crate) use choice::{progress_dots_with_skips, responsive_option_picker, sized_radio_row};
 pub use code::{CodeEditor, fixed_height_code_editor};
 pub(crate) use code::{highlight, token_format};
 pub(crate) use code_row::{code_row, code_row_height, code_row_lines, wrapped_code_row};
 pub use field::{slider, text_field};
 pub(crate) use menu::{MENU_MARGIN, max_menu_height, show_scrollable_menu};
-pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label, plain_key_value_row};
 pub(crate) use row::marked_step_row;
+pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label, plain_key_value_row};
 pub use row::{
     full_width_separator, guarantee_status_row, heading_with_note, key_value_row, lesson_waiting_hint_row,
     numbered_step_row, shortcut_keycap, timed_event_row, verdict_heading,

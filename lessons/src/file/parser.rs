@@ -707,7 +707,7 @@ impl LessonParser<'_> {
         }
     }
 
-    /// Parses the text after `see:` in an answer's feedback, as an expression for the time that "Show me" jumps to. Returns
+    /// Parses the text after `see:` in an answer's feedback, as an expression for the time that its link jumps to. Returns
     /// `None` for text such as `lab raft`, which names a lab instead of a time.
     fn parse_feedback_jump_time(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
         if text.starts_with("lab ") { Ok(None) } else { self.parse_time_expression(text).map(Some) }

@@ -1,6 +1,6 @@
 //! Keeps the keyboard focus on a lesson's primary control.
 
-use eframe::egui::{Id, Key, Response, Ui};
+use eframe::egui::{Id, Key, Response, Role, Sense, Ui};
 
 fn primary_control_focus_request_id() -> Id {
     Id::unique("lesson by key")
@@ -26,4 +26,19 @@ pub(super) fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
     }
     let has_focus = ui.memory(|memory| memory.focused().is_some());
     ui.data_mut(|data| data.insert_temp(had_focus, has_focus));
+}
+
+/// Keeps the focus on the `status` line while the run plays, if the learner pressed the button that it replaces with the keyboard.
+/// Otherwise the focus would drop to the window until the next button appears. Returns whether the line has the focus.
+pub(super) fn hold_focus_while_waiting(ui: &Ui, status: &Response, words: &str) -> bool {
+    if ui.data(|data| data.get_temp(primary_control_focus_request_id())) != Some(true) {
+        return false;
+    }
+    let holder = ui.interact(status.rect, Id::unique("lesson status"), Sense::focusable_noninteractive());
+    crate::widgets::set_accessible_name(ui, &holder, Role::Group, words);
+    ui.ctx().accesskit_node_builder(status.id, |node| node.set_hidden());
+    if ui.memory(|memory| memory.focused().is_none()) {
+        holder.request_focus();
+    }
+    holder.has_focus()
 }

@@ -1,22 +1,27 @@
 //! The lesson panel: the learner's progress, the step's text, its question, what it is waiting for and the terms it uses.
 //!
-//! Each step has one primary action at a time, whose button stays directly below the text however long that is.
+//! Each step has one primary action at a time, whose button stays in view however long the text is.
 
-use eframe::egui::accesskit::Live;
-use eframe::egui::{Align, Id, Layout, ScrollArea, Ui, vec2};
+use eframe::egui::style::ScrollAnimation;
+use eframe::egui::{Align, CursorIcon, Id, Label, Layout, Response, Role, ScrollArea, Sense, Ui, vec2};
 use lessons::condition::ConditionEventWindow;
 use lessons::prose::{Paragraph, RenderedProseSpan};
-use lessons::session::LearnerAnswer;
+use lessons::scene::{MarkedPhrase, Passage};
+use lessons::session::{AnswerFeedback, LearnerAnswer};
 use lessons::{HintKind, StepPhase};
 use run::Playback;
+use run::sorting::SharedSort;
 
-use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
-use super::prose::{TextProminence, show_paragraph, show_styled_spans};
-use super::{exercise, notes, recap};
+use super::announcement::{Announcement, Part};
+use super::keyboard_focus::{
+    focus_on_first_tab_press, hold_focus_while_waiting, request_focus_after_keyboard_press,
+};
+use super::prose::{self, Link, ProseStyle};
+use super::{exercise, notes, recap, shopping_lists};
 use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command;
 use crate::downloads;
-use crate::icons::Icon;
+use crate::icons::{self, Icon};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::state::learning::study::Status;
@@ -25,7 +30,7 @@ use crate::state::pages::routes::short_routes;
 use crate::state::pages::{core_course, gallery};
 use crate::state::storage::saved_state::SavedState;
 use crate::text_format::format_count_with_noun;
-use crate::theme::{self, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, Button};
 
 /// The height of the lesson panel, in points, below which it uses a compact layout that shows only the essentials.
@@ -42,15 +47,19 @@ pub fn show_lesson_panel(
         return notes::show_page(ui, state, reading, &state.queued_actions);
     }
     let whole = ui.available_height();
-    if whole < COMPACT_PANEL_HEIGHT_THRESHOLD {
-        return LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, whole, true, actions);
+    let is_compact = whole < COMPACT_PANEL_HEIGHT_THRESHOLD;
+    let mut renderer = LessonStepRenderer::new(ui, state, active_lesson, is_compact);
+    if is_compact {
+        renderer.show(ui, whole, true, actions);
+    } else {
+        let height = whole - theme::control_height(ui) - spacing::STANDARD_GAP;
+        ui.allocate_ui(vec2(ui.available_width(), height), |ui| {
+            ui.set_min_height(height);
+            renderer.show(ui, height, true, actions);
+        });
+        renderer.show_footer(ui, actions);
     }
-    let height = whole - theme::control_height(ui) - spacing::STANDARD_GAP;
-    ui.allocate_ui(vec2(ui.available_width(), height), |ui| {
-        ui.set_min_height(height);
-        LessonStepRenderer { state, active_lesson, is_compact: false }.show(ui, height, true, actions);
-    });
-    show_footer(ui, active_lesson, actions);
+    renderer.announce(ui);
 }
 
 /// Shows the lesson in the phone layout's bottom sheet. The title is omitted because the top bar shows it.
@@ -64,7 +73,9 @@ pub fn show_lesson_in_bottom_sheet(
         return notes::show_page(ui, state, reading, &state.queued_actions);
     }
     let height = ui.available_height();
-    LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, height, false, actions);
+    let mut renderer = LessonStepRenderer::new(ui, state, active_lesson, true);
+    renderer.show(ui, height, false, actions);
+    renderer.announce(ui);
 }
 
 /// Returns the height that a phone's bottom sheet needs to show the whole lesson step, in points. A step's content changes as it
@@ -102,7 +113,7 @@ pub fn show_title_and_step(ui: &mut Ui, active_lesson: &ActiveLesson) {
     let count = format!("{} of {}", active_lesson.step_index() + 1, lesson.steps.len());
     ui.label(theme::secondary_text(ui, count));
     ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-        ui.add(eframe::egui::Label::new(theme::subtitle_text(lesson.title.as_str())).truncate());
+        ui.add(Label::new(theme::subtitle_text(lesson.title.as_str())).truncate());
     });
 }
 
@@ -131,17 +142,50 @@ struct LessonStepRenderer<'a> {
     /// Whether to use the layout for phones and short panels, which omits secondary text and puts Back and Skip in the same row
     /// as the primary button.
     is_compact: bool,
+    style: ProseStyle,
+    marked_phrases: Vec<MarkedPhrase>,
+    announcement: Announcement,
+    /// Whether the step or its phase has only just changed.
+    is_new_page: bool,
 }
 
-impl LessonStepRenderer<'_> {
-    fn show(&self, ui: &mut Ui, available_height: f32, shows_header: bool, actions: &mut Vec<UiAction>) {
+impl<'a> LessonStepRenderer<'a> {
+    fn new(ui: &Ui, state: &'a State, active_lesson: &'a ActiveLesson, is_compact: bool) -> Self {
+        Self {
+            state,
+            active_lesson,
+            is_compact,
+            style: ProseStyle::reading(ui, is_compact),
+            marked_phrases: active_lesson.session().marked_phrases(&state.playback),
+            announcement: Announcement::default(),
+            is_new_page: false,
+        }
+    }
+
+    fn announce(self, ui: &Ui) {
+        let step = Id::unique((self.active_lesson.lesson_id(), self.active_lesson.step_index()));
+        self.announcement.speak(ui, step, phase_ordinal(self.active_lesson.phase()));
+    }
+
+    /// Whether the primary button is "Continue" and is in the footer, where it stays put from step to step. A beginner finds it
+    /// more easily below the text.
+    fn continues_from_footer(&self) -> bool {
+        let is_between_steps =
+            self.active_lesson.phase() == StepPhase::Done && !self.active_lesson.session().is_finished();
+        is_between_steps && !self.is_compact && !self.state.is_beginner_mode()
+    }
+
+    fn show(&mut self, ui: &mut Ui, available_height: f32, shows_header: bool, actions: &mut Vec<UiAction>) {
         let active_lesson = self.active_lesson;
-        let row = theme::control_height(ui) + spacing::STANDARD_GAP;
+        let row = if self.continues_from_footer() { 0.0 } else { theme::control_height(ui) }
+            + spacing::STANDARD_GAP;
         let id = bottom_sheet_height_id(active_lesson, phase_ordinal(active_lesson.phase()));
         let mut area = ScrollArea::vertical().id_salt(id);
         // Scroll to the top whenever the step or phase changes, even when returning to an earlier one.
         let page = Id::unique("lesson page");
-        if ui.data_mut(|data| std::mem::replace(data.get_temp_mut_or(page, id), id)) != id {
+        self.is_new_page = ui.data_mut(|data| data.get_temp(page)) != Some(id);
+        if self.is_new_page {
+            ui.data_mut(|data| data.insert_temp(page, id));
             area = area.vertical_scroll_offset(0.0);
         }
         let scrolled =
@@ -154,9 +198,7 @@ impl LessonStepRenderer<'_> {
             });
         ui.data_mut(|data| data.insert_temp(id, scrolled.content_size.y + row + spacing::STANDARD_GAP));
         ui.add_space(spacing::TIGHT_GAP);
-        if !self.is_compact {
-            self.show_primary_button_or_status(ui, actions);
-        } else {
+        if self.is_compact {
             // Back and Skip share a row with the primary button.
             ui.horizontal(|ui| {
                 if active_lesson.step_index() > 0
@@ -171,7 +213,25 @@ impl LessonStepRenderer<'_> {
                     });
                 });
             });
+        } else if !self.continues_from_footer() {
+            self.show_primary_button_or_status(ui, actions);
         }
+    }
+
+    /// Shows the buttons Back and Leave, and Skip or Continue.
+    fn show_footer(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        ui.horizontal(|ui| {
+            show_back_button(ui, self.active_lesson, actions);
+            if widgets::icon_button(ui, Icon::Close, "Leave the lesson", "").clicked() {
+                actions.push(UiAction::Lesson(LessonAction::CloseLesson));
+            }
+            ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                if self.continues_from_footer() {
+                    self.show_primary_button_or_status(ui, actions);
+                }
+                show_skip_button(ui, self.active_lesson, actions);
+            });
+        });
     }
 
     fn show_header(&self, ui: &mut Ui) {
@@ -181,7 +241,7 @@ impl LessonStepRenderer<'_> {
             if !place.is_empty() {
                 ui.label(theme::uppercase_label_text(ui, &place));
             }
-            widgets::heading(ui, 2, theme::title_text(lesson.title.as_str()));
+            widgets::heading(ui, 2, theme::subtitle_text(lesson.title.as_str()));
             let progress = self.state.saved.progress.get(&lesson.id);
             let is_done = |step: &lessons::LessonStep| {
                 progress.is_some_and(|progress| progress.done.contains(&step.id))
@@ -189,7 +249,7 @@ impl LessonStepRenderer<'_> {
             let skipped: Vec<usize> =
                 (0..active_lesson.step_index()).filter(|index| !is_done(&lesson.steps[*index])).collect();
             widgets::progress_dots_with_skips(ui, active_lesson.step_index(), lesson.steps.len(), &skipped);
-            ui.add_space(spacing::STANDARD_GAP);
+            ui.add_space(spacing::WIDE_GAP);
             return;
         }
         let line = vec2(ui.available_width(), spacing::ROW_HEIGHT);
@@ -198,44 +258,63 @@ impl LessonStepRenderer<'_> {
         });
     }
 
-    fn show_step_text(&self, ui: &mut Ui, includes_exercise: bool, actions: &mut Vec<UiAction>) {
-        let Self { state, active_lesson, is_compact } = *self;
+    fn show_step_text(&mut self, ui: &mut Ui, includes_exercise: bool, actions: &mut Vec<UiAction>) {
+        let Self { state, active_lesson, is_compact, .. } = *self;
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
             return recap::show_learning_path_summary(ui, active_lesson.lesson(), actions);
         }
         let phase = active_lesson.phase();
-        // In the compact and plain layouts, hide the instructions once they have been carried out.
-        let told = matches!(phase, StepPhase::AwaitingPrediction | StepPhase::AwaitingLearnerAction)
-            || phase == StepPhase::Done && !is_compact && !state.is_beginner_mode();
-        // While the run plays towards an outcome, hide the text that describes that outcome.
-        let told = told
-            || phase == StepPhase::AutoPlaying
-                && active_lesson.session().current_step_status_message().is_none();
-        // When space is short, the question matters more than the title.
-        if !(is_compact && phase == StepPhase::AwaitingPrediction) {
-            let title = &active_lesson.current_step().title;
-            let heading = widgets::heading(ui, 3, theme::heading_text(title));
-            let (number, count) = (active_lesson.step_index() + 1, active_lesson.lesson().steps.len());
-            ui.ctx().accesskit_node_builder(heading.id, |node| {
-                node.set_description(format!("Step {number} of {count}"));
-                node.set_live(Live::Polite);
-            });
+        let has_marks = self.marked_phrases.iter().any(|phrase| matches!(phrase.passage, Passage::Intro(_)));
+        let shows_intro = match phase {
+            // While the run plays towards an outcome, hide the text that describes that outcome.
+            StepPhase::AutoPlaying => active_lesson.session().current_step_status_message().is_none(),
+            StepPhase::AwaitingPrediction | StepPhase::AwaitingLearnerAction => true,
+            // The compact and plain layouts hide instructions that have been carried out, unless the figure has their letters.
+            StepPhase::Done => has_marks || !is_compact && !state.is_beginner_mode(),
+        };
+
+        let title = &active_lesson.current_step().title;
+        let position =
+            format!("Step {} of {}", active_lesson.step_index() + 1, active_lesson.lesson().steps.len());
+        self.announcement.add(Part::Title, format!("{position}: {title}"));
+        // When space is short, a question or its answer matters more than the title.
+        let has_answer = phase == StepPhase::Done && active_lesson.session().current_answer().is_some();
+        if !(is_compact && (phase == StepPhase::AwaitingPrediction || has_answer)) {
+            let text = if is_compact { theme::subtitle_text(title) } else { theme::title_text(title) };
+            let heading = widgets::heading(ui, 3, text);
+            ui.ctx().accesskit_node_builder(heading.id, |node| node.set_description(position));
+            ui.add_space(if is_compact { 0.0 } else { spacing::TIGHT_GAP });
         }
-        if told {
-            for paragraph in active_lesson.session().render_intro(&state.playback) {
-                if let Some(label) = show_paragraph(ui, &paragraph) {
-                    ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
-                }
+
+        if shows_intro {
+            let style = self.style.muted_if(phase == StepPhase::Done);
+            for (index, spans) in active_lesson.session().render_intro(&state.playback).iter().enumerate() {
+                self.show_passage(ui, Passage::Intro(index), spans, style, actions);
             }
         }
         if let Some(attempt) = active_lesson.attempt.as_ref().filter(|_| includes_exercise) {
             exercise::show_attempt(ui, attempt, &self.state.queued_actions);
         }
+        if let Some(prediction) = &active_lesson.current_step().predict
+            && active_lesson.session().current_answer().is_some()
+            && !is_compact
+        {
+            ui.label(self.style.muted_if(true).text(ui, &prediction.question, FontWeight::Regular));
+        }
+
         match phase {
             StepPhase::AutoPlaying => {}
             StepPhase::AwaitingPrediction => self.show_prediction_question(ui, actions),
             StepPhase::AwaitingLearnerAction => self.show_task_and_hints(ui, actions),
-            StepPhase::Done => self.show_step_outcome(ui, actions),
+            StepPhase::Done => {
+                if shows_intro || !is_compact {
+                    widgets::full_width_separator(ui);
+                }
+                if self.is_new_page && shows_intro {
+                    ui.scroll_to_cursor_animation(Some(Align::TOP), ScrollAnimation::none());
+                }
+                self.show_step_outcome(ui, actions);
+            }
         }
         if active_lesson.lesson().is_review_lesson() {
             recap::show_learning_path_summary_toggle(ui, active_lesson);
@@ -244,45 +323,80 @@ impl LessonStepRenderer<'_> {
         }
     }
 
-    fn show_prediction_question(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
-        let active_lesson = self.active_lesson;
-        let Some(prediction) = &active_lesson.current_step().predict else { return };
-        let rows = |ui: &mut Ui, actions: &mut Vec<UiAction>| {
-            let question = ui.label(theme::heading_text(prediction.question.as_str()));
-            ui.ctx().accesskit_node_builder(question.id, |node| node.set_live(Live::Polite));
-            let mut order = lessons::guessability::choice_display_order(
-                active_lesson.lesson(),
-                active_lesson.current_step(),
-            );
-            order.push(prediction.choices.len());
-            for (position, at) in order.into_iter().enumerate() {
-                let text = prediction.choices.get(at).map_or("I am not sure", |choice| &choice.text);
-                let row = widgets::radio_row(ui, active_lesson.selected_answer_index() == Some(at), text);
-                if position == 0 && active_lesson.selected_answer_index().is_none() {
-                    focus_on_first_tab_press(ui, &row);
-                }
-                if row.clicked() {
-                    actions.push(UiAction::Lesson(LessonAction::Choose(at)));
-                    // After a choice made with the keyboard, move the focus to the primary button.
-                    request_focus_after_keyboard_press(ui, &row);
-                }
-            }
-        };
-        if self.is_compact {
-            return rows(ui, actions);
-        }
-        ui.add_space(spacing::STANDARD_GAP);
-        theme::card_frame(ui).show(ui, |ui| {
-            ui.set_min_width(ui.available_width());
-            ui.label(theme::accent_text(ui, "Predict"));
-            rows(ui, actions);
+    /// Shows one of the step's paragraphs with its marks, and announces it, followed by what they point at.
+    fn show_passage(
+        &mut self,
+        ui: &mut Ui,
+        passage: Passage,
+        spans: &[RenderedProseSpan],
+        style: ProseStyle,
+        actions: &mut Vec<UiAction>,
+    ) {
+        let phrases = self.marked_phrases.iter().filter(|phrase| phrase.passage == passage);
+        let links = phrases.map(|MarkedPhrase { spans, mark, .. }| Link {
+            spans: spans.clone(),
+            mark: Some(mark),
+            moment: mark.moment,
         });
+        let mut links: Vec<Link<'_>> = links.collect();
+        links.order_by(|link| link.spans.start);
+        actions.extend(prose::show_linked_paragraph(ui, spans, &links, style).map(UiAction::Seek));
+
+        self.announcement.add(Part::Text(passage), prose::plain_text(ui, spans));
+        // A mark's target can still change while the run plays.
+        if !self.state.pace.is_playing() || self.active_lesson.phase() == StepPhase::Done {
+            for mark in links.iter().filter_map(|link| link.mark) {
+                let text =
+                    format!("Mark {}, “{}”, points at: {}", mark.letter(), mark.phrase, mark.description);
+                self.announcement.add(Part::Mark(mark.index), text);
+            }
+        }
     }
 
-    fn show_task_and_hints(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_prediction_question(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let Self { active_lesson, is_compact, style, .. } = *self;
+        let Some(prediction) = &active_lesson.current_step().predict else { return };
+        self.announcement.add(Part::Question, &prediction.question);
+        if !is_compact {
+            widgets::full_width_separator(ui);
+            ui.label(theme::accent_text(ui, "Predict"));
+        }
+        ui.label(style.text(ui, &prediction.question, FontWeight::Semibold));
+        ui.add_space(if is_compact { 0.0 } else { spacing::TIGHT_GAP });
+
+        let mut order =
+            lessons::guessability::choice_display_order(active_lesson.lesson(), active_lesson.current_step());
+        order.push(prediction.choices.len());
+        for (position, at) in order.into_iter().enumerate() {
+            let text = prediction.choices.get(at).map_or("I am not sure", |choice| &choice.text);
+            let is_selected = active_lesson.selected_answer_index() == Some(at);
+            let row = widgets::sized_radio_row(ui, is_selected, text, TextSize::Subtitle);
+            ui.add_space(if is_compact { 0.0 } else { spacing::TIGHT_GAP });
+            if position == 0 && active_lesson.selected_answer_index().is_none() {
+                focus_on_first_tab_press(ui, &row);
+                self.note_focus(&row);
+            }
+            if is_selected {
+                self.announcement.add(Part::Choice(at), format!("You chose “{text}”"));
+            }
+            if row.clicked() {
+                actions.push(UiAction::Lesson(LessonAction::Choose(at)));
+                // After a choice made with the keyboard, move the focus to the primary button.
+                request_focus_after_keyboard_press(ui, &row);
+            }
+        }
+    }
+
+    fn note_focus(&mut self, control: &Response) {
+        if control.has_focus() {
+            self.announcement.focused_control = Some(control.id);
+        }
+    }
+
+    fn show_task_and_hints(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let active_lesson = self.active_lesson;
         if let Some(told) = format_learner_prediction(active_lesson) {
-            ui.label(theme::muted_text(ui, told));
+            ui.label(self.style.text(ui, &told, FontWeight::Medium));
         }
         if active_lesson
             .attempt
@@ -314,12 +428,16 @@ impl LessonStepRenderer<'_> {
             match hint {
                 HintKind::Words(words) => match words.split_once('\n') {
                     Some(list) => lists.push(list),
-                    None => self.show_hint_paragraph(ui, words, TextProminence::Secondary),
+                    None => {
+                        let text = self.show_hint_paragraph(ui, words, ProseStyle::REFERENCE.muted_if(true));
+                        self.announcement.add(Part::Hint(index), text);
+                    }
                 },
                 HintKind::Point(name) => {
-                    ui.label(theme::secondary_text(ui, format!("Look for “{name}”.")));
+                    let text = format!("Look for “{name}”.");
+                    ui.label(theme::muted_text(ui, &text));
+                    self.announcement.add(Part::Hint(index), text);
                 }
-
                 HintKind::OfferSolution => {
                     if Button::secondary("Do it for me").show(ui).clicked() {
                         actions.push(UiAction::Lesson(LessonAction::PerformStepAutomatically));
@@ -353,17 +471,20 @@ impl LessonStepRenderer<'_> {
         for (title, items) in lists {
             widgets::full_width_separator(ui);
             ui.label(theme::heading_text(title));
-            items.lines().for_each(|item| self.show_hint_paragraph(ui, item, TextProminence::Normal));
+            for item in items.lines() {
+                self.show_hint_paragraph(ui, item, ProseStyle::REFERENCE);
+            }
         }
     }
 
-    /// Shows one paragraph of a hint, with its code and bold spans formatted.
-    fn show_hint_paragraph(&self, ui: &mut Ui, text: &str, prominence: TextProminence) {
+    /// Shows one paragraph of a hint, with its code and bold spans formatted. Returns its words.
+    fn show_hint_paragraph(&self, ui: &mut Ui, text: &str, style: ProseStyle) -> String {
         let spans = Paragraph::parse(text).map_or_else(
             |_| vec![RenderedProseSpan::Plain(text.to_owned())],
             |paragraph| paragraph.render(&self.state.playback, ConditionEventWindow::default()),
         );
-        show_styled_spans(ui, &spans, prominence);
+        prose::show_styled_paragraph(ui, &spans, style);
+        prose::plain_text(ui, &spans)
     }
 
     /// Shows links that load another program in a programming lesson: the learner's program from the previous stage, the lesson's
@@ -399,66 +520,113 @@ impl LessonStepRenderer<'_> {
         }
     }
 
-    fn show_step_outcome(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_step_outcome(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
-        ui.add_space(spacing::TIGHT_GAP);
         if active_lesson.is_step_skipped {
-            ui.label(theme::secondary_text(ui, "You skipped this step, so it does not count as done."));
+            let text = "You skipped this step, so it does not count as done.";
+            ui.label(theme::secondary_text(ui, text));
+            self.announcement.add(Part::Skipped, text);
         }
-        if let Some(reply) = active_lesson.answer_feedback(&state.playback) {
-            // A question about another system has a fixed answer, which does not come from the run.
-            let predict = active_lesson.current_step().predict.as_ref();
-            let of_this_run = predict.is_some_and(|asked| asked.choices.iter().all(|choice| !choice.right));
-            let truth = match of_this_run {
-                true => format!("In this run, the result was “{}”.", reply.truth),
-                false => format!("The answer is “{}”.", reply.truth),
-            };
-            let announce = |ui: &mut Ui, text: String| {
-                let label = ui.label(theme::heading_text(text));
-                ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
-            };
-            match reply.right {
-                Some(true) => announce(ui, format!("You predicted “{}”. That is correct.", reply.chosen)),
-                Some(false) => {
-                    announce(ui, format!("You predicted “{}”. That is not correct.", reply.chosen))
-                }
-                None => announce(ui, truth.clone()),
-            }
-            show_paragraph(ui, &reply.words);
-            // The reply is about the learner's own choice, so the right answer must not come between them.
-            if reply.right == Some(false) {
-                announce(ui, truth);
-            }
-            if let Some(moment) = reply.see
-                && widgets::text_link(ui, &format!("Show me (jump to {})", moment.at)).clicked()
-            {
-                actions.push(UiAction::Seek(moment));
-            }
-            if reply.right != Some(true) {
-                recap::show_revisit_step_link(ui, active_lesson, actions);
-            }
-        }
+
+        let step = active_lesson.current_step();
         let survived = state.playback.violation_free_search_run_count();
-        if survived > 0 && state.is_program_challenge() {
+        if let Some(feedback) = active_lesson.answer_feedback(&state.playback) {
+            self.show_feedback(ui, &feedback, actions);
+        } else if survived > 0 && state.is_program_challenge() {
             let passed = format!("Your program passed {}", format_count_with_noun(survived, "trial"));
             widgets::verdict_heading(ui, theme::Verdict::Holds, &passed);
+            self.announcement.add(Part::Outcome, passed);
+        } else if step.button.is_empty() && !step.solution.is_empty() && !active_lesson.is_step_skipped {
+            self.show_outcome_heading(ui, Some(true), "Goal reached");
+            self.announcement.add(Part::Outcome, "Goal reached");
         }
-        for paragraph in active_lesson.session().render_closing_text(&state.playback) {
-            // Announce the outcome to screen reader users, who cannot watch the canvas.
-            if let Some(label) = show_paragraph(ui, &paragraph) {
-                ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
-            }
+        for spans in active_lesson.session().render_closing_text(&state.playback) {
+            self.show_passage(ui, Passage::Closing, &spans, self.style, actions);
         }
+
+        let lists = state.shopping_lists();
+        if !lists.is_empty() {
+            self.announcement.add(
+                Part::Lists,
+                Vec::from_iter(lists.iter().map(shopping_lists::accessible_text)).join(". "),
+            );
+        }
+
         notes::show_links(ui, active_lesson, &self.state.queued_actions);
         if active_lesson.session().is_finished() {
+            self.show_takeaway(ui);
             show_lesson_end(ui, &state.saved, active_lesson, actions);
+        }
+    }
+
+    /// Shows whether the learner's answer was correct, and the reply to it.
+    fn show_feedback(&mut self, ui: &mut Ui, feedback: &AnswerFeedback, actions: &mut Vec<UiAction>) {
+        let Self { state, active_lesson, style, .. } = *self;
+        // A question about another system has a fixed answer, which does not come from the run.
+        let predict = active_lesson.current_step().predict.as_ref();
+        let is_about_run = predict.is_some_and(|asked| asked.choices.iter().all(|choice| !choice.right));
+        let truth = format!("{}: {}", if is_about_run { "Result" } else { "Answer" }, feedback.truth);
+        let predicted = format!("You predicted “{}”", feedback.chosen);
+        let (heading, spoken) = match feedback.right {
+            Some(true) => (format!("Correct: {}", feedback.chosen), format!("{predicted}. That is correct.")),
+            Some(false) => (predicted.clone(), format!("{predicted}. That is not correct.")),
+            None => (truth.clone(), truth.clone()),
+        };
+        self.show_outcome_heading(ui, feedback.right, &heading);
+        self.announcement.add(Part::Prediction, spoken);
+
+        if let Some(choice) = active_lesson.session().explained_choice(&state.playback) {
+            self.show_passage(ui, Passage::Reply(choice), &feedback.words, style, actions);
+        }
+        if let Some(moment) = feedback.see {
+            let phrase = [RenderedProseSpan::Plain(format!("See it at {}", moment.at))];
+            let link = [Link { spans: 0..1, mark: None, moment: Some(moment) }];
+            actions.extend(prose::show_linked_paragraph(ui, &phrase, &link, style).map(UiAction::Seek));
+        }
+        // The reply is about the learner's own choice, so the right answer must not come between them.
+        if feedback.right == Some(false) && !feedback.truth.is_empty() {
+            self.show_outcome_heading(ui, None, &truth);
+            self.announcement.add(Part::Outcome, truth);
+        }
+        if feedback.right != Some(true) {
+            recap::show_revisit_step_link(ui, active_lesson, actions);
+        }
+    }
+
+    /// Shows a heading after a tick or a cross, or without either if it does not judge the learner.
+    fn show_outcome_heading(&self, ui: &mut Ui, is_success: Option<bool>, text: &str) {
+        let palette = theme::palette(ui);
+        let text = self.style.text(ui, text, FontWeight::Semibold);
+        ui.horizontal_top(|ui| {
+            if let Some(is_success) = is_success {
+                let (icon, colour) =
+                    if is_success { (Icon::Check, palette.holds) } else { (Icon::Close, palette.broken) };
+                let (rect, _) = ui
+                    .allocate_exact_size(vec2(spacing::ICON_SIZE, spacing::LARGE_ICON_SIZE), Sense::hover());
+                icons::paint_icon(ui.painter(), icon, rect.center(), spacing::ICON_SIZE, colour);
+            }
+            ui.vertical(|ui| widgets::heading(ui, 4, text));
+        });
+    }
+
+    fn show_takeaway(&mut self, ui: &mut Ui) {
+        let lesson = self.active_lesson.lesson();
+        widgets::full_width_separator(ui);
+        if self.state.saved.progress.get(&lesson.id).is_some_and(|progress| progress.finished) {
+            widgets::verdict_heading(ui, theme::Verdict::Holds, "Lesson complete");
+            self.announcement.add(Part::Complete, "Lesson complete");
+        }
+        if !lesson.say.is_empty() {
+            ui.label(theme::accent_text(ui, "Takeaway"));
+            ui.label(self.style.text(ui, &lesson.say, FontWeight::Medium));
+            self.announcement.add(Part::Takeaway, format!("Takeaway: {}", lesson.say));
         }
     }
 
     /// Shows the button that moves the lesson on. If the current step has no such button, shows a status line instead, such as
     /// "The simulation is running" or what the learner must do. If the learner has paused a step that plays by itself, shows
     /// "Resume".
-    fn show_primary_button_or_status(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_primary_button_or_status(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
             return recap::show_learning_path_summary_toggle(ui, active_lesson);
@@ -485,7 +653,10 @@ impl LessonStepRenderer<'_> {
                 (_, None) => return,
             };
             let row = widgets::lesson_waiting_hint_row(ui, &words);
-            ui.ctx().accesskit_node_builder(row.id, |node| node.set_live(Live::Polite));
+            // A line that takes the focus is read out for that reason, and a test's progress changes too often to keep it.
+            if !(is_under_way && test.is_none() && hold_focus_while_waiting(ui, &row, &words)) {
+                self.announcement.add(Part::Status(phase_ordinal(active_lesson.phase())), words);
+            }
             return;
         };
         // A fixed ID lets the button keep the focus from step to step.
@@ -495,6 +666,7 @@ impl LessonStepRenderer<'_> {
         let button = button.inner;
         if main.ready {
             focus_on_first_tab_press(ui, &button);
+            self.note_focus(&button);
         }
         if button.clicked() {
             request_focus_after_keyboard_press(ui, &button);
@@ -522,7 +694,7 @@ fn format_learner_prediction(active_lesson: &ActiveLesson) -> Option<String> {
     }
 }
 
-/// Shows the end of a lesson: the takeaway, the recap of its terms, the source that it cites and links to related material.
+/// Shows what follows a lesson's takeaway: the recap of its terms, the source that it cites and links to related material.
 fn show_lesson_end(
     ui: &mut Ui,
     saved: &SavedState,
@@ -530,14 +702,6 @@ fn show_lesson_end(
     actions: &mut Vec<UiAction>,
 ) {
     let lesson = active_lesson.lesson();
-    widgets::full_width_separator(ui);
-    if saved.progress.get(&lesson.id).is_some_and(|progress| progress.finished) {
-        widgets::verdict_heading(ui, theme::Verdict::Holds, "Lesson complete");
-    }
-    if !lesson.say.is_empty() {
-        ui.label(theme::accent_text(ui, "Takeaway"));
-        ui.label(theme::heading_text(lesson.say.as_str()));
-    }
     recap::show_lesson_recap(ui, lesson, actions);
     recap::show_sources(ui, &lesson.source);
     ui.add_space(spacing::STANDARD_GAP);
@@ -616,19 +780,6 @@ fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String
     ))
 }
 
-/// Shows the lesson panel's footer, with the Back, Leave and Skip buttons.
-fn show_footer(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
-    ui.horizontal(|ui| {
-        show_back_button(ui, active_lesson, actions);
-        if widgets::icon_button(ui, Icon::Close, "Leave the lesson", "").clicked() {
-            actions.push(UiAction::Lesson(LessonAction::CloseLesson));
-        }
-        ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-            show_skip_button(ui, active_lesson, actions)
-        });
-    });
-}
-
 fn show_back_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
     if active_lesson.step_index() == 0 {
         return;
@@ -671,8 +822,25 @@ fn show_glossary_terms(ui: &mut Ui, playback: &Playback, active_lesson: &ActiveL
     if words.is_empty() || !downloads::are_downloaded_texts_ready() {
         return;
     }
-    ui.add_space(spacing::WIDE_GAP);
-    ui.label(theme::secondary_text(ui, "Terms on this page"));
+
+    // The terms stay folded until the learner asks for them, and then stay open from step to step.
+    let id = Id::unique("lesson terms shown");
+    let is_open = ui.data(|data| data.get_temp(id)).unwrap_or(false);
+    let label =
+        Label::new(theme::secondary_text(ui, "Terms on this page")).selectable(false).sense(Sense::click());
+    ui.add_space(spacing::TIGHT_GAP);
+    let toggle = ui.add(label).on_hover_cursor(CursorIcon::PointingHand);
+    let chevron = if is_open { Icon::ChevronUp } else { Icon::ChevronDown };
+    let centre = toggle.rect.right_center() + vec2(spacing::SMALL_ICON_SIZE - spacing::TIGHT_GAP, -1.0);
+    icons::paint_icon(ui.painter(), chevron, centre, spacing::SMALL_ICON_SIZE, theme::palette(ui).soft);
+    widgets::set_accessible_selection(ui, &toggle, Role::Button, is_open, "Terms on this page");
+    widgets::paint_focus_ring(ui, &toggle, toggle.rect, 2);
+    if toggle.clicked() {
+        ui.data_mut(|data| data.insert_temp(id, !is_open));
+    }
+    if !is_open {
+        return;
+    }
     ui.horizontal_wrapped(|ui| {
         for (word, meaning) in words {
             widgets::glossary_term_pill(ui, word, downloads::glossary_definition(word, meaning));

@@ -1,5 +1,6 @@
 //! The panels of lessons and lectures.
 
+mod announcement;
 pub(crate) mod exercise;
 mod keyboard_focus;
 pub mod lecture;

@@ -6,7 +6,7 @@ use lessons::condition::ConditionEventWindow;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
-use super::prose::show_paragraph;
+use super::prose::{ProseStyle, show_styled_paragraph};
 use crate::action::{ActionQueue, InternalAction, StudyAction};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
@@ -48,9 +48,10 @@ fn show_text(ui: &mut Ui, state: &State, reading: &Reading, actions: &ActionQueu
     });
     let heading = widgets::heading(ui, 2, theme::title_text(note.title.as_str()));
     ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(Live::Polite));
+    let style = ProseStyle::reading(ui, false);
     for (index, block) in note.blocks.iter().enumerate() {
         let number = block.number.map(|number| RenderedProseSpan::Strong(format!("{number}. ")));
-        show_paragraph(ui, &number.into_iter().chain(render(&block.text)).collect::<Vec<_>>());
+        show_styled_paragraph(ui, &number.into_iter().chain(render(&block.text)).collect::<Vec<_>>(), style);
         let Some(counterexample) = &block.counterexample else { continue };
         let card = theme::card_frame(ui).show(ui, |ui| {
             ui.set_min_width(ui.available_width());
@@ -60,7 +61,7 @@ fn show_text(ui: &mut Ui, state: &State, reading: &Reading, actions: &ActionQueu
             let cause = state.lesson.as_ref().map(|open| counterexample.cause(open.lesson()));
             ui.label(theme::secondary_text(ui, cause.unwrap_or_default()));
             if *shown_block == Some(index)
-                && let Some(label) = show_paragraph(ui, &render(&counterexample.then))
+                && let Some(label) = show_styled_paragraph(ui, &render(&counterexample.then), style)
             {
                 ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(Live::Polite));
             }

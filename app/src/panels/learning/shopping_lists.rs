@@ -87,7 +87,7 @@ fn layout_list(ui: &Ui, list: &ShoppingList) -> LayoutJob {
 }
 
 /// The list as text for screen readers, such as `n1's list: rice, milk, tea (lost)`.
-fn accessible_text(list: &ShoppingList) -> String {
+pub(super) fn accessible_text(list: &ShoppingList) -> String {
     let word = |word: &crate::state::learning::shopping_lists::ShoppingListItem| {
         let told = if word.told.is_empty() { String::new() } else { format!(" {}", word.told) };
         format!("{}{told}{}", word.text, if word.gone { " (lost)" } else { "" })

@@ -122,9 +122,9 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     let group =
         format!("document.querySelector(`[role=radiogroup][aria-owns~=${{{FOCUSED}.id}}]`).ariaLabel");
     let (group, title) = (page.eval_js(&group)?, page.eval_js("document.title")?);
-    ensure(group.as_str().is_some_and(|name| name.ends_with('?')), || {
-        format!("the answers are named {group}")
-    })?;
+    // The question has just been announced, so the group does not repeat it.
+    wait_for_announcement(&page, "?")?;
+    ensure(group == json!("Choices"), || format!("the answers are named {group}"))?;
     ensure(title == json!("Raft: a partitioned leader · Potholes"), || format!("the title is {title}"))?;
     press(
         &page,
