@@ -30,6 +30,22 @@ struct Mark {
     points: f64,
 }
 
+/// The mark in a report of `potholes test` or `potholes grade`.
+fn mark_in(report: &Value) -> Mark {
+    // `grade` withholds the total from a copy of a published solution, but still reports each test.
+    if let Some(tests) = report["tests"].as_array().filter(|tests| !tests.is_empty()) {
+        return Mark {
+            is_passed: tests.iter().all(|test| test["passed"] == true || test["outcome"] == "passed"),
+            points: tests.iter().map(|test| test["points"].as_f64().unwrap()).sum(),
+        };
+    }
+
+    // It states no points if the assignment has none.
+    let is_passed = report["done"].as_bool().unwrap();
+    let all_or_nothing = if is_passed { DEFAULT_POINTS } else { 0.0 };
+    Mark { is_passed, points: report["points"].as_f64().unwrap_or(all_or_nothing) }
+}
+
 /// Presses “Test”, and waits for a verdict.
 fn test_in_window(state: &mut State) {
     state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
@@ -59,12 +75,7 @@ fn agreed_mark(text: &str, program: &str, case: &str) -> Mark {
         let said =
             say_if(&[command, "--assignment", &folder.file("task.md"), &folder.file(work), "--json"], false);
         let report: Value = serde_json::from_str(&said.out).expect(&said.err);
-        assert!(said.code <= 1, "{case}: {report}");
-
-        // `grade` states no points if the assignment has none.
-        let is_passed = said.code == 0;
-        let all_or_nothing = if is_passed { DEFAULT_POINTS } else { 0.0 };
-        Mark { is_passed, points: report["points"].as_f64().unwrap_or(all_or_nothing) }
+        mark_in(&report)
     };
 
     let mut state = State::at_welcome_screen(SavedState::default());
@@ -205,7 +216,9 @@ fn the_window_and_the_lesson_engine_agree_on_each_challenge() {
     let lessons = sample_unless_deep(lessons::all(), &["first-program"], |lesson, id| lesson.id == id);
     for Challenge { lesson, step, trials, starter, solution } in lessons.into_iter().filter_map(challenge_of)
     {
-        for (run, is_solution) in [(starter, false), (solution, true)] {
+        // Some steps only confirm the program of the step before.
+        let starter = (starter != solution).then_some((starter, false));
+        for (run, is_solution) in starter.into_iter().chain([(solution, true)]) {
             let verdict = Judge::new(Task::challenge(run.clone(), SearchBudget::Tests(trials))).finish();
             assert_eq!(verdict.passes(), Some(is_solution), "{}: {:?}", lesson.id, verdict.reasons);
 

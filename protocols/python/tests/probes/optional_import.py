@@ -1,3 +1,4 @@
+# ruff: noqa: F401
 try:
     from no_such_package.colours import red
 except ModuleNotFoundError as error:
