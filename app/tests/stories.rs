@@ -64,8 +64,9 @@ fn assert_marks_are_shown(playback: &Playback, story: &Story) -> bool {
         let target = Target { actors: Vec::new(), ..mark.target.clone() };
         assert!(diagram.shows(&target), "{}: {}", story.headline, step.text);
     }
-    let drawn = Vec::from_iter(diagram.arrows.iter().flat_map(|arrow| arrow.messages()));
-    assert!(drawn.iter().all(|message| spec.messages.contains(message)), "{}", story.headline);
+    let mut drawn = Vec::from_iter(diagram.arrows.iter().flat_map(|arrow| arrow.messages()));
+    drawn.sort();
+    assert_eq!(drawn, spec.messages, "{}", story.headline);
     true
 }
 

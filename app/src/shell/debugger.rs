@@ -2,11 +2,13 @@
 //! share an area as tabs.
 
 use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, Rect, Ui, UiBuilder, vec2};
+use run::scene::FigureContent;
 
 use super::divider::resize_handle_ui;
 use super::phone_layout::bottom_bar_ui;
 use super::{App, PHONE_BOTTOM_BAR_HEIGHT, WIDE_COLUMN_WIDTH, scrollable_tab_ui, with_clipped_ui};
 use crate::action::{Answer, DebugAction, DebugCommand, Pane, SidePanelTab, UiAction};
+use crate::diagram::DiagramView;
 use crate::icons::Icon;
 use crate::panels::debugger::line_runs::LineRunsPane;
 use crate::panels::debugger::origin::OriginPane;
@@ -49,6 +51,7 @@ pub(super) struct DebuggerPanes {
     origin: OriginPane,
     line_runs: LineRunsPane,
     rules: RulesTab,
+    messages: DiagramView,
     /// The sizes to which the user has dragged the dividers.
     code_width: Option<f32>,
     /// The second applies while the answer is enlarged.
@@ -94,6 +97,7 @@ impl Tab {
     fn title(self, state: &State) -> &'static str {
         match self {
             Self::Pane(Pane::Lesson) => "Lesson",
+            Self::Pane(Pane::Messages) => "Diagram",
             Self::Pane(Pane::Cluster) => "Cluster",
             Self::Pane(Pane::Code) if state.is_program_editable() => "Program",
             Self::Pane(Pane::Code) => "Rules",
@@ -160,11 +164,13 @@ impl App {
     /// Shows the cluster and the answer above the values, which need the whole width to put the nodes side by side.
     fn debugger_stage_ui(&mut self, ui: &mut Ui, lesson: Option<Pane>, actions: &mut Vec<UiAction>) {
         let stage = ui.max_rect();
-        let with_lesson = |panes: &[Pane]| Vec::from_iter(lesson.into_iter().chain(panes.iter().copied()));
+        let messages = self.state.story_scene().map(|_| Pane::Messages);
+        let with_optional =
+            |panes: &[Pane]| Vec::from_iter(lesson.into_iter().chain(messages).chain(panes.iter().copied()));
         let is_wide = stage.width() >= MIN_WIDTH_FOR_CLUSTER_AND_ANSWER;
         if is_wide && stage.height() < MIN_HEIGHT_FOR_TWO_ROWS {
             let (left, right) = stage.split_left_right_at_x(stage.center().x.round());
-            self.pane_group_ui(ui, left, &with_lesson(&[Pane::Values, Pane::Cluster]), actions);
+            self.pane_group_ui(ui, left, &with_optional(&[Pane::Values, Pane::Cluster]), actions);
             return self.pane_group_ui(ui, right, &[Pane::Answer], actions);
         }
         let is_large = self.state.debugger.is_answer_large;
@@ -177,10 +183,10 @@ impl App {
         let (answer, panes) = if is_wide && !is_large {
             let edge = (upper.left() + upper.width() * CLUSTER_SHARE).round();
             let (cluster, answer) = upper.split_left_right_at_x(edge);
-            self.pane_group_ui(ui, cluster, &with_lesson(&[Pane::Cluster]), actions);
+            self.pane_group_ui(ui, cluster, &with_optional(&[Pane::Cluster]), actions);
             (answer, vec![Pane::Answer])
         } else {
-            (upper, with_lesson(&[Pane::Cluster, Pane::Answer]))
+            (upper, with_optional(&[Pane::Cluster, Pane::Answer]))
         };
         self.pane_group_with_toggle_ui(ui, answer, &panes, true, actions);
         self.pane_group_ui(ui, lower, &[Pane::Values], actions);
@@ -246,7 +252,7 @@ impl App {
     ) {
         let state = &self.state;
         let Some(front) = state.debugger.frontmost(panes) else { return };
-        if front != Pane::Cluster {
+        if !matches!(front, Pane::Cluster | Pane::Messages) {
             ui.painter().rect_filled(rect, 0.0, theme::palette(ui).panel);
         }
         let mut body = rect;
@@ -279,6 +285,22 @@ impl App {
         let salt = format!("{pane:?}");
         match pane {
             Pane::Cluster => self.cluster_ui(ui, rect, actions),
+            Pane::Messages => with_clipped_ui(ui, rect, &salt, |ui| {
+                let (state, view) = (&self.state, &mut self.panel_states.debugger.messages);
+                if let Some(scene) = state.story_scene()
+                    && let Some(FigureContent::Messages(spec)) = scene.figures.first().map(|it| &it.content)
+                {
+                    let body = rect.shrink(spacing::TIGHT_GAP);
+                    actions.extend(view.show(
+                        ui,
+                        body,
+                        &state.playback,
+                        spec,
+                        &scene.marks,
+                        &state.selection,
+                    ));
+                }
+            }),
             Pane::Lesson => with_clipped_ui(ui, inside, &salt, |ui| {
                 self.side_panel_tab_ui(ui, SidePanelTab::Lesson, actions);
             }),

@@ -59,7 +59,7 @@ impl State {
 
     /// Whether the learner's task is in a panel that a scene does not have, such as the editor.
     fn needs_workbench(&self) -> bool {
-        let Some(open) = &self.lesson else { return self.has_editor() };
+        let Some(open) = &self.lesson else { return !self.is_story_presented() };
         let step = open.current_step();
         step.is_programming_exercise() && open.phase() != StepPhase::Done
             || step.show.iter().any(|part| part == "story") && !self.is_prediction_pending()
@@ -102,7 +102,7 @@ impl State {
     pub(super) fn update_scene(&mut self) {
         let Some(open) = self.lesson.as_ref().filter(|_| !self.is_counterexample_open()) else {
             self.scene.inputs = None;
-            self.scene.current = if self.lesson.is_none() { self.story_scene() } else { None };
+            self.scene.current = if self.lesson.is_none() { self.story_scene().cloned() } else { None };
             return;
         };
 

@@ -49,6 +49,8 @@ pub(crate) enum Pane {
     Code,
     Values,
     Answer,
+    /// The message diagram of the failure's story.
+    Messages,
     Cluster,
 }
 

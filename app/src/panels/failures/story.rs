@@ -44,6 +44,10 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     if let Some(smaller) = &story.smaller_run {
         ui.label(theme::secondary_text(ui, format!("{} Select a step to open that run.", smaller.sentence)));
     }
+    let is_offered = state.is_scene_covered() && state.lesson.is_none() && !state.is_debugging();
+    if is_offered && widgets::text_link(ui, "Show the steps on a diagram").clicked() {
+        state.queued_actions.push(InternalAction::OpenScene);
+    }
     let current = current_step(playback, story.steps.iter().map(|it| it.moment))
         .filter(|_| story.smaller_run.is_none());
     // A lesson or a comparison keeps its own layout, and the story of a built-in lab refers to that lab's picture.

@@ -46,7 +46,8 @@ impl Debugger {
 
     /// The one of `panes` that is shown if they share an area.
     pub fn frontmost(&self, panes: &[Pane]) -> Option<Pane> {
-        const AT_FIRST: [Pane; 5] = [Pane::Lesson, Pane::Code, Pane::Values, Pane::Answer, Pane::Cluster];
+        const AT_FIRST: [Pane; 6] =
+            [Pane::Lesson, Pane::Code, Pane::Values, Pane::Answer, Pane::Messages, Pane::Cluster];
         self.raised.iter().rev().chain(&AT_FIRST).copied().find(|pane| panes.contains(pane))
     }
 }

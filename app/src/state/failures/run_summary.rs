@@ -599,7 +599,7 @@ mod tests {
             .into_iter()
             .map(|other| other.words)
             .collect();
-        assert_eq!(words[..2], ["Fix the bug", "Skip step 1"]);
+        assert_eq!(words[..2], ["Fix the bug", "Skip step A"]);
         for (at, words) in words.iter().enumerate() {
             state.apply_action(UiAction::Tale(action::RunSummaryAction::Otherwise(at)));
             assert!(state.pace.is_playing() && *state.playback.run() != run);

@@ -193,7 +193,7 @@ fn a_step_of_the_story_opens_the_debugger_there() {
     window.state_mut().state_mut().apply_action(verdict);
     settle(&mut window);
     assert!(!has(&window, "Step over"));
-    click(&mut window, "2. ");
+    click(&mut window, "B. ");
     assert!(has(&window, "Step over") && has(&window, "Trace the response"));
     assert!(window.state().state().playback.shown_moment().at < Time::millis(450));
 }

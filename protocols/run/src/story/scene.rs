@@ -5,19 +5,22 @@ use super::{HarmKind, Step};
 use crate::diagram::DiagramSpec;
 use crate::scene::{Figure, FigureContent, Mark, Scene, Target};
 use crate::sorting::SharedSort;
-use sim::command::Command;
+use sim::command::{ActorSelector, Command};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::names::NameKind;
+use sim::timeline_data::OperationRecord;
 use sim::trace::EventKind;
 
 /// Each step needs a letter of its own.
 const MAX_MARKS: usize = 26;
 /// How many messages are followed back from a step, to show what led to it.
-const MAX_HOPS: usize = 4;
+const MAX_HOPS: usize = 6;
+/// How many are followed back from a response, in search of its request.
+const MAX_REQUEST_HOPS: usize = 40;
 /// Messages that no step mentions are added only within these limits, beyond which labels collide.
-const MAX_ARROWS: usize = 14;
+const MAX_ARROWS: usize = 16;
 const MAX_LANES: usize = 6;
-const MAX_LABEL_CHARS: usize = 28;
+pub(super) const MAX_LABEL_CHARS: usize = 28;
 
 /// The lanes and the arrows of the diagram.
 #[derive(Clone, Default)]
@@ -49,7 +52,7 @@ impl Narrator<'_> {
         }));
 
         let Selection { mut actors, mut messages } = self.select(beats, &marks);
-        actors.order_by(|actor| (!actor.is_client(), *actor));
+        self.order_lanes(&mut actors, beats);
         messages.order_with(Ord::cmp);
         let arrows = messages.iter().filter_map(|id| self.failure.trace.story.arrow(*id));
         let events = marks.iter().flat_map(|mark| mark.target.events.iter().copied());
@@ -59,31 +62,75 @@ impl Narrator<'_> {
             DiagramSpec { actors, messages, since, is_limited_to_marks: true, ..DiagramSpec::default() };
         let title = Some(self.failure.harm.name.clone());
         let figure = Figure { title, caption: None, content: FigureContent::Messages(spec) };
-        Some(Scene { figures: vec![figure], marks, since })
+        Some(Scene { figures: vec![figure], marks, since: EventId(0) })
     }
 
-    /// Overload and instability build up over thousands of messages, none of which is the cause. A program that is stuck, on the
-    /// other hand, is waiting for one in particular.
+    /// Whether a message is lost, leads from one step to another, or gives a client the evidence of the harm.
     fn is_about_messages(&self, beats: &[Beat]) -> bool {
+        // Overload and instability build up over thousands of messages, none of which is the cause. A program that is stuck, on the
+        // other hand, is waiting for one in particular.
         let failure = self.failure;
-        let is_gradual = failure.is_gradual() && !failure.runs_program();
-        let has_message = |beat: &&Beat| !beat.messages.is_empty() || self.causes(beat).next().is_some();
-        !is_gradual && failure.harm.kind != HarmKind::Churn && beats.iter().filter(has_message).count() > 1
+        if failure.is_gradual() && !failure.runs_program() || failure.harm.kind == HarmKind::Churn {
+            return false;
+        }
+
+        let is_from_step = |id: MessageId| {
+            let sent_by = failure.trace.story.arrow(id).map(|arrow| self.deciding_event(arrow.sent_by));
+            beats.iter().any(|beat| Some(beat.event) == sent_by)
+        };
+        let is_connected = |beat: &Beat| {
+            !beat.messages.is_empty() || self.causes(beat.event).take(MAX_HOPS).any(is_from_step)
+        };
+        let is_answered = |witness: &&OperationRecord| {
+            witness.completed_by.and_then(|event| failure.delivered(event)).is_some()
+        };
+        beats.iter().any(is_connected) || !beats.is_empty() && self.witnesses.iter().any(is_answered)
+    }
+
+    /// Puts clients above nodes, but keeps each side of the first partition together, so that one line can show it.
+    fn order_lanes(&self, actors: &mut [ActorId], beats: &[Beat]) {
+        actors.order_by(|actor| (!actor.is_client(), *actor));
+        let mut faults = beats.iter().flat_map(|beat| &beat.faults);
+        let Some(groups) = faults.find_map(|timed| match &timed.command {
+            Command::Cut { groups, .. } => Some(groups),
+            _ => None,
+        }) else {
+            return;
+        };
+
+        let side_of = |actor: ActorId| {
+            let includes = |selector: &ActorSelector| match selector {
+                ActorSelector::Site(site) => self.failure.trace.story.sites.members_of(site).contains(&actor),
+                other => other.actor() == Some(actor),
+            };
+            groups.iter().position(|group| group.iter().any(includes))
+        };
+        // If the command names only one side, the rest are on the other. Clients are on neither, unless it names some of them.
+        let splits_clients = actors.iter().any(|actor| actor.is_client() && side_of(*actor).is_some());
+        let takes_side = |actor: &ActorId| {
+            side_of(*actor).is_some() || groups.len() == 1 && (actor.is_node() || splits_clients)
+        };
+        let Some(top) = actors.iter().copied().find(takes_side).map(side_of) else { return };
+        actors.order_by(|actor| match side_of(*actor) {
+            side if side != top && takes_side(actor) => (true, side, actor.is_client(), *actor),
+            _ => (false, None, !actor.is_client(), *actor),
+        });
     }
 
     fn target(&self, beat: &Beat) -> Target {
-        let record = self.failure.trace.event(beat.event);
-        // A command happens on no lane, so its mark goes to the actors that it strikes.
-        let is_command = record.is_some_and(|record| record.actor.is_none());
-        let mut messages = beat.messages.clone();
-        if let Some(EventKind::Lost(id)) = record.map(|record| record.kind)
-            && !messages.contains(&id)
-        {
-            messages.push(id);
+        let event = Target { events: vec![beat.event], ..Target::default() };
+        match self.failure.trace.event(beat.event).map(|record| record.kind) {
+            Some(EventKind::Lost(id)) => {
+                let others = beat.messages.iter().copied().filter(|other| *other != id);
+                Target { messages: std::iter::once(id).chain(others).collect(), ..event }
+            }
+            // A command happens on no lane, so its mark goes to the actor that it strikes.
+            Some(EventKind::Command(_)) => {
+                let has_lane = |actor: &ActorId| self.failure.trace.story.lane(*actor).is_some();
+                Target { actors: beat.actors.iter().copied().filter(has_lane).take(1).collect(), ..event }
+            }
+            _ => event,
         }
-        let has_lane = |actor: &ActorId| self.failure.trace.story.lane(*actor).is_some();
-        let actors = beat.actors.iter().copied().filter(has_lane).filter(|_| is_command).take(1).collect();
-        Target { events: vec![beat.event], messages, actors, ..Target::default() }
     }
 
     /// A few words for the mark of `beat`, which is one of `beats`.
@@ -113,9 +160,9 @@ impl Narrator<'_> {
         beat.label.clone().or_else(title)
     }
 
-    /// The messages that led to `beat`, from the one that it handles backwards, as far as a timer or a command.
-    fn causes(&self, beat: &Beat) -> impl Iterator<Item = MessageId> {
-        let kinds = self.failure.triggers(beat.event).map_while(|event| self.failure.trace.event(event));
+    /// The messages that led to `event`, from the one that it handles backwards, as far as a timer or a command.
+    fn causes(&self, event: EventId) -> impl Iterator<Item = MessageId> {
+        let kinds = self.failure.triggers(event).map_while(|event| self.failure.trace.event(event));
         let chain = kinds.map(|record| record.kind).take_while(|kind| {
             matches!(kind, EventKind::Deliver(_) | EventKind::Lost(_) | EventKind::DiskSynced)
         });
@@ -135,35 +182,81 @@ impl Narrator<'_> {
             own.chain(target.actors.iter().copied()).for_each(|actor| selection.add_actor(actor));
             target.messages.iter().for_each(|id| self.add_message(&mut selection, *id));
         }
-        for id in beats.iter().filter_map(|beat| self.causes(beat).next()) {
+        for id in beats.iter().filter_map(|beat| self.causes(beat.event).next()) {
             self.add_message(&mut selection, id);
         }
 
-        let requests = self.witnesses.iter().filter_map(|operation| self.request_of(operation));
-        let responses = self.witnesses.iter().filter_map(|operation| operation.completed_by);
-        let responses = responses.filter(|event| beats.iter().any(|beat| beat.event >= *event));
-        let mut context = Vec::from_iter(requests);
-        context.extend(responses.filter_map(|event| Some(self.failure.delivered(event)?.0)));
-        for hop in 1..MAX_HOPS {
-            // A chain of routine messages would lead back through every heartbeat.
-            let is_notable = |id: &MessageId| trace.story.arrow(*id).is_some_and(|arrow| !arrow.routine);
-            context.extend(beats.iter().filter_map(|beat| self.causes(beat).take_while(is_notable).nth(hop)));
-        }
-        let last = beats.iter().map(|beat| beat.event).max().unwrap_or(EventId(0));
-        for beat in beats.iter().filter(|beat| beat.purpose == Purpose::Misfire) {
-            let sent = self.failure.sent_in(beat.event);
-            context.extend(sent.filter(|(_, arrow)| arrow.end_event <= last).map(|(id, _)| id));
+        // One of the messages that a lasting fault cost stands for all, and preferably one that needs no further lane.
+        for beat in &beats {
+            let has_lane =
+                |id: &&MessageId| trace.story.arrow(**id).is_some_and(|it| selection.actors.contains(&it.to));
+            if let Some(id) = beat.messages.iter().find(has_lane).or(beat.messages.first()) {
+                self.add_message(&mut selection, *id);
+            }
         }
 
-        for id in context {
+        for group in self.context(&beats) {
             let mut larger = selection.clone();
-            self.add_message(&mut larger, id);
+            group.into_iter().for_each(|id| self.add_message(&mut larger, id));
             let has_room = larger.actors.len() <= MAX_LANES.max(selection.actors.len());
             if has_room && larger.messages.len() <= MAX_ARROWS {
                 selection = larger;
             }
         }
         selection
+    }
+
+    /// The messages around `beats`, most useful first, in groups that make sense only as a whole.
+    fn context(&self, beats: &[&Beat]) -> Vec<Vec<MessageId>> {
+        let arrow = |id: &MessageId| self.failure.trace.story.arrow(*id);
+        let is_told = |event: EventId| beats.iter().any(|beat| beat.event == event);
+        let last = beats.iter().map(|beat| beat.event).fold(self.failure.harm.event, EventId::max);
+
+        let mut groups = Vec::new();
+        for operation in self.told_requests().filter(|operation| operation.invoked_by <= last) {
+            let end = operation.completed_by.filter(|event| *event <= last);
+            let is_witness = self.witnesses.iter().any(|witness| witness.id == operation.id);
+            if is_witness || is_told(operation.invoked_by) || end.is_some_and(is_told) {
+                // Of several attempts, the one that matters is the one that was answered.
+                let chain = Vec::from_iter(
+                    end.into_iter().flat_map(|event| self.causes(event).take(MAX_REQUEST_HOPS)),
+                );
+                let attempt = chain.iter().find(|id| arrow(id).is_some_and(|it| it.from == operation.client));
+                let request = attempt.copied().or_else(|| self.request_of(operation));
+                groups.push(request.into_iter().chain(chain.first().copied()).collect());
+            }
+        }
+
+        // A path that starts at another step or at a client shows how the two are connected.
+        let is_source = |id: &MessageId| {
+            arrow(id).is_some_and(|it| {
+                it.from.is_client() && !it.routine || is_told(self.deciding_event(it.sent_by))
+            })
+        };
+        let chains =
+            Vec::from_iter(beats.iter().map(|beat| Vec::from_iter(self.causes(beat.event).take(MAX_HOPS))));
+        let mut paths = Vec::from_iter(
+            chains.iter().filter_map(|chain| Some(chain[..=chain.iter().position(is_source)?].to_vec())),
+        );
+        paths.order_by(Vec::len);
+        groups.extend(paths);
+
+        for beat in beats.iter().filter(|beat| beat.purpose != Purpose::Request) {
+            let sent = self.failure.sent_in(beat.event).filter(|(_, it)| it.end_event <= last);
+            if beat.purpose == Purpose::Misfire || sent.clone().count() == 1 {
+                groups.extend(sent.filter(|(_, it)| !it.routine).map(|(id, _)| vec![id]));
+            }
+        }
+
+        // A response means little without its request.
+        for chain in &chains {
+            if let [response, request, ..] = &chain[..]
+                && arrow(response).zip(arrow(request)).is_some_and(|(back, out)| back.to == out.from)
+            {
+                groups.push(vec![*request]);
+            }
+        }
+        groups
     }
 
     fn add_message(&self, selection: &mut Selection, id: MessageId) {
@@ -184,31 +277,19 @@ impl Selection {
     }
 }
 
-/// What a fault is called beside its mark.
+/// What a fault is called beside its mark. The diagram itself names a fault that lasts, and shows a loss.
 pub(super) fn fault_label(command: &Command) -> Option<&'static str> {
     Some(match command {
-        Command::Cut { .. } | Command::CutOneWay { .. } => "Partition",
         Command::Mend(_) | Command::Heal(_) => "Healed",
         Command::Crash { .. } => "Crash",
         Command::Restart(_) => "Restart",
-        Command::Pause { .. } => "Pause",
         Command::Resume(_) => "Resumes",
-        Command::Slow { .. } => "Slowdown",
-        Command::Clock { .. } => "Clock fault",
-        Command::Disk { .. } => "Disk fault",
-        Command::Lie { .. } => "Turns Byzantine",
-        Command::Link { .. } => "Link fault",
-        Command::Drop(_) | Command::DropNext { .. } => "Dropped",
         Command::Delay { .. } => "Delayed",
         Command::Deliver(_) => "Delivered",
         Command::Duplicate(_) => "Duplicated",
         Command::Bend { .. } => "Tampered with",
-        Command::Hold(_) => "Messages held",
         Command::Release(_) => "Messages released",
         Command::Fire { .. } => "Timer fires early",
-        Command::Set { .. } => "Setting changed",
-        Command::Redraw(_) | Command::Verb { .. } | Command::Site { .. } | Command::Apart { .. } => {
-            return None;
-        }
+        _ => return None,
     })
 }

@@ -133,7 +133,7 @@ fn fail_and_repair(
     let text =
         "[...document.querySelectorAll('#mirror > *')].map((e) => e.ariaLabel || e.textContent).join('|')";
     let has_story = format!(
-        "((t) => t.includes('Copy as Markdown') && t.includes('|1. ') && !t.includes('causes are unknown'))({text})"
+        "((t) => t.includes('Copy as Markdown') && /[|][1AB][.] /.test(t) && !t.includes('causes are unknown'))({text})"
     );
     page.wait_until(&has_story, UI_RESPONSE_TIMEOUT, &format!("the story of {step}"))?;
     let name = step.split('.').next().unwrap_or_default();

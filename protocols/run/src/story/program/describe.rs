@@ -194,11 +194,11 @@ impl<'a> Inquiry<'a> {
     /// Names what the call of `note` does in a few words, if it does more than send messages.
     pub(super) fn label(&self, note: &Note) -> Option<String> {
         let call = self.call(note.call);
-        let change = self.relevant_changes(note).into_iter().next();
+        let change = self.relevant_changes(note).into_iter().find_map(|change| self.printer().label(change));
         match change {
             _ if self.fails(call) => Some("Error".to_owned()),
             _ if note.timeout.is_some() => Some("Timeout".to_owned()),
-            Some(change) => Some(self.printer().label(change)),
+            Some(change) => Some(change),
             None => matches!(call.input, Input::Restart).then(|| "Restart".to_owned()),
         }
     }

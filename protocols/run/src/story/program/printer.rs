@@ -3,6 +3,7 @@
 use super::changes::{Change, contains, contents, field, is_scalar, items, name_of};
 use crate::debug::{Key, Tree, changed_paths};
 use crate::sorting::SharedSort;
+use crate::story::scene::MAX_LABEL_CHARS;
 use sim::code::Language;
 
 /// A text that is longer than this is cut short, with an ellipsis.
@@ -62,19 +63,17 @@ impl Printer<'_> {
         format!("{} {how}", show_path(path))
     }
 
-    /// Abbreviates a change for a diagram, as in “counts[n1] = 3” or “log + milk”.
-    pub fn label(&self, Change { path, was, now, index }: &Change) -> String {
-        let name = show_path(path).replace('`', "");
+    /// Abbreviates a change for a diagram, as in “counts[n1] = 3” or “log + milk”, unless that would take too many words.
+    pub fn label(&self, Change { path, was, now, index }: &Change) -> Option<String> {
         let scalar = |tree: &Tree| is_scalar(tree).then(|| self.plain(tree));
         let detail = match (was.as_ref().map(items), now, index) {
-            (Some([]), Some(now), Some(_)) if let [item] = items(now) => {
-                scalar(item).map(|it| format!("+ {it}"))
-            }
-            (_, Some(now), None) => scalar(now).map(|value| format!("= {value}")),
-            (_, None, _) => Some("is gone".to_owned()),
-            _ => None,
+            (Some([]), Some(now), Some(_)) if let [item] = items(now) => format!("+ {}", scalar(item)?),
+            (_, Some(now), None) => format!("= {}", scalar(now)?),
+            (_, None, _) => "is gone".to_owned(),
+            _ => return None,
         };
-        format!("{name} {}", detail.as_deref().unwrap_or("changes"))
+        let label = format!("{} {detail}", show_path(path).replace('`', ""));
+        (label.chars().count() <= MAX_LABEL_CHARS).then_some(label)
     }
 
     /// Words a change whose two sides look alike when they are abbreviated, by the first part in which they differ.
