@@ -128,7 +128,9 @@ pub(super) fn show_linked_paragraph(
     job.wrap.max_width = ui.available_width();
     let galley = ui.painter().layout_job(job);
     let label = ui.label(galley.clone());
-    ui.ctx().accesskit_node_builder(label.id, |node| node.set_value(plain_text(ui, spans)));
+    // The context is locked inside the closure.
+    let text = plain_text(ui, spans);
+    ui.ctx().accesskit_node_builder(label.id, |node| node.set_value(text));
     ui.add_space(style.gap);
 
     let mut clicked = None;
