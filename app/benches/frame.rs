@@ -14,6 +14,7 @@ use potholes::canvas::{self, Canvas};
 use potholes::plot::time_series::{self, TimeSeriesPanel};
 use potholes::shell::App;
 use potholes::state::State;
+use potholes::state::lesson::ActiveLesson;
 use potholes::state::saved_state::SavedState;
 use potholes::strip::{self, LabViewPanel};
 use potholes::theme;
@@ -303,6 +304,42 @@ fn playing(bencher: Bencher<'_, '_>, lab: &str) {
         app.state_mut().playback.jump_to(RunPosition::end_of(now));
         app.run_frame(ui);
     });
+}
+
+/// The whole window on a finished step of `two-proposers`, in a run that has `factor` times the step's events.
+#[divan::bench(args = [1, 10])]
+fn lesson_step_two_proposers(bencher: Bencher<'_, '_>, factor: u64) {
+    lesson_step(bencher, "two-proposers", "two", "get c3 list to n5", factor);
+}
+
+/// The same for a step of `lock-expired`.
+#[divan::bench(args = [1, 10])]
+fn lesson_step_lock_expired(bencher: Bencher<'_, '_>, factor: u64) {
+    lesson_step(bencher, "lock-expired", "delay", "get c3 wed", factor);
+}
+
+/// Finishes a lesson's step, and then repeats `request` until the run has `factor` times as many events.
+fn lesson_step(bencher: Bencher<'_, '_>, lesson: &str, step: &str, request: &str, factor: u64) {
+    let index = lessons::find(lesson).and_then(|found| found.steps.iter().position(|it| it.id == step));
+    let opened = index.and_then(|index| ActiveLesson::open_built_in_at_step(lesson, index, true).ok());
+    let (Some((open, mut playback)), Ok(request)) = (opened, sim::command::parse_command(request)) else {
+        panic!("cannot open step {step} of {lesson}");
+    };
+
+    let wanted = playback.shown_event_count().0 * factor;
+    while playback.shown_event_count().0 < wanted {
+        assert!(playback.issue_command(request.clone()).is_ok(), "the run has ended");
+        playback.jump_to(RunPosition::end_of(playback.shown_moment().at + sim::Span::millis(400)));
+    }
+
+    let mut saved = SavedState::default();
+    saved.layout.first = false;
+    let mut state = State::new(playback, saved);
+    state.lesson = Some(open);
+    state.reveal_panels_for_lesson_step();
+    state.run_frames_until_idle();
+    let mut app = App::from_state(state);
+    frames(bencher, |ui| app.run_frame(ui));
 }
 
 /// The canvas, plots and timeline together, on a nine-node run.

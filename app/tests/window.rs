@@ -6,6 +6,7 @@ mod debugger;
 mod instruments;
 mod labels;
 mod layout;
+mod scenes;
 
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Vec2, vec2};
@@ -57,6 +58,18 @@ fn status(window: &Harness<'_, App>, node: u16) -> ActorStatus {
 /// Runs a fixed number of frames without waiting for the UI to become idle.
 fn pass(window: &mut Harness<'_, App>, frames: usize) {
     window.run_steps(frames);
+}
+
+fn press(window: &mut Harness<'_, App>, label: &str) {
+    window.get_by_role_and_label(Role::Button, label).click_accesskit();
+    pass(window, 3);
+}
+
+/// Opens the workbench if the window shows a scene.
+fn leave_scene(window: &mut Harness<'_, App>) {
+    if window.state().scene_rect().is_some() {
+        press(window, "Workbench");
+    }
 }
 
 /// Opens a menu and picks one of its entries.

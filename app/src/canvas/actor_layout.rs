@@ -54,6 +54,8 @@ pub struct ActorLayout {
     pub(super) name_plates: Vec<NamePlate>,
     /// The font size of the actors' names on their name plates, in points.
     pub(super) name_plate_font_size: f32,
+    /// The number of actors that a scene leaves out.
+    pub(super) hidden_count: usize,
     /// The lab's description of its actors, from which this layout was computed. It gives each actor's kind (such as "broker")
     /// and how the actors are grouped and connected. It is empty if actors are shown by their IDs alone.
     pub(super) actor_descriptions: Roster,

@@ -17,8 +17,11 @@ const LINK_LINGER: Span = Span::millis(200);
 const MAX_RECENT_MESSAGES: usize = 24;
 
 /// The actors to draw. If the last nodes have not started, the first of them stands for all, until one is selected or a fault
-/// involves it.
-pub(super) fn drawn_actors<'a>(inputs: &CanvasInputs<'a>) -> impl Iterator<Item = ActorId> + Clone + use<'a> {
+/// involves it. A scene that hides actors has made its own choice.
+pub(super) fn drawn_actors<'a>(
+    inputs: &CanvasInputs<'a>,
+    hidden: &'a [ActorId],
+) -> impl Iterator<Item = ActorId> + Clone + use<'a> {
     let view = inputs.view;
     let is_idle =
         |node: &&ActorView| node.status == ActorStatus::Up && node.badge == unstarted_node_label(Time::ZERO);
@@ -28,13 +31,15 @@ pub(super) fn drawn_actors<'a>(inputs: &CanvasInputs<'a>) -> impl Iterator<Item 
         inputs.selection.contains_actor(id)
             || view.broken.iter().any(|fault| fault.sides.first().is_some_and(|side| side.contains(&id)))
     };
-    let folds = view.actors.len() > MAX_ACTORS_DRAWN_IN_FULL
+    let folds = hidden.is_empty()
+        && view.actors.len() > MAX_ACTORS_DRAWN_IN_FULL
         && idle.clone().count() >= MIN_NODES_TO_FOLD
         && !idle.clone().any(matters);
     let last_drawn = idle.min().filter(|_| folds);
     view.actors
         .iter()
         .map(|actor| actor.id)
+        .filter(|id| !hidden.contains(id))
         .filter(move |id| id.is_client() || last_drawn.is_none_or(|last| *id <= last))
 }
 

@@ -53,12 +53,16 @@ impl Canvas {
                 let place = place_beside(item, vec2(BADGE_SIZE + label_width, BADGE_SIZE), rect, &obstacles);
                 obstacles.push(ElementOutline::Box(place));
 
+                // The badge is the end that is nearer to the item.
+                let side = if place.center().x < item.center().x { 1.0 } else { -1.0 };
+                let centre = place.center() + vec2(side * label_width / 2.0, 0.0);
                 if let Some(label) = label {
                     ui.painter().rect_filled(place, BADGE_SIZE / 2.0, theme::palette(ui).canvas);
-                    let corner = place.right_center() - vec2(label.size().x, label.size().y / 2.0);
+                    let corner = place.center()
+                        - vec2(side * (BADGE_SIZE + spacing::TIGHT_GAP), 0.0) / 2.0
+                        - label.size() / 2.0;
                     ui.painter().galley(corner, label, stroke.color);
                 }
-                let centre = place.left_center() + vec2(BADGE_SIZE / 2.0, 0.0);
                 if marks::badge(ui, centre, mark, number).clicked() {
                     actions.extend(mark.moment.map(UiAction::Seek));
                 }
@@ -121,10 +125,10 @@ impl Canvas {
 fn place_beside(item: Rect, size: Vec2, canvas: Rect, obstacles: &[ElementOutline]) -> Rect {
     const DIRECTIONS: [(f32, f32); 8] = [
         (0.8, -0.8),
+        (0.0, -1.0),
         (-0.8, -0.8),
         (1.0, 0.0),
         (-1.0, 0.0),
-        (0.0, -1.0),
         (0.8, 0.8),
         (-0.8, 0.8),
         (0.0, 1.0),

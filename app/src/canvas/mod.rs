@@ -146,6 +146,8 @@ pub struct Canvas {
     pub(crate) are_messages_moving: bool,
     /// The actors that a scene leaves out, along with their links and messages.
     pub(crate) hidden_actors: Vec<ActorId>,
+    /// Whether the cluster is a figure of a scene, where actors and their names are larger.
+    pub(crate) is_figure: bool,
     camera: Camera,
     drag: Option<DragGesture>,
     open_fault_menu: Option<menu::OpenFaultMenu>,
@@ -414,7 +416,7 @@ impl Canvas {
             !site.actors.is_empty()
         });
         let (actors, columns, size, reserved) = &self.layout_cache_key;
-        let drawn = crowd::drawn_actors(inputs).filter(|actor| !hidden.contains(actor));
+        let drawn = crowd::drawn_actors(inputs, hidden);
         let same = self.sites == places
             && *size == area
             && *reserved == inputs.reserved
@@ -448,6 +450,7 @@ impl Canvas {
                 );
             }
         }
+        self.actor_layout.hidden_count = self.hidden_actors.len();
         if !inputs.columns.is_empty() {
             self.first_message_times.scan_new_messages(inputs.story);
         }
@@ -477,6 +480,7 @@ impl Canvas {
         painter: &Painter,
     ) {
         let font = match area.size() {
+            size if self.is_figure && size.x >= 480.0 && size.y >= 200.0 => name_plates::LARGE_FONT_SIZE,
             size if size.x < 720.0 || size.y < 300.0 => 12.0,
             _ => 13.5,
         };

@@ -15,7 +15,11 @@ use super::overlap::ElementOutline;
 use crate::theme::{FontWeight, TextSize};
 
 /// The node radii to try when laying out actors with name plates, in points, largest first.
-pub(super) const NODE_RADII_TO_TRY: [f32; 7] = [27.0, 23.0, 20.0, 16.5, 13.9, 12.5, 11.0];
+const NODE_RADII_TO_TRY: [f32; 9] = [38.0, 32.0, 27.0, 23.0, 20.0, 16.5, 13.9, 12.5, 11.0];
+/// The largest radius for a node whose name is smaller than [`LARGE_FONT_SIZE`].
+const MAX_USUAL_RADIUS: f32 = 27.0;
+/// The size of the names in a scene, in points.
+pub(super) const LARGE_FONT_SIZE: f32 = 15.0;
 /// The space reserved for the caption under an actor's name, in points: its minimum width (x) and its height (y).
 pub(super) const CAPTION_SIZE: Vec2 = vec2(52.0, 14.0);
 /// The height of the title at the top of the frame around a group of actors, in points.
@@ -33,6 +37,7 @@ pub(super) struct NamePlatePlanner<'a> {
     short_and_full_name_sizes: Vec<[Vec2; 2]>,
     /// The width needed for each group's title, in points, in the order of `actor_descriptions.groups()`.
     pub group_title_widths: Vec<f32>,
+    is_large: bool,
 }
 
 impl<'a> NamePlatePlanner<'a> {
@@ -48,6 +53,7 @@ impl<'a> NamePlatePlanner<'a> {
             sorted_actor_ids,
             short_and_full_name_sizes: Vec::new(),
             group_title_widths: Vec::new(),
+            is_large: font_size >= LARGE_FONT_SIZE,
         };
         for actor in sorted_actor_ids {
             let style = LabelStyle::proportional_sized(font_size, FontWeight::Semibold);
@@ -63,6 +69,13 @@ impl<'a> NamePlatePlanner<'a> {
             );
         }
         roster
+    }
+
+    /// The node radii to try in `area`, largest first. Large discs would leave little of a low canvas for the links.
+    pub fn radii_to_try(&self, area: Rect) -> impl Iterator<Item = f32> + use<> {
+        let max =
+            if self.is_large { area.height() / 7.0 } else { (area.height() / 9.0).min(MAX_USUAL_RADIUS) };
+        NODE_RADII_TO_TRY.into_iter().filter(move |radius| *radius <= max.max(14.0))
     }
 
     /// The size of an actor's name plate with the given contents.
@@ -97,10 +110,7 @@ impl<'a> NamePlatePlanner<'a> {
             self.short_and_full_name_sizes.iter().map(|[_, name]| name.x).fold(CAPTION_SIZE.x, f32::max)
                 + 6.0;
         let mut best: Option<(f32, ActorLayout)> = None;
-        // Large discs would leave little of a low canvas for the links.
-        for radius in
-            NODE_RADII_TO_TRY.into_iter().filter(|radius| *radius <= (area.height() / 9.0).max(14.0))
-        {
+        for radius in self.radii_to_try(area) {
             for (aside, below) in
                 [(widest, 34.0), (widest, 0.0), (widest / 4.0, 34.0), (0.0, 20.0), (0.0, 0.0)]
             {

@@ -432,7 +432,8 @@ impl TextPlacer<'_> {
     fn place_captions(&mut self) {
         let view = self.inputs.scene.view;
         let positions: Vec<ActorPosition> = self.actors_on_screen().map(|(position, _)| position).collect();
-        let folded = view.actors.len().saturating_sub(positions.len());
+        let folded =
+            view.actors.len().saturating_sub(positions.len() + self.inputs.scene.arrangement.hidden_count);
         let stand_in = positions.iter().rfind(|position| position.actor.is_node()).filter(|_| folded > 0);
         if let Some(position) = stand_in {
             self.place_folded_count(position, folded);

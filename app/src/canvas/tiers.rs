@@ -10,9 +10,7 @@ use sim::roster::Roster;
 
 use super::actor_layout::{ActorLayout, ActorPosition, client_half_width_with_icon};
 use super::name_plate::{NamePlateContents, NamePlateSide};
-use super::name_plates::{
-    self, ACTOR_GROUP_FRAME_PADDING, ACTOR_GROUP_TITLE_HEIGHT, NODE_RADII_TO_TRY, NamePlatePlanner,
-};
+use super::name_plates::{self, ACTOR_GROUP_FRAME_PADDING, ACTOR_GROUP_TITLE_HEIGHT, NamePlatePlanner};
 use crate::within::Within;
 
 /// The minimum and maximum horizontal gap between adjacent columns of actors, in points.
@@ -78,10 +76,7 @@ pub(super) fn arrange_in_tiers(
     for (id_only_min_tier_size, ids_inside_discs) in
         [(usize::MAX, false), (99, false), (5, false), (5, true), (3, true), (2, true), (1, false), (1, true)]
     {
-        for disc_radius in NODE_RADII_TO_TRY
-            .into_iter()
-            .filter(|disc_radius| *disc_radius <= (area.height() / 9.0).max(14.0))
-        {
+        for disc_radius in planner.radii_to_try(area) {
             for (max_actors_per_stack, prefers_name_plates_below) in
                 (1..=tallest).flat_map(|max_actors_per_stack| {
                     [(max_actors_per_stack, false), (max_actors_per_stack, true)]

@@ -104,14 +104,20 @@ fn show_debug_button(ui: &mut Ui, state: &State) {
 /// Shows the top bar of a phone: the title, the verdict and the menu.
 pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     ui.horizontal_centered(|ui| {
-        show_logo(ui, state.is_welcome_screen(), actions);
+        if state.is_scene_covered() {
+            // The button takes the logo's place and its margins, because the title has no width to spare.
+            ui.add_space(-12.0);
+            scene_bar::show_return_button(ui, state, false);
+            ui.add_space(-spacing::TIGHT_GAP);
+        } else {
+            show_logo(ui, state.is_welcome_screen(), actions);
+        }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
             attach_main_menu_popup(&menu, actions);
             if state.is_welcome_screen() {
                 return;
             }
-            scene_bar::show_return_button(ui, state, false);
             show_compact_verdict_badge(ui, state, actions);
             match &state.lesson {
                 Some(open) => super::learning::lesson::show_title_and_step(ui, open),
@@ -170,6 +176,8 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     let room = match (fitting, headline.verdict) {
         (Some(_), _) => line,
         (None, Verdict::Holds | Verdict::NotGuaranteed) => 0.0,
+        // A scene's text says what has gone wrong.
+        (None, _) if state.shown_scene().is_some() => 0.0,
         (None, _) if headline.about == HeadlineSubject::NoViolation => 0.0,
         (None, _) => (line - beside) * MAX_BADGE_WIDTH_FRACTION,
     };

@@ -115,19 +115,21 @@ pub(crate) fn view_ui(
 ) {
     let pictures_of = state.run_with_separate_pictures();
     widgets.lab_view_panel.set_display_names(state.lab().names());
-    if let Some(strip) = state.active_lab_view() {
+    let large_ring =
+        state.active_lab_view().and_then(|view| crate::whiteboard::larger_picture_of(view, &state.playback));
+    if let Some(strip) = state.active_lab_view().filter(|_| large_ring.is_none()) {
         let version_word = state.lab().about().version;
         let shown = views::LabViewPanelInputs {
             tabs,
             ..views::LabViewPanelInputs::without_tabs(strip, &state.selection, version_word)
         };
         actions.extend(widgets.lab_view_panel.show_listing_pictures(ui, shown, pictures_of));
-    } else if state.is_overview_shown() {
+    } else if state.is_overview_shown() || large_ring.is_some() {
         widgets.overview_tab.presentation = Presentation {
-            has_one_panel: pictures_of.is_some(),
+            has_one_panel: pictures_of.is_some() || large_ring.is_some(),
             avoids_time_axis: !tabs.is_empty() && state.are_lanes_shown(),
             period: None,
-            chosen_panel: state.chosen_picture(),
+            chosen_panel: large_ring.or(state.chosen_picture()),
             hides_violation_notes: !tabs.is_empty() && state.is_story_beside_picture(),
         };
         state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);

@@ -184,7 +184,6 @@ impl State {
                 self.leave_scene();
                 self.toggle_actor_point_of_view();
             }
-            // In a story's scene, this closes the panel that tells the story.
             Key::ToggleInspector
                 if self.shown_scene().is_some() && (self.lesson.is_some() || !self.is_inspector_shown()) =>
             {
@@ -192,6 +191,10 @@ impl State {
             }
             Key::ToggleInspector if self.is_debugging() => self.show_tab(SidePanelTab::Inspector),
             Key::ToggleInspector => {
+                // A story's scene goes with the panel that tells it.
+                if self.shown_scene().is_some() && self.visible_summary().is_none() {
+                    self.open_workbench();
+                }
                 let (shown, wide) = (self.is_inspector_shown(), self.wide);
                 let layout = &mut self.saved.layout;
                 // A wide window hides the inspector. A narrow one only closes its drawer.

@@ -243,6 +243,7 @@ fn check_scenes(scenes: Vec<(String, State)>) {
     for (name, state) in scenes {
         let mut audit = Audit { window: harness(LAPTOP, state), wrong: Vec::new() };
         pass(&mut audit.window, 2);
+        leave_scene(&mut audit.window);
         audit.check_budgets();
         audit.check_labels("on a laptop", audit.story());
 

@@ -1,5 +1,6 @@
 //! Reads the text that a frame has painted, and finds labels that are clipped or overlap.
 
+use eframe::egui::emath::Rot2;
 use eframe::egui::epaint::ClippedShape;
 use eframe::egui::{Rect, Shape};
 
@@ -13,6 +14,12 @@ pub struct Label {
     clip: Rect,
 }
 
+impl Label {
+    pub fn visible_rect(&self) -> Rect {
+        self.rect.intersect(self.clip)
+    }
+}
+
 pub fn painted(shapes: &[ClippedShape]) -> Vec<Label> {
     let mut found = Vec::new();
     let mut shapes: Vec<_> = shapes.iter().map(|it| (it.clip_rect, &it.shape)).collect();
@@ -22,24 +29,31 @@ pub fn painted(shapes: &[ClippedShape]) -> Vec<Label> {
             Shape::Text(shape) => {
                 let sizes = shape.galley.job.sections.iter().map(|section| section.format.font_id.size);
                 let font_size = sizes.fold(f32::MAX, f32::min);
-                found.extend(shape.galley.rows.iter().map(|row| Label {
-                    text: row.glyphs.iter().map(|glyph| glyph.chr).collect(),
-                    rect: row.visuals.mesh_bounds.translate(shape.pos.to_vec2() + row.pos.to_vec2()),
-                    font_size,
-                    clip,
+                found.extend(shape.galley.rows.iter().map(|row| {
+                    Label {
+                        text: row.glyphs.iter().map(|glyph| glyph.chr).collect(),
+                        rect: row
+                            .visuals
+                            .mesh_bounds
+                            .translate(row.pos.to_vec2())
+                            .rotate_bb(Rot2::from_angle(shape.angle))
+                            .translate(shape.pos.to_vec2()),
+                        font_size,
+                        clip,
+                    }
                 }));
             }
             _ => {}
         }
     }
-    found.retain(|label| label.rect.intersect(label.clip).is_positive());
+    found.retain(|label| label.rect.is_finite() && label.visible_rect().is_positive());
     found
 }
 
 /// Describes each label that is cut off, shortened or overlapped. Within `scrolling`, text may run past the top or the bottom.
 pub fn defects(labels: &[Label], scrolling: Rect) -> Vec<String> {
     let mut found = Vec::new();
-    let visible = |label: &Label| label.rect.intersect(label.clip).shrink(1.0);
+    let visible = |label: &Label| label.visible_rect().shrink(1.0);
     for (index, label) in labels.iter().enumerate() {
         let (text, lost) = (&label.text, label.rect.size() - label.rect.intersect(label.clip).size());
         if lost.x > 1.0 || lost.y > 1.0 && !scrolling.intersects(label.rect) {

@@ -8,7 +8,7 @@ const LOCK: &str = include_str!("../../gallery/etcd-lock.txt");
 const CONNECTIONS: &str = include_str!("../../gallery/too-many-clients.txt");
 const TIMELINE: &str = "Timeline, current time";
 
-/// The window of a first-time visitor who follows a link to this run, with the options `words` appended.
+/// The window of a first-time visitor who follows a link to this run, with the options `words` appended, and opens the workbench.
 fn visit(size: Vec2, run: &str, words: &str) -> Harness<'static, App> {
     let opened = Run::parse(run, catalog::LABS).unwrap();
     let mut state = State::restore(SavedState::default());
@@ -16,6 +16,7 @@ fn visit(size: Vec2, run: &str, words: &str) -> Harness<'static, App> {
     state.run_frames_until_idle();
     let mut window = harness(size, state);
     pass(&mut window, 4);
+    leave_scene(&mut window);
     window
 }
 

@@ -4,11 +4,14 @@
 
 use eframe::egui::{Align, Label, Layout, Rect, RichText, Ui, UiBuilder, vec2};
 use lessons::StepPhase;
-use run::scene::{Figure, FigureContent, Scene};
+use run::Playback;
+use run::diagram::MessageDiagram;
+use run::scene::{Figure, FigureContent, Mark, Scene, panel_shows};
 use sim::ActorId;
 
 use crate::action::UiAction;
 use crate::diagram::DiagramView;
+use crate::panels::learning::shopping_lists;
 use crate::panels::workbench::{chips, code_figure};
 use crate::shell::cluster_pane::canvas_ui;
 use crate::shell::stage::paint_divider;
@@ -47,6 +50,8 @@ pub(in crate::shell) struct SceneViews {
     pub sheet_height: Option<f32>,
     /// The figure that the learner has switched to, where only one fits.
     chosen_figure: Option<(Occasion, usize)>,
+    /// The mark that was lit in the previous frame.
+    lit_mark: Option<usize>,
     /// The occasion on which the learner asked for the actors that the cluster hides.
     shows_all_actors: Option<Occasion>,
     /// The height of the title above each figure.
@@ -127,6 +132,21 @@ impl SceneViews {
         index.filter(|index| *index < scene.figures.len().min(2)).unwrap_or(0)
     }
 
+    /// Switches to the other figure when the learner points at a mark that only it shows.
+    fn follow_lit_mark(&mut self, ui: &Ui, state: &State, scene: &Scene) {
+        let lit = widgets::marks::lit(ui.ctx());
+        let is_new = std::mem::replace(&mut self.lit_mark, lit) != lit;
+        let Some(mark) = scene.marks.iter().find(|mark| is_new && Some(mark.index) == lit) else { return };
+
+        let front = self.front_figure(state, scene);
+        let shows = |index: usize| {
+            scene.figures.get(index).is_some_and(|figure| shows_mark(&state.playback, scene, figure, mark))
+        };
+        if !shows(front) && shows(1 - front) {
+            self.chosen_figure = Some((state.occasion(), 1 - front));
+        }
+    }
+
     fn title(&self, state: &State, figure: &Figure, index: usize) -> String {
         figure.title.clone().unwrap_or_else(|| match &figure.content {
             FigureContent::Cluster(_) => "The cluster".to_owned(),
@@ -134,6 +154,19 @@ impl SceneViews {
             FigureContent::Panel(_) => self.panels[index].title().to_owned(),
             FigureContent::Code(name) => code_figure::default_title(state, name),
         })
+    }
+}
+
+fn shows_mark(playback: &Playback, scene: &Scene, figure: &Figure, mark: &Mark) -> bool {
+    match &figure.content {
+        FigureContent::Cluster(chosen) => {
+            mark.target.actors.iter().any(|actor| chosen.is_empty() || chosen.contains(actor))
+        }
+        FigureContent::Messages(spec) => MessageDiagram::of(playback, spec, &scene.marks).shows(&mark.target),
+        FigureContent::Panel(spec) => {
+            playback.panel(spec).is_ok_and(|panel| panel_shows(&panel, &mark.target))
+        }
+        FigureContent::Code(_) => false,
     }
 }
 
@@ -157,6 +190,9 @@ impl App {
         let (first, second) = match arrangement {
             Arrangement::Single => {
                 let extras = HeaderExtras { has_chips, has_switch: scene.figures.len() > 1 };
+                if extras.has_switch {
+                    views.follow_lit_mark(ui, &self.state, scene);
+                }
                 let index = views.front_figure(&self.state, scene);
                 return self.figure_ui(ui, stage, index, extras, actions);
             }
@@ -210,6 +246,7 @@ impl App {
                 }
                 chips_ui(ui, state, row.with_min_x(ui.cursor().left()), actions);
             }
+            ui.add_space(if extras.has_switch { spacing::TIGHT_GAP } else { 0.0 });
             let has_chips = extras.has_chips && !extras.has_switch;
             title_ui(ui, state, (&title, figure.caption.as_deref()), has_chips, actions);
             ui.cursor().top()
@@ -260,15 +297,23 @@ impl App {
         let shows_all = views.shows_all_actors == Some(state.occasion());
         let footer_height = if hidden.is_empty() { 0.0 } else { theme::control_height(ui) };
         let (area, footer) = rect.split_top_bottom_at_y(rect.bottom() - footer_height);
+        let with_lists = area;
+        let has_lists = state.lesson_allows_ui_element("lists");
+        let area = if has_lists { shopping_lists::area_left_of_shopping_lists(area) } else { area };
         views.cluster_rect = Some(area);
 
         // A message diagram is the better place to mark what has already happened.
         let marks_past = !scene.figures.iter().any(|it| matches!(it.content, FigureContent::Messages(_)));
         with_clipped_ui(ui, area, "canvas", |ui| {
             canvas.hidden_actors = if shows_all { Vec::new() } else { hidden.clone() };
+            canvas.is_figure = true;
             canvas_ui(ui, canvas, state, state.is_beginner_mode(), [0.0; 2], actions);
+            canvas.is_figure = false;
             canvas.hidden_actors.clear();
             actions.extend(canvas.show_marks(ui, area, &state.playback, &scene.marks, marks_past));
+        });
+        shopping_lists::show_shopping_lists(ui, &state.shopping_lists(), with_lists, |actor| {
+            canvas.actor_centre_and_radius(actor, area)
         });
         if hidden.is_empty() {
             return;

@@ -20,6 +20,14 @@ impl State {
     /// steps introduces it.
     pub fn lesson_allows_ui_element(&self, element_name: &str) -> bool {
         match self.lesson.as_ref().filter(|_| !self.is_counterexample_open()) {
+            // Cards and chips are how the learner acts in a scene.
+            Some(_)
+                if matches!(element_name, "inspector" | "chips")
+                    && self.scene().is_some()
+                    && !self.is_beginner_mode() =>
+            {
+                true
+            }
             Some(active_lesson) => active_lesson.session().is_ui_element_visible(element_name),
             None => !matches!(element_name, "plain" | "lists"),
         }

@@ -192,7 +192,9 @@ impl State {
             }
             _ => {}
         }
-        let is_other_panel = key == "panel" && self.saved.layout.tab != SidePanelTab::Verdict;
+        let is_other_panel = matches!(key, "panel" | "select")
+            && self.is_inspector_shown()
+            && self.saved.layout.tab != SidePanelTab::Verdict;
         if is_other_panel || matches!(key, "view" | "picture" | "pov" | "why" | "lanes" | "range") {
             self.open_workbench();
         }
