@@ -8,11 +8,11 @@ use sim::EventId;
 use sim::timeline_data::MessageOutcome;
 
 /// Each spacing that is tried is this fraction of the one before, so a growing diagram is seldom respaced.
-const SPACING_STEP: f32 = 0.87;
+const SPACING_STEP: f32 = 0.9;
 /// The least distance between two columns, as a fraction of an arrow's length along the lanes.
 const COLUMN_FRACTION: f32 = 0.26;
 const MIN_COLUMN_GAP: f32 = 7.0;
-const MAX_LANE_GAP: f32 = 170.0;
+const MAX_LANE_GAP: f32 = 220.0;
 const CORNER_RADIUS: f32 = 9.0;
 /// The space between two values on one lane.
 const VALUE_GAP: f32 = 5.0;
@@ -87,7 +87,7 @@ impl Geometry {
         let mut geometry = Self { flow, ..Self::default() };
         geometry.place_lanes(diagram, flow.across(room), values);
 
-        let (longest, shortest) = flow.pick((170.0, 30.0), (64.0, 15.0));
+        let (longest, shortest) = flow.pick((170.0, 24.0), (64.0, 13.0));
         let mut arrow_length = longest;
         let length = loop {
             let length = geometry.place_columns(diagram, arrow_length, values);
@@ -134,13 +134,13 @@ impl Geometry {
                 diagram.points.iter().zip(&values.points).filter(|(point, _)| point.lane == Some(lane));
             let sizes = on_lane.map(|(_, size)| size).chain(values.lanes.get(lane));
             let widest = sizes.map(|size| flow.across(*size)).fold(0.0, f32::max);
-            least.max(widest + flow.pick(38.0, 14.0)).min(breadth * 0.32)
+            least.max(widest + flow.pick(42.0, 14.0)).min(breadth * 0.32)
         };
         let near = margin(0, flow.pick(54.0, 40.0));
         let far = margin(count.saturating_sub(1), flow.pick(54.0, 40.0));
 
         let gaps = count.saturating_sub(1) as f32;
-        self.lane_gap = ((breadth - near - far) / gaps.max(1.0)).min(MAX_LANE_GAP * flow.pick(1.0, 1.3));
+        self.lane_gap = ((breadth - near - far) / gaps.max(1.0)).min(MAX_LANE_GAP);
         let first = near + (breadth - near - far - self.lane_gap * gaps) / 2.0;
         self.lanes = (0..count).map(|lane| (first + self.lane_gap * lane as f32).round()).collect();
     }
@@ -162,7 +162,11 @@ impl Geometry {
         let mut points = diagram.points.iter().zip(&values.points).peekable();
         self.columns.clear();
         for (index, column) in diagram.columns.iter().enumerate() {
-            let step = if column.wait.is_some() { self.break_length() + 2.0 * gap.min(16.0) } else { gap };
+            let step = if column.wait.is_some() {
+                self.break_length() + 2.0 * gap.min(self.flow.pick(16.0, 5.0))
+            } else {
+                gap
+            };
             let mut along = self.columns.last().map_or(flow.pick(34.0, 22.0), |previous| previous + step);
             if let Some(sent) = sent_from[index].and_then(|sent: usize| self.columns.get(sent)) {
                 along = along.max(sent + arrow_length);
@@ -182,12 +186,12 @@ impl Geometry {
 
         // There is always room for one more arrow, so that sending a message moves nothing.
         let last = self.columns.last().copied().unwrap_or_default();
-        self.now = last + arrow_length.min(flow.pick(64.0, 30.0));
+        self.now = last + arrow_length.min(flow.pick(48.0, 20.0));
         free_from.into_iter().fold(self.now + 8.0, f32::max)
     }
 
     fn break_length(&self) -> f32 {
-        self.flow.pick(36.0, 20.0)
+        self.flow.pick(28.0, 18.0)
     }
 
     fn place_breaks(&mut self, diagram: &MessageDiagram) {
@@ -209,7 +213,13 @@ impl Geometry {
             PeriodKind::Down | PeriodKind::Paused => [lane - 10.0, lane + 10.0],
             PeriodKind::Partition => {
                 let half = self.flow.pick(9.0_f32, 5.0).min(self.lane_gap / 5.0);
-                [lane + self.lane_gap / 2.0 - half, lane + self.lane_gap / 2.0 + half]
+                // A partition that begins during another one is drawn beside it.
+                let earlier = diagram.periods.iter().take_while(|other| !std::ptr::eq(*other, period));
+                let mut alike =
+                    earlier.filter(|other| (other.kind, other.lane) == (period.kind, period.lane));
+                let is_second = alike.any(|other| other.end.is_none_or(|end| Some(end) > period.start));
+                let middle = lane + self.lane_gap / 2.0 - if is_second { 2.0 * half + 2.0 } else { 0.0 };
+                [middle - half, middle + half]
             }
             PeriodKind::Fault => [lane - 9.0, lane - 6.0],
         };
@@ -262,15 +272,15 @@ impl Geometry {
     /// The position across of the partition that stopped a message.
     fn barrier(&self, diagram: &MessageDiagram, arrow: &Arrow) -> Option<f32> {
         let crossed = arrow.from.min(arrow.to)..arrow.from.max(arrow.to);
-        let barriers = diagram.periods.iter().filter(|period| {
+        let barriers = diagram.periods.iter().zip(&self.periods).filter(|(period, _)| {
             arrow.fate == MessageOutcome::LostToPartition
                 && period.kind == PeriodKind::Partition
                 && crossed.contains(&period.lane)
                 && period.start <= arrow.ended_by
                 && period.end.is_none_or(|end| Some(end) > arrow.ended_by)
         });
-        let nearest = barriers.min_by_key(|period| period.lane.abs_diff(arrow.from))?;
-        Some(self.lanes[nearest.lane] + self.lane_gap / 2.0)
+        let (_, nearest) = barriers.rev().min_by_key(|(period, _)| period.lane.abs_diff(arrow.from))?;
+        Some(self.flow.across(nearest.center().to_vec2()))
     }
 }
 

@@ -22,6 +22,8 @@ const MAX_GROUP_SPREAD: f32 = 70.0;
 const MAX_BADGES_PER_MARK: usize = 4;
 /// The cost of a label that hides a piece of an arrow. The costs of other flaws are relative to it.
 const ARROW_COST: f32 = 8.0;
+/// The cost of a label that is close to an arrow that it does not belong to.
+const RIVAL_COST: f32 = 4.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Style {
@@ -31,6 +33,8 @@ pub(super) enum Style {
     Aside,
     /// A framed value.
     Value,
+    /// A value that is too short to need a frame.
+    ShortValue,
     Mark,
 }
 
@@ -82,10 +86,7 @@ impl Layout {
         room: Vec2,
         measure: Measure<'_>,
     ) -> Self {
-        let size = |text: String| match text.is_empty() {
-            true => Vec2::ZERO,
-            false => measure(&text, Style::Value, value_width(flow)) + 2.0 * VALUE_PADDING,
-        };
+        let size = |text: String| measure_label(measure, &text, value_style(&text), value_width(flow));
         let values = ValueSizes {
             points: diagram.points.iter().map(|point| size(value_text(&point.values))).collect(),
             lanes: diagram.lanes.iter().map(|lane| size(value_text(lane.first_value.as_slice()))).collect(),
@@ -97,7 +98,11 @@ impl Layout {
         labeller.label_values(&values);
         labeller.label_periods(true);
         let mut outlines = Vec::new();
-        for (index, (mark, anchors)) in marks.iter().zip(&anchors).enumerate() {
+        // A badge can go anywhere along an arrow, so those come last. The latest events are the most hemmed in.
+        let mut order: Vec<usize> = (0..marks.len()).rev().collect();
+        order.sort_by_key(|index| anchors[*index].iter().any(|anchor| matches!(anchor, Anchor::Arrow(_))));
+        for index in order {
+            let (mark, anchors) = (&marks[index], &anchors[index]);
             outlines.extend(
                 labeller.label_mark(index, mark, anchors).into_iter().map(|outline| (index, outline)),
             );
@@ -120,13 +125,29 @@ pub(super) fn is_arrow_among(anchors: &[Anchor], arrow: usize) -> bool {
     anchors.contains(&Anchor::Arrow(arrow)) || anchors.contains(&Anchor::ArrowEnd(arrow))
 }
 
+fn measure_label(measure: Measure<'_>, text: &str, style: Style, wrap_width: f32) -> Vec2 {
+    match style {
+        _ if text.is_empty() => Vec2::ZERO,
+        Style::Value => measure(text, style, wrap_width) + 2.0 * VALUE_PADDING,
+        _ => measure(text, style, wrap_width),
+    }
+}
+
+fn value_style(text: &str) -> Style {
+    if text.chars().count() <= 2 { Style::ShortValue } else { Style::Value }
+}
+
 fn value_width(flow: Flow) -> f32 {
     flow.pick(150.0, 84.0)
 }
 
-/// A list has one item on each line.
+/// A list whose items have several words has one item on each line.
 fn value_text(values: &[String]) -> String {
-    values.join("\n").replace(", ", "\n")
+    let lines = |value: &String| match value.split(", ").all(|item| item.contains([' ', '='])) {
+        true => value.replace(", ", "\n"),
+        false => value.clone(),
+    };
+    values.iter().map(lines).collect::<Vec<_>>().join("\n")
 }
 
 fn arrow_text(arrow: &Arrow) -> String {
@@ -176,8 +197,7 @@ impl<'a> Labeller<'a> {
     fn label(&self, text: String, style: Style, tint: Tint) -> Label {
         let flow = self.geometry.flow;
         let wrap_width = if style == Style::Value { value_width(flow) } else { flow.pick(210.0, 130.0) };
-        let size = if text.is_empty() { Vec2::ZERO } else { (self.measure)(&text, style, wrap_width) };
-        let size = if style == Style::Value { size + 2.0 * VALUE_PADDING } else { size };
+        let size = measure_label(self.measure, &text, style, wrap_width);
         let rect = Rect::from_min_size(Pos2::ZERO, size);
         Label {
             rect,
@@ -226,12 +246,14 @@ impl<'a> Labeller<'a> {
 
         for (values, lane, position, is_violation) in first_values.chain(changes) {
             let Some(lane) = lane.filter(|_| !values.is_empty()) else { continue };
-            let label = Label { is_violation, ..self.label(value_text(values), Style::Value, Tint::Plain) };
+            let text = value_text(values);
+            let style = value_style(&text);
+            let label = Label { is_violation, ..self.label(text, style, Tint::Plain) };
             let item = square(position, 7.0);
             // Values line up beside their lane, unless that would hide several arrows.
             let mut candidates = around(item, label.rect.size(), self.outwards(lane), 2);
             for (_, cost) in &mut candidates {
-                *cost *= 5.0;
+                *cost *= if style == Style::Value { 5.0 } else { 12.0 };
             }
             self.place(label, &candidates, f32::INFINITY, Some(item));
         }
@@ -241,12 +263,18 @@ impl<'a> Labeller<'a> {
     fn label_periods(&mut self, inside: bool) {
         let (diagram, geometry) = (self.diagram, self.geometry);
         for (index, (period, area)) in diagram.periods.iter().zip(&geometry.periods).enumerate() {
-            // An operation's arrows or notes say what it is.
-            if period.kind == PeriodKind::Operation || self.described.contains(&Anchor::Period(index)) {
+            // An operation's arrows or notes say what it is, and a partition that takes several lines is labelled once.
+            let is_repeat = diagram.periods[..index].last().is_some_and(|previous| {
+                period.kind == PeriodKind::Partition
+                    && (&previous.label, previous.start) == (&period.label, period.start)
+            });
+            if period.kind == PeriodKind::Operation
+                || is_repeat
+                || self.described.contains(&Anchor::Period(index))
+            {
                 continue;
             }
-            let style = if period.kind == PeriodKind::Bar { Style::Label } else { Style::Aside };
-            let label = self.label(period.label.clone(), style, period.tint);
+            let label = self.label(period.label.clone(), Style::Label, period.tint);
             let size = label.rect.size();
 
             let steps = (0..12).map(|step| step as f32);
@@ -257,7 +285,9 @@ impl<'a> Labeller<'a> {
                 };
                 let candidates: Vec<_> =
                     steps.map(spot).filter(|(rect, _)| area.contains_rect(*rect)).collect();
-                if self.place(label, &candidates, f32::INFINITY, None) {
+                if let Some((rect, _)) = self.placer.place(&candidates, f32::INFINITY) {
+                    // The period's own fill is its background.
+                    self.labels.push(Label { rect, ..label });
                     self.described.push(Anchor::Period(index));
                 }
             } else {
@@ -344,7 +374,8 @@ impl<'a> Labeller<'a> {
             }
         }
         for (item, side, _) in items.iter().take(MAX_BADGES_PER_MARK) {
-            self.place_badge(self.badge(index, text.take().unwrap_or_default()), *item, *side);
+            let label = self.badge(index, text.take().unwrap_or_default());
+            self.place_badge(label, self.head_of(*item), *side);
         }
 
         if mark.label.is_some() {
@@ -356,14 +387,33 @@ impl<'a> Labeller<'a> {
         items.into_iter().filter(|(.., is_outlined)| *is_outlined).map(|(outline, ..)| outline).collect()
     }
 
-    /// If there is no room for the label, the badge is placed alone.
+    /// What a badge should be next to: the start of a long item, or a single event together with its value.
+    fn head_of(&self, item: Rect) -> Rect {
+        let flow = self.geometry.flow;
+        if flow.along(item.size()) > MAX_GROUP_SPREAD {
+            return Rect::from_min_size(item.min, flow.pos(BADGE_SIZE, flow.across(item.size())).to_vec2());
+        }
+        let is_its_value = |label: &&Label| {
+            matches!(label.style, Style::Value | Style::ShortValue)
+                && label.rect.expand(3.0).intersects(item)
+                && flow.along(label.rect.center() - item.center()).abs() < 2.0
+        };
+        let value = self.labels.iter().find(is_its_value).filter(|_| flow == Flow::Rightwards);
+        value.map_or(item, |value| item.union(value.rect))
+    }
+
+    /// If there is no room for the label near its item, the badge is placed alone.
     fn place_badge(&mut self, label: Label, item: Rect, side: Vec2) {
-        let alone = label.badge.map(|mark| self.badge(mark, String::new()));
-        for label in std::iter::once(label).chain(alone) {
-            let candidates = around(item, label.rect.size(), side, 7);
-            if self.place(label, &candidates, f32::INFINITY, Some(item)) {
-                return;
+        // Where time runs downwards, events are so close together that a label further away would seem to be another's.
+        let (rings, max_cost) = self.geometry.flow.pick((5, f32::INFINITY), (1, 1.8 * ARROW_COST));
+        let Some(mark) = label.badge else { return };
+        let candidates = around(item, label.rect.size(), side, rings);
+        if label.text.is_empty() || !self.place(label, &candidates, max_cost, Some(item)) {
+            let mut candidates = around(item, Vec2::splat(BADGE_SIZE), side, 8);
+            for (_, cost) in &mut candidates {
+                *cost *= 3.0;
             }
+            self.place(self.badge(mark, String::new()), &candidates, f32::INFINITY, Some(item));
         }
     }
 
@@ -384,7 +434,7 @@ impl<'a> Labeller<'a> {
             let group = groups.iter_mut().find(|([_, last], group)| {
                 let joined = group.union(outline);
                 lane <= last + 1
-                    && flow.along(joined.size()) <= MAX_GROUP_SPREAD
+                    && flow.along(joined.size()) <= flow.pick(MAX_GROUP_SPREAD, MAX_GROUP_SPREAD / 2.0)
                     && !others.iter().any(|other| joined.shrink(3.0).contains(*other))
             });
             match group {
@@ -401,13 +451,24 @@ impl<'a> Labeller<'a> {
         let paths = &self.geometry.arrows;
         let mut candidates: Vec<Candidate> =
             arrows.iter().flat_map(|arrow| beside_path(&paths[*arrow], size, 0.45)).collect();
+        // A steep arrow can spare a piece for its label, which then cannot be taken for a neighbour's.
+        for arrow in arrows {
+            let (start, end) = (point_on(&paths[*arrow], 0.0).0, point_on(&paths[*arrow], 1.0).0);
+            if (end.y - start.y).abs() > (end.x - start.x).abs().max(4.0 * size.y) {
+                let spot = |share| Rect::from_center_size(point_on(&paths[*arrow], share).0, size);
+                candidates.extend(
+                    [0.5, 0.4, 0.6, 0.3, 0.7].map(|share| (spot(share), RIVAL_COST * 0.8 - ARROW_COST)),
+                );
+            }
+        }
+
         let region = candidates.iter().fold(Rect::NOTHING, |region, (rect, _)| region.union(*rect));
         let is_rival =
             |other: &usize| !arrows.contains(other) && Rect::from_points(&paths[*other]).intersects(region);
         let rivals: Vec<usize> = (0..paths.len()).filter(is_rival).take(24).collect();
         for (rect, cost) in &mut candidates {
-            if rivals.iter().any(|rival| path_crosses(&paths[*rival], rect.expand(9.0))) {
-                *cost += 1.5;
+            if rivals.iter().any(|rival| path_crosses(&paths[*rival], rect.expand2(vec2(14.0, 7.0)))) {
+                *cost += RIVAL_COST;
             }
         }
         candidates
@@ -426,7 +487,7 @@ impl<'a> Labeller<'a> {
         for fan in fans {
             let label = self.label(arrow_text(&arrows[fan]), Style::Label, arrows[fan].tint);
             let candidates = self.beside_arrows(&members(fan).collect::<Vec<_>>(), label.rect.size());
-            self.place(label, &candidates, 2.9 * ARROW_COST, None);
+            self.place(label, &candidates, 2.6 * ARROW_COST, None);
         }
     }
 
@@ -453,12 +514,13 @@ impl<'a> Labeller<'a> {
                 let beyond = vec2(0.0, size.y / 2.0 + 2.0);
                 let ends = [(area.center_bottom() + beyond, 0.0), (area.center_top() - beyond, 1.0)];
                 let within = (0..=16).map(|step| {
-                    let across = geometry.flow.pick(vec2(0.0, area.height()), vec2(area.width(), 0.0));
-                    (area.center() + across * (0.5 - step as f32 / 16.0), 2.0 + step as f32 * 0.05)
+                    (area.right_center().lerp(area.left_center(), step as f32 / 16.0), step as f32 * 0.05)
                 });
-                let spots = ends.into_iter().filter(|_| geometry.flow == Flow::Rightwards).chain(within);
-                let candidates: Vec<_> =
-                    spots.map(|(centre, cost)| (Rect::from_center_size(centre, size), cost)).collect();
+                let spots: Vec<(Pos2, f32)> = geometry.flow.pick(ends.to_vec(), within.collect());
+                let candidates: Vec<_> = spots
+                    .into_iter()
+                    .map(|(centre, cost)| (Rect::from_center_size(centre, size), cost))
+                    .collect();
                 if self.place(label, &candidates, 2.0 * ARROW_COST, None) {
                     break;
                 }
@@ -474,7 +536,7 @@ impl<'a> Labeller<'a> {
                 None => "held".to_owned(),
             };
             let label = self.label(text, Style::Aside, arrow.tint);
-            let candidates = beside_path(&geometry.arrows[index], label.rect.size(), 0.65);
+            let candidates = beside_path(&geometry.arrows[index], label.rect.size(), 0.3);
             self.place(label, &candidates, ARROW_COST, None);
         }
     }

@@ -8,10 +8,12 @@ mod input;
 mod layout;
 mod paint;
 mod placer;
+#[cfg(test)]
+mod tests;
 
 use eframe::egui::{
-    Align, Color32, CursorIcon, Layout as UiLayout, Rect, Role, ScrollArea, Sense, Stroke, StrokeKind, Ui,
-    UiBuilder, Vec2, WidgetInfo, pos2, vec2,
+    Align2, Color32, CursorIcon, Rect, Role, ScrollArea, Sense, Stroke, StrokeKind, Ui, UiBuilder, Vec2,
+    WidgetInfo, pos2, vec2,
 };
 use run::Playback;
 use run::diagram::{Anchor, DiagramSpec, LiveDiagram, MessageDiagram, Tint};
@@ -22,7 +24,7 @@ use sim::kit::join_as_prose_list;
 use crate::action::{Selection, UiAction};
 use crate::raster::is_export;
 use crate::theme::{self, FontWeight};
-use crate::widgets::{self, marks};
+use crate::widgets::marks;
 use geometry::Flow;
 use input::Hit;
 use layout::{Layout, Style};
@@ -100,7 +102,7 @@ impl DiagramView {
         scroll.auto_shrink(false).animated(false).show(&mut inside, |ui| {
             self.body(ui, playback, marks, selection, &mut actions);
         });
-        self.footer(&mut ui, footer, flow);
+        self.footer(&ui, footer, flow);
         actions
     }
 
@@ -120,6 +122,9 @@ impl DiagramView {
     fn lay_out(&mut self, ui: &Ui, flow: Flow, room: Vec2, marks: &[Mark]) {
         let key = Some((self.live.revision(), room, marks.iter().map(|mark| mark.label.clone()).collect()));
         if key != self.laid_out_for {
+            if self.laid_out_for.as_ref().is_some_and(|(_, previous, _)| *previous != room) {
+                self.followed = None;
+            }
             let measure =
                 |text: &str, style, wrap_width| paint::galley(ui, text, style, wrap_width).size().ceil();
             self.layout = Layout::new(self.live.diagram(), marks, flow, room.floor(), &measure);
@@ -213,7 +218,7 @@ impl DiagramView {
             .filter(|_| response.has_focus())
             .map(|point| geometry.columns[diagram.points[point].column]);
         let followed = badge.map_or_else(
-            || spot(chosen.or(playhead).unwrap_or(geometry.now)),
+            || spot(chosen.or(playhead).unwrap_or(geometry.flow.along(geometry.size))),
             |badge| badge.rect.expand(30.0),
         );
         if self.followed.replace(followed) != Some(followed) {
@@ -304,12 +309,18 @@ impl DiagramView {
         }
     }
 
-    fn footer(&mut self, ui: &mut Ui, area: Rect, flow: Flow) {
+    fn footer(&mut self, ui: &Ui, area: Rect, flow: Flow) {
         let diagram = self.live.diagram();
         let has_link = !is_export(ui.ctx());
         let room = area.width() - if has_link { LINK_WIDTH } else { 0.0 } - 4.0;
         let key = if self.shaded.is_some_and(|event| diagram.point_index(event).is_some()) {
             "Blue is the event's past and purple its future, by the arrows drawn."
+        } else if self
+            .laid_out_for
+            .as_ref()
+            .is_some_and(|(_, room, _)| flow.along(self.layout.geometry.size - *room) > 1.0)
+        {
+            "Scroll for the rest."
         } else {
             flow.pick("Time runs to the right, not to scale.", "Time runs down.")
         };
@@ -323,15 +334,25 @@ impl DiagramView {
         }
 
         if has_link {
-            let builder = UiBuilder::new().max_rect(area).layout(UiLayout::right_to_left(Align::Center));
-            let link = widgets::text_link(
-                &mut ui.new_child(builder),
-                if self.shows_all { "Show less" } else { "Show all" },
-            );
-            let link = if in_full.is_empty() { link } else { link.on_hover_text(in_full) };
-            self.shows_all ^= link.clicked();
+            self.shows_all ^= link(ui, area, if self.shows_all { "Show less" } else { "Show all" }, &in_full);
         }
     }
+}
+
+/// Shows a link at the right of the footer, and returns whether it was clicked. An ordinary link is too tall on a touch screen.
+fn link(ui: &Ui, footer: Rect, label: &str, tooltip: &str) -> bool {
+    let text = paint::galley(ui, label, Style::Label, f32::INFINITY);
+    let rect = Align2::RIGHT_CENTER.align_size_within_rect(text.size(), footer.shrink2(vec2(4.0, 0.0)));
+    let reach = if theme::is_touch_mode(ui) { 14.0 } else { 3.0 };
+    let response =
+        ui.interact(rect.expand2(vec2(4.0, reach)), ui.scope_id().with("show all"), Sense::click());
+    response.widget_info(|| WidgetInfo::labeled(Role::Button, true, label));
+    ui.painter().galley(rect.min, text, theme::palette(ui).act);
+    if response.has_focus() {
+        ui.painter().rect_stroke(rect.expand(2.0), 4.0, theme::focus_ring_stroke(ui), StrokeKind::Middle);
+    }
+    let response = if tooltip.is_empty() { response } else { response.on_hover_text(tooltip) };
+    response.on_hover_cursor(CursorIcon::PointingHand).clicked()
 }
 
 /// A lane's name is coloured only if its colour is in use.

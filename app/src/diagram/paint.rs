@@ -27,6 +27,7 @@ pub(super) fn galley(ui: &Ui, text: &str, style: Style, wrap_width: f32) -> Arc<
         Style::Label => theme::text_font_sized(13.5, FontWeight::Medium),
         Style::Aside => theme::text_font_sized(13.0, FontWeight::Regular),
         Style::Value => theme::text_font_sized(13.0, FontWeight::Medium),
+        Style::ShortValue => theme::text_font_sized(15.0, FontWeight::Semibold),
         Style::Mark => theme::text_font_sized(14.0, FontWeight::Semibold),
     };
     ui.painter().layout(text.to_owned(), font, Color32::PLACEHOLDER, wrap_width)
@@ -92,7 +93,7 @@ impl Picture<'_> {
             (&cone.past, self.palette().act, 0.0, 7.0),
         ];
         for (columns, colour, edge, overhang) in sides {
-            let fill = self.wash(colour, 30);
+            let fill = self.wash(colour, if self.palette().dark { 44 } else { 32 });
             let reach = |lane: usize| columns[lane].map(|column| geometry.columns[column] + overhang);
             let quad = |(near, from): (f32, f32), (far, to): (f32, f32)| {
                 let corners =
@@ -126,8 +127,8 @@ impl Picture<'_> {
             let (radius, fill, edge) = match period.kind {
                 PeriodKind::Operation => (4.0, self.wash(colour, 95), Color32::TRANSPARENT),
                 PeriodKind::Bar => (4.0, self.wash(colour, 36), self.wash(colour, 170)),
-                PeriodKind::Down | PeriodKind::Paused => (5.0, self.wash(palette.down, 56), palette.down),
-                PeriodKind::Partition => (9.0, self.wash(palette.down, 70), Color32::TRANSPARENT),
+                PeriodKind::Down | PeriodKind::Paused => (5.0, self.wash(palette.down, 36), palette.down),
+                PeriodKind::Partition => (9.0, self.wash(palette.down, 50), Color32::TRANSPARENT),
                 PeriodKind::Fault => (1.5, self.wash(palette.candidate, 170), Color32::TRANSPARENT),
             };
             painter.rect(area, radius, fill, Stroke::new(1.0, edge), StrokeKind::Inside);
@@ -140,7 +141,7 @@ impl Picture<'_> {
             let colour = marks::colour(self.ui, self.marks[*mark].index);
             let stroke = Stroke::new(if self.is_lit(*mark) { 2.5 } else { 1.4 }, colour);
             let outline = outline.translate(self.offset);
-            self.ui.painter().rect(outline, 9.0, colour.gamma_multiply(0.08), stroke, StrokeKind::Middle);
+            self.ui.painter().rect(outline, 9.0, colour.gamma_multiply(0.04), stroke, StrokeKind::Middle);
         }
 
         // A command that concerns no lane in particular is a line across all of them.
@@ -189,6 +190,13 @@ impl Picture<'_> {
 
         match arrow.fate {
             MessageOutcome::InFlight => {
+                let ahead = [end, path[path.len() - 1] + self.offset];
+                painter.add(Shape::dashed_line(
+                    &ahead,
+                    Stroke::new(1.0, stroke.color.gamma_multiply(0.5)),
+                    3.0,
+                    5.0,
+                ));
                 line.push(end);
                 painter.line(line, stroke);
                 painter.circle(end, 5.0, self.palette().canvas, Stroke::new(2.2, stroke.color));
@@ -217,6 +225,7 @@ impl Picture<'_> {
 
     pub fn points(&self, ringed: [Option<EventId>; 2]) {
         let (painter, palette) = (self.ui.painter(), self.palette());
+        let mut previous = None;
         for (point, position) in self.diagram.points.iter().zip(&self.layout.geometry.points) {
             let position = *position + self.offset;
             if point.lane.is_none() || !self.ui.clip_rect().expand(8.0).contains(position) {
@@ -224,6 +233,10 @@ impl Picture<'_> {
             }
             if ringed.contains(&Some(point.event)) {
                 painter.circle_filled(position, 11.0, palette.act.gamma_multiply(0.35));
+            }
+            // Two events may share a dot.
+            if previous.replace(position) == Some(position) && !point.is_violation {
+                continue;
             }
             let (radius, colour) =
                 if point.is_violation { (5.5, palette.broken) } else { (DOT_RADIUS, palette.soft) };
@@ -254,12 +267,16 @@ impl Picture<'_> {
     fn label(&self, index: usize, label: &Label, actions: &mut Vec<UiAction>) {
         let (painter, palette) = (self.ui.painter(), self.palette());
         let rect = label.rect.translate(self.offset);
-        let mut colour = if label.is_violation { palette.broken } else { tint_colour(palette, label.tint) };
+        let mut colour = match label.style {
+            Style::Value => palette.text,
+            _ if label.is_violation => palette.broken,
+            Style::ShortValue => palette.text,
+            _ => tint_colour(palette, label.tint),
+        };
         let mut left = rect.left();
         if label.style == Style::Value {
             let edge = if label.is_violation { palette.broken } else { palette.link };
             painter.rect(rect, 5.0, palette.panel, Stroke::new(1.0, edge), StrokeKind::Inside);
-            colour = palette.text;
             left += VALUE_PADDING.x;
         } else if label.is_crossed {
             painter.rect_filled(rect.expand2(vec2(1.5, 0.0)), 4.0, palette.canvas.gamma_multiply(0.88));

@@ -9,6 +9,7 @@ mod support;
 
 mod counterfactual;
 mod coverage;
+mod diagram;
 mod failure_search;
 mod figure_tolerances;
 mod figures;
@@ -19,6 +20,7 @@ mod instruments;
 mod marked_failures;
 mod measures;
 mod names;
+mod panels;
 mod playback;
 mod program_bugs;
 mod program_shrinking;

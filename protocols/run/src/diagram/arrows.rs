@@ -7,8 +7,7 @@ use sim::subject::MessageContents;
 use sim::timeline_data::{MessageArrow, MessageOutcome};
 use sim::trace::EventKind;
 
-use super::points::Annotations;
-use super::spec::values_named;
+use super::points::{Annotations, MIN_BREAK};
 use super::{Arrow, Colouring, HiddenReason, Lane, MessageDiagram, Source, Tint};
 use crate::causal_cone::direct_causes;
 
@@ -40,8 +39,15 @@ impl Message<'_> {
     }
 
     /// Equal for messages with the same ends and contents.
-    fn identity(&self) -> Option<(ActorId, ActorId, u64)> {
-        Some((self.record.from, self.record.to, self.contents?.digest))
+    fn identity(&self, source: &Source<'_>) -> Option<(ActorId, ActorId, u64)> {
+        let contents = self.contents?;
+        let digest = match is_among(source, &self.record, &source.spec.folded_kinds) {
+            true => {
+                sim::digest::hash_of(&format!("{:?}", (&contents.label, &contents.subjects, &contents.body)))
+            }
+            false => contents.digest,
+        };
+        Some((self.record.from, self.record.to, digest))
     }
 }
 
@@ -108,26 +114,35 @@ fn reason_to_hide(source: &Source<'_>, message: &Message<'_>) -> Option<HiddenRe
         let is_routine = record.routine && spec.only.is_empty();
         return Some(if is_routine { HiddenReason::Routine } else { HiddenReason::OtherActors });
     }
+    if message.mark.is_some() || spec.messages.contains(&message.id) {
+        return None;
+    }
     if !spec.messages.is_empty() {
         return Some(if record.routine { HiddenReason::Routine } else { HiddenReason::Unmarked });
     }
-    if !spec.messages.is_empty() {
-        return (!spec.messages.contains(&message.id)).then_some(HiddenReason::Unmarked);
-    }
 
-    let kind = kind_of(source, record);
-    let names = source.trace.names();
-    let is_among =
-        |kinds: &[String]| kinds.iter().any(|word| names.id_for_alias(NameKind::Message, word) == kind);
+    let is_among = |kinds: &[String]| is_among(source, record, kinds);
+    // A prompt response to something that happened before the diagram would only be a loose end.
+    let is_loose_end =
+        record.sent_by < source.window.start && !record.asks && record.ended.since(record.sent) < MIN_BREAK;
+
     if record.routine && !is_among(&spec.only) {
         Some(HiddenReason::Routine)
     } else if is_among(&spec.except) || !(spec.only.is_empty() || is_among(&spec.only)) {
         Some(HiddenReason::OtherKinds)
     } else if message.contents.is_some_and(|contents| !spec.admits(&contents.subjects)) {
         Some(HiddenReason::OtherSubjects)
+    } else if is_loose_end {
+        Some(HiddenReason::Earlier)
     } else {
         (record.from == record.to).then_some(HiddenReason::ToItself)
     }
+}
+
+fn is_among(source: &Source<'_>, record: &MessageArrow, kinds: &[String]) -> bool {
+    kinds
+        .iter()
+        .any(|word| source.trace.names().id_for_alias(NameKind::Message, word) == kind_of(source, record))
 }
 
 fn kind_of(source: &Source<'_>, record: &MessageArrow) -> &'static str {
@@ -243,7 +258,7 @@ fn fold<'a>(source: &Source<'_>, annotations: &Annotations, messages: Vec<Messag
         annotations.keys().copied().chain(source.marked_events()).collect();
     let mut seen = std::collections::BTreeSet::new();
     for message in &messages {
-        if message.identity().is_none_or(|identity| seen.insert(identity)) {
+        if message.identity(source).is_none_or(|identity| seen.insert(identity)) {
             eventful.insert(source.deciding_event(message.record.sent_by));
         }
     }
@@ -255,8 +270,7 @@ fn fold<'a>(source: &Source<'_>, annotations: &Annotations, messages: Vec<Messag
         let MessageArrow { from, to, end, end_event, .. } = message.record;
         let pair = (from.min(to), from.max(to));
         let original = latest.get(&pair).map(|index| &mut kept[*index]).filter(|original| {
-            message.identity().is_some()
-                && original.identity() == message.identity()
+            message.identity(source).is_some_and(|identity| original.identity(source) == Some(identity))
                 && original.record.end == end
                 && (message.mark.is_none() || message.mark == original.mark)
                 && !(end == MessageOutcome::Delivered && eventful.contains(&end_event))
@@ -279,7 +293,11 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
     let mut arrows: Vec<Arrow> = Vec::new();
     for message in messages {
         let label = match message.contents.filter(|contents| !contents.label.is_empty()) {
-            Some(contents) => shorten::to_fit(&contents.label, MAX_LABEL_CHARS),
+            Some(contents) => contents
+                .body
+                .as_deref()
+                .and_then(body_label)
+                .unwrap_or_else(|| shorten::to_fit(&contents.label, MAX_LABEL_CHARS)),
             None => {
                 source.trace.names().title(NameKind::Message, kind_of(source, &message.record)).into_owned()
             }
@@ -304,6 +322,17 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
     arrows
 }
 
+/// A program's message with all its fields, if they fit. Its usual label would only count the items of a list or a map.
+fn body_label(json: &str) -> Option<String> {
+    let mut fields: serde_json::Map<String, serde_json::Value> = serde_json::from_str(json).ok()?;
+    let mut label = fields.remove("type")?.as_str()?.to_owned();
+    for (name, value) in fields.iter().filter(|(name, _)| !["msg_id", "in_reply_to"].contains(&name.as_str()))
+    {
+        label = format!("{label} {name}={}", value.to_string().replace('"', ""));
+    }
+    (label.chars().count() <= MAX_LABEL_CHARS).then_some(label)
+}
+
 /// A fan is a wave of like messages on different links: a broadcast, or the responses to one.
 fn fan_to_join(arrows: &[Arrow], arrow: &Arrow) -> Option<usize> {
     let is_alike = |other: &&Arrow| {
@@ -321,14 +350,12 @@ fn tint(source: &Source<'_>, actors: &[ActorId], message: &Message<'_>, values: 
         Colouring::None => Tint::Plain,
         Colouring::Sender => Tint::Actor(message.record.from),
         Colouring::Origin => Tint::Actor(origin(source, actors, &message.record)),
-        Colouring::Subject(name) => {
-            let value =
-                message.contents.and_then(|contents| values_named(&contents.subjects, name, "0").next());
-            let Some(value) = value else { return Tint::Plain };
-            if !values.contains(&value) {
+        Colouring::Subject(_) => {
+            let Some(value) = source.replay.colours.get(&message.id) else { return Tint::Plain };
+            if !values.contains(value) {
                 values.push(value.clone());
             }
-            Tint::Value(values.iter().position(|known| *known == value).unwrap_or_default())
+            Tint::Value(values.iter().position(|known| known == value).unwrap_or_default())
         }
     }
 }
@@ -350,4 +377,16 @@ fn origin(source: &Source<'_>, actors: &[ActorId], message: &MessageArrow) -> Ac
         event = record.trigger;
     }
     origin
+}
+
+#[cfg(test)]
+mod tests {
+    use super::body_label;
+
+    #[test]
+    fn a_short_body_is_spelled_out() {
+        let label = body_label(r#"{"type": "gossip", "counts": {"n1": 2}, "msg_id": 7}"#);
+        assert_eq!(label.as_deref(), Some("gossip counts={n1:2}"));
+        assert_eq!(body_label(r#"{"type": "gossip", "seen": [100, 101, 102, 103, 104, 105]}"#), None);
+    }
 }

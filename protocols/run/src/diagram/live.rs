@@ -76,7 +76,7 @@ impl LiveDiagram {
         let can_continue = window.start == self.window.start && window.end >= self.window.end;
         let replay = self.replay.take().filter(|_| can_continue);
         let mut replay = replay.unwrap_or_else(|| Observer::new(playback, spec, window.start));
-        replay.advance_to(trace, window.end);
+        replay.advance_to(playback, window.end);
         self.window = window.clone();
 
         let source = Source { playback, trace, spec, replay: &replay, window, marks: &self.marks, shows_all };

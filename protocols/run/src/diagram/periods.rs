@@ -9,7 +9,7 @@ use sim::timeline_data::{TimelineActorState, Value};
 use sim::trace::FactRecord;
 
 use super::replay::FaultPeriod;
-use super::{BarSpec, MessageDiagram, Period, PeriodKind, Source, Tint};
+use super::{BarSpec, Colouring, MessageDiagram, Period, PeriodKind, Source, Tint};
 
 /// How many of the latest operations are considered.
 const MAX_OPERATIONS: usize = 200;
@@ -44,6 +44,7 @@ pub(super) fn add(source: &Source<'_>, events: &Range<EventId>, diagram: &mut Me
 fn operations(source: &Source<'_>, diagram: &MessageDiagram) -> Vec<Period> {
     let all = &source.trace.story.operations;
     let invoked = &all[..all.partition_point(|operation| operation.invoked_by < source.window.end)];
+    let is_coloured_by_actor = matches!(source.spec.colouring, Colouring::Origin | Colouring::Sender);
     let is_drawn = |event: EventId| {
         diagram.arrows.iter().any(|arrow| arrow.sent_by == event || arrow.ended_by == Some(event))
             || source.marked_events().any(|marked| marked == event)
@@ -62,7 +63,7 @@ fn operations(source: &Source<'_>, diagram: &MessageDiagram) -> Vec<Period> {
                 start: Some(operation.invoked_by),
                 end: operation.completed_by,
                 label: operation.label.to_string(),
-                tint: Tint::Actor(operation.client),
+                tint: if is_coloured_by_actor { Tint::Actor(operation.client) } else { Tint::Plain },
             })
         })
         .collect()
@@ -127,6 +128,9 @@ fn bars(source: &Source<'_>, diagram: &MessageDiagram, bar: &BarSpec) -> Vec<Per
                 Value::Actor(actor) => Some(*actor),
                 _ => None,
             });
+            if owner.is_some_and(|owner| diagram.lane_of(owner).is_none()) {
+                continue;
+            }
             periods.push(Period {
                 kind: PeriodKind::Bar,
                 lane,

@@ -16,7 +16,7 @@ use super::{Column, MessageDiagram, PeriodKind, Point, Source};
 /// Events on different lanes share a column if they are at most this far apart, unless one causes the other.
 const SIMULTANEOUS: Span = Span::millis(10);
 /// A wait is drawn as a break if it is this long, and several times as long as the fastest message.
-const MIN_BREAK: Span = Span::millis(120);
+pub(super) const MIN_BREAK: Span = Span::millis(120);
 const MIN_FLIGHTS_PER_BREAK: u64 = 3;
 /// How many of the latest events are drawn only for a value or a fact.
 const MAX_ANNOTATED_EVENTS: usize = 200;
@@ -169,8 +169,24 @@ fn assign_columns(
     let fastest = flights.map(|flight| flight.ended.since(flight.sent)).min().unwrap_or(Span::ZERO);
     let min_break = MIN_BREAK.max(Span(fastest.0.saturating_mul(MIN_FLIGHTS_PER_BREAK)));
 
+    // Sending what had to wait for the disk is drawn as part of the event that decided to send it.
+    let continues = |point: &Point, earlier: EventId| {
+        source.deciding_event(point.event) == earlier && point.values.is_empty() && point.note.is_none()
+    };
+    // The arrows of a fan meet in one point, up to the first that has a visible effect.
+    let fan_ending_at =
+        |event| diagram.arrows.iter().find(|arrow| arrow.ended_by == Some(event)).map(|arrow| arrow.fan);
+    let annotated = points.iter().filter(|point| !point.values.is_empty() || point.note.is_some());
+    let sends = diagram.arrows.iter().flat_map(|arrow| [arrow.sent_by, source.deciding_event(arrow.sent_by)]);
+    let eventful: SortedSet<EventId> = annotated.map(|point| point.event).chain(sends).collect();
+    let converges = |point: &Point, earlier: EventId| {
+        !eventful.contains(&earlier)
+            && fan_ending_at(earlier).is_some_and(|fan| fan_ending_at(point.event) == Some(fan))
+    };
+
     let mut columns: Vec<Column> = Vec::new();
-    let mut busy_lanes = Vec::new();
+    // The latest event of each lane in the current column.
+    let mut occupants: SortedMap<usize, EventId> = SortedMap::new();
     let mut column_time = Time::ZERO;
     let mut previous_time = None;
     for point in points {
@@ -178,16 +194,19 @@ fn assign_columns(
             let ends_here = diagram.arrows.iter().find(|arrow| arrow.ended_by == Some(point.event));
             point.at.since(column_time) <= SIMULTANEOUS
                 && is_command(point.event) == is_command(column.first_event)
-                && point.lane.is_none_or(|lane| !busy_lanes.contains(&lane))
+                && point
+                    .lane
+                    .and_then(|lane| occupants.get(&lane))
+                    .is_none_or(|occupant| continues(point, *occupant) || converges(point, *occupant))
                 && ends_here.is_none_or(|arrow| arrow.sent_by < column.first_event)
         });
         if !shares_column {
             let wait = previous_time.map(|time| point.at.since(time)).filter(|wait| *wait >= min_break);
             columns.push(Column { first_event: point.event, wait });
-            busy_lanes.clear();
+            occupants.clear();
             column_time = point.at;
         }
-        busy_lanes.extend(point.lane);
+        occupants.extend(point.lane.map(|lane| (lane, point.event)));
         previous_time = Some(point.at);
         point.column = columns.len() - 1;
     }

@@ -1,12 +1,13 @@
 //! Collects by replay what the trace does not record: the contents of messages, the values of fields and the faults in force.
 
 use sim::command::Command;
+use sim::debug::{Key, Root, Tree};
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::kit::join_as_prose_list;
+use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::NameKind;
 use sim::ordered::{SortedMap, SortedSet};
 use sim::subject::{MessageContents, Subject};
-use sim::trace::{EventKind, Trace};
+use sim::trace::EventKind;
 use sim::view::ActiveFault;
 
 use super::spec::{ValueSpec, values_named};
@@ -19,8 +20,11 @@ pub(super) struct Observer {
     /// The first message that was sent during the replay.
     first_sent: MessageId,
     /// The messages that were in flight at the start.
-    carried_over: Vec<MessageId>,
+    carried_over: SortedSet<MessageId>,
     pub contents: SortedMap<MessageId, MessageContents>,
+    /// The name of the subject or field that colours the arrows, and each message's value for it.
+    colour_name: Option<String>,
+    pub colours: SortedMap<MessageId, String>,
     pub held: SortedSet<MessageId>,
     pub faults: Vec<FaultPeriod>,
     fields: Vec<String>,
@@ -42,7 +46,7 @@ impl Observer {
     pub fn new(playback: &Playback, spec: &DiagramSpec, start: EventId) -> Self {
         let replay = Replay::before(playback, start);
         let in_flight = replay.simulation.messages_since(MessageId(0));
-        let contents: SortedMap<_, _> = in_flight.into_iter().map(|message| (message.id, message)).collect();
+        let carried_over: SortedSet<MessageId> = in_flight.iter().map(|message| message.id).collect();
         let names = playback.trace().names();
         let fields = spec.values().filter_map(|value| match value {
             ValueSpec::Field(field) => Some(names.id_for_alias(NameKind::Field, field).to_owned()),
@@ -50,9 +54,14 @@ impl Observer {
         });
         let mut observer = Self {
             first_sent: replay.simulation.messages(),
-            carried_over: contents.keys().copied().collect(),
+            carried_over,
             replay,
-            contents,
+            contents: SortedMap::new(),
+            colour_name: match &spec.colouring {
+                Colouring::Subject(name) => Some(name.clone()),
+                _ => None,
+            },
+            colours: SortedMap::new(),
             held: SortedSet::new(),
             faults: Vec::new(),
             fields: fields.collect(),
@@ -62,6 +71,7 @@ impl Observer {
             known_fields: SortedSet::new(),
         };
 
+        observer.observe_messages(in_flight);
         observer.observe_faults(None);
         for lane in &playback.timeline().lanes {
             let values = observer.read_fields(lane.actor);
@@ -80,7 +90,11 @@ impl Observer {
         self.carried_over.iter().copied()
     }
 
-    pub fn advance_to(&mut self, trace: &Trace, end: EventId) {
+    pub fn advance_to(&mut self, playback: &Playback, end: EventId) {
+        let trace = playback.trace();
+        // Commands that have not run yet can be edited without a new branch.
+        self.replay.simulation.set_commands(playback.run().simulator_setup().commands);
+
         while self.replay.simulation.events() < end {
             let event = self.replay.simulation.events();
             let may_change_faults = trace.event(event).is_some_and(|record| match record.kind {
@@ -101,9 +115,7 @@ impl Observer {
             }
 
             if self.replay.simulation.messages() > next_message {
-                for message in self.replay.simulation.messages_since(next_message) {
-                    self.contents.insert(message.id, message);
-                }
+                self.observe_messages(self.replay.simulation.messages_since(next_message));
             }
             if may_change_faults {
                 self.observe_faults(Some(event));
@@ -113,6 +125,26 @@ impl Observer {
                     self.observe_fields(actor, event);
                 }
             }
+        }
+    }
+
+    fn observe_messages(&mut self, messages: Vec<MessageContents>) {
+        for message in messages {
+            if let Some(name) = &self.colour_name {
+                let field = || {
+                    let body = sim::debug::read(
+                        self.replay.simulation.as_ref(),
+                        Root::Message(message.id),
+                        &[],
+                        None,
+                    )?;
+                    find_field(&body, &[Key::Field(name.as_str().into()), Key::text(name)])
+                        .map(Tree::to_string)
+                };
+                let colour = values_named(&message.subjects, name, "0").next().or_else(field);
+                self.colours.extend(colour.map(|colour| (message.id, colour)));
+            }
+            self.contents.insert(message.id, message);
         }
     }
 
@@ -163,15 +195,26 @@ impl Observer {
             errors.push(format!("no actor has a field called “{field}”. The fields are {known}"));
         }
 
+        let facts = &source.trace.facts;
+        for value in source.spec.values() {
+            let ValueSpec::Fact { id, index } = value else { continue };
+            let name = source.trace.names().id_for_alias(NameKind::Fact, id);
+            let in_window = facts.first_fact_index_from_event(source.window.start)
+                ..facts.first_fact_index_from_event(source.window.end);
+            if let Some(fact) = facts.range(in_window).find(|fact| fact.name == name)
+                && index >= fact.values.len()
+            {
+                let values = pluralize(fact.values.len() as u64, "value");
+                errors.push(format!("the fact “{id}” has {values}, so there is no “{id}.{}”", index + 1));
+            }
+        }
+
         // A diagram that is still empty has nothing to compare with.
         if self.contents.is_empty() {
             return errors;
         }
         let subjects = source.spec.subjects.iter().map(|(name, value)| (name, value.as_str()));
-        let colour = match &source.spec.colouring {
-            Colouring::Subject(name) => Some((name, "0")),
-            _ => None,
-        };
+        let colour = self.colour_name.as_ref().filter(|_| self.colours.is_empty()).map(|name| (name, "0"));
         for (name, value) in subjects.chain(colour) {
             let has_it =
                 |message: &MessageContents| values_named(&message.subjects, name, value).next().is_some();
@@ -190,4 +233,9 @@ impl Observer {
         }
         errors
     }
+}
+
+/// The first part of `tree`, at any depth, that has one of these keys.
+fn find_field<'a>(tree: &'a Tree, keys: &[Key]) -> Option<&'a Tree> {
+    tree.parts().find_map(|(key, part)| if keys.contains(&key) { Some(part) } else { find_field(part, keys) })
 }

@@ -13,6 +13,8 @@ pub struct DiagramSpec {
     /// The IDs of the kinds of message to show. Without any, all are shown but the routine ones and those in `except`.
     pub only: Vec<String>,
     pub except: Vec<String>,
+    /// The kinds of message whose repeats are folded even if they differ in a timestamp or a flag.
+    pub folded_kinds: Vec<String>,
     /// If there are any, only these messages and the marked ones are shown.
     pub messages: Vec<MessageId>,
     /// Names and values, such as `slot` and `1`. A message or a fact is hidden if it has another value under that name.
@@ -48,7 +50,7 @@ pub enum Colouring {
     #[default]
     Origin,
     Sender,
-    /// The value that the message has under this name, such as `ballot`.
+    /// The value that the message has under this name, such as `ballot`, or else in a field of this name.
     Subject(String),
     None,
 }
@@ -60,6 +62,14 @@ pub(super) enum ValueSpec<'a> {
 }
 
 impl DiagramSpec {
+    /// The facts whose values are shown.
+    pub fn value_facts(&self) -> impl Iterator<Item = &str> {
+        self.values().filter_map(|value| match value {
+            ValueSpec::Fact { id, .. } => Some(id),
+            ValueSpec::Field(_) => None,
+        })
+    }
+
     pub(super) fn values(&self) -> impl Iterator<Item = ValueSpec<'_>> {
         self.value.iter().flat_map(|values| values.split(',')).map(|value| {
             let fact = value.rsplit_once('.').and_then(|(id, position)| {

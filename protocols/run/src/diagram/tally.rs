@@ -29,17 +29,20 @@ pub enum HiddenReason {
 }
 
 impl HiddenReason {
-    /// The words that follow a number of messages.
-    fn phrase(self) -> &'static str {
+    /// The words before and after the noun, as in “3 routine messages”.
+    fn qualifiers(self, count: u64) -> (&'static str, &'static str) {
         match self {
-            Self::OtherActors => "with other actors",
-            Self::OtherKinds => "of other kinds",
-            Self::OtherSubjects => "on other subjects",
-            Self::Routine => "routine",
-            Self::ToItself => "from a node to itself",
-            Self::Unmarked => "away from the marks",
-            Self::Earlier => "earlier",
-            Self::Later => "later",
+            Self::OtherActors if count == 1 => ("", " with another actor"),
+            Self::OtherKinds if count == 1 => ("", " of another kind"),
+            Self::OtherSubjects if count == 1 => ("", " on another subject"),
+            Self::OtherActors => ("", " with other actors"),
+            Self::OtherKinds => ("", " of other kinds"),
+            Self::OtherSubjects => ("", " on other subjects"),
+            Self::Routine => (" routine", ""),
+            Self::ToItself => ("", " from a node to itself"),
+            Self::Unmarked => (" other", ""),
+            Self::Earlier => (" earlier", ""),
+            Self::Later => (" later", ""),
         }
     }
 }
@@ -63,18 +66,22 @@ impl Tally {
 
     /// Says what is not drawn, with or without the reasons. It is empty if everything is drawn.
     pub fn describe(&self, gives_reasons: bool) -> String {
-        let are = |count: u64, noun: &str| {
-            format!("{} {}", pluralize(count, noun), if count == 1 { "is" } else { "are" })
-        };
+        let verb = |count: u64| if count == 1 { "is" } else { "are" };
         let mut sentences = Vec::new();
         if self.folded > 0 {
-            sentences.push(format!("{} folded.", are(self.folded, "repeat")));
+            sentences.push(format!("{} {} folded.", pluralize(self.folded, "repeat"), verb(self.folded)));
         }
-        if self.hidden_count() > 0 {
-            let reasons = self.hidden.iter().map(|(reason, count)| format!("{count} {}", reason.phrase()));
-            let reasons =
-                if gives_reasons { format!(": {}", join_as_prose_list(reasons)) } else { String::new() };
-            sentences.push(format!("{} hidden{reasons}.", are(self.hidden_count(), "message")));
+
+        let hidden = self.hidden_count();
+        let reasons = self.hidden.iter().enumerate().map(|(index, (reason, count))| {
+            let (before, after) = reason.qualifiers(*count);
+            let noun = if *count == 1 { " message" } else { " messages" };
+            format!("{count}{before}{}{after}", if index == 0 || after.is_empty() { noun } else { "" })
+        });
+        if hidden > 0 {
+            let messages =
+                if gives_reasons { join_as_prose_list(reasons) } else { pluralize(hidden, "message") };
+            sentences.push(format!("{messages} {} hidden.", verb(hidden)));
         }
         sentences.join(" ")
     }

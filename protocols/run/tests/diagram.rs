@@ -1,0 +1,265 @@
+//! Tests that a message diagram tells the truth about its run.
+
+use run::diagram::{
+    BarSpec, Colouring, DiagramSpec, HiddenReason, LiveDiagram, MessageDiagram, PeriodKind, Tint,
+};
+use run::scene::{Mark, Target};
+use run::{Playback, Run};
+use sim::chaos::ChaosLevel;
+use sim::command::parse_timed_command;
+use sim::timeline_data::MessageOutcome;
+use sim::trace::EventKind;
+use sim::{ActorId, EventId, MessageId, RunPosition, Time};
+
+fn playback(lab: &str, settings: &str, commands: &[&str], until_millis: u64) -> Playback {
+    let mut run = Run::new(catalog::lab(lab).unwrap());
+    for assignment in settings.split_whitespace() {
+        run.parameters.assign(assignment).unwrap();
+    }
+    run.commands = commands.iter().map(|text| parse_timed_command(text).unwrap()).collect();
+    let mut playback = Playback::new(run);
+    playback.advance_to(Time::millis(until_millis));
+    playback
+}
+
+fn lanes(actors: &str) -> DiagramSpec {
+    DiagramSpec {
+        actors: actors.split(' ').map(|actor| actor.parse().unwrap()).collect(),
+        ..DiagramSpec::default()
+    }
+}
+
+fn mark(target: Target) -> Mark {
+    Mark { index: 0, phrase: String::new(), label: None, target, moment: None, description: String::new() }
+}
+
+/// c1's write is held in the network until c2 has written.
+fn late_write() -> Playback {
+    let commands = ["50ms put c1 tue=Raj", "140ms hold c1->n1", "150ms put c2 wed=Tom", "2.6s release"];
+    playback("lock", "load=off latency_min=20ms latency_max=20ms no_numbers=on", &commands, 3_000)
+}
+
+fn assert_matches_trace(diagram: &MessageDiagram, playback: &Playback, context: &str) {
+    let (trace, shown) = (playback.trace(), playback.shown_event_count());
+    let mut seen = std::collections::BTreeSet::new();
+    for arrow in &diagram.arrows {
+        for message in arrow.messages() {
+            let record = trace.story.arrow(message).unwrap();
+            let ends = (diagram.lanes[arrow.from].actor, diagram.lanes[arrow.to].actor);
+            let fate = if record.end_event < shown { record.end } else { MessageOutcome::InFlight };
+            assert_eq!((ends, arrow.fate), ((record.from, record.to), fate), "{context}: {arrow:?}");
+            assert!(record.sent_by < shown && seen.insert(message), "{context}: {arrow:?}");
+        }
+
+        let record = trace.story.arrow(arrow.message).unwrap();
+        let point = |event| &diagram.points[diagram.point_index(event).unwrap()];
+        assert_eq!(
+            (arrow.sent_by, point(arrow.sent_by).lane),
+            (record.sent_by, Some(arrow.from)),
+            "{context}"
+        );
+        assert_eq!(arrow.ended_by, (record.end_event < shown).then_some(record.end_event), "{context}");
+        if let Some(end) = arrow.ended_by {
+            assert!(point(arrow.sent_by).column < point(end).column, "{context}: {arrow:?}");
+            assert_eq!(point(end).lane, (!arrow.fate.is_lost()).then_some(arrow.to), "{context}");
+        }
+    }
+
+    for (index, point) in diagram.points.iter().enumerate() {
+        assert!(
+            point.event < shown && point.column == diagram.column_of(point.event),
+            "{context}: {point:?}"
+        );
+        for earlier in &diagram.points[..index] {
+            // A message must never seem to have arrived before one that its receiver had already sent.
+            let needs_own_column = earlier.lane == point.lane
+                && matches!(trace.event(point.event).unwrap().kind, EventKind::Deliver(_))
+                && diagram.arrows.iter().any(|arrow| arrow.sent_by == earlier.event);
+            assert!(earlier.column + usize::from(needs_own_column) <= point.column, "{context}: {point:?}");
+        }
+    }
+
+    let tally = &diagram.tally;
+    assert_eq!((tally.drawn, tally.drawn + tally.folded), (diagram.arrows.len() as u64, seen.len() as u64));
+    assert_eq!(tally.drawn + tally.folded + tally.hidden_count(), tally.total, "{context}");
+    let sent = trace.story.arrows.iter().filter(|arrow| arrow.sent <= playback.shown_moment().at).count();
+    assert_eq!(tally.total, sent as u64, "{context}");
+}
+
+#[test]
+fn every_arrow_of_every_lab_is_a_traced_message() {
+    let (mut losses, mut folds, mut faults) = (0, 0, 0);
+    for lab in catalog::labs().iter() {
+        for seed in 1..=testkit::pick_by_test_depth(1, 6) {
+            let mut run = Run::new(*lab).with_seed(seed);
+            run.chaos = ChaosLevel::High;
+            run.end = Time::millis(6_000);
+            let mut playback = Playback::new(run);
+            playback.set_max_events(testkit::pick_by_test_depth(8_000, 60_000));
+            let mut live = LiveDiagram::default();
+            for (millis, shows_all) in [(300, true), (1_700, false), (4_000, false)] {
+                playback.advance_to(Time::millis(millis));
+                live.update(&playback, &DiagramSpec::default(), &[], shows_all);
+                let diagram = live.diagram();
+                assert_matches_trace(
+                    diagram,
+                    &playback,
+                    &format!("{}, seed {seed}, {millis} ms", lab.about().id),
+                );
+                losses += diagram.arrows.iter().filter(|arrow| arrow.fate.is_lost()).count();
+                folds += diagram.tally.folded;
+                faults +=
+                    diagram.periods.iter().filter(|period| period.kind != PeriodKind::Operation).count();
+            }
+        }
+    }
+    assert!(losses > 0 && folds > 0 && faults > 0, "{losses} losses, {folds} folds and {faults} faults");
+}
+
+#[test]
+fn a_held_write_is_drawn_with_its_repeats_its_leases_and_its_harm() {
+    let playback = late_write();
+    let bar = BarSpec {
+        noun: "lease".into(),
+        start: "granted".into(),
+        ends: vec!["expired".into(), "freed".into()],
+    };
+    let spec = DiagramSpec { value: Some("list".into()), bars: vec![bar], ..lanes("n2 c1 c2 n1") };
+    let diagram = MessageDiagram::of(&playback, &spec, &[]);
+    assert_matches_trace(&diagram, &playback, "lock");
+
+    let held = diagram.arrows.iter().find(|arrow| arrow.was_held).unwrap();
+    assert!(held.label.contains("Raj") && !held.folded.is_empty(), "{held:?}");
+    let leases = diagram.periods.iter().filter(|period| period.kind == PeriodKind::Bar);
+    assert!(leases.map(|period| period.tint).eq([1, 2].map(|number| Tint::Actor(ActorId::client(number)))));
+    let harm = diagram.points.iter().rfind(|point| !point.values.is_empty()).unwrap();
+    assert!(
+        harm.is_violation && harm.values[0].contains("Raj") && !harm.values[0].contains("Tom"),
+        "{harm:?}"
+    );
+    assert!(diagram.columns.iter().any(|column| column.wait.is_some()));
+    assert!(diagram.unknown_names().is_empty());
+}
+
+#[test]
+fn repeats_that_differ_in_a_timestamp_are_folded_only_on_request() {
+    let playback = late_write();
+    let requests = |spec: &DiagramSpec| {
+        let diagram = MessageDiagram::of(&playback, spec, &[]);
+        assert_matches_trace(&diagram, &playback, "lock");
+        diagram.arrows.iter().filter(|arrow| arrow.label == "acquire").count()
+    };
+    assert!(requests(&lanes("n2 c2")) > 1);
+    assert_eq!(requests(&DiagramSpec { folded_kinds: vec!["lock".into()], ..lanes("n2 c2") }), 1);
+}
+
+#[test]
+fn a_field_that_is_no_subject_can_colour_the_arrows() {
+    let commands = ["200ms lie n1 equivocate", "200ms put c1 order=attack", "200ms put c2 order=retreat"];
+    let playback = playback("pbft", "three_f=on load=off clients=2", &commands, 500);
+    let spec = DiagramSpec {
+        only: vec!["pre-prepare".into()],
+        subjects: vec![("sequence-number".into(), "1".into())],
+        colouring: Colouring::Subject("digest".into()),
+        ..DiagramSpec::default()
+    };
+    let diagram = MessageDiagram::of(&playback, &spec, &[]);
+    assert_eq!(
+        diagram.arrows.iter().map(|arrow| arrow.tint).collect::<Vec<_>>(),
+        [Tint::Value(0), Tint::Value(1)]
+    );
+    assert!(diagram.unknown_names().is_empty());
+}
+
+#[test]
+fn a_retry_after_a_lost_response_is_not_folded() {
+    let commands = ["1s put c1 a=1", "1.5s drop next 1 *->c1", "1.5s push c1 list=jazz"];
+    let playback = playback("raft", "nodes=3 clients=1 load=off timeout=200ms", &commands, 2_500);
+    let diagram = MessageDiagram::of(&playback, &DiagramSpec::default(), &[]);
+    let loss = diagram.arrows.iter().position(|arrow| arrow.fate.is_lost()).unwrap();
+    assert!(diagram.arrows[loss..].iter().any(|arrow| diagram.lanes[arrow.from].actor.is_client()));
+    assert_eq!(diagram.tally.folded, 0);
+}
+
+#[test]
+fn a_subject_hides_only_messages_that_have_another_value() {
+    let playback = playback("paxos", "load=off", &["1s put c1 a=1", "2s put c1 a=2"], 3_000);
+    let about =
+        |name: &str| DiagramSpec { subjects: vec![(name.into(), "2".into())], ..DiagramSpec::default() };
+    let accepts =
+        |diagram: &MessageDiagram| diagram.arrows.iter().filter(|arrow| arrow.label == "Accepted").count();
+    let all = MessageDiagram::of(&playback, &DiagramSpec::default(), &[]);
+    let second = MessageDiagram::of(&playback, &about("slot"), &[]);
+    assert!(0 < accepts(&second) && accepts(&second) < accepts(&all));
+    assert!(second.arrows.iter().any(|arrow| arrow.label == "Promise"), "an empty promise has no slot");
+    assert!(
+        second.tally.hidden.contains_key(&HiddenReason::OtherSubjects) && second.unknown_names().is_empty()
+    );
+
+    let misspelt = DiagramSpec { value: Some("promiced,chosen.9".into()), ..about("slott") };
+    assert_eq!(MessageDiagram::of(&playback, &misspelt, &[]).unknown_names().len(), 3);
+}
+
+#[test]
+fn the_future_is_drawn_only_once_it_has_been_seen() {
+    let mut playback = late_write();
+    let spec = DiagramSpec::default();
+    let mut live = LiveDiagram::default();
+    live.update(&playback, &spec, &[], false);
+    let (whole, revision) = (live.diagram().clone(), live.revision());
+
+    playback.jump_to(RunPosition::end_of(Time::millis(100)));
+    live.update(&playback, &spec, &[], false);
+    assert_eq!((live.diagram(), live.revision()), (&whole, revision));
+    assert_matches_trace(&MessageDiagram::of(&playback, &spec, &[]), &playback, "a fresh diagram");
+
+    let mut run = playback.run().clone();
+    run.commands.truncate(1);
+    playback.switch_run_keeping_old_branch(run, RunPosition::end_of(Time::millis(100)));
+    live.update(&playback, &spec, &[], false);
+    assert_matches_trace(live.diagram(), &playback, "another branch");
+}
+
+#[test]
+fn a_diagram_that_grew_equals_one_made_at_once() {
+    let mut playback = Playback::new(late_write().run().clone());
+    let spec = DiagramSpec { value: Some("list".into()), ..DiagramSpec::default() };
+    let mut live = LiveDiagram::default();
+    for millis in (0..3_000).step_by(37) {
+        playback.advance_to(Time::millis(millis));
+        live.update(&playback, &spec, &[], false);
+    }
+    assert_eq!(*live.diagram(), MessageDiagram::of(&playback, &spec, &[]));
+}
+
+#[test]
+fn a_long_run_keeps_its_latest_part_and_counts_the_rest() {
+    let playback = playback("raft", "", &[], 30_000);
+    let diagram = MessageDiagram::of(&playback, &DiagramSpec::default(), &[]);
+    assert_matches_trace(&diagram, &playback, "raft");
+    assert!(diagram.arrows.len() <= 160 && diagram.tally.hidden.contains_key(&HiddenReason::Earlier));
+    assert!(!diagram.shows(&Target { messages: vec![MessageId(0)], ..Target::default() }));
+}
+
+#[test]
+fn marks_keep_their_causes_and_an_event_has_a_past_and_a_future() {
+    let playback = late_write();
+    let whole = MessageDiagram::of(&playback, &lanes("n2 c1 c2 n1"), &[]);
+    let write = whole.arrows.iter().find(|arrow| arrow.was_held).unwrap();
+    let target = Target { events: vec![write.sent_by], ..Target::default() };
+
+    let spec = DiagramSpec { is_limited_to_marks: true, ..DiagramSpec::default() };
+    let limited = MessageDiagram::of(&playback, &spec, &[mark(target.clone())]);
+    assert_matches_trace(&limited, &playback, "limited");
+    assert!(limited.shows(&target) && limited.arrows.iter().any(|arrow| arrow.message == write.message));
+    assert_eq!(limited.lane_of(ActorId::client(2)), None);
+    assert!(!limited.shows(&Target { events: vec![EventId(u64::MAX)], ..Target::default() }));
+
+    let listed = DiagramSpec { messages: vec![write.message], ..spec };
+    assert_eq!(MessageDiagram::of(&playback, &listed, &[]).tally.drawn, 1);
+
+    // c2 has not heard from c1's write, nor c1 from c2.
+    let cone = whole.cone(write.sent_by).unwrap();
+    assert_eq!(cone.past.iter().map(Option::is_some).collect::<Vec<_>>(), [true, true, false, true]);
+    assert_eq!((cone.future[2], cone.future[3]), (None, write.ended_by.map(|end| whole.column_of(end))));
+}
