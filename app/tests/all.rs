@@ -17,6 +17,7 @@ mod gradescope;
 mod headline;
 mod icon;
 mod instruments;
+mod lesson_text;
 mod libraries;
 mod notes;
 mod one_judge;

@@ -4,7 +4,7 @@ use eframe::egui::accesskit::Role;
 use eframe::egui::os::OperatingSystem;
 use eframe::egui::{Key, Modifiers, Rect, Vec2, vec2};
 use egui_kittest::Harness;
-use egui_kittest::kittest::Queryable;
+use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::StepPhase;
 use potholes::App;
 use potholes::action::{LessonAction, UiAction};
@@ -161,7 +161,10 @@ fn on_a_mac_a_lesson_names_the_cmd_key_and_that_key_works() {
     window.ctx.set_os(OperatingSystem::Mac);
     window.run_steps(3);
     window.get_by_label_contains("in Search (Cmd+P).");
-    assert!(window.query_by_label_contains("Ctrl").is_none());
+    // The step was announced in the first frame, before the system was set.
+    assert!(
+        window.query_all_by_label_contains("Ctrl").all(|node| node.accesskit_node().role() == Role::Status)
+    );
     assert!(window.query_by_role(Role::TextInput).is_none());
     window.key_press_modifiers(Modifiers::MAC_CMD | Modifiers::COMMAND, Key::P);
     window.run_steps(3);

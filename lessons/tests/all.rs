@@ -20,6 +20,7 @@ mod named_tests;
 mod notes;
 mod project;
 mod requirements;
+mod scenes;
 mod staged_challenges;
 mod teaching;
 mod typed;

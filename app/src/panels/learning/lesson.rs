@@ -308,7 +308,7 @@ impl<'a> LessonStepRenderer<'a> {
             StepPhase::AwaitingLearnerAction => self.show_task_and_hints(ui, actions),
             StepPhase::Done => {
                 if shows_intro || !is_compact {
-                    widgets::full_width_separator(ui);
+                    show_divider(ui);
                 }
                 if self.is_new_page && shows_intro {
                     ui.scroll_to_cursor_animation(Some(Align::TOP), ScrollAnimation::none());
@@ -358,7 +358,7 @@ impl<'a> LessonStepRenderer<'a> {
         let Some(prediction) = &active_lesson.current_step().predict else { return };
         self.announcement.add(Part::Question, &prediction.question);
         if !is_compact {
-            widgets::full_width_separator(ui);
+            show_divider(ui);
             ui.label(theme::accent_text(ui, "Predict"));
         }
         ui.label(style.text(ui, &prediction.question, FontWeight::Semibold));
@@ -611,7 +611,7 @@ impl<'a> LessonStepRenderer<'a> {
 
     fn show_takeaway(&mut self, ui: &mut Ui) {
         let lesson = self.active_lesson.lesson();
-        widgets::full_width_separator(ui);
+        show_divider(ui);
         if self.state.saved.progress.get(&lesson.id).is_some_and(|progress| progress.finished) {
             widgets::verdict_heading(ui, theme::Verdict::Holds, "Lesson complete");
             self.announcement.add(Part::Complete, "Lesson complete");
@@ -778,6 +778,12 @@ fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String
         format!("{} · {about}", lab.about().title),
         UiAction::OpenText(run.to_text(Some(sim::RunPosition::START), None)),
     ))
+}
+
+/// Shows a line between two parts of a step, as wide as the text.
+fn show_divider(ui: &mut Ui) {
+    let (rect, _) = ui.allocate_exact_size(vec2(ui.available_width(), spacing::WIDE_GAP), Sense::hover());
+    ui.painter().hline(rect.x_range(), rect.center().y.round(), theme::divider_stroke(ui));
 }
 
 fn show_back_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
