@@ -7,6 +7,7 @@ use console::{CliError, Console, Table};
 use lessons::condition::{ObservedProtocolNames, collect_names_from_sample_runs};
 use serde_json::{Value, json};
 use sim::names::{Name, NameKind};
+use sim::parameter::ParameterKind;
 use sim::rules::{PseudocodeLine, Rule, RuleCard};
 use sim::whiteboard::Panel;
 use sim::{Lab, Parameters, RunPosition, Time};
@@ -85,12 +86,27 @@ pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_>) -> Resul
     Ok(EXIT_OK)
 }
 
-/// The panels that a scene can show with the lab's default settings, a second into a run.
+/// The panels that a scene can show with the lab's default settings, followed by those that another choice for one setting adds.
 fn sample_panels(lab: &'static dyn Lab) -> Vec<Panel> {
-    let mut playback = Playback::new(Run::new(lab));
-    playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
-    while playback.advance_seek_and_checks(100_000) != ::run::PlaybackProgress::Done {}
-    playback.panels()
+    let panels_at = |run: Run, time: Time| {
+        let mut playback = Playback::new(run);
+        playback.jump_to(RunPosition::end_of(time));
+        while playback.advance_seek_and_checks(100_000) != ::run::PlaybackProgress::Done {}
+        playback.panels()
+    };
+    let mut panels = panels_at(Run::new(lab), Time::millis(1_000));
+    for setting in lab.parameters() {
+        let ParameterKind::Choice(choices) = setting.kind else { continue };
+        for choice in choices {
+            let mut run = Run::new(lab);
+            if run.parameters.assign(&format!("{}={choice}", setting.id)).is_ok() {
+                let mut added = panels_at(run, Time::ZERO);
+                added.retain(|panel| panels.iter().all(|known| known.id != panel.id));
+                panels.extend(added);
+            }
+        }
+    }
+    panels
 }
 
 fn lab_json(lab: &dyn Lab, observed: &ObservedProtocolNames, panels: &[Panel]) -> Value {

@@ -202,6 +202,9 @@ fn draw_band<'a>(
             let end = index + if equal >= MIN_MERGED_CELLS && !is_log && !pen.is_figure { equal } else { 1 };
             if let Some(cell) = cell {
                 pen.draw_cell(place(index..end), cell, !repeats);
+            } else if pen.is_figure {
+                // A mark's label in an empty cell would seem to be that cell's contents.
+                pen.label_obstacles.push(place(index..end));
             }
             pen.interactive_item_rects
                 .extend((index..end).filter_map(|it| Some((place(it..it + 1), cell_at(it)?))));

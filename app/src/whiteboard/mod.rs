@@ -68,6 +68,13 @@ pub(crate) fn shows_only_time(whiteboard: &sim::whiteboard::Whiteboard) -> bool 
     whiteboard.panels.iter().all(|panel| selection::period_of(panel).is_some())
 }
 
+/// The index of the panel that is shown in place of a lab's view, because it is a larger picture of the same ring.
+pub(crate) fn larger_picture_of(view: &sim::view::StatePanel, playback: &Playback) -> Option<usize> {
+    let sim::view::StatePanelBody::Ring(_) = view.body else { return None };
+    let mut panels = playback.overview_diagrams()?.panels.iter();
+    panels.position(|panel| matches!(panel.diagram, sim::whiteboard::Diagram::TokenRing(_)))
+}
+
 /// The Overview tab, which shows a lab's whiteboard (its panels of diagrams) and caches the layout between frames.
 #[derive(Default)]
 pub struct OverviewTab {

@@ -28,10 +28,16 @@ use crate::widgets::marks::{self, BADGE_SIZE};
 const ZOOM_STEPS: [f32; 5] = [16.0 / 12.0, 15.0 / 12.0, 14.0 / 12.0, 13.0 / 12.0, 1.0];
 /// The room that is kept below a table for the badges of marks, if there is any to spare.
 const BADGE_ROOM: f32 = BADGE_SIZE + 10.0;
-/// How much taller than necessary a table or a graph is drawn, if there is room.
+/// How much taller than necessary a table or a graph would like to be.
 const STRETCH: f32 = 1.2;
+/// How much taller than necessary it is drawn if there is room to spare.
+const MAX_STRETCH: f32 = 1.7;
+/// A table with this many columns may wrap for the sake of larger text.
+const MIN_COLUMNS_TO_WRAP: usize = 16;
 /// A ring is enlarged only as far as it keeps this diameter, so that its labels have room.
 const MIN_RING_SIZE: f32 = 400.0;
+const MAX_TRANSPOSED_COLUMNS: usize = 8;
+const OUTLINE_ROOM: f32 = 4.0;
 const NOTE_GAP: f32 = 6.0;
 
 #[derive(Default)]
@@ -55,6 +61,7 @@ struct Figure {
     size: Vec2,
     /// The height that the panel would like at this width, or `None` if it fills any height.
     natural_height: Option<f32>,
+    zoom: f32,
     layer: CachedShapeLayer,
     items: Vec<(Rect, DiagramItem)>,
     /// What a mark's badge and label should not cover.
@@ -133,7 +140,7 @@ impl PanelView {
             let Figure { items, obstacles, size, .. } = &self.figure;
             let mut painter =
                 ChartPainter::new(ui.painter().clone(), theme::palette(ui), &mut self.label_cache);
-            let mut width = |label: &str| painter.text_width(mark_label_font(), label);
+            let mut width = |label: &str| painter.text_width(self.figure.mark_label_font(), label);
             self.placed_marks = mark_layout::place_marks(
                 marks,
                 items,
@@ -152,7 +159,10 @@ impl PanelView {
                 if ui.rect_contains_pointer(outline) {
                     marks::light(ui.ctx(), mark.index);
                 }
-                ui.painter().rect_stroke(outline, 5, (1.8, colour), StrokeKind::Outside);
+                // Square items are dots and tokens, which are round.
+                let radius =
+                    if (outline.aspect_ratio() - 1.0).abs() < 0.01 { outline.height() / 2.0 } else { 5.0 };
+                ui.painter().rect_stroke(outline, radius, (1.8, colour), StrokeKind::Outside);
             }
             if let Some((place, label)) = placed.label.zip(mark.label.as_deref()) {
                 let mut painter =
@@ -161,7 +171,7 @@ impl PanelView {
                 painter.draw_truncated_text(
                     at,
                     Align2::LEFT_CENTER,
-                    mark_label_font(),
+                    self.figure.mark_label_font(),
                     label,
                     colour,
                     f32::INFINITY,
@@ -175,8 +185,11 @@ impl PanelView {
     }
 }
 
-fn mark_label_font() -> LabelStyle {
-    LabelStyle::proportional(TextSize::Subtitle, FontWeight::Semibold)
+impl Figure {
+    fn mark_label_font(&self) -> LabelStyle {
+        let size = if self.zoom > 1.0 { TextSize::Subtitle } else { TextSize::Secondary };
+        LabelStyle::proportional(size, FontWeight::Semibold)
+    }
 }
 
 /// Draws a panel's diagram in the middle of a view of this size, with its notes below it.
@@ -184,7 +197,14 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
     let palette = theme::palette(ui);
     let mut pen = DiagramPainter::new(ChartPainter::new(ui.painter().clone(), palette, labels));
     pen.is_figure = true;
-    let diagram = &panel.diagram;
+
+    let turned = match &panel.diagram {
+        Diagram::Grid(table) if super::grid::size_hint(&mut pen, table, view.x).preferred_width > view.x => {
+            transpose(table).map(Diagram::Grid)
+        }
+        _ => None,
+    };
+    let diagram = turned.as_ref().unwrap_or(&panel.diagram);
 
     // A key to the diagram gives way if the diagram needs its room.
     let mut notes = Vec::from_iter(panel.notes.iter().map(|note| (wrap_note(ui, note, view.x), note.style)));
@@ -205,11 +225,14 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
     let height = match diagram {
         Diagram::TokenRing(_) => room.y,
         _ if fills_its_room(diagram) => room.y.max(least.y * zoom),
-        _ => (room.y - BADGE_ROOM).min(least.y * zoom * STRETCH).max(least.y * zoom),
+        _ => (room.y - BADGE_ROOM).min(least.y * zoom * MAX_STRETCH).max(least.y * zoom),
     };
     let area = vec2(room.x.max(least.x * zoom), height);
     pen.zoom = zoom;
-    panel_layout::draw_diagram(&mut pen, Rect::from_min_size(Pos2::ZERO, area / zoom), diagram);
+    // The outline of a marked item needs a little room at the sides, unless the diagram has none to give.
+    let inset =
+        vec2(if area.x - least.x * zoom >= 4.0 * OUTLINE_ROOM { 2.0 * OUTLINE_ROOM } else { 0.0 }, 0.0);
+    panel_layout::draw_diagram(&mut pen, Rect::from_min_size(Pos2::ZERO, (area - inset) / zoom), diagram);
 
     // A table takes only the room that it needs, so it is moved to the middle.
     let item_rects = pen.interactive_item_rects.iter().map(|(rect, _)| rect);
@@ -249,6 +272,7 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
         description: panel_layout::accessible_description(panel),
         size,
         natural_height,
+        zoom,
         layer: CachedShapeLayer { shapes, text_rects, translation_since_layout: Vec2::ZERO },
         items,
         obstacles,
@@ -257,6 +281,24 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
             _ => None,
         },
     }
+}
+
+/// Exchanges the rows and columns of a table that is too wide, which reads better than wrapping it. Returns `None` for a log, and if
+/// the table would not become narrower or would become very tall.
+fn transpose(table: &Grid) -> Option<Grid> {
+    let is_plain = table.focused_column.is_none()
+        && table.column_markers.is_empty()
+        && table.rows.iter().all(|row| row.column_pointers.is_empty());
+    if !is_plain || !(table.rows.len() + 1..=MAX_TRANSPOSED_COLUMNS).contains(&table.column_headings.len()) {
+        return None;
+    }
+    let headings = table.rows.iter().map(|row| diagram_painter::first_two_label_lines(&row.heading).0);
+    let mut turned = Grid::with_columns(&table.corner_label, headings);
+    for (index, heading) in table.column_headings.iter().enumerate() {
+        let cells = table.rows.iter().map(|row| row.cells.get(index).cloned().flatten());
+        turned.push_row(DiagramItem::new(heading, ItemStyle::Plain), cells);
+    }
+    Some(turned)
 }
 
 fn fills_its_room(diagram: &Diagram) -> bool {
@@ -276,6 +318,11 @@ fn choose_zoom(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, room: Vec2) 
     let fits = |(zoom, hint): &(f32, super::DiagramSizeHint)| {
         let needed = match diagram {
             Diagram::TokenRing(_) => Vec2::splat(MIN_RING_SIZE),
+            Diagram::Grid(grid)
+                if grid.focused_column.is_none() && grid.column_headings.len() >= MIN_COLUMNS_TO_WRAP =>
+            {
+                hint.min_size
+            }
             // Larger text is not worth a table that wraps into more bands, or a shorter time axis.
             _ if hint.min_size.y > smallest.1.min_size.y * 1.3 => return false,
             Diagram::Grid(grid) if grid.focused_column.is_none() => hint.min_size,
@@ -297,4 +344,80 @@ fn enlarge(ui: &Ui, shapes: Vec<Shape>, zoom: f32) -> Vec<Shape> {
     others.iter_mut().for_each(|shape| shape.transform(TSTransform::from_scaling(zoom)));
     others.extend(texts);
     others
+}
+
+#[cfg(test)]
+mod tests {
+    use egui_kittest::Harness;
+    use run::scene::Target;
+    use sim::{ActorId, RunPosition, Time};
+
+    use super::*;
+
+    fn harness(size: Vec2, mark: Mark) -> Harness<'static, (PanelView, Vec<UiAction>)> {
+        let lab = *catalog::LABS.iter().find(|lab| lab.about().id == "paxos").unwrap();
+        let mut playback = Playback::new(run::Run::new(lab));
+        playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
+        while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
+        let subjects = vec![("slot".to_owned(), "1".to_owned())];
+        let spec = PanelSpec { id: "votes".to_owned(), subjects, ..PanelSpec::default() };
+
+        let mut has_theme = false;
+        let show = move |ui: &mut Ui, (view, actions): &mut (PanelView, Vec<UiAction>)| {
+            if !std::mem::replace(&mut has_theme, true) {
+                theme::install_theme(ui.ctx());
+                return ui.ctx().request_repaint();
+            }
+            let rect = Rect::from_min_size(Pos2::ZERO, size);
+            actions.extend(view.show(
+                ui,
+                rect,
+                &playback,
+                &spec,
+                std::slice::from_ref(&mark),
+                &Selection::None,
+            ));
+        };
+        let mut harness =
+            Harness::builder().with_size(size).build_ui_state(show, (PanelView::default(), Vec::new()));
+        harness.run();
+        harness
+    }
+
+    fn chosen_mark() -> Mark {
+        Mark {
+            index: 0,
+            phrase: "chosen".to_owned(),
+            label: None,
+            target: Target { item_words: vec!["chosen".to_owned()], ..Target::default() },
+            moment: Some(RunPosition::end_of(Time::millis(500))),
+            description: String::new(),
+        }
+    }
+
+    #[test]
+    fn a_badge_seeks_and_a_heading_selects() {
+        let mut harness = harness(vec2(900.0, 400.0), chosen_mark());
+        let view = &harness.state().0;
+        let heading = view.figure.items.iter().find_map(|(rect, item)| Some((rect.center(), item.actor()?)));
+        let (heading, proposer): (Pos2, ActorId) = heading.unwrap();
+        for at in [view.placed_marks[0].badge, heading] {
+            harness.hover_at(at);
+            harness.drag_at(at);
+            harness.drop_at(at);
+            harness.run();
+        }
+        let expected =
+            [UiAction::Seek(chosen_mark().moment.unwrap()), UiAction::Select(Selection::Actor(proposer))];
+        assert_eq!(harness.state().1, expected);
+    }
+
+    #[test]
+    fn a_wide_table_is_turned_to_fit_a_phone() {
+        let size = vec2(360.0, 330.0);
+        let harness = harness(size, chosen_mark());
+        let figure = &harness.state().0.figure;
+        assert_eq!(figure.size, size);
+        assert!(figure.items.iter().any(|(_, item)| item.text == "result"), "the columns have become rows");
+    }
 }

@@ -55,6 +55,8 @@ pub(super) fn panels_to_show(all: &[Panel], presentation: Presentation) -> (usiz
     if has_one_panel && let Some(first) = (0..all.len()).min_by_key(rank) {
         let is_axis_taken = avoids_time_axis || has_axis(first);
         let others = (0..all.len()).filter(|index| *index != first && !(is_axis_taken && has_axis(*index)));
+        // A ring needs all the height that it can get.
+        let others = others.filter(|_| !matches!(all[first].diagram, Diagram::TokenRing(_)));
         shown = vec![first];
         shown.extend(others.min_by_key(|index| (violation_rank(&all[*index]), has_axis(*index))));
     }

@@ -17,6 +17,8 @@ const TOKEN_RADIUS: f32 = 12.0;
 const TOKEN_DISTANCE: f32 = 24.0;
 /// With more tokens than this, only the arcs' colours tell them apart.
 const MAX_LABELLED_TOKENS: usize = 24;
+/// A caption that more keys than this have is left out, because the arcs and the table say the same.
+const MAX_EQUAL_CAPTIONS: usize = 6;
 const ARC_WIDTH: f32 = 7.0;
 /// The width of an arc that has just changed hands.
 const CHANGED_ARC_WIDTH: f32 = 13.0;
@@ -57,12 +59,14 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a T
     draw_arcs(pen, circle, &ring.tokens);
     if has_labels {
         draw_tokens(pen, circle, &ring.tokens);
+        draw_direction(pen, circle, &ring.tokens);
     }
     draw_table(pen, circle, ring);
     // The keys that stand out choose their places first.
     for has_caption in [true, false] {
         for key in ring.keys.iter().filter(|key| key.caption.is_empty() != has_caption) {
-            draw_key(pen, circle, key);
+            let alike = ring.keys.iter().filter(|other| other.caption == key.caption).count();
+            draw_key(pen, circle, key, has_caption && alike <= MAX_EQUAL_CAPTIONS);
         }
     }
 }
@@ -146,6 +150,26 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
     }
 }
 
+/// Shows which way is clockwise, beside the longest arc and pointing at the token that owns it.
+fn draw_direction(pen: &mut DiagramPainter<'_, '_>, circle: Circle, tokens: &[RingToken]) {
+    let pairs = tokens.iter().zip(tokens.iter().cycle().skip(1));
+    let arcs = pairs.map(|(start, end)| (end.position.wrapping_sub(start.position), end.position));
+    let Some((length, end)) = arcs.max() else { return };
+    let tip = turn_of(end) - 2.0 * TOKEN_RADIUS / (TAU * circle.radius);
+    let span = (turn_of(length) / 2.0).min(0.1);
+    if span * TAU * circle.radius < 40.0 {
+        return;
+    }
+
+    let points = Vec::from_iter(
+        (0..=12).map(|step| circle.point(tip - span * step as f32 / 12.0, TOKEN_DISTANCE - 4.0)),
+    );
+    let colour = pen.painter.palette.soft;
+    pen.label_obstacles.extend(points.iter().map(|point| Rect::from_center_size(*point, Vec2::splat(6.0))));
+    pen.draw_triangle(points[0], (points[0] - points[1]).normalized(), colour);
+    pen.painter.shapes.push(Shape::line(points, (1.2, colour)));
+}
+
 /// Draws the summary in the middle of the ring, and below it the table if that fits.
 fn draw_table<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, ring: &'a TokenRing) {
     let table = &ring.table;
@@ -209,11 +233,11 @@ fn draw_item<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, item: &'a Diagram
     let font = if is_heading { heading_font() } else { label_font() };
     let colour = pen.text_colour(item.style);
     pen.draw_text(rect.center(), Align2::CENTER_CENTER, font, &item.text, colour, rect.width() + 0.5);
-    pen.interactive_item_rects.push((rect, item));
+    pen.interactive_item_rects.push((rect.expand2(vec2(3.0, -1.5)), item));
 }
 
 /// Draws a key's dot, and its name where there is room. The caption is the first thing to be left out.
-fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingKey) {
+fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingKey, shows_caption: bool) {
     let palette = pen.painter.palette;
     let (turn, item) = (turn_of(key.position), &key.item);
     let dot = circle.point(turn, 0.0);
@@ -221,7 +245,7 @@ fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingK
     let name_width = pen.item_width(heading_font(), item) + if stands_out { 12.0 } else { 0.0 };
     let caption_width = pen.painter.text_width(small_font(), &key.caption) + 5.0;
 
-    let widths = stands_out.then_some(name_width + caption_width).into_iter().chain([name_width]);
+    let widths = shows_caption.then_some(name_width + caption_width).into_iter().chain([name_width]);
     let place =
         widths.filter_map(|width| free_place(pen, circle, turn, vec2(width, LABEL_LINE_HEIGHT))).next();
     if let Some(place) = place {
@@ -271,7 +295,10 @@ fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingK
         Shape::circle_filled(dot, 3.8, palette.canvas),
         Shape::circle_filled(dot, 2.6, palette.text),
     ]);
-    pen.interactive_item_rects.push((place.unwrap_or(Rect::from_center_size(dot, Vec2::splat(9.0))), item));
+    pen.interactive_item_rects.push((
+        place.map_or(Rect::from_center_size(dot, Vec2::splat(9.0)), |place| place.expand2(vec2(2.0, 0.5))),
+        item,
+    ));
 }
 
 /// The free rectangle inside the circle that is nearest to the point at `turn`.

@@ -86,7 +86,10 @@ impl<'a> ViewTabs<'a> {
             );
         }
         for id in self.view_ids.iter().filter(|id| pictures.is_empty() || **id != OVERVIEW_TAB_ID) {
-            entry(id, &tab_title(self.lab_display_names, id), *id == self.active_view_id);
+            let title = tab_title(self.lab_display_names, id);
+            if pictures.iter().all(|picture| picture.title != title) {
+                entry(id, &title, *id == self.active_view_id);
+            }
         }
     }
 }

@@ -48,7 +48,7 @@ fn check_moment(playback: &Playback) -> Result<(), String> {
 }
 
 /// Checks that each arrow of a panel is either a mere line, or a traced message with its ends, times and fate.
-pub fn check_arrows(playback: &Playback, panel: &Panel) -> Result<(), String> {
+fn check_arrows(playback: &Playback, panel: &Panel) -> Result<(), String> {
     let Diagram::Lanes(lanes) = &panel.diagram else { return Ok(()) };
     for arrow in lanes.arrows.iter().filter(|arrow| !arrow.item.is_bare) {
         if let Some(fault) = find_fault(playback, lanes, arrow) {
@@ -84,5 +84,31 @@ fn find_fault(playback: &Playback, lanes: &Swimlanes, arrow: &LaneArrow) -> Opti
         Some("has the wrong times")
     } else {
         (!is_fate_shown).then_some("has the wrong fate")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_arrow_that_disagrees_with_the_trace_is_noticed() {
+        let lab = *catalog::LABS.iter().find(|lab| lab.about().id == "pbft").unwrap();
+        let mut playback = Playback::new(Run::new(lab));
+        playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
+        while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
+        let panel = playback.panel(&PanelSpec { id: "phases".to_owned(), ..PanelSpec::default() }).unwrap();
+        let Diagram::Lanes(lanes) = &panel.diagram else { panic!("the phases have no lanes") };
+        let fault_after = |falsify: fn(&mut LaneArrow)| {
+            let mut arrow = lanes.arrows[0].clone();
+            falsify(&mut arrow);
+            find_fault(&playback, lanes, &arrow)
+        };
+
+        assert_eq!(fault_after(|_| {}), None);
+        assert_eq!(fault_after(|arrow| arrow.item.message = None), Some("is no traced message"));
+        assert_eq!(fault_after(|arrow| arrow.from.0 = arrow.to.0), Some("has the wrong ends"));
+        assert_eq!(fault_after(|arrow| arrow.from.1 = Time::ZERO), Some("has the wrong times"));
+        assert_eq!(fault_after(|arrow| arrow.item.style = ItemStyle::Down), Some("has the wrong fate"));
     }
 }

@@ -90,10 +90,12 @@ impl Target {
     /// Whether this points at an item of a panel. An actor's item is its heading.
     pub fn selects(&self, item: &DiagramItem) -> bool {
         if self.item_words.is_empty() {
-            let is_actor_alone = self.events.is_empty() && self.messages.is_empty();
-            return item.event.is_some_and(|event| self.events.contains(&event))
-                || item.message.is_some_and(|message| self.messages.contains(&message))
-                || is_actor_alone && item.actor().is_some_and(|actor| self.actors.contains(&actor));
+            // A mark on a message is not about whatever else happened when the message was sent.
+            return match (&self.messages[..], &self.events[..]) {
+                ([], []) => item.actor().is_some_and(|actor| self.actors.contains(&actor)),
+                ([], events) => item.event.is_some_and(|event| events.contains(&event)),
+                (messages, _) => item.message.is_some_and(|message| messages.contains(&message)),
+            };
         }
         let own = || item.words.iter().chain([&item.text]).flat_map(|text| words_of(text));
         let mut wanted = self.item_words.iter().flat_map(|text| words_of(text));

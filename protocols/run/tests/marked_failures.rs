@@ -10,7 +10,7 @@ fn items(lab: &str, millis: u64, parts: &str) -> Vec<DiagramItem> {
     played(lab, millis, parts).overview_diagrams().unwrap().items().into_iter().cloned().collect()
 }
 
-fn played(lab: &str, millis: u64, parts: &str) -> Playback {
+pub(crate) fn played(lab: &str, millis: u64, parts: &str) -> Playback {
     let mut run = Run::new(*catalog::LABS.iter().find(|it| it.about().id == lab).unwrap());
     let (commands, settings): (Vec<&str>, Vec<&str>) =
         parts.split("; ").partition(|part| part.starts_with(|c: char| c.is_ascii_digit()));

@@ -74,7 +74,7 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames, panels
         table.append_to(&mut lines, heading);
     }
     panels_table(panels)
-        .append_to(&mut lines, "Panels with the default settings (use in lessons as `scene: NAME`)");
+        .append_to(&mut lines, "Panels (use in lessons as `scene: NAME`; some need other settings)");
     lines.join("\n")
 }
 

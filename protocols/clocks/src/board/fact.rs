@@ -67,7 +67,7 @@ pub enum Fact {
     Adjusted { behind: i64, how: ClockCorrection },
     /// A server accepted and timestamped a post. `order` is the board's sort order at that moment.
     #[says("{me} gives the post “{}” the commit timestamp {}", post.text, post.stamps.commit)]
-    #[values(post.text, to_signed_nanos(post.stamps.interval.uncertainty()) / 1_000)]
+    #[values(post.text, to_signed_nanos(post.stamps.interval.uncertainty()) / 1_000, post.stamps.vector.to_string())]
     Posted { post: Arc<Post>, order: PostSortOrder },
     /// A server acknowledged a durable post to its client and broadcast it to the other servers. `commit` is the post's commit
     /// timestamp. `waited` says whether the server first waited for that time to pass (commit wait).

@@ -137,13 +137,16 @@ fn add_post_messages(past: &TraceSoFar<'_>, lanes: &mut Swimlanes, posts: &[Time
         let Some(post) = post else { continue };
         for id in messages {
             // One message can carry several posts.
-            if lanes.arrows.iter().all(|arrow| arrow.item.message != Some(id)) {
-                past.add_message(
-                    lanes,
-                    id,
-                    DiagramItem::new("", post_style(post, None)).with_words(&post.text),
-                );
+            if lanes.arrows.iter().any(|arrow| arrow.item.message == Some(id)) {
+                continue;
             }
+            let is_relayed = past.message(id).is_some_and(|message| message.from != post.id.origin);
+            let label = if is_relayed { format!("{}, relayed", post.text) } else { String::new() };
+            past.add_message(
+                lanes,
+                id,
+                DiagramItem::new(&label, post_style(post, None)).with_words(&post.text),
+            );
         }
     }
 }

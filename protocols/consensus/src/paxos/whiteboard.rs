@@ -214,7 +214,7 @@ fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId, colour: u8) -> Option<D
         }
         Some(value) => (format!("{value}\naccepted"), ItemStyle::SeriesColour(colour)),
         None if is_stale => ("old promise".to_owned(), ItemStyle::Violation),
-        None if has_promised && has_rejected => ("rejected\nlater".to_owned(), ItemStyle::Faint),
+        None if has_promised && has_rejected => ("promised\nthen rejected".to_owned(), ItemStyle::Faint),
         None if has_rejected => ("rejected".to_owned(), ItemStyle::Faint),
         None if has_promised => ("promised".to_owned(), ItemStyle::PendingSeriesColour(colour)),
         None => return None,

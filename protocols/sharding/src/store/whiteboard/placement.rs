@@ -1,6 +1,7 @@
 //! Pictures of which server each shard belongs to, and of what the latest join or leave moved.
 
 use super::server_colour;
+use crate::placement::PlacementScheme;
 use crate::placement::hash::splitmix;
 use crate::placement::ring::HashRing;
 use crate::store::{Settings, Shard, ShardMap};
@@ -53,10 +54,18 @@ impl Placement<'_> {
         let mut grid = Grid::with_columns("shard", self.map.shards.iter().map(|shard| self.name(shard)));
         let has_changed = !self.previous_owners.is_empty();
         if has_changed {
-            let cell = |owner: &ActorId| DiagramItem::new(&owner.to_string(), server_colour(*owner));
-            grid.push_row(DiagramItem::new("before", Plain), self.previous_owners.iter().map(cell));
+            let cell = |(shard, old): (&Shard, Option<ActorId>)| {
+                DiagramItem::new(&old.unwrap_or(shard.wanted).to_string(), old.map_or(Faint, server_colour))
+            };
+            grid.push_row(DiagramItem::new("before", Plain), self.moves().map(cell));
         }
-        let cells = self.moves().map(|(shard, old)| self.shard_item(&shard.wanted.to_string(), shard, old));
+        let cells = self.moves().map(|(shard, old)| {
+            let mut cell = self.shard_item(&shard.wanted.to_string(), shard, old);
+            if has_changed && old.is_none() {
+                cell.style = Faint;
+            }
+            cell
+        });
         grid.push_row(DiagramItem::new(if has_changed { "after" } else { "server" }, Plain), cells);
         Panel::new(&self.summary(), Diagram::Grid(grid)).with_id("placement")
     }
@@ -78,9 +87,13 @@ impl Placement<'_> {
             summary: DiagramItem::new(&self.summary(), Plain).with_words("summary"),
             table: self.shard_counts(&servers),
         };
-        Panel::new("Hash ring", Diagram::TokenRing(ring))
-            .with_id("ring")
-            .with_note("Each dot is a shard, and belongs to the next token clockwise.", Faint)
+        let key = match self.settings.effective_placement_scheme() {
+            PlacementScheme::BoundedLoads => {
+                "Each dot is a shard, and belongs to the next server clockwise that has room."
+            }
+            _ => "Each dot is a shard, and belongs to the next token clockwise.",
+        };
+        Panel::new("Hash ring", Diagram::TokenRing(ring)).with_id("ring").with_note(key, Faint)
     }
 
     fn tokens(&self, servers: &[ActorId]) -> Vec<RingToken> {
