@@ -28,6 +28,7 @@ predict: Is it chosen?
 do: put c1 list=bike to n1
 button: Propose
 until: answered(c1, bike)
+waiting: a reply
 then: So [the bike won](@ fact(chosen, n1)).
 ";
 
@@ -86,8 +87,25 @@ fn each_part_of_a_step_is_announced_once_and_in_order() {
     );
     assert_eq!(
         log,
-        ["Step 1 of 1: One proposer. n1 proposes the bike. Is it chosen?", "You chose “No”.", &outcome]
+        [
+            "Step 1 of 1: One proposer. n1 proposes the bike. Is it chosen?",
+            "You chose “No”.",
+            "Waiting for: a reply.",
+            &outcome
+        ]
     );
+}
+
+#[test]
+fn the_keyboard_focus_stays_in_the_lesson_while_the_run_plays() {
+    let mut window = window(false);
+    for key in [Key::Tab, Key::Space, Key::Enter] {
+        window.key_press(key);
+        window.run_steps(2);
+    }
+    window.run_steps(1);
+    assert_eq!(window.state().state().lesson.as_ref().unwrap().phase(), StepPhase::AwaitingLearnerAction);
+    assert!(window.get_by_role_and_label(Role::Group, "Waiting for: a reply").is_focused());
 }
 
 /// The fills of the badges with this letter, in the text and in the figure.

@@ -258,6 +258,13 @@ fn the_check_rejects_a_mark_that_the_figures_do_not_show() {
 }
 
 #[test]
+fn a_cluster_shows_a_message_only_if_it_has_both_ends() {
+    let lesson = Lesson::parse("t.md", &LESSON.replace(SCENE, "scene: cluster n1 n2")).unwrap();
+    assert_eq!(check::check_lesson_allowing_redundant_actions(lesson).wrong, []);
+    assert_rejected(SCENE, "scene: cluster n1 n3", 11, "figures");
+}
+
+#[test]
 fn the_check_rejects_unknown_names_in_a_scene() {
     for (figure, word) in [
         ("vots", "vots"),

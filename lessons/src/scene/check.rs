@@ -62,11 +62,11 @@ impl<'a> SceneChecker<'a> {
             FigureContent::Messages(spec) => {
                 let mut known = KnownLabNames::new(playback.run());
                 known.add_names_from_playback(playback);
-                for kind in spec.only.iter().chain(&spec.except) {
+                for kind in spec.only.iter().chain(&spec.except).chain(&spec.folded_kinds) {
                     reasons.extend(known.check_name(LabNameCategory::MessageType, kind).err());
                 }
                 let in_bars = spec.bars.iter().flat_map(|bar| bar.ends.iter().chain([&bar.start]));
-                for fact in spec.facts.iter().chain(in_bars) {
+                for fact in spec.facts.iter().chain(in_bars).map(String::as_str).chain(spec.value_facts()) {
                     reasons.extend(known.check_name(LabNameCategory::TraceFact, fact).err());
                 }
                 reasons.extend(MessageDiagram::of(playback, spec, &[]).unknown_names());
@@ -153,14 +153,20 @@ impl<'a> SceneChecker<'a> {
 }
 
 fn shows(scene: &Scene, target: &Target, playback: &Playback) -> bool {
+    let has_diagram = scene.figures.iter().any(|figure| matches!(figure.content, FigureContent::Messages(_)));
     scene.figures.iter().any(|figure| match &figure.content {
         FigureContent::Messages(spec) => MessageDiagram::of(playback, spec, &scene.marks).shows(target),
         FigureContent::Panel(_) => panel_shows(figure, target, playback),
         FigureContent::Cluster(actors) => {
-            let handlers = target.events.iter().filter_map(|event| playback.trace().event(*event)?.actor);
-            handlers
-                .chain(target.actors.iter().copied())
-                .any(|actor| actors.is_empty() || actors.contains(&actor))
+            let is_shown = |actor: &ActorId| actors.is_empty() || actors.contains(actor);
+            let mut arrows = target.messages.iter().filter_map(|id| playback.timeline().arrow(*id));
+            let mut handlers = target.events.iter().filter_map(|event| playback.trace().event(*event)?.actor);
+            let shows_past = match target.messages.is_empty() {
+                true => handlers.any(|actor| is_shown(&actor)),
+                false => arrows.any(|arrow| is_shown(&arrow.from) && is_shown(&arrow.to)),
+            };
+            // The cluster leaves past events to a message diagram, if there is one.
+            target.actors.iter().any(is_shown) || shows_past && !has_diagram
         }
         FigureContent::Code(_) => false,
     })

@@ -619,6 +619,7 @@ impl<'a> LessonStepRenderer<'a> {
         if !lesson.say.is_empty() {
             ui.label(theme::accent_text(ui, "Takeaway"));
             ui.label(self.style.text(ui, &lesson.say, FontWeight::Medium));
+            ui.add_space(spacing::STANDARD_GAP);
             self.announcement.add(Part::Takeaway, format!("Takeaway: {}", lesson.say));
         }
     }
