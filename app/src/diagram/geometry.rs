@@ -7,8 +7,10 @@ use run::diagram::{Arrow, MessageDiagram, Period, PeriodKind};
 use sim::EventId;
 use sim::timeline_data::MessageOutcome;
 
-/// Each spacing that is tried is this fraction of the one before, so a growing diagram is seldom respaced.
-const SPACING_STEP: f32 = 0.9;
+/// Each spacing that is tried is this fraction of the one before.
+const SPACING_STEP: f32 = 0.94;
+/// A diagram that outgrows its room shrinks to this fraction of it, so that it can then stay still for a while.
+const GROWING_FILL: f32 = 0.6;
 /// The least distance between two columns, as a fraction of an arrow's length along the lanes.
 const COLUMN_FRACTION: f32 = 0.26;
 const MIN_COLUMN_GAP: f32 = 7.0;
@@ -70,6 +72,8 @@ pub(super) struct Geometry {
     /// Each lane's position across.
     pub lanes: Vec<f32>,
     pub lane_gap: f32,
+    /// The least length of an arrow along the lanes.
+    pub spacing: f32,
     /// Each column's position along the lanes.
     pub columns: Vec<f32>,
     /// Where whatever is still going on ends.
@@ -83,19 +87,28 @@ pub(super) struct Geometry {
 }
 
 impl Geometry {
-    pub fn new(diagram: &MessageDiagram, flow: Flow, room: Vec2, values: &ValueSizes) -> Self {
+    /// `spacing` is that of the previous layout, if the diagram has only grown since then.
+    pub fn new(
+        diagram: &MessageDiagram,
+        flow: Flow,
+        room: Vec2,
+        values: &ValueSizes,
+        spacing: Option<f32>,
+    ) -> Self {
         let mut geometry = Self { flow, ..Self::default() };
         geometry.place_lanes(diagram, flow.across(room), values);
 
-        let (longest, shortest) = flow.pick((170.0, 24.0), (64.0, 13.0));
-        let mut arrow_length = longest;
-        let length = loop {
-            let length = geometry.place_columns(diagram, arrow_length, values);
-            arrow_length *= SPACING_STEP;
-            if length <= flow.along(room) || arrow_length < shortest {
-                break length.max(flow.along(room));
+        let (widest, narrowest) = flow.pick((150.0, 24.0), (60.0, 13.0));
+        geometry.spacing = spacing.unwrap_or(widest);
+        let mut length = geometry.place_columns(diagram, geometry.spacing, values);
+        if length > flow.along(room) {
+            let wanted = flow.along(room) * if spacing.is_some() { GROWING_FILL } else { 1.0 };
+            while length > wanted && geometry.spacing > narrowest {
+                geometry.spacing = (geometry.spacing * SPACING_STEP).max(narrowest);
+                length = geometry.place_columns(diagram, geometry.spacing, values);
             }
-        };
+        }
+        let length = length.max(flow.along(room)).ceil();
         geometry.size = flow.pos(length, flow.across(room)).to_vec2();
 
         let top = geometry.lanes.first().copied().unwrap_or_default();

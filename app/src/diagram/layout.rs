@@ -84,6 +84,7 @@ impl Layout {
         marks: &[Mark],
         flow: Flow,
         room: Vec2,
+        spacing: Option<f32>,
         measure: Measure<'_>,
     ) -> Self {
         let size = |text: String| measure_label(measure, &text, value_style(&text), value_width(flow));
@@ -91,7 +92,7 @@ impl Layout {
             points: diagram.points.iter().map(|point| size(value_text(&point.values))).collect(),
             lanes: diagram.lanes.iter().map(|lane| size(value_text(lane.first_value.as_slice()))).collect(),
         };
-        let geometry = Geometry::new(diagram, flow, room, &values);
+        let geometry = Geometry::new(diagram, flow, room, &values, spacing);
         let anchors: Vec<Vec<Anchor>> = marks.iter().map(|mark| diagram.anchors(&mark.target)).collect();
 
         let mut labeller = Labeller::new(diagram, &geometry, measure);

@@ -38,12 +38,22 @@ const LINK_WIDTH: f32 = 78.0;
 const KEYS: &str =
     "The arrow keys go through the events and the actors, and Enter selects a message in flight.";
 
+/// What a layout depends on, apart from the diagram.
+#[derive(PartialEq)]
+struct Setting {
+    room: Vec2,
+    /// Each mark's label.
+    labels: Vec<Option<String>>,
+    shows_all: bool,
+}
+
 #[derive(Default)]
 pub(crate) struct DiagramView {
     live: LiveDiagram,
     layout: Layout,
-    /// The diagram's revision, the size and the marks' labels that `layout` was made for.
-    laid_out_for: Option<(u64, Vec2, Vec<Option<String>>)>,
+    /// The revision of the diagram that `layout` was made for.
+    revision: u64,
+    setting: Option<Setting>,
     spec: DiagramSpec,
     trace_version: u64,
     shows_all: bool,
@@ -115,21 +125,27 @@ impl DiagramView {
         if is_new_spec || playback.trace_version() != self.trace_version {
             self.trace_version = playback.trace_version();
             self.shaded = spec.shaded_event;
+            self.setting = None;
         }
         self.live.update(playback, spec, marks, self.shows_all);
     }
 
     fn lay_out(&mut self, ui: &Ui, flow: Flow, room: Vec2, marks: &[Mark]) {
-        let key = Some((self.live.revision(), room, marks.iter().map(|mark| mark.label.clone()).collect()));
-        if key != self.laid_out_for {
-            if self.laid_out_for.as_ref().is_some_and(|(_, previous, _)| *previous != room) {
-                self.followed = None;
-            }
-            let measure =
-                |text: &str, style, wrap_width| paint::galley(ui, text, style, wrap_width).size().ceil();
-            self.layout = Layout::new(self.live.diagram(), marks, flow, room.floor(), &measure);
-            self.laid_out_for = key;
+        let labels = marks.iter().map(|mark| mark.label.clone()).collect();
+        let setting = Some(Setting { room, labels, shows_all: self.shows_all });
+        let is_same_setting = setting == self.setting;
+        if is_same_setting && self.revision == self.live.revision() {
+            return;
         }
+
+        // While the diagram merely grows, it keeps its spacing. New marks usually mean that it is complete, so it then fills its room.
+        let spacing = is_same_setting.then_some(self.layout.geometry.spacing);
+        let measure =
+            |text: &str, style, wrap_width| paint::galley(ui, text, style, wrap_width).size().ceil();
+        self.layout = Layout::new(self.live.diagram(), marks, flow, room.floor(), spacing, &measure);
+        self.followed = self.followed.filter(|_| is_same_setting);
+        self.setting = setting;
+        self.revision = self.live.revision();
     }
 
     fn body(
@@ -316,9 +332,9 @@ impl DiagramView {
         let key = if self.shaded.is_some_and(|event| diagram.point_index(event).is_some()) {
             "Blue is the event's past and purple its future, by the arrows drawn."
         } else if self
-            .laid_out_for
+            .setting
             .as_ref()
-            .is_some_and(|(_, room, _)| flow.along(self.layout.geometry.size - *room) > 1.0)
+            .is_some_and(|setting| flow.along(self.layout.geometry.size - setting.room) > 1.0)
         {
             "Scroll for the rest."
         } else {

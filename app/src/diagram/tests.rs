@@ -25,8 +25,8 @@ fn measure(text: &str, _: Style, wrap_width: f32) -> Vec2 {
     })
 }
 
-fn lay_out(diagram: &MessageDiagram, marks: &[Mark], room: Vec2) -> Layout {
-    Layout::new(diagram, marks, Flow::for_width(room.x), room, &measure)
+fn lay_out(diagram: &MessageDiagram, marks: &[Mark], room: Vec2, spacing: Option<f32>) -> Layout {
+    Layout::new(diagram, marks, Flow::for_width(room.x), room, spacing, &measure)
 }
 
 /// c1 writes under a lock, and its write is held in the network.
@@ -65,7 +65,7 @@ fn no_label_overlaps_or_is_clipped_and_every_mark_has_a_badge_in_any_lab() {
         let marks: Vec<Mark> = diagram.points.iter().step_by(7).take(4).enumerate().map(mark).collect();
 
         for room in [DESK, PHONE] {
-            let (layout, id) = (lay_out(&diagram, &marks, room), lab.about().id);
+            let (layout, id) = (lay_out(&diagram, &marks, room, None), lab.about().id);
             let bounds = Rect::from_min_size(Pos2::ZERO, layout.geometry.size);
             assert_eq!(layout.geometry.flow.across(bounds.size()), layout.geometry.flow.across(room), "{id}");
             for (index, label) in layout.labels.iter().enumerate() {
@@ -87,16 +87,19 @@ fn no_label_overlaps_or_is_clipped_and_every_mark_has_a_badge_in_any_lab() {
 fn a_growing_diagram_is_seldom_respaced() {
     let mut playback = held_write();
     let mut previous: Vec<f32> = Vec::new();
+    let mut spacing = None;
     let (mut growths, mut moves) = (0, 0);
     for millis in (0..2_400).step_by(10) {
         playback.advance_to(Time::millis(millis));
         let spec = DiagramSpec { folded_kinds: vec!["lock".into()], ..lock_lanes() };
-        let columns = lay_out(&MessageDiagram::of(&playback, &spec, &[]), &[], DESK).geometry.columns;
+        let geometry = lay_out(&MessageDiagram::of(&playback, &spec, &[]), &[], DESK, spacing).geometry;
+        let columns = geometry.columns;
+        spacing = Some(geometry.spacing);
         growths += usize::from(columns.len() > previous.len());
-        moves += usize::from(!columns.starts_with(&previous));
+        moves += usize::from(columns.iter().zip(&previous).any(|(now, before)| now != before));
         previous = columns;
     }
-    assert!(moves * 2 <= growths, "{moves} moves while it grew {growths} times");
+    assert!(moves * 3 <= growths, "{moves} moves while it grew {growths} times");
 }
 
 struct Stage {

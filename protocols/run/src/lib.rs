@@ -31,6 +31,7 @@
 //! | [`compare`] | finds the first difference between two runs |
 //! | [`pasted_link`] | finds the link in text pasted from an email or a chat |
 //! | [`ineffective_commands`] | commands that had no effect |
+//! | `diagram` | the message diagram of a part of a run |
 //! | [`export`] | exports a run as a diagram or for other tools |
 //! | [`guarantees`] | the standard name, definition and violation of each guarantee |
 //! | [`report`], [`api`] | executes a whole run and reports it as JSON |
