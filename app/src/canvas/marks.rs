@@ -34,7 +34,14 @@ impl Canvas {
             let stroke = Stroke::new(2.0, marks::colour(ui, mark.index));
             let mut items = Vec::new();
             for id in mark.target.messages.iter().take(MAX_ARROWS_PER_MARK) {
-                items.extend(self.outline_message(ui, rect, playback, *id, stroke, marks_past));
+                items.extend(self.outline_message(
+                    ui,
+                    rect,
+                    (playback, *id),
+                    stroke,
+                    marks_past,
+                    &mut obstacles,
+                ));
             }
             let has_events =
                 marks_past && mark.target.messages.is_empty() && mark.target.item_words.is_empty();
@@ -82,15 +89,15 @@ impl Canvas {
         Some(bounds)
     }
 
-    /// Outlines a message's pill or, failing that, draws its arrow. Returns the area that the badge belongs beside.
+    /// Outlines a message's pill or, failing that, draws its arrow and adds it to `obstacles`. Returns the area that the badge belongs beside.
     fn outline_message(
         &self,
         ui: &Ui,
         canvas: Rect,
-        playback: &Playback,
-        id: MessageId,
+        (playback, id): (&Playback, MessageId),
         stroke: Stroke,
         marks_past: bool,
+        obstacles: &mut Vec<ElementOutline>,
     ) -> Option<Rect> {
         let pill = self.painted_elements.iter().find(|it| it.what == PaintedElementKind::Pill(id));
         if let Some(ElementOutline::Box(pill)) = pill.map(|it| it.outline) {
@@ -114,6 +121,9 @@ impl Canvas {
         let tip = if has_ended && !is_lost { end } else { start.lerp(end, 0.6) };
         let barbs = [heading + heading.rot90() * 0.6, heading - heading.rot90() * 0.6].map(|barb| barb * 7.0);
         ui.painter().line_segment([start, tip], stroke);
+        obstacles.extend(
+            (0..=10_u8).map(|step| ElementOutline::Disc(start.lerp(tip, f32::from(step) / 10.0), 2.0)),
+        );
         for barb in barbs {
             ui.painter().line_segment([tip - barb, if is_lost { tip + barb } else { tip }], stroke);
         }

@@ -243,6 +243,27 @@ fn a_violation_from_an_earlier_step_raises_no_alarm() {
 }
 
 #[test]
+fn a_new_violation_after_an_earlier_one_raises_the_alarm() {
+    // The store serves the stale holder in the second step, and the lost write shows only when c3 reads it in the third.
+    let text = LESSON.replace("; get c3 wed\n", "\n").replace("broken(no-lost-write)", "answered(c1, Raj)");
+    let text = text.replace("c3 tue", "c3 wed").replace("c3, tue", "c3, wed");
+    for is_done in [false, true] {
+        let state = at_step(Lesson::parse("lock", &text).unwrap().into(), 2, is_done);
+        assert!(state.playback.harm().is_some());
+        assert_eq!(state.is_headline_shown(), is_done);
+    }
+}
+
+#[test]
+fn the_code_figure_shows_a_rule_of_the_lab() {
+    let window = window_at(LAPTOP, &LESSON.replace("messages | Their messages", "code write"), 0, false);
+    let card = sim::rules::RuleCard::parse(catalog::lab("lock").unwrap().card()).unwrap();
+    let rule = card.rule("write").unwrap();
+    window.get_by_label(&rule.title);
+    window.get_by_label(&rule.pseudocode_lines[0].text);
+}
+
+#[test]
 fn a_failure_s_link_opens_its_story_as_a_scene_unless_it_names_a_view() {
     let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
     let link = opened.run.to_link(opened.shown, None);

@@ -36,7 +36,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, name: &str) {
 
 fn find_rule(state: &State, id: &str) -> Option<&'static Rule> {
     let LoadState::Ready(card) = downloads::rule_card(state.lab()) else { return None };
-    card.rules.iter().find(|rule| rule.id == id)
+    card.rule(id)
 }
 
 fn program_function(state: &State, name: &str) -> Option<String> {

@@ -32,8 +32,6 @@ impl BarContents {
 }
 
 pub(crate) fn show(ui: &mut Ui, state: &State, contents: BarContents, actions: &mut Vec<UiAction>) {
-    // A newcomer's lesson plays by itself.
-    let contents = if state.is_beginner_mode() { BarContents::WithoutPlayback } else { contents };
     ui.horizontal_centered(|ui| {
         match contents {
             BarContents::Full => {
@@ -52,7 +50,13 @@ pub(crate) fn show(ui: &mut Ui, state: &State, contents: BarContents, actions: &
             if button.show(ui).clicked() {
                 state.queued_actions.push(InternalAction::OpenWorkbench);
             }
-            chips::show_undo_button(ui, &state.playback, actions);
+            if contents != BarContents::Compact {
+                chips::show_undo_button(ui, &state.playback, actions);
+            } else if state.playback.next_undo_label().is_some()
+                && widgets::icon_button(ui, Icon::Undo, "Undo", "").clicked()
+            {
+                actions.push(UiAction::Window(Command::Undo));
+            }
             if contents == BarContents::Full {
                 time_controls::show_speed_menu(ui, state, actions);
             } else if contents == BarContents::Compact && ui.available_width() >= CLOCK_WIDTH {

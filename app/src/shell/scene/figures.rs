@@ -56,7 +56,7 @@ pub(in crate::shell) struct SceneViews {
     shows_all_actors: Option<Occasion>,
     /// The height of the title above each figure.
     header_heights: [f32; 2],
-    /// The height that the lower figure has needed so far, with the size of the stage at that time.
+    /// The lower figure, the stage, and the height that the figure has needed so far on that stage.
     lower_height: Option<(FigureContent, Rect, f32)>,
 }
 
@@ -232,11 +232,12 @@ impl App {
         let Self { state, panel_states, .. } = self;
         let Some(scene) = state.scene() else { return };
         let (figure, views) = (&scene.figures[index], &mut panel_states.scene);
-        let inside = rect.shrink2(vec2(side_margin(rect), 0.0));
+        let stage = views.rect.unwrap_or(rect);
+        let inside = rect.shrink2(vec2(side_margin(stage), 0.0));
         let title = views.title(state, figure, index);
         let bottom = with_clipped_ui(ui, inside, ["first title", "second title"][index], |ui| {
             ui.spacing_mut().item_spacing.y = 0.0;
-            ui.add_space(if is_roomy(rect) { spacing::STANDARD_GAP } else { spacing::TIGHT_GAP });
+            ui.add_space(if is_roomy(stage) { spacing::STANDARD_GAP } else { spacing::TIGHT_GAP });
             if extras.has_switch {
                 let row = header_row(ui, theme::control_height(ui));
                 let ui = &mut row_ui(ui, row, Layout::left_to_right(Align::Center));
@@ -246,7 +247,6 @@ impl App {
                 }
                 chips_ui(ui, state, row.with_min_x(ui.cursor().left()), actions);
             }
-            ui.add_space(if extras.has_switch { spacing::TIGHT_GAP } else { 0.0 });
             let has_chips = extras.has_chips && !extras.has_switch;
             title_ui(ui, state, (&title, figure.caption.as_deref()), has_chips, actions);
             ui.cursor().top()
@@ -254,7 +254,7 @@ impl App {
         views.header_heights[index] = bottom - rect.top();
 
         // A phone's figure needs all the width that it can get.
-        let body = if is_roomy(rect) { inside } else { rect.shrink2(vec2(spacing::TIGHT_GAP, 0.0)) };
+        let body = if is_roomy(stage) { inside } else { rect.shrink2(vec2(spacing::TIGHT_GAP, 0.0)) };
         let body = body.with_min_y(bottom.ceil()).with_max_y(rect.bottom() - spacing::TIGHT_GAP);
         if !body.is_positive() {
             return;
@@ -319,7 +319,8 @@ impl App {
             return;
         }
 
-        let footer = footer.shrink2(vec2(if is_roomy(rect) { 0.0 } else { spacing::STANDARD_GAP }, 0.0));
+        let footer = footer
+            .shrink2(vec2(if views.rect.is_some_and(is_roomy) { 0.0 } else { spacing::STANDARD_GAP }, 0.0));
         let ui = &mut row_ui(ui, footer, Layout::left_to_right(Align::Center));
         if !shows_all {
             ui.label(theme::secondary_text(ui, describe_hidden(&hidden)));
@@ -397,7 +398,7 @@ fn title_ui(
         caption => (None, caption),
     };
 
-    let min_height = if has_chips { theme::control_height(ui) } else { spacing::ROW_HEIGHT };
+    let min_height = if has_chips { theme::control_height(ui) } else { spacing::CONTROL_HEIGHT };
     let row = header_row(ui, min_height.max(title_size.y));
     let line = Rect::from_center_size(row.center(), vec2(row.width(), title_size.y));
     let text_ui = &mut row_ui(ui, line.with_max_x(line.left() + width), Layout::top_down(Align::Min));

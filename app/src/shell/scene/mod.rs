@@ -24,7 +24,7 @@ const BAR_HEIGHT: f32 = 52.0;
 /// The height of the bar between the figure and the text on a phone.
 const PHONE_BAR_HEIGHT: f32 = spacing::TOUCH_CONTROL_HEIGHT + 4.0;
 /// The text's share of a phone's height, and the share to which it may grow to show all the choices of a question.
-const SHEET_HEIGHT_FRACTIONS: [f32; 2] = [0.38, 0.56];
+const SHEET_HEIGHT_FRACTIONS: [f32; 2] = [0.36, 0.56];
 /// Dragging the line between a phone's figure and its text leaves each this much height.
 const MIN_PANE_HEIGHT: f32 = 120.0;
 
