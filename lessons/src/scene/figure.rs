@@ -131,6 +131,7 @@ impl FigureLine {
             (_, "from") => self.start = parse_start(value)?,
             (FigureContent::Messages(spec), "only") => spec.only.extend(list()),
             (FigureContent::Messages(spec), "except") => spec.except.extend(list()),
+            (FigureContent::Messages(spec), "fold") => spec.folded_kinds.extend(list()),
             (FigureContent::Messages(spec), "facts") => spec.facts.extend(list()),
             (FigureContent::Messages(spec), "value") => spec.value = Some(value.to_owned()),
             (FigureContent::Messages(spec), "bar") => spec.bars.push(parse_bar(value)?),
