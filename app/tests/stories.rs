@@ -80,6 +80,36 @@ fn a_storys_diagram_shows_every_mark_and_only_the_storys_messages() {
 }
 
 #[test]
+fn the_diagram_of_a_programs_failure_shows_every_mark() {
+    let folder = Folder::new();
+    let problems =
+        ["bug-low-count", "bug-two-leaders", "bug-double-append", "bug-register-read", "bug-two-holders"];
+    for problem in testkit::every_nth_unless_deep(problems, 5) {
+        let source = format!("{}/../lessons/practice/{problem}.md", env!("CARGO_MANIFEST_DIR"));
+        let file = folder.file(&format!("{problem}.txt"));
+        say_if(&["break", &source, "--save", &file], false);
+        let run = run::Run::parse(&std::fs::read_to_string(file).unwrap(), catalog::labs()).unwrap().run;
+        let (playback, story) = tell(run).unwrap();
+        assert!(assert_marks_are_shown(&playback, &story), "{problem}");
+    }
+}
+
+/// A story is investigated with the random faults turned into commands, but its marks must fit the original.
+#[test]
+fn the_marks_of_a_run_with_random_faults_are_events_of_that_run() {
+    let runs = (11..=testkit::pick_by_test_depth(12, 30)).map(|seed| {
+        let mut run = run::Run::new(catalog::lab("chain").unwrap());
+        run.parameters.assign("ok_from_head=on").unwrap();
+        run.seed = seed;
+        run.chaos = sim::chaos::ChaosLevel::Medium;
+        run.end = sim::Time::millis(3_000);
+        run
+    });
+    let shown = runs.filter_map(tell).filter(|(playback, story)| assert_marks_are_shown(playback, story));
+    assert!(shown.count() > 0);
+}
+
+#[test]
 fn a_storys_conclusions_use_the_letters_of_its_marks_only_beside_its_scene() {
     let run = run::Run::parse(include_str!("../gallery/paid-twice.txt"), catalog::LABS).unwrap().run;
     let (_, story) = tell(run).unwrap();

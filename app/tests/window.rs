@@ -7,6 +7,7 @@ mod instruments;
 mod labels;
 mod layout;
 mod scenes;
+mod stories;
 
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Vec2, vec2};

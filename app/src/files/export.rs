@@ -115,7 +115,7 @@ pub(crate) fn why_there_is_no_scene(state: &State) -> String {
     let reason = match state.story().map(|builder| builder.story()) {
         _ if state.lesson.is_some() => "this lesson step has no scene. Save the whole window instead",
         Some(story) if story.smaller_run.is_some() => {
-            "this story's steps describe a smaller rerun. Select a step to open that run, and save its scene"
+            "this story's steps describe a smaller rerun. Select a step in the window to open that run"
         }
         Some(_) => "this story has no message diagram. Save the whole window instead",
         None => "there is no scene. Open a lesson step that has one, or the story of a failure",

@@ -60,6 +60,7 @@ fn a_storys_scene_is_saved_without_the_window() {
     let mut options = resvg::usvg::Options::default();
     options.fontdb_mut().load_font_data(include_bytes!("../../../assets/fonts/Inter.ttf").to_vec());
     let tree = resvg::usvg::Tree::from_str(&scene, &options).unwrap();
+    assert!(tree.has_text_nodes(), "the font is found");
     let mut pixmap = resvg::tiny_skia::Pixmap::new(1024, 576).unwrap();
     resvg::render(&tree, resvg::tiny_skia::Transform::default(), &mut pixmap.as_mut());
     let ink = pixmap.pixels().iter().filter(|pixel| pixel.green() < 160).count();

@@ -74,13 +74,17 @@ impl Narrator<'_> {
             return false;
         }
 
+        // A lab that misses a deadline without losing any message is slow or down, which its own picture shows better.
+        let has_loss = beats.iter().any(|beat| !beat.messages.is_empty());
+        if has_loss || failure.is_deadline() && !failure.runs_program() {
+            return has_loss;
+        }
+
         let is_from_step = |id: MessageId| {
             let sent_by = failure.trace.story.arrow(id).map(|arrow| self.deciding_event(arrow.sent_by));
             beats.iter().any(|beat| Some(beat.event) == sent_by)
         };
-        let is_connected = |beat: &Beat| {
-            !beat.messages.is_empty() || self.causes(beat.event).take(MAX_HOPS).any(is_from_step)
-        };
+        let is_connected = |beat: &Beat| self.causes(beat.event).take(MAX_HOPS).any(is_from_step);
         let is_answered = |witness: &&OperationRecord| {
             witness.completed_by.and_then(|event| failure.delivered(event)).is_some()
         };
