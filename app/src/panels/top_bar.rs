@@ -71,7 +71,11 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
             show_debug_button(ui, state);
-            scene_bar::show_return_button(ui, state, bar_width > MIN_WIDTH_FOR_APP_NAME);
+            scene_bar::show_return_button(
+                ui,
+                state,
+                bar_width > MIN_WIDTH_FOR_APP_NAME || !state.has_left_scene(),
+            );
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
                 show_verdict_badge(ui, state, assignment.is_none() && ui.available_width() > 300.0, actions);
@@ -104,7 +108,7 @@ fn show_debug_button(ui: &mut Ui, state: &State) {
 /// Shows the top bar of a phone: the title, the verdict and the menu.
 pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     ui.horizontal_centered(|ui| {
-        if state.is_scene_covered() {
+        if state.has_left_scene() {
             // The button takes the logo's place and its margins, because the title has no width to spare.
             ui.add_space(-12.0);
             scene_bar::show_return_button(ui, state, false);
@@ -209,7 +213,9 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
             attach_main_menu_popup(&menu, actions);
-            scene_bar::show_return_button(ui, state, false);
+            if state.has_left_scene() {
+                scene_bar::show_return_button(ui, state, false);
+            }
             show_compact_verdict_badge(ui, state, actions);
             if let Some(open) = &state.lesson {
                 super::learning::lesson::show_title_and_step(ui, open);

@@ -11,7 +11,7 @@ use crate::command;
 use crate::icons::Icon;
 use crate::panels::learning::lesson;
 use crate::panels::top_bar;
-use crate::panels::workbench::time_controls;
+use crate::panels::workbench::{scene_bar, time_controls};
 use crate::shell::cluster_views::{preferred_timeline_height, timeline_ui, view_ui};
 use crate::state::State;
 use crate::theme::{self, spacing};
@@ -242,6 +242,7 @@ impl App {
         if has_menu {
             with_clipped_ui(ui, menu, "views", |ui| {
                 egui::Popup::menu(&widgets::icon_button(ui, Icon::More, "More views", "")).show(|ui| {
+                    scene_bar::show_return_entry(ui, &self.state);
                     for (tab, name) in in_menu {
                         actions.extend(ui.button(name).clicked().then_some(UiAction::ShowTab(tab)));
                     }

@@ -50,6 +50,11 @@ impl State {
         self.scene().is_some() && self.can_show_scene() && self.shown_scene().is_none()
     }
 
+    /// Whether the learner has left a scene that would otherwise be shown.
+    pub(crate) fn has_left_scene(&self) -> bool {
+        self.is_scene_covered() && !self.needs_workbench()
+    }
+
     fn can_show_scene(&self) -> bool {
         self.stage == WindowLayoutMode::AllPanels
             && self.beside.is_none()

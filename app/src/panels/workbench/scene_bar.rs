@@ -80,12 +80,23 @@ fn show_compact_playback(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
     }
 }
 
+fn return_label(state: &State) -> &'static str {
+    if state.lesson.is_some() { "Back to the scene" } else { "Story diagram" }
+}
+
+/// Like [`show_return_button`], as an entry in a menu.
+pub(crate) fn show_return_entry(ui: &mut Ui, state: &State) {
+    if state.is_scene_covered() && ui.button(return_label(state)).clicked() {
+        state.queued_actions.push(InternalAction::OpenScene);
+    }
+}
+
 /// Shows the button that returns to the scene, if the workbench or the debugger covers one.
 pub(crate) fn show_return_button(ui: &mut Ui, state: &State, has_label: bool) {
     if !state.is_scene_covered() {
         return;
     }
-    let label = if state.lesson.is_some() { "Back to the scene" } else { "Story diagram" };
+    let label = return_label(state);
     let button = match has_label {
         true => Button::secondary(label).show(ui),
         false => widgets::icon_button(ui, Icon::ArrowLeft, label, ""),
