@@ -452,8 +452,8 @@ impl<'a> Labeller<'a> {
         let paths = &self.geometry.arrows;
         let mut candidates: Vec<Candidate> =
             arrows.iter().flat_map(|arrow| beside_path(&paths[*arrow], size, 0.45)).collect();
-        // A steep arrow can spare a piece for its label, which then cannot be taken for a neighbour's.
-        for arrow in arrows {
+        // A steep arrow that has ended can spare a piece for its label, which then cannot be taken for a neighbour's.
+        for arrow in arrows.iter().filter(|arrow| self.diagram.arrows[**arrow].ended_by.is_some()) {
             let (start, end) = (point_on(&paths[*arrow], 0.0).0, point_on(&paths[*arrow], 1.0).0);
             if (end.y - start.y).abs() > (end.x - start.x).abs().max(4.0 * size.y) {
                 let spot = |share| Rect::from_center_size(point_on(&paths[*arrow], share).0, size);
