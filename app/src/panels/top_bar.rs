@@ -71,11 +71,16 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
             show_debug_button(ui, state);
-            scene_bar::show_return_button(
-                ui,
-                state,
-                bar_width > MIN_WIDTH_FOR_APP_NAME || !state.has_left_scene(),
-            );
+            if state.has_left_scene() {
+                scene_bar::show_return_button(
+                    ui,
+                    state,
+                    state.lesson.is_some() && bar_width > MIN_WIDTH_FOR_APP_NAME,
+                );
+            } else if !state.is_story_beside_picture() {
+                // Otherwise the story has a link to its diagram.
+                scene_bar::show_return_button(ui, state, true);
+            }
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
                 show_verdict_badge(ui, state, assignment.is_none() && ui.available_width() > 300.0, actions);

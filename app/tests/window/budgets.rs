@@ -135,7 +135,9 @@ impl Audit {
         let mut labels = labels::painted(&self.window.output().shapes);
         labels.retain(|label| label.rect.top() < cluster.top() || area.contains(label.rect.center()));
         labels.retain(|label| !story.contains(label.rect.center()));
-        let is_word = |word: &&str| word.chars().filter(|letter| letter.is_alphabetic()).count() > 1;
+        // “A–B” on the time axis is a range of a story's steps.
+        let has_letters = |part: &str| part.chars().filter(|letter| letter.is_alphabetic()).count() > 1;
+        let is_word = |word: &&str| word.split('–').any(has_letters);
         let words = labels.iter().flat_map(|label| label.text.split_whitespace()).filter(is_word).count();
         self.check(words <= MAX_WORDS, format!("{words} words"));
 
