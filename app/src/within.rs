@@ -4,7 +4,7 @@
 //! lower bound wins, which keeps the start of an element visible. The `clamp` methods of the standard library and egui would
 //! panic, which must not happen at any window size, so clippy forbids them.
 
-use eframe::egui::{Vec2, vec2};
+use eframe::egui::{Pos2, Rect, Vec2, vec2};
 
 /// A non-panicking replacement for `clamp`.
 pub trait Within: Sized {
@@ -41,6 +41,11 @@ impl Within for Vec2 {
     fn within(self, lower: Self, upper: Self) -> Self {
         vec2(self.x.within(lower.x, upper.x), self.y.within(lower.y, upper.y))
     }
+}
+
+/// The point of `rect` that is nearest to `point`.
+pub(crate) fn nearest_point(rect: Rect, point: Pos2) -> Pos2 {
+    point.to_vec2().within(rect.min.to_vec2(), rect.max.to_vec2()).to_pos2()
 }
 
 #[cfg(test)]

@@ -28,7 +28,6 @@ enum Phase {
 }
 
 /// The judge's thread has panicked.
-#[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "a panic ends the web app"))]
 struct Panicked;
 
 /// Advances the judge by one step. Takes it if it has no more to do on its own.

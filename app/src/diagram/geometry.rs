@@ -2,6 +2,7 @@
 //!
 //! The code thinks in two axes, *along* the lanes and *across* them, so that it serves both directions of time.
 
+use crate::within::Within;
 use eframe::egui::{Pos2, Rect, Vec2, lerp, pos2};
 use run::diagram::{Arrow, MessageDiagram, Period, PeriodKind};
 use sim::EventId;
@@ -335,7 +336,7 @@ pub(super) fn distance_to_path(path: &[Pos2], point: Pos2) -> f32 {
     let distance = |pair: &[Pos2]| {
         let segment = pair[1] - pair[0];
         let share = (point - pair[0]).dot(segment) / segment.length_sq().max(f32::EPSILON);
-        point.distance(pair[0] + segment * share.clamp(0.0, 1.0))
+        point.distance(pair[0] + segment * share.within(0.0, 1.0))
     };
     path.windows(2).map(distance).fold(f32::INFINITY, f32::min)
 }

@@ -9,6 +9,7 @@ use sim::timeline_data::MessageOutcome;
 use super::geometry::{Flow, Geometry, ValueSizes, point_on};
 use super::placer::{Candidate, Placer, around, beside_path, path_crosses};
 use crate::widgets::marks::BADGE_SIZE;
+use crate::within::nearest_point;
 
 /// The space between a badge and its label.
 pub(super) const BADGE_GAP: f32 = 5.0;
@@ -223,8 +224,9 @@ impl<'a> Labeller<'a> {
     /// Returns whether there was a spot for it. If it ends up far from `item`, a line leads there.
     fn place(&mut self, label: Label, candidates: &[Candidate], max_cost: f32, item: Option<Rect>) -> bool {
         let Some((rect, is_crossed)) = self.placer.place(candidates, max_cost) else { return false };
-        let leader =
-            item.filter(|item| !item.expand(12.0).intersects(rect)).map(|item| item.clamp(rect.center()));
+        let leader = item
+            .filter(|item| !item.expand(12.0).intersects(rect))
+            .map(|item| nearest_point(item, rect.center()));
         self.labels.push(Label { rect, is_crossed, leader, ..label });
         true
     }

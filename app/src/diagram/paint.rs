@@ -14,6 +14,7 @@ use super::layout::{BADGE_GAP, Label, Layout, Style, VALUE_PADDING, is_arrow_amo
 use crate::action::{Selection, UiAction};
 use crate::theme::{self, FontWeight, Palette, blend_colours};
 use crate::widgets::marks::{self, BADGE_SIZE};
+use crate::within::nearest_point;
 
 const ARROW_WIDTH: f32 = 1.4;
 const MARKED_ARROW_WIDTH: f32 = 2.6;
@@ -250,7 +251,7 @@ impl Picture<'_> {
         let is_visible = |label: &&Label| visible.contains_rect(label.rect.translate(self.offset));
         for label in self.layout.labels.iter().filter(is_visible) {
             if let Some(item) = label.leader {
-                let line = [item + self.offset, label.rect.clamp(item) + self.offset];
+                let line = [item + self.offset, nearest_point(label.rect, item) + self.offset];
                 self.ui.painter().add(Shape::dashed_line(
                     &line,
                     Stroke::new(1.0, self.palette().faint),

@@ -5,6 +5,7 @@ use run::scene::Mark;
 use sim::whiteboard::DiagramItem;
 
 use crate::widgets::marks::BADGE_SIZE;
+use crate::within::nearest_point;
 
 /// The gap between a badge and its label.
 const LABEL_GAP: f32 = 5.0;
@@ -49,7 +50,7 @@ pub(super) fn place_marks(
         });
         // An item's corner has no text.
         let corner = Rect::from_center_size(
-            bounds.shrink(BADGE_SIZE / 2.0).clamp(first.left_top()),
+            nearest_point(bounds.shrink(BADGE_SIZE / 2.0), first.left_top()),
             Vec2::splat(BADGE_SIZE),
         );
         let (place, is_badge_last) = free.unwrap_or((corner, false));

@@ -8,6 +8,7 @@ use sim::whiteboard::{DiagramItem, ItemStyle, RingKey, RingToken, TokenChange, T
 use super::DiagramSizeHint;
 use super::diagram_painter::{DiagramPainter, LABEL_LINE_HEIGHT, heading_font, label_font, small_font};
 use crate::theme::blend_colours;
+use crate::within::nearest_point;
 
 pub(super) const SIZE_HINT: DiagramSizeHint =
     DiagramSizeHint { min_size: vec2(290.0, 290.0), preferred_width: 440.0 };
@@ -257,7 +258,7 @@ fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingK
         };
         let colour = if item.style == ItemStyle::Plain { palette.text } else { pen.line_colour(item.style) };
         let line = Stroke::new(1.0, if stands_out { colour } else { colour.gamma_multiply(0.5) });
-        pen.painter.shapes.push(Shape::line_segment([dot, name.clamp(dot)], line));
+        pen.painter.shapes.push(Shape::line_segment([dot, nearest_point(name, dot)], line));
         if stands_out {
             pen.painter.fill_rect(name, 7, colour);
             pen.draw_text(

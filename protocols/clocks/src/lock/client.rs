@@ -357,7 +357,7 @@ fn on_store_response(
         }
         (WritingList, Stored) => (OperationOutcome::Ok, None, "ok".to_owned()),
         (ReadingList | WritingList, Refused(refusal @ RejectionReason::Newer(_))) => {
-            context.describe_response(id, &refusal);
+            context.describe_response(id, refusal);
             return memory.retry_after_backoff(&refusal.to_string(), context);
         }
         (ReadingList | WritingList, Refused(refusal)) => {
