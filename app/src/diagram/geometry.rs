@@ -16,6 +16,8 @@ const GROWING_FILL: f32 = 0.6;
 const COLUMN_FRACTION: f32 = 0.26;
 const MIN_COLUMN_GAP: f32 = 7.0;
 const MAX_LANE_GAP: f32 = 220.0;
+/// A lost message ends close enough to its receiver to show where it was going.
+const MAX_LOSS_DISTANCE: f32 = 48.0;
 const CORNER_RADIUS: f32 = 9.0;
 /// The space between two values on one lane.
 const VALUE_GAP: f32 = 5.0;
@@ -59,10 +61,12 @@ impl Flow {
 
 /// The room that the values need.
 pub(super) struct ValueSizes {
-    /// One for each point, which is zero if it has no value.
+    /// One for each point, which is zero if it has neither a value nor a mark.
     pub points: Vec<Vec2>,
     /// The size of each lane's first value.
     pub lanes: Vec<Vec2>,
+    /// The room that a mark's label needs after the last column.
+    pub trailing: f32,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -99,7 +103,7 @@ impl Geometry {
         let mut geometry = Self { flow, ..Self::default() };
         geometry.place_lanes(diagram, flow.across(room), values);
 
-        let (widest, narrowest) = flow.pick((150.0, 24.0), (60.0, 13.0));
+        let (widest, narrowest) = flow.pick((210.0, 24.0), (60.0, 13.0));
         geometry.spacing = spacing.unwrap_or(widest);
         let mut length = geometry.place_columns(diagram, geometry.spacing, values);
         if length > flow.along(room) {
@@ -188,8 +192,12 @@ impl Geometry {
 
             let mut halves = Vec::new();
             while let Some((point, size)) = points.next_if(|(point, _)| point.column == index) {
-                halves
-                    .extend(point.lane.filter(|_| size.x > 0.0).map(|lane| (lane, flow.along(*size) / 2.0)));
+                halves.extend(
+                    point
+                        .lane
+                        .filter(|_| flow.along(*size) > 0.0)
+                        .map(|lane| (lane, flow.along(*size) / 2.0)),
+                );
             }
             along = halves.iter().map(|(lane, half)| free_from[*lane] + half).fold(along, f32::max).round();
             for (lane, half) in halves {
@@ -201,7 +209,7 @@ impl Geometry {
         // There is always room for one more arrow, so that sending a message moves nothing.
         let last = self.columns.last().copied().unwrap_or_default();
         self.now = last + arrow_length.min(flow.pick(48.0, 20.0));
-        free_from.into_iter().fold(self.now + 8.0, f32::max)
+        free_from.into_iter().fold((self.now + 8.0).max(last + values.trailing), f32::max)
     }
 
     fn break_length(&self) -> f32 {
@@ -219,7 +227,12 @@ impl Geometry {
 
     fn period(&self, diagram: &MessageDiagram, period: &Period) -> Rect {
         let start = period.start.map_or(0.0, |event| self.along_of(diagram, event));
-        let end = period.end.map_or(self.now, |event| self.along_of(diagram, event));
+        // What is still in force runs off the edge, so that it does not seem to have ended.
+        let open_end = match period.kind {
+            PeriodKind::Operation => self.now,
+            _ => self.flow.along(self.size) + CORNER_RADIUS,
+        };
+        let end = period.end.map_or(open_end, |event| self.along_of(diagram, event));
         let lane = self.lanes[period.lane];
         let across = match period.kind {
             PeriodKind::Operation => [lane - 4.0, lane + 4.0],
@@ -235,7 +248,8 @@ impl Geometry {
                 let middle = lane + self.lane_gap / 2.0 - if is_second { 2.0 * half + 2.0 } else { 0.0 };
                 [middle - half, middle + half]
             }
-            PeriodKind::Fault => [lane - 9.0, lane - 6.0],
+            // Beside the lane, it would look like a barrier.
+            PeriodKind::Fault => [lane - 2.0, lane + 2.0],
         };
         self.flow.rect([start, end.max(start + 4.0)], across)
     }
@@ -255,7 +269,9 @@ impl Geometry {
         let to = match arrow.fate {
             MessageOutcome::InFlight | MessageOutcome::Delivered => to,
             MessageOutcome::ReceiverDown | MessageOutcome::QueueFull => to - direction * 16.0,
-            _ => self.barrier(diagram, arrow).unwrap_or(to - direction * self.lane_gap * 0.42),
+            _ => self
+                .barrier(diagram, arrow)
+                .unwrap_or(to - direction * (self.lane_gap * 0.3).min(MAX_LOSS_DISTANCE)),
         };
         let waits = self
             .breaks

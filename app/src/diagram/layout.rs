@@ -6,7 +6,7 @@ use run::scene::Mark;
 use sim::time::Span;
 use sim::timeline_data::MessageOutcome;
 
-use super::geometry::{Flow, Geometry, ValueSizes, point_on};
+use super::geometry::{Flow, Geometry, ValueSizes, distance_to_path, point_on};
 use super::placer::{Candidate, Placer, around, beside_path, path_crosses};
 use crate::widgets::marks::BADGE_SIZE;
 use crate::within::nearest_point;
@@ -21,6 +21,11 @@ const OUTLINE_RADIUS: f32 = 9.0;
 const MAX_GROUP_SPREAD: f32 = 70.0;
 /// How many separate parts of one mark get a badge.
 const MAX_BADGES_PER_MARK: usize = 4;
+/// The room along its lane that a marked event gets, so that its badge cannot be taken for a neighbour's.
+const MARKED_EVENT_ROOM: Vec2 = vec2(52.0, 18.0);
+const MAX_TRAILING_ROOM: f32 = 130.0;
+/// A badge that is further than this from its item is joined to it by a line.
+const MAX_BADGE_DISTANCE: f32 = 6.0;
 /// The cost of a label that hides a piece of an arrow. The costs of other flaws are relative to it.
 const ARROW_COST: f32 = 8.0;
 /// The cost of a label that is close to an arrow that it does not belong to.
@@ -53,10 +58,37 @@ pub(super) struct Label {
     pub is_violation: bool,
     /// The position in the list of marks of the mark whose badge it begins with.
     pub badge: Option<usize>,
+    /// Whether the badge follows the text instead, because its item is on that side.
+    pub is_badge_last: bool,
+    /// For a value, the position of its event.
+    pub owner: Option<Pos2>,
     /// Whether a line runs behind it.
     pub is_crossed: bool,
     /// What it is about, if it is too far away for that to be obvious.
     pub leader: Option<Pos2>,
+}
+
+impl Label {
+    /// Where its badge is, if it has one.
+    pub fn badge_rect(&self) -> Rect {
+        badge_within(self.rect, self.is_badge_last)
+    }
+}
+
+fn badge_within(label: Rect, is_last: bool) -> Rect {
+    let radius = BADGE_SIZE / 2.0;
+    square(
+        if is_last {
+            label.right_center() - vec2(radius, 0.0)
+        } else {
+            label.left_center() + vec2(radius, 0.0)
+        },
+        radius,
+    )
+}
+
+fn gap_between(one: Rect, other: Rect) -> f32 {
+    one.distance_to_pos(nearest_point(other, one.center()))
 }
 
 #[derive(Clone, Debug, Default)]
@@ -77,6 +109,18 @@ struct Labeller<'a> {
     labels: Vec<Label>,
     /// The items that a mark's label describes, so that they need no note of their own.
     described: Vec<Anchor>,
+    /// What all the marks outline or point at, apart from arrows.
+    marked: Vec<Rect>,
+    /// The columns whose waits have a label.
+    labelled_breaks: Vec<usize>,
+}
+
+/// A part of a mark that is not an arrow.
+struct Item {
+    rect: Rect,
+    /// Where its badge should go.
+    side: Vec2,
+    is_outlined: bool,
 }
 
 impl Layout {
@@ -89,32 +133,77 @@ impl Layout {
         measure: Measure<'_>,
     ) -> Self {
         let size = |text: String| measure_label(measure, &text, value_style(&text), value_width(flow));
-        let values = ValueSizes {
+        let mut values = ValueSizes {
             points: diagram.points.iter().map(|point| size(value_text(&point.values))).collect(),
             lanes: diagram.lanes.iter().map(|lane| size(value_text(lane.first_value.as_slice()))).collect(),
+            trailing: 0.0,
         };
-        let geometry = Geometry::new(diagram, flow, room, &values, spacing);
         let anchors: Vec<Vec<Anchor>> = marks.iter().map(|mark| diagram.anchors(&mark.target)).collect();
+        for (mark, anchor) in
+            marks.iter().zip(&anchors).flat_map(|(mark, own)| own.iter().map(move |one| (mark, one)))
+        {
+            let point = match *anchor {
+                Anchor::Point(point) => Some(point),
+                Anchor::ArrowEnd(arrow) => {
+                    diagram.arrows[arrow].ended_by.and_then(|end| diagram.point_index(end))
+                }
+                _ => None,
+            };
+            if let Some(point) = point {
+                let room = flow.pos(flow.along(MARKED_EVENT_ROOM), 0.0).to_vec2();
+                values.points[point] = values.points[point].max(room);
+                let is_last = diagram.points[point].column + 2 >= diagram.columns.len();
+                if let Some(label) = mark.label.as_ref().filter(|_| is_last && flow == Flow::Rightwards) {
+                    let width = measure(label, Style::Mark, MAX_TRAILING_ROOM).x + BADGE_SIZE;
+                    values.trailing = values.trailing.max(width);
+                }
+            }
+        }
+        let mut geometry = Geometry::new(diagram, flow, room, &values, spacing);
 
         let mut labeller = Labeller::new(diagram, &geometry, measure);
         labeller.label_values(&values);
         labeller.label_periods(true);
+        let parts: Vec<_> = anchors.iter().map(|anchors| labeller.parts_of(anchors)).collect();
         let mut outlines = Vec::new();
+        for (index, (items, _)) in parts.iter().enumerate() {
+            for item in items {
+                labeller.marked.push(item.rect);
+                if item.is_outlined {
+                    labeller.placer.avoid_area(item.rect, ARROW_COST / 2.0);
+                    outlines.push((index, item.rect));
+                }
+            }
+        }
         // A badge can go anywhere along an arrow, so those come last. The latest events are the most hemmed in.
         let mut order: Vec<usize> = (0..marks.len()).rev().collect();
-        order.sort_by_key(|index| anchors[*index].iter().any(|anchor| matches!(anchor, Anchor::Arrow(_))));
+        order.sort_by_key(|index| !parts[*index].1.is_empty());
         for index in order {
-            let (mark, anchors) = (&marks[index], &anchors[index]);
-            outlines.extend(
-                labeller.label_mark(index, mark, anchors).into_iter().map(|outline| (index, outline)),
-            );
+            let (items, arrows) = &parts[index];
+            labeller.label_mark(index, &marks[index], &anchors[index], items, arrows);
         }
         labeller.label_arrows(&anchors);
         labeller.label_periods(false);
         labeller.label_asides();
 
-        let labels = labeller.labels;
+        let Labeller { labels, labelled_breaks, .. } = labeller;
+        // A stripe without its label would be a riddle.
+        geometry.breaks.retain(|(column, _)| labelled_breaks.contains(column));
         Self { geometry, labels, anchors, outlines }
+    }
+
+    /// Whether any event, arrow or period is marked, so that the rest should recede.
+    pub fn has_marks(&self) -> bool {
+        self.anchors.iter().flatten().any(|anchor| !matches!(anchor, Anchor::Lane(_)))
+    }
+
+    /// The position in the list of a mark that outlines the event at `position`.
+    pub fn mark_at(&self, position: Pos2) -> Option<usize> {
+        let is_point = |outline: &Rect| self.geometry.flow.along(outline.size()) <= MAX_GROUP_SPREAD;
+        self.outlines
+            .iter()
+            .find(|(_, outline)| is_point(outline) && outline.shrink(3.0).contains(position))
+            .map(|(mark, _)| *mark)
     }
 
     /// The position in the list of a mark that points at an arrow.
@@ -169,6 +258,10 @@ fn square(centre: Pos2, radius: f32) -> Rect {
     Rect::from_center_size(centre, Vec2::splat(2.0 * radius))
 }
 
+fn is_left_of(label: Rect, item: Rect) -> bool {
+    label.center().x < item.center().x - 1.0
+}
+
 impl<'a> Labeller<'a> {
     fn new(diagram: &'a MessageDiagram, geometry: &'a Geometry, measure: Measure<'a>) -> Self {
         let flow = geometry.flow;
@@ -190,9 +283,18 @@ impl<'a> Labeller<'a> {
             placer.reserve(square(*position, 3.0));
         }
         for area in &geometry.periods {
-            placer.avoid_area(*area, ARROW_COST / 3.0);
+            placer.avoid_area(*area, ARROW_COST * 0.7);
         }
-        Self { diagram, geometry, measure, placer, labels: Vec::new(), described: Vec::new() }
+        Self {
+            diagram,
+            geometry,
+            measure,
+            placer,
+            labels: Vec::new(),
+            described: Vec::new(),
+            marked: Vec::new(),
+            labelled_breaks: Vec::new(),
+        }
     }
 
     /// A label that has its size, but no position yet.
@@ -209,6 +311,8 @@ impl<'a> Labeller<'a> {
             tint,
             is_violation: false,
             badge: None,
+            is_badge_last: false,
+            owner: None,
             is_crossed: false,
             leader: None,
         }
@@ -251,12 +355,15 @@ impl<'a> Labeller<'a> {
             let Some(lane) = lane.filter(|_| !values.is_empty()) else { continue };
             let text = value_text(values);
             let style = value_style(&text);
-            let label = Label { is_violation, ..self.label(text, style, Tint::Plain) };
+            let label = Label { is_violation, owner: Some(position), ..self.label(text, style, Tint::Plain) };
             let item = square(position, 7.0);
-            // Values line up beside their lane, unless that would hide several arrows.
+            // A value stays level with its event, on either side of the lane, unless that would hide several arrows.
             let mut candidates = around(item, label.rect.size(), self.outwards(lane), 2);
-            for (_, cost) in &mut candidates {
-                *cost *= if style == Style::Value { 5.0 } else { 12.0 };
+            for (rect, cost) in &mut candidates {
+                let shift = geometry.flow.along(rect.center() - position).abs();
+                let is_level = shift < geometry.flow.along(rect.size()) / 2.0;
+                *cost *= if style == Style::Value { 2.5 } else { 12.0 };
+                *cost += if is_level { shift * 0.1 } else { 2.0 * ARROW_COST };
             }
             self.place(label, &candidates, f32::INFINITY, Some(item));
         }
@@ -310,15 +417,18 @@ impl<'a> Labeller<'a> {
         }
     }
 
-    /// Places a mark's badges, and returns its outlines.
-    fn label_mark(&mut self, index: usize, mark: &Mark, anchors: &[Anchor]) -> Vec<Rect> {
+    /// What a mark points at: the items that get a badge beside them, and the arrows that get one along them.
+    fn parts_of(&self, anchors: &[Anchor]) -> (Vec<Item>, Vec<usize>) {
         let (diagram, geometry) = (self.diagram, self.geometry);
         let mut events = Vec::new();
         let mut arrows = Vec::new();
-        // Each with the side on which its badge should go, and whether it is outlined.
         let mut items: Vec<(Rect, Vec2, bool)> = Vec::new();
         for anchor in anchors {
             match *anchor {
+                // Halfway along a message that waits, a badge would seem to say that it was sent then.
+                Anchor::Arrow(arrow) if diagram.arrows[arrow].was_held => {
+                    events.push((diagram.arrows[arrow].from, geometry.arrows[arrow][0]));
+                }
                 Anchor::Arrow(arrow) => arrows.push(arrow),
                 Anchor::ArrowEnd(arrow) => {
                     let end = geometry.arrows[arrow].last().copied().unwrap_or_default();
@@ -348,10 +458,19 @@ impl<'a> Labeller<'a> {
         let groups =
             self.group(events).into_iter().map(|(lane, outline)| (outline, self.outwards(lane), true));
         items.splice(0..0, groups);
-        for (outline, ..) in items.iter().filter(|(.., is_outlined)| *is_outlined) {
-            self.placer.avoid_area(*outline, ARROW_COST / 2.0);
-        }
+        let items = items.into_iter().map(|(rect, side, is_outlined)| Item { rect, side, is_outlined });
+        (items.collect(), arrows)
+    }
 
+    fn label_mark(
+        &mut self,
+        index: usize,
+        mark: &Mark,
+        anchors: &[Anchor],
+        items: &[Item],
+        arrows: &[usize],
+    ) {
+        let (diagram, geometry) = (self.diagram, self.geometry);
         // The first badge that finds a spot carries the mark's label.
         let mut text = mark.label.clone();
         let mut fans: Vec<usize> = arrows.iter().map(|arrow| diagram.arrows[*arrow].fan).collect();
@@ -372,13 +491,27 @@ impl<'a> Labeller<'a> {
             };
             let middle = square(point_on(&geometry.arrows[members[0]], 0.5).0, 2.0);
             let candidates = self.beside_arrows(&members, label.rect.size());
-            if !self.place(label.clone(), &candidates, f32::INFINITY, None) {
-                self.place_badge(label, middle, Vec2::X);
-            }
+            let Some((rect, is_crossed)) = self.placer.place(&candidates, f32::INFINITY) else {
+                self.place_badge(label, middle, Vec2::X, true);
+                continue;
+            };
+            let distance = |is_last: bool| {
+                let centre = badge_within(rect, is_last).center();
+                members
+                    .iter()
+                    .map(|arrow| distance_to_path(&geometry.arrows[*arrow], centre))
+                    .fold(f32::INFINITY, f32::min)
+            };
+            let is_badge_last = distance(true) + BADGE_SIZE < distance(false);
+            self.labels.push(Label { rect, is_crossed, is_badge_last, ..label });
         }
-        for (item, side, _) in items.iter().take(MAX_BADGES_PER_MARK) {
-            let label = self.badge(index, text.take().unwrap_or_default());
-            self.place_badge(label, self.head_of(*item), *side);
+        for (position, item) in items.iter().enumerate().take(MAX_BADGES_PER_MARK) {
+            let is_first = position == 0 && arrows.is_empty();
+            // A part that another mark outlines too is left to that mark's badge.
+            if is_first || self.marked.iter().filter(|other| **other == item.rect).count() == 1 {
+                let label = self.badge(index, text.take().unwrap_or_default());
+                self.place_badge(label, item.rect, item.side, is_first);
+            }
         }
 
         if mark.label.is_some() {
@@ -387,36 +520,75 @@ impl<'a> Labeller<'a> {
                 _ => None,
             }));
         }
-        items.into_iter().filter(|(.., is_outlined)| *is_outlined).map(|(outline, ..)| outline).collect()
     }
 
-    /// What a badge should be next to: the start of a long item, or a single event together with its value.
-    fn head_of(&self, item: Rect) -> Rect {
-        let flow = self.geometry.flow;
-        if flow.along(item.size()) > MAX_GROUP_SPREAD {
-            return Rect::from_min_size(item.min, flow.pos(BADGE_SIZE, flow.across(item.size())).to_vec2());
+    /// Spots for a label, by how clearly its badge would belong to `item`. `own` is the item and its value.
+    fn beside_item(&self, item: Rect, own: &[Rect], size: Vec2, side: Vec2, rings: usize) -> Vec<Candidate> {
+        let mut candidates = around(item, size, side, rings);
+        for value in own.iter().filter(|value| **value != item) {
+            let both = Rect::from_x_y_ranges(item.x_range(), item.union(*value).y_range());
+            candidates.extend(around(both, size, side, 1));
+            candidates
+                .extend(around(*value, size, side, 1).into_iter().map(|(rect, cost)| (rect, cost + 2.0)));
         }
-        let is_its_value = |label: &&Label| {
-            matches!(label.style, Style::Value | Style::ShortValue)
-                && label.rect.expand(3.0).intersects(item)
-                && flow.along(label.rect.center() - item.center()).abs() < 2.0
-        };
-        let value = self.labels.iter().find(is_its_value).filter(|_| flow == Flow::Rightwards);
-        value.map_or(item, |value| item.union(value.rect))
+        let badges = self.labels.iter().filter(|label| label.badge.is_some()).map(|label| label.rect);
+        let values = self.labels.iter().filter(|label| label.owner.is_some()).map(|label| label.rect);
+        let rivals: Vec<Rect> = self
+            .marked
+            .iter()
+            .copied()
+            .chain(values)
+            .filter(|rival| !own.iter().any(|own| rival.contains_rect(*own)))
+            .collect();
+        let badges: Vec<Rect> = badges.collect();
+        for (rect, cost) in &mut candidates {
+            let badge = badge_within(*rect, is_left_of(*rect, item));
+            let gap = own.iter().map(|own| gap_between(badge, *own)).fold(f32::INFINITY, f32::min);
+            *cost += (gap - 3.0).max(0.0) * 0.3;
+            if rivals.iter().any(|rival| gap_between(badge, *rival) < gap + 5.0) {
+                *cost += ARROW_COST;
+            }
+            // A label that runs along another event's value would seem to describe it.
+            if rivals.iter().any(|rival| rival.expand2(vec2(0.0, 8.0)).intersects(*rect)) {
+                *cost += RIVAL_COST;
+            }
+            // Two badges in a row would seem to share a label.
+            if badges.iter().any(|other| other.expand2(vec2(18.0, 2.0)).intersects(*rect)) {
+                *cost += ARROW_COST;
+            }
+        }
+        candidates
     }
 
-    /// If there is no room for the label near its item, the badge is placed alone.
-    fn place_badge(&mut self, label: Label, item: Rect, side: Vec2) {
-        // Where time runs downwards, events are so close together that a label further away would seem to be another's.
-        let (rings, max_cost) = self.geometry.flow.pick((5, f32::INFINITY), (1, 1.8 * ARROW_COST));
+    /// If there is no room for the label near its item, the badge is placed alone. One that is not needed must touch its item.
+    fn place_badge(&mut self, label: Label, item: Rect, side: Vec2, is_needed: bool) {
+        let flow = self.geometry.flow;
         let Some(mark) = label.badge else { return };
-        let candidates = around(item, label.rect.size(), side, rings);
-        if label.text.is_empty() || !self.place(label, &candidates, max_cost, Some(item)) {
-            let mut candidates = around(item, Vec2::splat(BADGE_SIZE), side, 8);
-            for (_, cost) in &mut candidates {
-                *cost *= 3.0;
-            }
-            self.place(self.badge(mark, String::new()), &candidates, f32::INFINITY, Some(item));
+        let mut own = vec![item];
+        if flow.along(item.size()) > MAX_GROUP_SPREAD {
+            own[0] = Rect::from_min_size(item.min, flow.pos(BADGE_SIZE, flow.across(item.size())).to_vec2());
+        } else if item.size().max_elem() <= 2.0 * OUTLINE_RADIUS + 1.0 {
+            let values =
+                self.labels.iter().filter(|label| label.owner.is_some_and(|owner| item.contains(owner)));
+            own.extend(values.map(|value| value.rect));
+        }
+        let item = own[0];
+
+        // Where time runs downwards, events are so close together that a label further away would seem to be another's.
+        let with_text =
+            (!label.text.is_empty()).then_some(flow.pick((5, f32::INFINITY), (1, 2.5 * ARROW_COST)));
+        let alone = if is_needed { (8, f32::INFINITY) } else { (1, 1.6 * ARROW_COST) };
+        let attempts = with_text.map(|limits| (label, limits)).into_iter();
+        for (label, (rings, max_cost)) in attempts.chain([(self.badge(mark, String::new()), alone)]) {
+            let candidates = self.beside_item(item, &own, label.rect.size(), side, rings);
+            let Some((rect, is_crossed)) = self.placer.place(&candidates, max_cost) else { continue };
+            let mut label = Label { rect, is_crossed, is_badge_last: is_left_of(rect, item), ..label };
+            let badge = label.badge_rect();
+            let is_adjacent = own.iter().any(|own| gap_between(badge, *own) <= MAX_BADGE_DISTANCE);
+            label.leader = (!is_adjacent).then(|| nearest_point(item, badge.center()));
+            self.placer.avoid_area(rect.expand2(vec2(18.0, 0.0)), RIVAL_COST);
+            self.labels.push(label);
+            return;
         }
     }
 
@@ -489,7 +661,16 @@ impl<'a> Labeller<'a> {
 
         for fan in fans {
             let label = self.label(arrow_text(&arrows[fan]), Style::Label, arrows[fan].tint);
-            let candidates = self.beside_arrows(&members(fan).collect::<Vec<_>>(), label.rect.size());
+            // The label goes with the arrows of the fan that matter most.
+            let rank = |arrow: &usize| {
+                (
+                    anchors.iter().any(|anchors| is_arrow_among(anchors, *arrow)),
+                    !arrows[*arrow].fate.is_lost(),
+                )
+            };
+            let best = members(fan).map(|arrow| rank(&arrow)).max();
+            let chosen: Vec<usize> = members(fan).filter(|arrow| Some(rank(arrow)) == best).collect();
+            let candidates = self.beside_arrows(&chosen, label.rect.size());
             self.place(label, &candidates, 2.6 * ARROW_COST, None);
         }
     }
@@ -525,6 +706,7 @@ impl<'a> Labeller<'a> {
                     .map(|(centre, cost)| (Rect::from_center_size(centre, size), cost))
                     .collect();
                 if self.place(label, &candidates, 2.0 * ARROW_COST, None) {
+                    self.labelled_breaks.push(*column);
                     break;
                 }
             }

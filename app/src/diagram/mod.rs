@@ -112,7 +112,7 @@ impl DiagramView {
         scroll.auto_shrink(false).animated(false).show(&mut inside, |ui| {
             self.body(ui, playback, marks, selection, &mut actions);
         });
-        self.footer(&ui, footer, flow);
+        self.footer(&ui, footer, flow, marks);
         actions
     }
 
@@ -325,12 +325,17 @@ impl DiagramView {
         }
     }
 
-    fn footer(&mut self, ui: &Ui, area: Rect, flow: Flow) {
+    fn footer(&mut self, ui: &Ui, area: Rect, flow: Flow, marks: &[Mark]) {
         let diagram = self.live.diagram();
         let has_link = !is_export(ui.ctx());
         let room = area.width() - if has_link { LINK_WIDTH } else { 0.0 } - 4.0;
-        let key = if self.shaded.is_some_and(|event| diagram.point_index(event).is_some()) {
-            "Blue is the event's past and purple its future, by the arrows drawn."
+        let shaded = self.shaded.filter(|event| diagram.point_index(*event).is_some()).map(|event| {
+            let mark = marks.iter().find(|mark| mark.target.events.contains(&event));
+            let name = mark.map_or_else(|| "the event".to_owned(), |mark| mark.letter().to_string());
+            format!("Blue is the past of {name} and purple its future, by the arrows drawn.")
+        });
+        let key = if let Some(key) = &shaded {
+            key.as_str()
         } else if self
             .setting
             .as_ref()

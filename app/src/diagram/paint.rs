@@ -18,6 +18,8 @@ use crate::within::nearest_point;
 
 const ARROW_WIDTH: f32 = 1.4;
 const MARKED_ARROW_WIDTH: f32 = 2.6;
+/// How much of its colour, out of 256, an arrow keeps if the marks are about something else.
+const FADED_WEIGHT: u16 = 150;
 const DOT_RADIUS: f32 = 3.5;
 /// The series colours of clients and of values, in an order that keeps the first few far apart.
 const DISTINCT_SERIES: [usize; 6] = [1, 4, 2, 3, 0, 5];
@@ -94,7 +96,7 @@ impl Picture<'_> {
             (&cone.past, self.palette().act, 0.0, 7.0),
         ];
         for (columns, colour, edge, overhang) in sides {
-            let fill = self.wash(colour, if self.palette().dark { 44 } else { 32 });
+            let fill = self.wash(colour, if self.palette().dark { 30 } else { 24 });
             let reach = |lane: usize| columns[lane].map(|column| geometry.columns[column] + overhang);
             let quad = |(near, from): (f32, f32), (far, to): (f32, f32)| {
                 let corners =
@@ -116,21 +118,22 @@ impl Picture<'_> {
     pub fn lanes_and_periods(&self) {
         let (painter, palette, geometry) = (self.ui.painter(), self.palette(), &self.layout.geometry);
         for (_, area) in &geometry.breaks {
-            painter.rect_filled(area.translate(self.offset), 5.0, palette.soft.gamma_multiply(0.09));
+            painter.rect_filled(area.translate(self.offset), 5.0, palette.soft.gamma_multiply(0.06));
         }
         for lane in &geometry.lanes {
             let line = [self.pos(0.0, *lane), self.pos(geometry.flow.along(geometry.size), *lane)];
             painter.line_segment(line, Stroke::new(1.2, self.wash(palette.link, 190)));
         }
 
+        let (operation_weight, fault_weight) = if self.layout.has_marks() { (60, 110) } else { (95, 170) };
         for (period, area) in self.diagram.periods.iter().zip(&geometry.periods) {
             let (area, colour) = (area.translate(self.offset), tint_colour(palette, period.tint));
             let (radius, fill, edge) = match period.kind {
-                PeriodKind::Operation => (4.0, self.wash(colour, 95), Color32::TRANSPARENT),
+                PeriodKind::Operation => (4.0, self.wash(colour, operation_weight), Color32::TRANSPARENT),
                 PeriodKind::Bar => (4.0, self.wash(colour, 36), self.wash(colour, 170)),
                 PeriodKind::Down | PeriodKind::Paused => (5.0, self.wash(palette.down, 36), palette.down),
                 PeriodKind::Partition => (9.0, self.wash(palette.down, 50), Color32::TRANSPARENT),
-                PeriodKind::Fault => (1.5, self.wash(palette.candidate, 170), Color32::TRANSPARENT),
+                PeriodKind::Fault => (1.5, self.wash(palette.candidate, fault_weight), Color32::TRANSPARENT),
             };
             painter.rect(area, radius, fill, Stroke::new(1.0, edge), StrokeKind::Inside);
         }
@@ -140,7 +143,7 @@ impl Picture<'_> {
         let geometry = &self.layout.geometry;
         for (mark, outline) in &self.layout.outlines {
             let colour = marks::colour(self.ui, self.marks[*mark].index);
-            let stroke = Stroke::new(if self.is_lit(*mark) { 2.5 } else { 1.4 }, colour);
+            let stroke = Stroke::new(if self.is_lit(*mark) { 2.8 } else { 1.8 }, colour);
             let outline = outline.translate(self.offset);
             self.ui.painter().rect(outline, 9.0, colour.gamma_multiply(0.04), stroke, StrokeKind::Middle);
         }
@@ -162,8 +165,11 @@ impl Picture<'_> {
 
     pub fn arrows(&self, selection: &Selection, hovered: Option<usize>) {
         let palette = self.palette();
-        for (index, (arrow, path)) in self.diagram.arrows.iter().zip(&self.layout.geometry.arrows).enumerate()
-        {
+        let has_marks = self.layout.has_marks();
+        let mut arrows: Vec<_> =
+            self.diagram.arrows.iter().zip(&self.layout.geometry.arrows).enumerate().collect();
+        arrows.sort_by_key(|(index, _)| self.layout.mark_of_arrow(*index).is_some());
+        for (index, (arrow, path)) in arrows {
             if !self.ui.is_rect_visible(Rect::from_points(path).translate(self.offset).expand(8.0)) {
                 continue;
             }
@@ -172,15 +178,16 @@ impl Picture<'_> {
                 || *selection == Selection::Message(arrow.message);
             let is_bold = is_picked || hovered == Some(index) || self.layout.mark_of_arrow(index).is_some();
             let colour = if is_picked { palette.act } else { tint_colour(palette, arrow.tint) };
-            self.arrow(
-                arrow,
-                path,
-                Stroke::new(if is_bold { MARKED_ARROW_WIDTH } else { ARROW_WIDTH }, colour),
-            );
+            let causes_mark = path.last().is_some_and(|end| self.layout.mark_at(*end).is_some());
+            let is_faded = has_marks && !is_bold && !causes_mark;
+            let colour = if is_faded { self.wash(colour, FADED_WEIGHT) } else { colour };
+            let stroke = Stroke::new(if is_bold { MARKED_ARROW_WIDTH } else { ARROW_WIDTH }, colour);
+            let cross = if is_faded { Stroke::new(1.6, colour) } else { Stroke::new(2.2, palette.text) };
+            self.arrow(arrow, path, stroke, cross);
         }
     }
 
-    fn arrow(&self, arrow: &Arrow, path: &[Pos2], stroke: Stroke) {
+    fn arrow(&self, arrow: &Arrow, path: &[Pos2], stroke: Stroke, cross: Stroke) {
         let (painter, flow) = (self.ui.painter(), self.layout.geometry.flow);
         let (end, direction) = point_on(path, self.progress(arrow));
         let is_before_end = |corner: &&Pos2| flow.along(end - **corner) > 0.0;
@@ -218,7 +225,7 @@ impl Picture<'_> {
                 line.push(end - direction * 5.0);
                 painter.line(line, stroke);
                 for arm in [vec2(5.0, 5.0), vec2(5.0, -5.0)] {
-                    painter.line_segment([end - arm, end + arm], Stroke::new(2.2, self.palette().text));
+                    painter.line_segment([end - arm, end + arm], cross);
                 }
             }
         }
@@ -250,7 +257,12 @@ impl Picture<'_> {
         let visible = self.ui.clip_rect().expand(0.5);
         let is_visible = |label: &&Label| visible.contains_rect(label.rect.translate(self.offset));
         for label in self.layout.labels.iter().filter(is_visible) {
-            if let Some(item) = label.leader {
+            if let Some((item, mark)) = label.leader.zip(label.badge) {
+                let line = [item + self.offset, label.badge_rect().center() + self.offset];
+                self.ui
+                    .painter()
+                    .line_segment(line, Stroke::new(1.4, marks::colour(self.ui, self.marks[mark].index)));
+            } else if let Some(item) = label.leader {
                 let line = [item + self.offset, nearest_point(label.rect, item) + self.offset];
                 self.ui.painter().add(Shape::dashed_line(
                     &line,
@@ -268,16 +280,23 @@ impl Picture<'_> {
     fn label(&self, index: usize, label: &Label, actions: &mut Vec<UiAction>) {
         let (painter, palette) = (self.ui.painter(), self.palette());
         let rect = label.rect.translate(self.offset);
+        let value_mark = label.owner.and_then(|owner| self.layout.mark_at(owner));
+        let value_colour =
+            if value_mark.is_none() && self.layout.has_marks() { palette.soft } else { palette.text };
         let mut colour = match label.style {
-            Style::Value => palette.text,
+            Style::Value => value_colour,
             _ if label.is_violation => palette.broken,
-            Style::ShortValue => palette.text,
+            Style::ShortValue => value_colour,
             _ => tint_colour(palette, label.tint),
         };
         let mut left = rect.left();
         if label.style == Style::Value {
-            let edge = if label.is_violation { palette.broken } else { palette.link };
-            painter.rect(rect, 5.0, palette.panel, Stroke::new(1.0, edge), StrokeKind::Inside);
+            let edge = match value_mark {
+                _ if label.is_violation => Stroke::new(1.6, palette.broken),
+                Some(mark) => Stroke::new(1.6, marks::colour(self.ui, self.marks[mark].index)),
+                None => Stroke::new(1.0, palette.link),
+            };
+            painter.rect(rect, 5.0, palette.panel, edge, StrokeKind::Inside);
             left += VALUE_PADDING.x;
         } else if label.is_crossed {
             painter.rect_filled(rect.expand2(vec2(1.5, 0.0)), 4.0, palette.canvas.gamma_multiply(0.88));
@@ -288,14 +307,16 @@ impl Picture<'_> {
             if self.ui.rect_contains_pointer(rect) {
                 marks::light(self.ui.ctx(), mark.index);
             }
-            let centre = rect.left_center() + vec2(BADGE_SIZE / 2.0, 0.0);
+            let centre = label.badge_rect().center() + self.offset;
             if marks::badge(self.ui, centre, mark, index).clicked() {
                 actions.extend(mark.moment.map(UiAction::Seek));
             }
             if label.tint == Tint::Plain || self.is_lit(position) {
                 colour = marks::colour(self.ui, mark.index);
             }
-            left += BADGE_SIZE + BADGE_GAP;
+            if !label.is_badge_last {
+                left += BADGE_SIZE + BADGE_GAP;
+            }
         }
 
         let text = galley(self.ui, &label.text, label.style, label.wrap_width);

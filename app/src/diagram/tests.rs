@@ -70,6 +70,11 @@ fn no_label_overlaps_or_is_clipped_and_every_mark_has_a_badge_in_any_lab() {
             assert_eq!(layout.geometry.flow.across(bounds.size()), layout.geometry.flow.across(room), "{id}");
             for (index, label) in layout.labels.iter().enumerate() {
                 assert!(bounds.contains_rect(label.rect), "{id}: {label:?}");
+                if let Some(mark) = label.badge.filter(|_| label.leader.is_none())
+                    && let Some((_, outline)) = layout.outlines.iter().find(|(owner, _)| *owner == mark)
+                {
+                    assert!(outline.expand(8.0).intersects(label.badge_rect()), "{id}: {label:?} is adrift");
+                }
                 assert!(
                     !layout.labels[..index].iter().any(|other| other.rect.intersects(label.rect)),
                     "{id}: {label:?}"

@@ -1,6 +1,6 @@
 //! Parses a `scene:` line.
 
-use run::diagram::{BarSpec, Colouring, DiagramSpec};
+use run::diagram::{BarSpec, Colouring, DetailSpec, DiagramSpec};
 use run::scene::{Figure, FigureContent, PanelSpec};
 use sim::ActorId;
 
@@ -135,6 +135,10 @@ impl FigureLine {
             (FigureContent::Messages(spec), "facts") => spec.facts.extend(list()),
             (FigureContent::Messages(spec), "value") => spec.value = Some(value.to_owned()),
             (FigureContent::Messages(spec), "bar") => spec.bars.push(parse_bar(value)?),
+            (FigureContent::Messages(spec), "detail") => {
+                let (noun, name) = value.split_once(':').unwrap_or((value, value));
+                spec.detail = Some(DetailSpec { noun: noun.replace('_', " "), name: name.to_owned() });
+            }
             (FigureContent::Messages(spec), "colour" | "color") => {
                 spec.colouring = match value {
                     "origin" => Colouring::Origin,

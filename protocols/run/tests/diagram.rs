@@ -1,7 +1,7 @@
 //! Tests that a message diagram tells the truth about its run.
 
 use run::diagram::{
-    BarSpec, Colouring, DiagramSpec, HiddenReason, LiveDiagram, MessageDiagram, PeriodKind, Tint,
+    BarSpec, Colouring, DetailSpec, DiagramSpec, HiddenReason, LiveDiagram, MessageDiagram, PeriodKind, Tint,
 };
 use run::scene::{Mark, Target};
 use run::{Playback, Run};
@@ -230,6 +230,41 @@ fn a_diagram_that_grew_equals_one_made_at_once() {
         live.update(&playback, &spec, &[], false);
     }
     assert_eq!(*live.diagram(), MessageDiagram::of(&playback, &spec, &[]));
+}
+
+#[test]
+fn a_partition_is_a_band_only_between_lanes_that_it_separates() {
+    let commands = ["50ms partition c1 | n1", "60ms put c1 tue=Raj"];
+    let playback = playback("lock", "load=off latency_min=20ms latency_max=20ms", &commands, 300);
+    let faults = |actors: &str, marks: &[Mark]| -> Vec<PeriodKind> {
+        let periods = MessageDiagram::of(&playback, &lanes(actors), marks).periods;
+        periods.iter().map(|period| period.kind).filter(|kind| *kind != PeriodKind::Operation).collect()
+    };
+    assert_eq!(faults("c1 n1", &[]), [PeriodKind::Partition]);
+    assert_eq!(faults("c1 n2 n1", &[]), [PeriodKind::Fault]);
+
+    let request = MessageDiagram::of(&playback, &lanes("c1 n2"), &[]).arrows[0].sent_by;
+    let marks = [mark(Target { events: vec![request], ..Target::default() })];
+    assert_eq!(faults("c1 n1", &marks), [PeriodKind::Partition]);
+    let without_losses = DiagramSpec { only: vec!["lock".into()], ..lanes("c1 n1") };
+    let periods = MessageDiagram::of(&playback, &without_losses, &marks).periods;
+    assert!(periods.iter().all(|period| period.kind == PeriodKind::Operation), "{periods:?}");
+}
+
+#[test]
+fn a_marked_event_shows_its_unchanged_value_and_a_label_its_detail() {
+    let playback = late_write();
+    let detail = Some(DetailSpec { noun: "ID".into(), name: "number".into() });
+    let spec = DiagramSpec { value: Some("list".into()), detail, ..lanes("c2 n1") };
+    let plain = MessageDiagram::of(&playback, &spec, &[]);
+    let read =
+        plain.arrows.iter().find(|arrow| arrow.label.starts_with("read (ID ")).unwrap().ended_by.unwrap();
+    let values = |diagram: &MessageDiagram| diagram.points[diagram.point_index(read).unwrap()].values.clone();
+    assert!(values(&plain).is_empty());
+
+    let marked =
+        MessageDiagram::of(&playback, &spec, &[mark(Target { events: vec![read], ..Target::default() })]);
+    assert_eq!(values(&marked), ["nothing"]);
 }
 
 #[test]

@@ -292,7 +292,7 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
     let mut coloured_values = Vec::new();
     let mut arrows: Vec<Arrow> = Vec::new();
     for message in messages {
-        let label = match message.contents.filter(|contents| !contents.label.is_empty()) {
+        let mut label = match message.contents.filter(|contents| !contents.label.is_empty()) {
             Some(contents) => contents
                 .body
                 .as_deref()
@@ -302,6 +302,11 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
                 source.trace.names().title(NameKind::Message, kind_of(source, &message.record)).into_owned()
             }
         };
+        if let Some((detail, value)) = source.spec.detail.as_ref().zip(source.replay.details.get(&message.id))
+            && !label.split(|letter: char| !letter.is_alphanumeric()).any(|word| word == value)
+        {
+            label = format!("{label} ({} {})", detail.noun, shorten::to_fit(value, MAX_LABEL_CHARS));
+        }
         let is_held = || flights.iter().any(|flight| flight.id == message.id && flight.held);
         let mut arrow = Arrow {
             message: message.id,

@@ -13,7 +13,7 @@ mod spec;
 mod tally;
 
 pub use live::LiveDiagram;
-pub use spec::{BarSpec, Colouring, DiagramSpec};
+pub use spec::{BarSpec, Colouring, DetailSpec, DiagramSpec};
 pub use tally::{HiddenReason, Tally};
 
 use sim::ids::{ActorId, EventId, MessageId};
@@ -61,7 +61,7 @@ pub struct Point {
     /// A loss or a command has no lane.
     pub lane: Option<usize>,
     pub column: usize,
-    /// The chosen values that the event changed.
+    /// The chosen values that the event changed. A marked event also has those that it left unchanged.
     pub values: Vec<String>,
     /// What happened, in a few words, if the arrows do not say.
     pub note: Option<String>,
@@ -118,7 +118,7 @@ pub enum PeriodKind {
     Bar,
     Down,
     Paused,
-    /// A partition between this lane and the next.
+    /// A partition that separates this lane and all before it from all the others.
     Partition,
     /// Any other fault of the lane's actor or of its links.
     Fault,

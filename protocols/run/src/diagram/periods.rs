@@ -5,11 +5,11 @@ use std::ops::Range;
 use sim::command::Command;
 use sim::ids::{ActorId, EventId};
 use sim::names::NameKind;
-use sim::timeline_data::{TimelineActorState, Value};
+use sim::timeline_data::{MessageOutcome, TimelineActorState, Value};
 use sim::trace::FactRecord;
 
 use super::replay::FaultPeriod;
-use super::{BarSpec, Colouring, MessageDiagram, Period, PeriodKind, Source, Tint};
+use super::{Arrow, BarSpec, Colouring, MessageDiagram, Period, PeriodKind, Source, Tint};
 
 /// How many of the latest operations are considered.
 const MAX_OPERATIONS: usize = 200;
@@ -26,7 +26,7 @@ pub(super) fn add(source: &Source<'_>, events: &Range<EventId>, diagram: &mut Me
         periods.extend(bars(source, diagram, bar));
     }
     for fault in &source.replay.faults {
-        periods.extend(fault_periods(diagram, fault));
+        periods.extend(fault_periods(source, diagram, fault));
     }
 
     let is_marked = |event: EventId| source.marked_events().any(|marked| marked == event);
@@ -144,7 +144,7 @@ fn bars(source: &Source<'_>, diagram: &MessageDiagram, bar: &BarSpec) -> Vec<Per
     periods
 }
 
-fn fault_periods(diagram: &MessageDiagram, period: &FaultPeriod) -> Vec<Period> {
+fn fault_periods(source: &Source<'_>, diagram: &MessageDiagram, period: &FaultPeriod) -> Vec<Period> {
     let FaultPeriod { fault, start, end } = period;
     let at = |kind, lane, label| Period { kind, lane, start: *start, end: *end, label, tint: Tint::Plain };
     if !matches!(fault.mend, Command::Mend(_)) {
@@ -156,17 +156,46 @@ fn fault_periods(diagram: &MessageDiagram, period: &FaultPeriod) -> Vec<Period> 
         return lane.map(|lane| at(PeriodKind::Fault, lane, fault.text.clone())).into_iter().collect();
     }
 
-    let side_of = |actor: ActorId| fault.sides.iter().position(|side| side.contains(&actor));
-    let sides: Vec<(usize, usize)> = diagram
-        .lanes
-        .iter()
-        .enumerate()
-        .filter_map(|(index, lane)| Some((index, side_of(lane.actor)?)))
-        .collect();
+    let side_of = |lane: usize| fault.sides.iter().position(|side| side.contains(&diagram.lanes[lane].actor));
+    let is_in_force = |event: EventId| *start <= Some(event) && end.is_none_or(|end| event < end);
+    let has_blocked = |arrow: &Arrow| {
+        arrow.fate == MessageOutcome::LostToPartition
+            && side_of(arrow.from).zip(side_of(arrow.to)).is_some_and(|(from, to)| from != to)
+            && (is_in_force(arrow.sent_by) || arrow.ended_by.is_some_and(is_in_force))
+    };
+    // Beside marks, a partition that explains nothing would only distract.
+    let is_marked = source.marked_events().any(|event| [*start, *end].contains(&Some(event)));
+    let has_marks = source.marked_events().next().is_some() && !source.shows_all;
+    if has_marks && !is_marked && !diagram.arrows.iter().any(has_blocked) {
+        return Vec::new();
+    }
+
+    // A band between two lanes claims that nothing gets from one side of it to the other.
+    let count = diagram.lanes.len();
+    let separates = |border: usize| {
+        let are_apart = |near, far| side_of(near).zip(side_of(far)).is_some_and(|(near, far)| near != far);
+        let gets_across = |arrow: &Arrow| {
+            arrow.fate == MessageOutcome::Delivered
+                && (arrow.from <= border) != (arrow.to <= border)
+                && arrow.ended_by > *start
+                && end.is_none_or(|end| arrow.sent_by < end)
+        };
+        !fault.one_way
+            && (0..=border).all(|near| (border + 1..count).all(|far| are_apart(near, far)))
+            && !diagram.arrows.iter().any(gets_across)
+    };
+    let sides: Vec<(usize, usize)> = (0..count).filter_map(|lane| Some((lane, side_of(lane)?))).collect();
     let borders: Vec<usize> =
         sides.windows(2).filter(|pair| pair[0].1 != pair[1].1).map(|pair| pair[0].0).collect();
-    // A single line tells the whole truth only if it has every lane on its proper side.
-    let is_plain = borders.len() == 1 && sides.len() == diagram.lanes.len() && !fault.one_way;
-    let label = if is_plain { "partition".to_owned() } else { format!("partition {}", fault.text) };
-    borders.into_iter().map(|lane| at(PeriodKind::Partition, lane, label.clone())).collect()
+    if borders.iter().copied().all(separates) {
+        return borders
+            .into_iter()
+            .map(|lane| at(PeriodKind::Partition, lane, "partition".to_owned()))
+            .collect();
+    }
+    // Otherwise it is drawn as a fault of an actor on its smallest side.
+    let smallest = sides.iter().min_by_key(|(_, side)| fault.sides[*side].len());
+    Vec::from_iter(
+        smallest.map(|(lane, _)| at(PeriodKind::Fault, *lane, format!("partition {}", fault.text))),
+    )
 }

@@ -92,10 +92,19 @@ pub(super) fn add(
     events.extend(annotated.take(MAX_ANNOTATED_EVENTS).copied());
     note_operations(source, diagram, &arrow_ends, &mut annotations);
 
+    let is_marked_itself = |event: EventId| {
+        let sends = |message| trace.story.arrow(message).is_some_and(|arrow| arrow.sent_by == event);
+        let mut marks = source.marks.iter().filter(|target| target.events.contains(&event));
+        marks.any(|target| !target.messages.iter().copied().any(sends))
+    };
     let mut points = Vec::new();
     for event in events.iter().copied() {
         let Some(record) = trace.event(event) else { continue };
-        let Annotation { values, mut note } = annotations.remove(&event).unwrap_or_default();
+        let Annotation { mut values, mut note } = annotations.remove(&event).unwrap_or_default();
+        // That a marked event changed nothing is often the point.
+        if let Some(actor) = record.actor.filter(|_| values.is_empty() && is_marked_itself(event)) {
+            values = source.replay.values_after(actor, event);
+        }
         let is_edge = diagram.periods.iter().any(|period| [period.start, period.end].contains(&Some(event)));
         if let (EventKind::Command(index), false) = (record.kind, is_edge) {
             note = trace.story.marks.get(index as usize).map(|command| command.describe(trace.names()));
@@ -192,12 +201,12 @@ fn assign_columns(
     for point in points {
         let shares_column = columns.last().is_some_and(|column| {
             let ends_here = diagram.arrows.iter().find(|arrow| arrow.ended_by == Some(point.event));
-            point.at.since(column_time) <= SIMULTANEOUS
+            let occupant = point.lane.and_then(|lane| occupants.get(&lane));
+            let delay = point.at.since(column_time);
+            (delay <= SIMULTANEOUS
+                || (delay < min_break && occupant.is_some_and(|earlier| continues(point, *earlier))))
                 && is_command(point.event) == is_command(column.first_event)
-                && point
-                    .lane
-                    .and_then(|lane| occupants.get(&lane))
-                    .is_none_or(|occupant| continues(point, *occupant) || converges(point, *occupant))
+                && occupant.is_none_or(|occupant| continues(point, *occupant) || converges(point, *occupant))
                 && ends_here.is_none_or(|arrow| arrow.sent_by < column.first_event)
         });
         if !shares_column {

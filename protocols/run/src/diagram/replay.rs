@@ -25,6 +25,9 @@ pub(super) struct Observer {
     /// The name of the subject or field that colours the arrows, and each message's value for it.
     colour_name: Option<String>,
     pub colours: SortedMap<MessageId, String>,
+    /// The name of the subject or field that is added to the labels, and each message's value for it.
+    detail_name: Option<String>,
+    pub details: SortedMap<MessageId, String>,
     pub held: SortedSet<MessageId>,
     pub faults: Vec<FaultPeriod>,
     fields: Vec<String>,
@@ -32,6 +35,8 @@ pub(super) struct Observer {
     pub first_values: SortedMap<ActorId, Vec<String>>,
     values: SortedMap<ActorId, Vec<String>>,
     pub changes: Vec<(EventId, String)>,
+    /// All the chosen fields of an actor, after each event that changed any.
+    history: Vec<(EventId, ActorId, Vec<String>)>,
     /// The IDs of all fields that have been seen.
     known_fields: SortedSet<&'static str>,
 }
@@ -62,12 +67,15 @@ impl Observer {
                 _ => None,
             },
             colours: SortedMap::new(),
+            detail_name: spec.detail.as_ref().map(|detail| detail.name.clone()),
+            details: SortedMap::new(),
             held: SortedSet::new(),
             faults: Vec::new(),
             fields: fields.collect(),
             first_values: SortedMap::new(),
             values: SortedMap::new(),
             changes: Vec::new(),
+            history: Vec::new(),
             known_fields: SortedSet::new(),
         };
 
@@ -130,22 +138,29 @@ impl Observer {
 
     fn observe_messages(&mut self, messages: Vec<MessageContents>) {
         for message in messages {
-            if let Some(name) = &self.colour_name {
-                let field = || {
-                    let body = sim::debug::read(
-                        self.replay.simulation.as_ref(),
-                        Root::Message(message.id),
-                        &[],
-                        None,
-                    )?;
-                    find_field(&body, &[Key::Field(name.as_str().into()), Key::text(name)])
-                        .map(Tree::to_string)
-                };
-                let colour = values_named(&message.subjects, name, "0").next().or_else(field);
-                self.colours.extend(colour.map(|colour| (message.id, colour)));
-            }
+            let value = |name: &Option<String>| Some((message.id, self.value_in(&message, name.as_ref()?)?));
+            let (colour, detail) = (value(&self.colour_name), value(&self.detail_name));
+            self.colours.extend(colour);
+            self.details.extend(detail);
             self.contents.insert(message.id, message);
         }
+    }
+
+    /// The value that a message in flight has under `name`, as a subject or else as a field.
+    fn value_in(&self, message: &MessageContents, name: &str) -> Option<String> {
+        values_named(&message.subjects, name, "0").next().or_else(|| {
+            let body =
+                sim::debug::read(self.replay.simulation.as_ref(), Root::Message(message.id), &[], None)?;
+            find_field(&body, &[Key::Field(name.into()), Key::text(name)]).map(Tree::to_string)
+        })
+    }
+
+    /// The chosen fields that `actor` has after `event`.
+    pub fn values_after(&self, actor: ActorId, event: EventId) -> Vec<String> {
+        let latest =
+            self.history.iter().rfind(|(changed_by, owner, _)| *owner == actor && *changed_by <= event);
+        let values = latest.map(|(.., values)| values).or_else(|| self.first_values.get(&actor));
+        values.into_iter().flatten().filter(|value| !value.is_empty()).cloned().collect()
     }
 
     fn observe_faults(&mut self, event: Option<EventId>) {
@@ -184,6 +199,9 @@ impl Observer {
                 self.changes.push((event, value.clone()));
             }
         }
+        if *previous != values {
+            self.history.push((event, actor, values.clone()));
+        }
         *previous = values;
     }
 
@@ -215,7 +233,8 @@ impl Observer {
         }
         let subjects = source.spec.subjects.iter().map(|(name, value)| (name, value.as_str()));
         let colour = self.colour_name.as_ref().filter(|_| self.colours.is_empty()).map(|name| (name, "0"));
-        for (name, value) in subjects.chain(colour) {
+        let detail = self.detail_name.as_ref().filter(|_| self.details.is_empty()).map(|name| (name, "0"));
+        for (name, value) in subjects.chain(colour).chain(detail) {
             let has_it =
                 |message: &MessageContents| values_named(&message.subjects, name, value).next().is_some();
             if !self.contents.values().any(has_it) {

@@ -26,6 +26,7 @@ pub struct DiagramSpec {
     pub facts: Vec<String>,
     pub bars: Vec<BarSpec>,
     pub colouring: Colouring,
+    pub detail: Option<DetailSpec>,
     /// Whether to keep only what the marks need: their causal past, the losses, and what the marked events send.
     pub is_limited_to_marks: bool,
     /// The event whose past and future are shaded until the learner picks another.
@@ -41,6 +42,15 @@ pub struct BarSpec {
     pub start: String,
     /// The IDs of the facts that end it.
     pub ends: Vec<String>,
+}
+
+/// A value to add to the label of each message that has it, as in “Accept bike (ballot 1)”.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DetailSpec {
+    /// What the label calls it.
+    pub noun: String,
+    /// The name of a subject, or else of a field of the message.
+    pub name: String,
 }
 
 /// What an arrow's colour stands for.
