@@ -112,7 +112,8 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
     let mut dimensions = measure_grid(pen, grid, rect.width());
     let (width, needed) = (rect.width() - dimensions.row_heading_width - 1.5, dimensions.column_width);
     let bands = column_bands(grid, ((width / needed) as usize).max(1));
-    let max_width = needed.max(56.0) * if grid.focused_column.is_some() { 1.25 } else { 2.0 };
+    let max_width = needed.max(56.0)
+        * if grid.focused_column.is_some() || !dimensions.column_shares.is_empty() { 1.25 } else { 2.0 };
     dimensions.column_width = (width / bands[0].len().max(1) as f32).min(max_width).floor();
     let size = vec2(rect.width(), (rect.height() + BAND_GAP) / bands.len() as f32 - BAND_GAP);
     let mut top = rect.top();

@@ -21,11 +21,13 @@ pub(super) struct PlacedMark {
     pub label: Option<Rect>,
 }
 
-/// Places the marks that point at any of `items`, within `bounds` and clear of `obstacles` if possible. `label_width` measures text.
+/// Places the marks that point at any of `items`, within `bounds` and clear of `obstacles` if possible. A badge that finds no room
+/// goes on its outline, clear of `texts`. `label_width` measures text.
 pub(super) fn place_marks(
     marks: &[Mark],
     items: &[(Rect, DiagramItem)],
     obstacles: &[Rect],
+    texts: &[Rect],
     bounds: Rect,
     label_width: &mut dyn FnMut(&str) -> f32,
 ) -> Vec<PlacedMark> {
@@ -48,12 +50,16 @@ pub(super) fn place_marks(
         let free = candidates.find(|(place, _)| {
             bounds.contains_rect(*place) && !taken.iter().any(|other| other.intersects(*place))
         });
-        // An item's corner has no text.
-        let corner = Rect::from_center_size(
-            nearest_point(bounds.shrink(BADGE_SIZE / 2.0), first.left_top()),
-            Vec2::splat(BADGE_SIZE),
-        );
-        let (place, is_badge_last) = free.unwrap_or((corner, false));
+        // The middle of an edge belongs to one row, whereas a corner lies between two. But a corner never has text.
+        let badge_at = |point| {
+            Rect::from_center_size(
+                nearest_point(bounds.shrink(BADGE_SIZE / 2.0), point),
+                Vec2::splat(BADGE_SIZE),
+            )
+        };
+        let mut edges = [first.left_center(), first.right_center()].into_iter().map(badge_at);
+        let edge = edges.find(|place| !texts.iter().any(|text| text.intersects(*place)));
+        let (place, is_badge_last) = free.unwrap_or((edge.unwrap_or(badge_at(first.left_top())), false));
         taken.push(place.expand(2.0));
 
         let (badge_x, label) = match is_badge_last {
@@ -135,7 +141,7 @@ mod tests {
         let obstacles = Vec::from_iter(items.iter().map(|(rect, _)| *rect));
         let bounds = Rect::from_min_size(Pos2::ZERO, vec2(130.0, 100.0));
         let place = |width: f32| {
-            place_marks(&[mark("tea"), mark("book")], &items, &obstacles, bounds, &mut |_| width)
+            place_marks(&[mark("tea"), mark("book")], &items, &obstacles, &[], bounds, &mut |_| width)
         };
 
         let placed = place(40.0);

@@ -62,10 +62,13 @@ struct Figure {
     /// The height that the panel would like at this width, or `None` if it fills any height.
     natural_height: Option<f32>,
     zoom: f32,
+    is_table: bool,
     layer: CachedShapeLayer,
     items: Vec<(Rect, DiagramItem)>,
     /// What a mark's badge and label should not cover.
     obstacles: Vec<Rect>,
+    /// The obstacles that are text.
+    texts: Vec<Rect>,
     /// A ring that is painted in every frame, and its place.
     hash_ring: Option<(Rect, HashRingView)>,
 }
@@ -122,13 +125,16 @@ impl PanelView {
 
     /// Lays out the figure and its marks again, if they are out of date.
     fn refresh(&mut self, ui: &Ui, size: Vec2, playback: &Playback, spec: &PanelSpec, marks: &[Mark]) {
-        let is_stale = self.freshness.renew(ui, playback, size, self.spec != *spec);
+        let has_changed = self.spec != *spec || self.marks.is_empty() != marks.is_empty();
+        let is_stale = self.freshness.renew(ui, playback, size, has_changed);
         if is_stale {
             self.spec.clone_from(spec);
-            let panel = playback.panel(spec).unwrap_or_else(|error| {
+            let mut panel = playback.panel(spec).unwrap_or_else(|error| {
                 let note = format!("This picture cannot be shown now: {error}.");
                 Panel::new("", Diagram::Grid(Grid::default())).with_note(&note, ItemStyle::Plain)
             });
+            // A text with marks explains the violation in its own words.
+            panel.notes.retain(|note| marks.is_empty() || note.style != ItemStyle::Violation);
             let old = std::mem::replace(&mut self.figure, lay_out(ui, &mut self.label_cache, &panel, size));
             // The window has already used the old title and height in this frame.
             if (&old.title, old.natural_height) != (&self.figure.title, self.figure.natural_height) {
@@ -137,7 +143,7 @@ impl PanelView {
         }
         if is_stale || self.marks != marks {
             self.marks = marks.to_vec();
-            let Figure { items, obstacles, size, .. } = &self.figure;
+            let Figure { items, obstacles, texts, size, .. } = &self.figure;
             let mut painter =
                 ChartPainter::new(ui.painter().clone(), theme::palette(ui), &mut self.label_cache);
             let mut width = |label: &str| painter.text_width(self.figure.mark_label_font(), label);
@@ -145,6 +151,7 @@ impl PanelView {
                 marks,
                 items,
                 obstacles,
+                texts,
                 Rect::from_min_size(Pos2::ZERO, *size),
                 &mut width,
             );
@@ -159,9 +166,9 @@ impl PanelView {
                 if ui.rect_contains_pointer(outline) {
                     marks::light(ui.ctx(), mark.index);
                 }
-                // Square items are dots and tokens, which are round.
-                let radius =
-                    if (outline.aspect_ratio() - 1.0).abs() < 0.01 { outline.height() / 2.0 } else { 5.0 };
+                // Outside a table, square items are dots and tokens, which are round.
+                let is_round = !self.figure.is_table && (outline.aspect_ratio() - 1.0).abs() < 0.01;
+                let radius = if is_round { outline.height() / 2.0 } else { 5.0 };
                 ui.painter().rect_stroke(outline, radius, (1.8, colour), StrokeKind::Outside);
             }
             if let Some((place, label)) = placed.label.zip(mark.label.as_deref()) {
@@ -273,6 +280,8 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
         size,
         natural_height,
         zoom,
+        is_table: matches!(diagram, Diagram::Grid(_)),
+        texts: text_rects.clone(),
         layer: CachedShapeLayer { shapes, text_rects, translation_since_layout: Vec2::ZERO },
         items,
         obstacles,

@@ -16,12 +16,12 @@ pub(super) const SIZE_HINT: DiagramSizeHint =
 const TOKEN_RADIUS: f32 = 12.0;
 /// How far a token's centre is from the circle.
 const TOKEN_DISTANCE: f32 = 24.0;
-/// With more tokens than this, only the arcs' colours tell them apart.
+/// With more tokens than this, each is only a tick.
 const MAX_LABELLED_TOKENS: usize = 24;
 /// A caption that more keys than this have is left out, because the arcs and the table say the same.
 const MAX_EQUAL_CAPTIONS: usize = 6;
 const ARC_WIDTH: f32 = 7.0;
-/// The width of an arc that has just changed hands.
+/// The width of an arc whose keys have just changed hands.
 const CHANGED_ARC_WIDTH: f32 = 13.0;
 const TABLE_ROW_HEIGHT: f32 = 16.0;
 const TABLE_GAP: f32 = 10.0;
@@ -57,15 +57,27 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a T
     let margin = if has_labels { TOKEN_DISTANCE + TOKEN_RADIUS + 2.0 } else { CHANGED_ARC_WIDTH + 4.0 };
     let circle = Circle { centre: rect.center(), radius: (rect.size().min_elem() / 2.0 - margin).max(40.0) };
 
-    draw_arcs(pen, circle, &ring.tokens);
+    draw_arcs(pen, circle, ring);
     if has_labels {
         draw_tokens(pen, circle, &ring.tokens);
-        draw_direction(pen, circle, &ring.tokens);
+    } else {
+        draw_ticks(pen, circle, &ring.tokens);
+    }
+    match &ring.keys[..] {
+        [key] => draw_walk(pen, circle, key, &ring.tokens),
+        _ if has_labels => draw_direction(pen, circle, &ring.tokens),
+        _ => {}
     }
     draw_table(pen, circle, ring);
     // The keys that stand out choose their places first.
+    let has_moves = ring.keys.iter().any(|key| !key.caption.is_empty());
     for has_caption in [true, false] {
         for key in ring.keys.iter().filter(|key| key.caption.is_empty() != has_caption) {
+            // Among so many arcs, nobody can follow the keys that stayed.
+            if has_moves && !has_caption && !has_labels {
+                draw_dot(pen, circle.point(turn_of(key.position), 0.0));
+                continue;
+            }
             let alike = ring.keys.iter().filter(|other| other.caption == key.caption).count();
             draw_key(pen, circle, key, has_caption && alike <= MAX_EQUAL_CAPTIONS);
         }
@@ -73,7 +85,8 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a T
 }
 
 /// Draws the arc that ends at each token, in the colour of its owner.
-fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, tokens: &[RingToken]) {
+fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, ring: &TokenRing) {
+    let tokens = &ring.tokens;
     for (index, token) in tokens.iter().enumerate() {
         let mut clockwise = tokens.iter().cycle().skip(index).take(tokens.len());
         let Some(owner) = clockwise.find(|token| token.change != TokenChange::Removed) else { return };
@@ -83,12 +96,15 @@ fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, tokens: &[RingTok
             None => turn_of(tokens[tokens.len() - 1].position) - 1.0,
         };
 
-        let colour = pen.line_colour(owner.item.style);
-        let stroke = match token.change {
-            TokenChange::Unchanged => {
-                Stroke::new(ARC_WIDTH, blend_colours(colour, pen.painter.palette.canvas, 105))
-            }
-            TokenChange::Added | TokenChange::Removed => Stroke::new(CHANGED_ARC_WIDTH, colour),
+        // A ring with a single key is about the walk from that key, and not about who owns the arcs.
+        let is_walk = ring.keys.len() == 1;
+        let colour = pen.line_colour(if is_walk { ItemStyle::Faint } else { owner.item.style });
+        let holds_key =
+            ring.keys.iter().any(|key| (end - turn_of(key.position)).rem_euclid(1.0) < end - start);
+        let stroke = if token.change != TokenChange::Unchanged && holds_key && !is_walk {
+            Stroke::new(CHANGED_ARC_WIDTH, colour)
+        } else {
+            Stroke::new(ARC_WIDTH, blend_colours(colour, pen.painter.palette.canvas, 130))
         };
         let steps = ((end - start) * 120.0).ceil().max(1.0);
         let points =
@@ -122,9 +138,10 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
     for (token, turn) in tokens.iter().zip(turns) {
         let own = pen.line_colour(token.item.style);
         let (colour, fill, ink) = match token.change {
+            TokenChange::Unchanged if token.item.style == ItemStyle::Faint => (own, palette.canvas, own),
             TokenChange::Unchanged => (own, blend_colours(own, palette.canvas, 215), palette.text),
             TokenChange::Added => (own, own, palette.canvas),
-            TokenChange::Removed => (palette.faint, palette.canvas, palette.faint),
+            TokenChange::Removed => (palette.faint, palette.canvas, palette.soft),
         };
         let (place, centre) = (turn_of(token.position), circle.point(turn, TOKEN_DISTANCE));
         let notch = [circle.point(place, -8.0), circle.point(place, 8.0)];
@@ -132,11 +149,12 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
             Shape::line_segment(notch, (4.0, palette.canvas)),
             Shape::line(vec![notch[0], notch[1], centre], (1.5, colour)),
             Shape::circle_filled(centre, TOKEN_RADIUS, fill),
-            Shape::circle_stroke(centre, TOKEN_RADIUS, (1.2, colour)),
         ]);
         if token.change == TokenChange::Removed {
-            let slash = Vec2::angled(-TAU / 8.0) * TOKEN_RADIUS;
-            pen.painter.shapes.push(Shape::line_segment([centre - slash, centre + slash], (1.2, colour)));
+            let outline = (0..=24).map(|step| centre + direction(step as f32 / 24.0) * TOKEN_RADIUS);
+            pen.painter.shapes.extend(Shape::dashed_line(&Vec::from_iter(outline), (1.2, colour), 3.0, 3.0));
+        } else {
+            pen.painter.shapes.push(Shape::circle_stroke(centre, TOKEN_RADIUS, (1.2, colour)));
         }
         pen.draw_text(
             centre,
@@ -151,24 +169,55 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
     }
 }
 
-/// Shows which way is clockwise, beside the longest arc and pointing at the token that owns it.
+/// Draws each token that is still on the ring as a tick in its server's colour.
+fn draw_ticks(pen: &mut DiagramPainter<'_, '_>, circle: Circle, tokens: &[RingToken]) {
+    for token in tokens.iter().filter(|token| token.change != TokenChange::Removed) {
+        let ends = [8.0, 15.0].map(|outwards| circle.point(turn_of(token.position), outwards));
+        let colour = pen.line_colour(token.item.style);
+        pen.painter.shapes.push(Shape::line_segment(ends, (1.2, colour)));
+    }
+}
+
+/// Shows which way is clockwise: from a removed token to its heir if there is one, or else beside the longest arc.
 fn draw_direction(pen: &mut DiagramPainter<'_, '_>, circle: Circle, tokens: &[RingToken]) {
     let pairs = tokens.iter().zip(tokens.iter().cycle().skip(1));
-    let arcs = pairs.map(|(start, end)| (end.position.wrapping_sub(start.position), end.position));
-    let Some((length, end)) = arcs.max() else { return };
-    let tip = turn_of(end) - 2.0 * TOKEN_RADIUS / (TAU * circle.radius);
-    let span = (turn_of(length) / 2.0).min(0.1);
-    if span * TAU * circle.radius < 40.0 {
-        return;
+    let arcs = pairs.map(|(start, end)| {
+        (start.change == TokenChange::Removed, end.position.wrapping_sub(start.position), end.position)
+    });
+    let Some((is_inherited, length, end)) = arcs.max() else { return };
+    let clearance = 2.0 * TOKEN_RADIUS / (TAU * circle.radius);
+    let span =
+        if is_inherited { turn_of(length) - 2.0 * clearance } else { (turn_of(length) / 2.0).min(0.1) };
+    if span * TAU * circle.radius >= 40.0 {
+        let stroke = Stroke::new(1.2, pen.painter.palette.soft);
+        draw_arrow(pen, circle, turn_of(end) - clearance, span, TOKEN_DISTANCE - 4.0, stroke);
     }
+}
 
+/// Draws an arrow from a key to the furthest token that is not faint.
+fn draw_walk(pen: &mut DiagramPainter<'_, '_>, circle: Circle, key: &RingKey, tokens: &[RingToken]) {
+    let passed = tokens.iter().filter(|token| token.item.style != ItemStyle::Faint);
+    let Some(length) = passed.map(|token| token.position.wrapping_sub(key.position)).max() else { return };
+    let stroke = Stroke::new(2.0, pen.painter.palette.text);
+    draw_arrow(pen, circle, turn_of(key.position) + turn_of(length), turn_of(length), -13.0, stroke);
+}
+
+/// Draws a clockwise arrow that is `span` of a turn long and ends at the turn `tip`, `outwards` from the circle.
+fn draw_arrow(
+    pen: &mut DiagramPainter<'_, '_>,
+    circle: Circle,
+    tip: f32,
+    span: f32,
+    outwards: f32,
+    stroke: Stroke,
+) {
+    let steps = (span * 120.0).ceil().max(2.0);
     let points = Vec::from_iter(
-        (0..=12).map(|step| circle.point(tip - span * step as f32 / 12.0, TOKEN_DISTANCE - 4.0)),
+        (0..=steps as usize).map(|step| circle.point(tip - span * step as f32 / steps, outwards)),
     );
-    let colour = pen.painter.palette.soft;
     pen.label_obstacles.extend(points.iter().map(|point| Rect::from_center_size(*point, Vec2::splat(6.0))));
-    pen.draw_triangle(points[0], (points[0] - points[1]).normalized(), colour);
-    pen.painter.shapes.push(Shape::line(points, (1.2, colour)));
+    pen.draw_triangle(points[0], direction(tip + 0.25), stroke.color);
+    pen.painter.shapes.push(Shape::line(points, stroke));
 }
 
 /// Draws the summary in the middle of the ring, and below it the table if that fits.
@@ -234,7 +283,7 @@ fn draw_item<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, item: &'a Diagram
     let font = if is_heading { heading_font() } else { label_font() };
     let colour = pen.text_colour(item.style);
     pen.draw_text(rect.center(), Align2::CENTER_CENTER, font, &item.text, colour, rect.width() + 0.5);
-    pen.interactive_item_rects.push((rect.expand2(vec2(3.0, -1.5)), item));
+    pen.interactive_item_rects.push((rect.expand2(vec2(3.0, if is_heading { 0.5 } else { -1.5 })), item));
 }
 
 /// Draws a key's dot, and its name where there is room. The caption is the first thing to be left out.
@@ -292,14 +341,19 @@ fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingK
         }
         pen.label_obstacles.push(place);
     }
-    pen.painter.shapes.extend([
-        Shape::circle_filled(dot, 3.8, palette.canvas),
-        Shape::circle_filled(dot, 2.6, palette.text),
-    ]);
+    draw_dot(pen, dot);
     pen.interactive_item_rects.push((
         place.map_or(Rect::from_center_size(dot, Vec2::splat(9.0)), |place| place.expand2(vec2(2.0, 0.5))),
         item,
     ));
+}
+
+fn draw_dot(pen: &mut DiagramPainter<'_, '_>, centre: Pos2) {
+    let palette = pen.painter.palette;
+    pen.painter.shapes.extend([
+        Shape::circle_filled(centre, 3.8, palette.canvas),
+        Shape::circle_filled(centre, 2.6, palette.text),
+    ]);
 }
 
 /// The free rectangle inside the circle that is nearest to the point at `turn`.

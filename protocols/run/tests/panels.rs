@@ -47,11 +47,33 @@ fn a_panel_keeps_its_subject_while_the_run_goes_on() {
 }
 
 #[test]
+fn a_ballot_can_show_its_promises_and_what_each_acceptor_held() {
+    let script = "load=off; heartbeat=60s; 40ms partition n4 n5; 50ms put c1 list=bike to n1; \
+        490ms crash n1; 495ms reconnect; 500ms put c2 list=book to n5";
+    let request = spec("votes", &[("slot", "1"), ("promises", "5")]);
+    let panel = played("paxos", 4_000, script).panel(&request).unwrap();
+    assert!(has_item(&panel, "n2 report bike") && has_item(&panel, "n4 report no value"), "{panel:?}");
+    assert!(!has_item(&panel, "n1 report"));
+}
+
+#[test]
+fn the_ring_compares_its_split_with_that_of_fewer_tokens() {
+    let counts = |tokens: u32, subjects, column: usize| {
+        let script = format!("load=off; placement=ring; points={tokens}; servers=4; shards=24; keys=24");
+        let panel = played("sharding", 500, &script).panel(&spec("ring", subjects)).unwrap();
+        let Diagram::TokenRing(ring) = panel.diagram else { panic!("no ring") };
+        Vec::from_iter(ring.table.rows.iter().map(|row| row.cells[column].clone().unwrap().text))
+    };
+    assert_eq!(counts(32, &[("baseline", "1")], 0), counts(1, &[], 0));
+    assert_eq!(counts(32, &[("baseline", "1")], 1), counts(32, &[], 0));
+}
+
+#[test]
 fn an_unknown_panel_subject_or_value_is_refused() {
     let playback = played("paxos", 100, "load=off");
     let error = |id, subjects| playback.panel(&spec(id, subjects)).unwrap_err();
     assert!(error("vote", &[]).contains("logs and votes"));
-    assert!(error("votes", &[("term", "1")]).contains("it takes slot"));
+    assert!(error("votes", &[("term", "1")]).contains("it takes slot and promises"));
     assert!(error("votes", &[("slot", "one")]).contains("cannot show slot=one"));
 }
 

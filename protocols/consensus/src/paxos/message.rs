@@ -21,7 +21,7 @@ pub enum Message {
     #[bytes(wire_size_bytes(votes))]
     Promise { ballot: Ballot, votes: SlotVotes },
     /// Phase 2a: asks an acceptor to accept a value for a slot.
-    #[says("Accept {}", payload.short_label())]
+    #[says("Accept {} ({ballot})", payload.short_label())]
     #[detail("accept request for “{}” in slot {slot}, ballot {ballot}", payload.short_label())]
     #[asks]
     #[bytes(112)]
@@ -31,7 +31,7 @@ pub enum Message {
     #[detail("accepted the proposal for slot {slot} in ballot {ballot}")]
     Accepted { ballot: Ballot, slot: Slot },
     /// The response to a message whose ballot is below the acceptor's promise.
-    #[says("rejected ({promised})")]
+    #[says("rejected: promised {promised}")]
     #[detail("ballot {ballot} is rejected, because the acceptor has promised ballot {promised}")]
     Refused { ballot: Ballot, promised: Ballot },
     #[says("{}", chosen_values_label(votes))]
@@ -70,13 +70,13 @@ fn wire_size_bytes(votes: &SlotVotes) -> u32 {
     u32::try_from(48 + 64 * votes.len()).unwrap_or(u32::MAX)
 }
 
-/// Returns the short label of a `Promise` message: `Promise`, `Promise: milk` or `Promise: 3 values`. The label leaves out the
-/// values in `votes` that are already known to be chosen.
+/// Returns the short label of a `Promise` message: `Promise`, `Promise: milk (5)` or `Promise: 3 values`. The label leaves out
+/// the values in `votes` that are already known to be chosen.
 fn promise_message_label(votes: &SlotVotes) -> String {
     let open: Vec<_> = votes.iter().filter(|(_, vote)| !vote.chosen).collect();
     match open[..] {
         [] => "Promise".to_owned(),
-        [(_, vote)] => format!("Promise: {}", vote.payload.short_label()),
+        [(_, vote)] => format!("Promise: {} ({})", vote.payload.short_label(), vote.ballot),
         _ => format!("Promise: {} values", open.len()),
     }
 }

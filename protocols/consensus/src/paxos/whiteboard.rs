@@ -18,6 +18,8 @@ struct BallotRound<'a> {
     ballot: Ballot,
     value: Option<&'a SlotValue>,
     promised_by: Vec<ActorId>,
+    /// What each acceptor held for the slot when it promised, if anything, and the ballot in which it had accepted that.
+    held_at_promise: SortedMap<ActorId, (&'a SlotValue, Ballot)>,
     accepted_by: Vec<ActorId>,
     /// The acceptors whose promise for another ballot the proposer wrongly counted towards this one, each with the ballot that it
     /// really promised.
@@ -49,7 +51,8 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
 
     let mut rounds = recent_rounds(&facts, slot, past.scene_start());
     add_rejections(&mut rounds, past);
-    let mut ballots = ballots_panel(cluster.settings, &rounds, slot, on_violation);
+    let expanded = past.subject("promises").and_then(|ballot| ballot.parse().ok()).map(Ballot);
+    let mut ballots = ballots_panel(cluster.settings, &rounds, slot, expanded, on_violation);
     whiteboard_helpers::add_violation_note(&mut ballots, past);
     let logs = slots_panel(cluster, chosen_slot.or(on_violation.then_some(slot))).with_subject("slot", &slot);
     Whiteboard { panels: vec![logs, ballots] }
@@ -64,7 +67,16 @@ fn recent_rounds<'a>(
 ) -> Vec<BallotRound<'a>> {
     let mut rounds: Vec<BallotRound<'a>> = Vec::new();
     let mut ballot_by_proposer = SortedMap::new();
+    let mut held = SortedMap::new();
     for (at, actor, event, fact) in facts {
+        if let Fact::Proposes { slot, ballot, payload }
+        | Fact::Accepts { slot, ballot, payload }
+        | Fact::Chosen { slot, ballot, payload, .. } = *fact
+            && *slot == shown_slot
+        {
+            held.insert(*actor, (payload, *ballot));
+        }
+
         let (ballot, value) = match fact {
             Fact::Begins { ballot } => {
                 ballot_by_proposer.insert(*actor, *ballot);
@@ -109,7 +121,13 @@ fn recent_rounds<'a>(
                 round.accepted_by.retain(|other| other != actor);
                 round.accepted_by.push(*actor);
             }
-            _ => round.promised_by.push(*actor),
+            _ if round.promised_by.contains(actor) => {}
+            _ => {
+                round.promised_by.push(*actor);
+                if let Some(vote) = held.get(actor) {
+                    round.held_at_promise.insert(*actor, *vote);
+                }
+            }
         }
     }
     let matters = |round: &BallotRound<'_>| {
@@ -149,7 +167,14 @@ fn ballot_colour(ballot: Ballot, settings: &Settings) -> u8 {
     (ballot.owner(settings.nodes).number().saturating_sub(1) % 6) as u8
 }
 
-fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on_violation: bool) -> Panel {
+/// Builds the table of votes. The promises for the ballot `expanded` get a row of their own.
+fn ballots_panel(
+    settings: &Settings,
+    rounds: &[BallotRound<'_>],
+    slot: Slot,
+    expanded: Option<Ballot>,
+    on_violation: bool,
+) -> Panel {
     let acceptors = settings.node_ids().map(|id| id.to_string());
     let mut grid = Grid::with_columns("", acceptors.chain(["result".to_owned()]));
     let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
@@ -163,9 +188,22 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
     };
     for (index, round) in rounds.iter().enumerate() {
         let proposer = round.ballot.owner(settings.nodes);
-        let heading = format!("ballot {}\nled by {proposer}", round.ballot);
         let colour = ballot_colour(round.ballot, settings);
-        let heading = DiagramItem::new(&heading, ItemStyle::SeriesColour(colour)).selecting(proposer);
+        let heading = |remark: &str| {
+            let text = format!("ballot {}\n{remark}", round.ballot);
+            DiagramItem::new(&text, ItemStyle::SeriesColour(colour)).selecting(proposer)
+        };
+        let is_expanded = expanded == Some(round.ballot);
+        if is_expanded {
+            let promises = settings.node_ids().map(|id| promise_cell(round, id, colour));
+            let count = format!("{} of {}\npromises", round.promised_by.len(), settings.nodes);
+            let count = DiagramItem::new(&count, ItemStyle::Pending).bare();
+            grid.push_row(heading("phase 1"), promises.chain([Some(count)]));
+            if round.value.is_none() {
+                continue;
+            }
+        }
+
         let conflicts = on_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
         let (votes, majority) = (round.accepted_by.len(), settings.majority());
         let mut result = match round.value {
@@ -181,12 +219,19 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
             None => DiagramItem::new("phase 1", ItemStyle::Pending).bare(),
         };
         result.event = round.chosen_in;
-        let votes = settings.node_ids().map(|id| vote_cell(round, id, colour));
-        grid.push_row(heading, votes.chain([Some(result)]));
+        // Beside a row of promises, other promises would be mistaken for them.
+        let shows_promises = expanded.is_none() || round.value.is_none();
+        let votes = settings.node_ids().map(|id| {
+            vote_cell(round, id, colour)
+                .filter(|cell| shows_promises || cell.style != ItemStyle::PendingSeriesColour(colour))
+        });
+        let remark = if is_expanded { "phase 2".to_owned() } else { format!("led by {proposer}") };
+        grid.push_row(heading(&remark), votes.chain([Some(result)]));
     }
     let mut panel = Panel::new(&format!("Acceptors' votes for slot {slot}"), Diagram::Grid(grid))
         .with_id("votes")
-        .with_subject("slot", &slot);
+        .with_subject("slot", &slot)
+        .with_subject("promises", &expanded.map_or(0, |ballot| ballot.0));
     let key = match rounds {
         [] => "No ballot has started recently.",
         _ => "A value is chosen once a majority of the acceptors accept it in one ballot.",
@@ -199,6 +244,17 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
         panel.add_note(&text, ItemStyle::Violation);
     }
     panel
+}
+
+/// Returns the table cell that shows what `acceptor` held when it promised the ballot of `round`, or `None` if it has not promised.
+fn promise_cell(round: &BallotRound<'_>, acceptor: ActorId, colour: u8) -> Option<DiagramItem> {
+    let held = match round.held_at_promise.get(&acceptor) {
+        Some((value, ballot)) => format!("had {} ({ballot})", value.short_label()),
+        None => "had no value".to_owned(),
+    };
+    let text = format!("promised {}\n{held}", round.ballot);
+    let cell = DiagramItem::new(&text, ItemStyle::PendingSeriesColour(colour)).with_words("report");
+    round.promised_by.contains(&acceptor).then_some(cell)
 }
 
 /// Returns the table cell that shows how `acceptor` responded in `round`, or `None` if it has not.
@@ -216,10 +272,15 @@ fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId, colour: u8) -> Option<D
         None if is_stale => ("old promise".to_owned(), ItemStyle::Violation),
         None if has_promised && has_rejected => ("promised\nthen rejected".to_owned(), ItemStyle::Faint),
         None if has_rejected => ("rejected".to_owned(), ItemStyle::Faint),
-        None if has_promised => ("promised".to_owned(), ItemStyle::PendingSeriesColour(colour)),
+        None if has_promised => {
+            (format!("promised {}", round.ballot), ItemStyle::PendingSeriesColour(colour))
+        }
         None => return None,
     };
     let mut cell = DiagramItem::new(&text, style);
+    if round.accepted_by.contains(&acceptor) {
+        cell = cell.with_words("vote");
+    }
     cell.event = round.events.get(&acceptor).copied();
     Some(cell)
 }

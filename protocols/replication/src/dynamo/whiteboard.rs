@@ -83,18 +83,44 @@ fn preference_list_panel(cluster: &Cluster<'_, DynamoLab>, ring: &Ring, key: &Ke
     tokens.extend(removed.map(|old| token(*old, TokenChange::Removed)));
     tokens.sort_by_key(|token| token.position);
 
+    // Only the tokens that the walk passes keep their colours.
+    let old_replicas = initial.replicas_at(position, settings.n);
+    let replicas = ring.replicas_at(position, settings.n);
+    let start = tokens.partition_point(|token| token.position < position);
+    let (earlier, later) = tokens.split_at_mut(start);
+    let mut nodes = Vec::new();
+    for token in later.iter_mut().chain(earlier) {
+        let node = token.item.actor();
+        if replicas.iter().all(|replica| nodes.contains(replica)) {
+            token.item.style = Faint;
+        } else {
+            token.item.words.push("walk".to_owned());
+        }
+        nodes.extend(node.filter(|node| !nodes.contains(node)));
+    }
+
     let stores = view::node_storage_views(cluster);
-    let mut table = Grid::with_columns("", ["role", "stores"]);
-    for (rank, node) in (0..).zip(ring.replicas_at(position, stores.len() as u16)) {
+    let has_changed = old_replicas != replicas;
+    let mut table = Grid::with_columns(
+        "",
+        if has_changed { &["before", "after", "value"][..] } else { &["role", "value"] },
+    );
+    for node in nodes {
+        let role = |replicas: &[ActorId], word: &str| match replicas.contains(&node) {
+            true => DiagramItem::new("replica", Plain).with_words(word),
+            false => DiagramItem::new("–", Faint),
+        };
         let entry =
             stores.iter().find(|store| store.id == node).and_then(|store| store.durable.entries.get(key));
         let value = entry.map_or("–".to_owned(), ToString::to_string);
-        let (role, style) = if rank < settings.n { ("replica", Plain) } else { ("fallback", Faint) };
-        table.push_row(node_item(node), [DiagramItem::new(role, style), DiagramItem::new(&value, style)]);
+        let cells = [role(&old_replicas, "initial")]
+            .into_iter()
+            .chain(has_changed.then(|| role(&replicas, "current")));
+        table.push_row(node_item(node), cells.chain([DiagramItem::new(&value, Faint)]));
     }
 
-    let caption = join_with(ring.replicas_at(position, settings.n).iter(), ", ");
-    let keys = vec![RingKey { position, item: DiagramItem::new(key, Plain).with_words("key"), caption }];
+    let item = DiagramItem::new(key, Plain).with_words("key");
+    let keys = vec![RingKey { position, item, caption: "key".to_owned() }];
     let summary = DiagramItem::new("Preference list", Plain).with_words("summary");
     let diagram = Diagram::TokenRing(TokenRing { tokens, keys, summary, table });
     Panel::new(&format!("The replicas of key “{key}”"), diagram)

@@ -15,6 +15,10 @@ pub(super) struct Placement<'a> {
     pub previous_owners: Vec<ActorId>,
 }
 
+fn ring_position(shard: &Shard) -> u64 {
+    splitmix(u64::from(shard.low))
+}
+
 impl Placement<'_> {
     /// Each shard with its previous owner, if it has moved.
     fn moves(&self) -> impl Iterator<Item = (&Shard, Option<ActorId>)> {
@@ -70,9 +74,10 @@ impl Placement<'_> {
         Panel::new(&self.summary(), Diagram::Grid(grid)).with_id("placement")
     }
 
-    pub fn ring_panel(&self) -> Panel {
+    /// With a `baseline`, the table compares the shards per server with what that many tokens per server would give.
+    pub fn ring_panel(&self, baseline: Option<u32>) -> Panel {
         let key = |(shard, old): (&Shard, Option<ActorId>)| RingKey {
-            position: (splitmix(u64::from(shard.low)) >> 32) as u32,
+            position: (ring_position(shard) >> 32) as u32,
             item: self.shard_item(&self.name(shard), shard, old),
             caption: old.map_or(String::new(), |old| format!("{old} → {}", shard.wanted)),
         };
@@ -85,7 +90,10 @@ impl Placement<'_> {
             tokens: self.tokens(&servers),
             keys,
             summary: DiagramItem::new(&self.summary(), Plain).with_words("summary"),
-            table: self.shard_counts(&servers),
+            table: match baseline {
+                Some(tokens) if tokens != self.settings.points => self.comparison(tokens),
+                _ => self.shard_counts(&servers),
+            },
         };
         let key = match self.settings.effective_placement_scheme() {
             PlacementScheme::BoundedLoads => {
@@ -93,7 +101,31 @@ impl Placement<'_> {
             }
             _ => "Each dot is a shard, and belongs to the next token clockwise.",
         };
-        Panel::new("Hash ring", Diagram::TokenRing(ring)).with_id("ring").with_note(key, Faint)
+        Panel::new("Hash ring", Diagram::TokenRing(ring))
+            .with_id("ring")
+            .with_subject("baseline", &baseline.unwrap_or(self.settings.points))
+            .with_note(key, Faint)
+    }
+
+    /// The shards that each server would own with `baseline` tokens per server, beside those that it does own.
+    fn comparison(&self, baseline: u32) -> Grid {
+        let members = &self.map.members;
+        let ring = HashRing::new(members.iter().map(|server| u32::from(server.number())), baseline);
+        let headings = [baseline, self.settings.points].map(|tokens| pluralize(u64::from(tokens), "token"));
+        let mut grid = Grid::with_columns("", headings);
+        for server in members {
+            let shards = || self.map.shards.iter();
+            let number = Some(u32::from(server.number()));
+            let would_own = shards().filter(|shard| ring.owner(ring_position(shard)) == number).count();
+            let owns = shards().filter(|shard| shard.wanted == *server).count();
+            let cells = [(would_own, "baseline"), (owns, "after")]
+                .map(|(count, word)| DiagramItem::new(&count.to_string(), Plain).with_words(word));
+            grid.push_row(
+                DiagramItem::new(&server.to_string(), server_colour(*server)).selecting(*server),
+                cells,
+            );
+        }
+        grid
     }
 
     fn tokens(&self, servers: &[ActorId]) -> Vec<RingToken> {
