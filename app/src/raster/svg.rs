@@ -325,7 +325,7 @@ mod tests {
 
     fn parse(svg: &str) -> usvg::Tree {
         let mut options = usvg::Options::default();
-        options.fontdb_mut().load_font_data(include_bytes!("../../../assets/fonts/Inter.ttf").to_vec());
+        options.fontdb_mut().load_font_data(assets::INTER.to_vec());
         usvg::Tree::from_str(svg, &options).unwrap()
     }
 

@@ -30,8 +30,8 @@ pub(super) fn current_step(playback: &Playback, moments: impl Iterator<Item = Ru
     (shown.at < playback.run().end || shown.at < moment.at + Span::secs(1)).then_some(index)
 }
 
-/// Shows the steps, with the badges of their marks if the story has a scene, and highlights the latest that playback has reached. Clicking a step goes there, in the debugger if
-/// the nodes run a program and no scene is shown.
+/// Shows the steps, with the badges of their marks if the story has a scene, and highlights the latest that playback has reached.
+/// Clicking a step goes there, in the debugger if the nodes run a program and no scene is shown.
 pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
     let (story, playback) = (builder.story(), &state.playback);
     if !builder.is_done() {
@@ -43,10 +43,6 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     }
     if let Some(smaller) = &story.smaller_run {
         ui.label(theme::secondary_text(ui, format!("{} Select a step to open that run.", smaller.sentence)));
-    }
-    let is_offered = state.is_scene_covered() && state.lesson.is_none() && !state.is_debugging();
-    if is_offered && widgets::text_link(ui, "Show the steps on a diagram").clicked() {
-        state.queued_actions.push(InternalAction::OpenScene);
     }
     let current = current_step(playback, story.steps.iter().map(|it| it.moment))
         .filter(|_| story.smaller_run.is_none());
@@ -106,6 +102,11 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
         }
     }
     ui.add_space(spacing::STANDARD_GAP);
+
+    let is_offered = state.is_scene_covered() && state.lesson.is_none() && !state.is_debugging();
+    if is_offered && widgets::text_link(ui, "Show the steps on a diagram").clicked() {
+        state.queued_actions.push(InternalAction::OpenScene);
+    }
 }
 
 /// Shows the cause, the necessary conditions, the fix and what is still unknown.
