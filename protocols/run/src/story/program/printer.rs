@@ -63,7 +63,7 @@ impl Printer<'_> {
         format!("{} {how}", show_path(path))
     }
 
-    /// Abbreviates a change for a diagram, as in “counts[n1] = 3” or “log + milk”, unless that would take too many words.
+    /// Abbreviates a change for a diagram, as in `counts[n1] = 3` or `log + milk`, unless that would take too many words.
     pub fn label(&self, Change { path, was, now, index }: &Change) -> Option<String> {
         let scalar = |tree: &Tree| is_scalar(tree).then(|| self.plain(tree));
         let detail = match (was.as_ref().map(items), now, index) {
