@@ -140,3 +140,23 @@ fn a_phrase_and_its_item_light_up_together_and_lead_to_their_moment() {
     window.run_steps(3);
     assert_eq!(window.state().state().playback.shown_moment(), moment);
 }
+
+#[test]
+fn a_short_window_shows_every_choice() {
+    let (open, playback) = ActiveLesson::open_built_in_at_step("lost-answer", 0, false).unwrap();
+    let mut state = State::new(playback, SavedState::default());
+    state.lesson = Some(open);
+    let mut window = Harness::builder().with_size(vec2(1100.0, 560.0)).build_eframe(|creation| {
+        potholes::theme::install_theme(&creation.egui_ctx);
+        App::from_state(state)
+    });
+    window.run_steps(4);
+
+    let button = window.get_by_role_and_label(Role::Button, "Add jazz, lose the response").rect();
+    let bottoms =
+        Vec::from_iter(window.get_all_by_role(Role::RadioButton).map(|choice| choice.rect().bottom()));
+    assert!(
+        bottoms.len() == 3 && bottoms.iter().all(|bottom| *bottom <= button.top()),
+        "{bottoms:?} {button}"
+    );
+}

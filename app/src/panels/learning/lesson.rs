@@ -304,7 +304,13 @@ impl<'a> LessonStepRenderer<'a> {
 
         match phase {
             StepPhase::AutoPlaying => {}
-            StepPhase::AwaitingPrediction => self.show_prediction_question(ui, actions),
+            StepPhase::AwaitingPrediction => {
+                self.show_prediction_question(ui, actions);
+                // In a short window, a list that ends between two choices would look complete.
+                if self.is_new_page && !is_compact {
+                    ui.scroll_to_cursor_animation(None, ScrollAnimation::none());
+                }
+            }
             StepPhase::AwaitingLearnerAction => self.show_task_and_hints(ui, actions),
             StepPhase::Done => {
                 if shows_intro || !is_compact {
