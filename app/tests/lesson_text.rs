@@ -144,8 +144,10 @@ fn a_phrase_and_its_item_light_up_together_and_lead_to_their_moment() {
 #[test]
 fn a_short_window_shows_every_choice() {
     let (open, playback) = ActiveLesson::open_built_in_at_step("lost-answer", 0, false).unwrap();
-    let mut state = State::new(playback, SavedState::default());
-    state.lesson = Some(open);
+    let mut state = State::at_welcome_screen(SavedState::default());
+    state.apply_action(UiAction::Lesson(LessonAction::Begin(WELCOME_LESSON_ID.to_owned())));
+    (state.lesson, state.playback) = (Some(open), playback);
+    state.reveal_panels_for_lesson_step();
     let mut window = Harness::builder().with_size(vec2(1100.0, 560.0)).build_eframe(|creation| {
         potholes::theme::install_theme(&creation.egui_ctx);
         App::from_state(state)
@@ -156,7 +158,7 @@ fn a_short_window_shows_every_choice() {
     let bottoms =
         Vec::from_iter(window.get_all_by_role(Role::RadioButton).map(|choice| choice.rect().bottom()));
     assert!(
-        bottoms.len() == 3 && bottoms.iter().all(|bottom| *bottom <= button.top()),
+        bottoms.len() == 4 && bottoms.iter().all(|bottom| *bottom <= button.top()),
         "{bottoms:?} {button}"
     );
 }
