@@ -58,7 +58,7 @@ fn a_storys_scene_is_saved_without_the_window() {
     assert!(save("window.svg", &[]).contains(">Share</text>"));
 
     let mut options = resvg::usvg::Options::default();
-    options.fontdb_mut().load_font_data(include_bytes!("../../../assets/fonts/Inter.ttf").to_vec());
+    options.fontdb_mut().load_font_data(assets::INTER.to_vec());
     let tree = resvg::usvg::Tree::from_str(&scene, &options).unwrap();
     assert!(tree.has_text_nodes(), "the font is found");
     let mut pixmap = resvg::tiny_skia::Pixmap::new(1024, 576).unwrap();
