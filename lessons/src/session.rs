@@ -91,7 +91,7 @@ pub struct AnswerFeedback {
 struct StepOutcome {
     /// For each choice, whether it was correct.
     is_correct: Vec<bool>,
-    /// For each choice, its reply and the moment that its `see:` names.
+    /// Each choice's reply, and the position that its `see:` refers to.
     replies: Vec<(Vec<RenderedProseSpan>, Option<RunPosition>)>,
     closing_text: Vec<Vec<RenderedProseSpan>>,
 }

@@ -1,3 +1,5 @@
+//! Tests of the message diagram's layout, and of using it with the pointer and the keyboard.
+
 use eframe::egui::{Key, Pos2, Rect, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;

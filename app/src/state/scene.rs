@@ -45,7 +45,7 @@ impl State {
         self.scene().filter(|_| self.can_show_scene() && !self.is_debugging() && is_chosen())
     }
 
-    /// Whether there is a scene behind the workbench or the debugger.
+    /// Whether a scene is available, but the workbench or the debugger is shown instead.
     pub(crate) fn is_scene_covered(&self) -> bool {
         self.scene().is_some() && self.can_show_scene() && self.shown_scene().is_none()
     }

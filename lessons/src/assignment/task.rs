@@ -83,7 +83,7 @@ impl Task {
     }
 
     /// The run that the search varies.
-    pub fn search_base(&self) -> Run {
+    pub(super) fn search_base(&self) -> Run {
         let mut base = self.run.clone();
         base.commands.clear();
         base.chaos = self.search_chaos;

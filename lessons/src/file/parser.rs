@@ -107,7 +107,7 @@ pub(crate) fn starts_with_instruction(line: &str) -> bool {
     instruction_key(line).is_some()
 }
 
-/// The text after `scene:`, if the line starts with that.
+/// Returns the value of a `scene:` line, or `None` for any other line.
 fn scene_value(line: &str) -> Option<&str> {
     line.trim_start().strip_prefix("scene:").map(str::trim)
 }
