@@ -177,41 +177,40 @@
     }
   }
 
-  // Divides a module into one with its data and one with its code, because Chromium compiles at most 8 MB synchronously.
-  function separateData(bytes) {
-    const [HEADER_BYTES, IMPORT_SECTION, CODE_SECTION] = [8, 2, 10];
-    const ends = [];
-    for (let next = HEADER_BYTES; next < bytes.length;) {
-      const id = bytes[next++];
-      let [size, scale] = [0, 1];
+  // Returns the modules in `labs.wasm`, which has one in each of its custom sections. There are several because Chromium compiles
+  // at most 8 MB synchronously.
+  function unpackModules(bytes) {
+    const HEADER = [0, 97, 115, 109, 1, 0, 0, 0];
+    if (HEADER.some((byte, index) => bytes[index] !== byte)) throw new DownloadError('not a WebAssembly file');
+    const modules = [];
+    for (let next = HEADER.length; next < bytes.length;) {
+      // A section has an ID of one byte, a size in LEB128, an empty name of one byte, and its contents.
+      let size = 0;
+      let scale = 1;
       do {
-        size += (bytes[next] & 127) * scale;
+        size += (bytes[++next] & 127) * scale;
         scale *= 128;
-      } while (bytes[next++] & 128);
-      ends[id] = next += size;
+      } while (bytes[next] & 128);
+      modules.push(bytes.subarray(next + 2, next + 1 + size));
+      next += 1 + size;
     }
-    if (!ends[CODE_SECTION]) return [bytes];
-    const [imports, data] = [bytes.subarray(0, ends[IMPORT_SECTION]), bytes.subarray(ends[CODE_SECTION])];
-    const dataModule = new Uint8Array(imports.length + data.length);
-    dataModule.set(imports);
-    dataModule.set(data, imports.length);
-    return [dataModule, bytes.subarray(0, ends[CODE_SECTION])];
+    return modules;
   }
 
-  // The second WebAssembly module, which runs every lab except the first. Instantiating it completes the main module.
+  // The modules that run every lab except the first. Each imports from those before it, and the last completes the main module.
   const labs = {
     url: `labs.wasm?v=${VERSION}`,
     // The main module's exports.
     main: null,
-    // The compiled module, or its parts, once it is installed. The workers share them.
+    // The compiled modules, once they are installed. The workers share them.
     modules: null,
     get isInstalled() { return this.modules !== null; },
-    // Whether the server has sent the module of another version, so that only a reload helps.
+    // Whether the server has sent the modules of another version, so that only a reload helps.
     isOutdated: false,
     // Aborts the download that is in progress.
     request: null,
 
-    // Resolves to the module's bytes, or to null if the download fails or stalls.
+    // Resolves to the file's bytes, or to null if the download fails or stalls.
     async download(cache) {
       if (this.isInstalled) return null;
       const request = this.request = new AbortController();
@@ -242,15 +241,17 @@
     async install(bytes) {
       if (this.isInstalled || !bytes) return this.isInstalled;
       try {
-        const { module } = await WebAssembly.instantiate(bytes, { main: this.main });
-        this.modules = [module];
+        const modules = await Promise.all(unpackModules(new Uint8Array(bytes)).map((part) => WebAssembly.compile(part)));
+        const main = { ...this.main };
+        for (const module of modules) Object.assign(main, (await WebAssembly.instantiate(module, { main })).exports);
+        this.modules = modules;
       } catch (error) {
         this.isOutdated = error instanceof WebAssembly.LinkError;
       }
       return this.isInstalled;
     },
 
-    // Downloads and installs the module for a caller that cannot wait, which freezes the page. Returns whether the labs can run.
+    // Downloads and installs the modules for a caller that cannot wait, which freezes the page. Returns whether the labs can run.
     installNow() {
       if (this.isInstalled) return true;
       // The browser's cache would make this request wait for the earlier one, which a frozen page cannot finish.
@@ -263,8 +264,9 @@
         request.send();
         const text = request.responseText;
         const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index));
-        const modules = separateData(bytes).map((part) => new WebAssembly.Module(part));
-        for (const module of modules) new WebAssembly.Instance(module, { main: this.main });
+        const modules = unpackModules(bytes).map((part) => new WebAssembly.Module(part));
+        const main = { ...this.main };
+        for (const module of modules) Object.assign(main, new WebAssembly.Instance(module, { main }).exports);
         this.modules = modules;
       } catch (error) {
         this.isOutdated = error instanceof WebAssembly.LinkError;

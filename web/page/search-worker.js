@@ -4,11 +4,12 @@ import init, { deliver_reading, pageImports, search_in_worker } from './potholes
 
 async function start([module, ...labs]) {
   pageImports.load = () => { throw new Error('the labs are not installed'); };
-  const [main, reading] = await Promise.all([
+  const [exports, reading] = await Promise.all([
     init({ module_or_path: module }),
     fetch('reading.txt?v={{hash}}').then((response) => response.text()),
   ]);
-  for (const part of labs) await WebAssembly.instantiate(part, { main });
+  const main = { ...exports };
+  for (const part of labs) Object.assign(main, (await WebAssembly.instantiate(part, { main })).exports);
   if (!deliver_reading(reading)) throw new Error('the reading matter is incomplete');
 }
 

@@ -1,5 +1,5 @@
-//! Writes the main and the deferred module. Both keep the original's numbering of types, tables and globals, and the order of its
-//! functions, which was chosen to compress well.
+//! Writes the main module and the deferred ones. All keep the original's numbering of types, tables and globals, and the order of
+//! its functions, which was chosen to compress well.
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -10,18 +10,19 @@ use wasm_encoder::{
     Function, FunctionSection, GlobalSection, ImportSection, MemorySection, Module, StartSection,
     TableSection, TypeSection,
 };
-use wasmparser::{ExternalKind, Operator};
+use wasmparser::ExternalKind;
 
 use super::module::ParsedModule;
 use super::plan::Plan;
-use super::{Fallible, Modules};
+use super::{Fallible, parts};
 use crate::dist::{self, DistFile};
 
 /// The index of the imported function `page.load` in the main module.
 const LOAD_FUNCTION: u32 = 0;
 
-/// Splits a module as `plan` says.
-pub fn apply(plan: &Plan, bytes: &[u8]) -> Fallible<Modules> {
+/// Splits a module as `plan` says, with about `part_bytes` of code in each deferred module. Returns the main module, and the
+/// deferred ones in the order in which they must be instantiated.
+pub fn apply(plan: &Plan, bytes: &[u8], part_bytes: usize) -> Fallible<(Vec<u8>, Vec<Vec<u8>>)> {
     let module = ParsedModule::parse(bytes)?;
     let (deferred_slots, main_slots): (Vec<_>, Vec<_>) =
         module.slots.iter().copied().partition(|(slot, _)| plan.slots.contains(slot));
@@ -29,17 +30,40 @@ pub fn apply(plan: &Plan, bytes: &[u8]) -> Fallible<Modules> {
         (0..module.imports.len() as u32).chain(module.roots()).chain(main_slots.iter().map(|it| it.1));
     let main = with_callees(&module, roots.collect(), &BTreeSet::new())?;
     let used = with_callees(&module, deferred_slots.iter().map(|it| it.1).collect(), &main)?;
-    let (shared_functions, deferred): (Vec<u32>, Vec<u32>) = used.iter().partition(|it| main.contains(it));
+    let shared_functions: Vec<u32> = used.intersection(&main).copied().collect();
     let version = dist::content_hash(&[DistFile { name: format!("{plan:?}"), bytes: bytes.to_vec() }]);
     let shared = shared_items(&module, &shared_functions, version)?;
     let (main_data, deferred_data) = divide_data(&module, plan);
 
+    let mut parts = Vec::new();
+    for own in parts::divide(&module, &(&used - &main), part_bytes)? {
+        let mut imported = BTreeSet::new();
+        for &function in &own {
+            imported.extend(module.callees(function)?.into_iter().filter(|callee| !own.contains(callee)));
+        }
+        parts.push(Part { imported, own, ..Part::default() });
+    }
+
+    // Only the last module changes the table and the memory, so the app never sees a partial installation.
+    let imported = deferred_slots.iter().map(|&(_, function)| function).collect();
+    parts.push(Part { imported, own: BTreeSet::new(), slots: deferred_slots, data: deferred_data });
+
     let writer = Writer { module: &module, plan, shared };
-    let deferred = [shared_functions.as_slice(), deferred.as_slice()];
-    Ok(Modules {
-        main: writer.main_module(&Vec::from_iter(main), &main_data)?,
-        deferred: writer.deferred_module(deferred, &deferred_slots, &deferred_data)?,
-    })
+    let exported = parts.iter().flat_map(|part| part.imported.iter().copied()).collect();
+    let deferred =
+        parts.iter().map(|part| writer.deferred_module(part, &exported)).collect::<Fallible<_>>()?;
+    Ok((writer.main_module(&Vec::from_iter(main), &main_data)?, deferred))
+}
+
+/// The contents of one deferred module.
+#[derive(Default)]
+struct Part {
+    /// The functions that it needs from the main module and from earlier parts.
+    imported: BTreeSet<u32>,
+    own: BTreeSet<u32>,
+    /// The `(slot, function)` pairs that it writes to the table.
+    slots: Vec<(u32, u32)>,
+    data: DataSection,
 }
 
 /// Returns `pending` and every function that they call, directly or not, without looking inside the functions of `boundary`.
@@ -50,24 +74,14 @@ fn with_callees(
 ) -> Fallible<BTreeSet<u32>> {
     let mut found = BTreeSet::new();
     while let Some(function) = pending.pop() {
-        if found.insert(function)
-            && !boundary.contains(&function)
-            && let Some(body) = module.body(function)
-        {
-            for operator in body.get_operators_reader()? {
-                if let Operator::Call { function_index }
-                | Operator::ReturnCall { function_index }
-                | Operator::RefFunc { function_index } = operator?
-                {
-                    pending.push(function_index);
-                }
-            }
+        if found.insert(function) && !boundary.contains(&function) {
+            pending.extend(module.callees(function)?);
         }
     }
     Ok(found)
 }
 
-/// Something that the main module exports and the deferred module imports.
+/// Something that the main module exports and a deferred module imports.
 struct Shared {
     name: String,
     kind: ExternalKind,
@@ -207,22 +221,41 @@ impl Writer<'_> {
         Ok(output.finish())
     }
 
-    fn deferred_module(
-        &self,
-        [imported, own]: [&[u32]; 2],
-        slots: &[(u32, u32)],
-        data: &DataSection,
-    ) -> Fallible<Vec<u8>> {
-        let mut numbering = Numbering::new(self.module, 0, &[imported, own].concat());
+    /// Writes `part` as a module that exports those of its functions that are in `exported`.
+    fn deferred_module(&self, part: &Part, exported: &BTreeSet<u32>) -> Fallible<Vec<u8>> {
+        let export_name = |function: u32| format!("f{function}");
         let mut imports = ImportSection::new();
+        let mut functions = Vec::new();
+        let mut from_earlier_parts = part.imported.clone();
         for shared in &self.shared {
+            if shared.kind == ExternalKind::Func {
+                if !from_earlier_parts.remove(&shared.index) {
+                    continue;
+                }
+                functions.push(shared.index);
+            }
             imports.import("main", &shared.name, shared.ty);
         }
-        let (declarations, code) = self.copy_functions(own, &mut numbering)?;
-        let slots: Vec<_> = slots.iter().map(|&(slot, function)| (slot, numbering.of(function))).collect();
+        for function in from_earlier_parts {
+            let ty = self.module.function_types[function as usize];
+            imports.import("main", &export_name(function), EntityType::Function(ty));
+            functions.push(function);
+        }
+
+        let own = Vec::from_iter(part.own.iter().copied());
+        functions.extend(&own);
+        let mut numbering = Numbering::new(self.module, 0, &functions);
+        let (declarations, code) = self.copy_functions(&own, &mut numbering)?;
+        let slots: Vec<_> =
+            part.slots.iter().map(|&(slot, function)| (slot, numbering.of(function))).collect();
+        let mut exports = ExportSection::new();
+        for &function in part.own.intersection(exported) {
+            exports.export(&export_name(function), ExportKind::Func, numbering.of(function));
+        }
+
         let mut output = Module::new();
-        output.section(&self.types()?).section(&imports).section(&declarations);
-        output.section(&self.elements(&slots)).section(&code).section(data);
+        output.section(&self.types()?).section(&imports).section(&declarations).section(&exports);
+        output.section(&self.elements(&slots)).section(&code).section(&part.data);
         Ok(output.finish())
     }
 

@@ -52,6 +52,22 @@ impl<'a> ParsedModule<'a> {
         self.bodies.get((function as usize).checked_sub(self.imports.len())?)
     }
 
+    /// Returns the functions that `function` calls or refers to directly.
+    pub fn callees(&self, function: u32) -> Fallible<Vec<u32>> {
+        let mut callees = Vec::new();
+        if let Some(body) = self.body(function) {
+            for operator in body.get_operators_reader()? {
+                if let Operator::Call { function_index }
+                | Operator::ReturnCall { function_index }
+                | Operator::RefFunc { function_index } = operator?
+                {
+                    callees.push(function_index);
+                }
+            }
+        }
+        Ok(callees)
+    }
+
     /// Returns the functions that the browser can call: the exports and the start function.
     pub fn roots(&self) -> impl Iterator<Item = u32> {
         let exported = self.exports.iter().filter(|export| export.kind == ExternalKind::Func);

@@ -6,6 +6,7 @@ use wasm_encoder::{
     SymbolTable, TableSection, TableType, TypeSection,
 };
 use wasmparser::RelocationType::{FunctionIndexLeb, MemoryAddrI32, MemoryAddrSleb, TableIndexI32};
+use wasmparser::{Parser, Payload};
 
 use super::module::ParsedModule;
 use super::plan::{MAX_INTERPRETER_BYTES, Plan};
@@ -155,18 +156,48 @@ fn an_interpreter_in_the_first_load_is_traced_to_its_user() {
     assert!(error(&link(&symbols, DATA_BYTES)).ends_with("python::run\n  used by main"));
 }
 
+/// Splits an app with the smallest possible parts. Returns the number of functions that each deferred module exports, and of the
+/// slots that it fills.
+fn smallest_parts(symbols: &Symbols) -> Vec<(usize, usize)> {
+    let linked = link(symbols, DATA_BYTES);
+    let (main, parts) = emit::apply(&Plan::from_linked(&linked).unwrap(), &linked, 1).unwrap();
+    let mut available: Vec<&str> =
+        ParsedModule::parse(&main).unwrap().exports.iter().map(|export| export.name).collect();
+
+    let mut counts = Vec::new();
+    for part in &parts {
+        crate::optimise::validate_wasm(part).unwrap();
+        let earlier = available.len();
+        let mut slots = 0;
+        for payload in Parser::new(0).parse_all(part) {
+            match payload.unwrap() {
+                Payload::ImportSection(imports) => {
+                    for import in imports.into_imports() {
+                        assert!(available.contains(&import.unwrap().name));
+                    }
+                }
+                Payload::ExportSection(exports) => {
+                    available.extend(exports.into_iter().map(|export| export.unwrap().name));
+                }
+                Payload::ElementSection(elements) => slots += elements.count() as usize,
+                _ => {}
+            }
+        }
+        counts.push((available.len() - earlier, slots));
+    }
+    counts
+}
+
 #[test]
-fn deferred_code_and_data_are_limited_separately() {
-    let fits = |code: usize, data: usize| {
-        let mut module = Module::new();
-        module
-            .section(FunctionSection::new().function(0))
-            .section(CodeSection::new().raw(&vec![0; code]))
-            .section(DataSection::new().passive(vec![0; data]));
-        check_deferred_size(module.as_slice()).is_ok()
-    };
-    assert!(fits(MAX_DEFERRED_BYTES - 100, 1000));
-    assert!(!fits(MAX_DEFERRED_BYTES, 0));
+fn each_deferred_module_imports_from_earlier_ones_and_the_last_fills_the_table() {
+    assert_eq!(smallest_parts(&app()), [(1, 0), (1, 0), (0, 2)]);
+}
+
+#[test]
+fn mutually_recursive_functions_share_a_module() {
+    let mut symbols = app();
+    symbols[4].1.push(2);
+    assert_eq!(smallest_parts(&symbols), [(2, 0), (0, 2)]);
 }
 
 #[test]
