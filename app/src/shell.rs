@@ -554,7 +554,9 @@ impl App {
             (false, _) if self.state.is_debugging() => run::on_demand::call(|| {
                 self.debugger_layout_ui(ui, width_class == WidthClass::Phone, actions)
             }),
-            (false, _) if self.state.shown_scene().is_some() => self.scene_layout_ui(ui, actions),
+            (false, _) if self.state.shown_scene().is_some() => {
+                run::on_demand::call(|| self.scene_layout_ui(ui, actions))
+            }
             (false, _) if is_short_landscape(size) => {
                 self.landscape_layout_ui(ui, actions);
                 0.0
