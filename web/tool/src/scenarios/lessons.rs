@@ -11,7 +11,7 @@ use crate::browser::page::{Page, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::dist::DEFERRED_WASM_FILE;
 use crate::error::Result;
 
-pub const SCENARIOS: [BrowserTestScenario; 4] = [
+pub const SCENARIOS: [BrowserTestScenario; 5] = [
     BrowserTestScenario {
         name: "lost-write",
         description: "the first lesson is finished by doing its steps, from the first screen, without the other labs",
@@ -23,6 +23,12 @@ pub const SCENARIOS: [BrowserTestScenario; 4] = [
         description: "a lesson from the home page is finished by doing its steps, with the keyboard where there is a key",
         chromium_flags: &[],
         run: completes_partitioned_leader_lesson,
+    },
+    BrowserTestScenario {
+        name: "scene",
+        description: "a step is finished in a scene, a mark goes to its moment, and the workbench is one click away",
+        chromium_flags: &[],
+        run: uses_scene,
     },
     BrowserTestScenario {
         name: "real-bug",
@@ -55,6 +61,31 @@ enum LearnerAction {
     TypeAndEnter(&'static str),
 }
 
+impl LearnerAction {
+    fn perform(&self, page: &Page) -> Result<()> {
+        match self {
+            Self::ChooseAnswer(answer) => {
+                page.find_element_with_timeout(answer, LESSON_STEP_TIMEOUT)?;
+                page.click_on(answer)?;
+                if page.is_element_shown("Confirm my prediction")? {
+                    page.click_on("Confirm my prediction")?;
+                }
+                Ok(())
+            }
+            Self::PressButton(button) => {
+                page.find_element_with_timeout(button, LESSON_STEP_TIMEOUT)?;
+                page.click_on(button)
+            }
+            Self::PressKey(key) => page.press_key(key, 0),
+            Self::ClickCanvasElement(thing) => page.click_on(thing),
+            Self::TypeAndEnter(text) => {
+                page.type_text(text)?;
+                page.press_key("Enter", 0)
+            }
+        }
+    }
+}
+
 /// Waits for the lesson step at `step_index` (counted from 0), performs `actions` and waits until the step is done. Then clicks
 /// Continue, unless `is_last`.
 fn complete_lesson_step(
@@ -69,27 +100,7 @@ fn complete_lesson_step(
         LESSON_STEP_TIMEOUT,
         &format!("step {} of the lesson", step_index + 1),
     )?;
-    for action in actions {
-        match action {
-            LearnerAction::ChooseAnswer(answer) => {
-                page.find_element_with_timeout(answer, LESSON_STEP_TIMEOUT)?;
-                page.click_on(answer)?;
-                if page.is_element_shown("Confirm my prediction")? {
-                    page.click_on("Confirm my prediction")?;
-                }
-            }
-            LearnerAction::PressButton(button) => {
-                page.find_element_with_timeout(button, LESSON_STEP_TIMEOUT)?;
-                page.click_on(button)?;
-            }
-            LearnerAction::PressKey(key) => page.press_key(key, 0)?,
-            LearnerAction::ClickCanvasElement(thing) => page.click_on(thing)?,
-            LearnerAction::TypeAndEnter(text) => {
-                page.type_text(text)?;
-                page.press_key("Enter", 0)?;
-            }
-        }
-    }
+    actions.iter().try_for_each(|action| action.perform(page))?;
     page.find_element_with_timeout(if is_last { "Takeaway" } else { "Continue" }, LESSON_STEP_TIMEOUT)?;
     env.save_screenshot(page, &format!("step-{}", step_index + 1))?;
     if is_last { Ok(()) } else { page.click_on("Continue") }
@@ -172,6 +183,30 @@ fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> 
     )?;
     let verdict = page.app_state()?["verdict"]["guarantee"].clone();
     ensure(verdict == json!("linearizable"), || format!("the verdict is about {verdict}"))
+}
+
+fn uses_scene(env: &TestEnvironment<'_>) -> Result<()> {
+    const FIGURE: &str = "Your request to the leader, n1";
+    let page = env.open_app(EmulatedScreen::DESKTOP, "lesson=lost-answer.1")?;
+    raise_playback_speed(&page)?;
+    let actions = [
+        LearnerAction::ChooseAnswer("It does nothing more"),
+        LearnerAction::PressButton("Add jazz, lose the response"),
+    ];
+    actions.iter().try_for_each(|action| action.perform(&page))?;
+    page.find_element_with_timeout("Continue", LESSON_STEP_TIMEOUT)?;
+    page.find_element(FIGURE)?;
+
+    let end = page.app_state()?["moment"]["time_ns"].clone();
+    page.click_on("A: Jazz is on the playlist")?;
+    page.wait_until_app_state_satisfies(&format!("s.moment.time_ns < {end}"))?;
+    env.save_screenshot(&page, "mark")?;
+
+    page.click_on("Workbench")?;
+    page.find_element("Node n2")?;
+    ensure(!page.is_element_shown(FIGURE)?, || "the scene covers the workbench".to_owned())?;
+    page.click_on("Back to the scene")?;
+    page.find_element(FIGURE).map(drop)
 }
 
 fn plays_recorded_library(env: &TestEnvironment<'_>) -> Result<()> {
