@@ -23,6 +23,9 @@
   const root = document.documentElement;
   const at = (id) => document.getElementById(id);
 
+  // Returns the URL of the current view. Once the app runs, the address bar can lag behind it.
+  let currentUrl = () => location.href;
+
   // A reload opens the address that the page had when the reload began, but the work is saved with the one that it had at the end.
   // Embedded pages share their tab's session storage, so they are left out.
   if (window === top) {
@@ -32,7 +35,7 @@
       history.replaceState(history.state, '', last);
     }
     addEventListener('pageshow', () => withSession((storage) => storage.removeItem(LAST_ADDRESS_KEY)));
-    addEventListener('pagehide', () => withSession((storage) => storage.setItem(LAST_ADDRESS_KEY, location.href)));
+    addEventListener('pagehide', () => withSession((storage) => storage.setItem(LAST_ADDRESS_KEY, currentUrl())));
   }
 
   // Use the theme that the app used last. Otherwise the style sheet follows the system's.
@@ -496,6 +499,11 @@
         persistStorage().then((isGranted) => { if (!isGranted && !stopped) program.persistent_storage_refused(); });
       }
     }, TICK_MS);
+    currentUrl = () => {
+      // An entry without state is a typed URL that the app has not opened yet.
+      const address = stopped || !history.state ? undefined : program.address();
+      return address === undefined ? location.href : location.href.split('#')[0] + (address && '#' + address);
+    };
     // eframe saves only every few seconds and when it loses the focus. A phone may discard a hidden tab without another event.
     const save = () => { if (!stopped) program.save_now(); };
     addEventListener('pagehide', save);

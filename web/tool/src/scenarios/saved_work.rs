@@ -135,6 +135,12 @@ fn corrected_lesson_arrives(env: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Wrong title")?;
     page.wait_until("Boolean(navigator.serviceWorker.controller)", LOAD_TIMEOUT, "the service worker")?;
 
+    // The address bar is empty while the lesson downloads. On a busy computer, a reload can come before it has caught up.
+    page.wait_until("location.hash.includes('&lesson=')", UI_RESPONSE_TIMEOUT, "the lesson's address")?;
+    page.eval_js(
+        "history.replaceState(history.state, '', location.pathname); history.replaceState = () => {}; true",
+    )?;
+
     *lesson.lock().unwrap_or_else(PoisonError::into_inner) = LESSON.replace("Wrong", "Right");
     reload(&page)?;
     page.find_element("Right title")?;
