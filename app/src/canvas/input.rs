@@ -43,12 +43,11 @@ impl Canvas {
         painter: &mut CanvasPainter<'_>,
         actions: &mut Vec<UiAction>,
     ) {
-        for link in geometry
-            .links
-            .iter()
-            .filter(|link| !link.pair.1.is_client())
-            .take(MAX_ACCESSIBLE_WIDGETS_PER_KIND)
-        {
+        // Idle links can come and go while the run plays, as messages do.
+        let is_moving = self.are_messages_moving;
+        let links =
+            geometry.links.iter().filter(|link| !link.pair.1.is_client() && (link.selected || !is_moving));
+        for link in links.take(MAX_ACCESSIBLE_WIDGETS_PER_KIND) {
             let (a, b) = link.pair;
             let middle = to_screen * link.route.point_at(0.5);
             // Only the selection's links take keyboard focus. The pointer can hit any link by its line.
@@ -103,17 +102,15 @@ impl Canvas {
                 rect
             };
             let response = ui.interact(rect, ui.scope_id().with(("message", flight.id)), sense);
-            let selected = *inputs.selection == Selection::Message(flight.id);
-            response.widget_info(|| {
-                let name = format!(
-                    "Message {} {}→{} #{}",
-                    self.lab_display_names.title(NameKind::Message, flight.kind),
-                    flight.from,
-                    flight.to,
-                    flight.number
-                );
-                WidgetInfo::selected(Role::Button, true, selected, name)
-            });
+            // Buttons that come and go would keep throwing a screen reader back to the cluster.
+            if !self.are_messages_moving {
+                response.widget_info(|| {
+                    let kind = self.lab_display_names.title(NameKind::Message, flight.kind);
+                    let name = format!("Message {kind} {}→{} #{}", flight.from, flight.to, flight.number);
+                    let is_selected = *inputs.selection == Selection::Message(flight.id);
+                    WidgetInfo::selected(Role::Button, true, is_selected, name)
+                });
+            }
             if response.has_focus() {
                 let stroke = theme::focus_ring_stroke(ui);
                 ui.painter().rect_stroke(

@@ -142,7 +142,7 @@ impl<'a> CanvasInputs<'a> {
 /// The cluster diagram widget. Holds the camera, the drag or menu in progress, and the cached layout.
 #[derive(Default)]
 pub struct Canvas {
-    /// Whether the run is playing. Tab then skips the messages, which would vanish while they had the focus.
+    /// Whether the run is playing. Tab and screen readers then skip the messages and unselected links, which come and go.
     pub(crate) are_messages_moving: bool,
     /// The actors that a scene leaves out, along with their links and messages.
     pub(crate) hidden_actors: Vec<ActorId>,

@@ -184,5 +184,6 @@ fn compared_run_cluster_ui(
     };
     canvas.set_display_names(lab.names());
     canvas.set_actor_descriptions(playback.actor_roles());
+    canvas.are_messages_moving = state.pace.is_playing();
     actions.extend(canvas.show(ui, shown));
 }
