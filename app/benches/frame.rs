@@ -320,7 +320,7 @@ fn lesson_step_lock_expired(bencher: Bencher<'_, '_>, factor: u64) {
 
 /// Finishes a lesson's step, and then repeats `request` until the run has `factor` times as many events.
 fn lesson_step(bencher: Bencher<'_, '_>, lesson: &str, step: &str, request: &str, factor: u64) {
-    let index = lessons::find(lesson).and_then(|found| found.steps.iter().position(|it| it.id == step));
+    let index = lessons::find(lesson).and_then(|found| found.steps.iter().position(|other| other.id == step));
     let opened = index.and_then(|index| ActiveLesson::open_built_in_at_step(lesson, index, true).ok());
     let (Some((open, mut playback)), Ok(request)) = (opened, sim::command::parse_command(request)) else {
         panic!("cannot open step {step} of {lesson}");

@@ -475,7 +475,7 @@ impl App {
             .sync_time_range_with_url(&mut self.panel_states.comparison_lower_panes, &mut self.state);
         self.panel_states.is_card_docked = false;
         self.panel_states.scene.rect = None;
-        self.panel_states.scene.cluster_rect = None;
+        self.panel_states.scene.cluster.rect = None;
         let width_class = WidthClass::from_width(ui.available_width());
         let size = ui.available_size();
         // Only a phone in landscape is this short and wide.

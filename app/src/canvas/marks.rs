@@ -1,6 +1,6 @@
 //! A scene's marks on the cluster: an outline and a badge for each actor or message that the text points at.
 
-use eframe::egui::{Pos2, Rect, Stroke, StrokeKind, Ui, Vec2, vec2};
+use eframe::egui::{Pos2, Rect, Response, Stroke, StrokeKind, Ui, Vec2, vec2};
 use run::Playback;
 use run::scene::Mark;
 use sim::{ActorId, MessageId};
@@ -28,87 +28,102 @@ impl Canvas {
         marks: &[Mark],
         marks_past: bool,
     ) -> Vec<UiAction> {
-        let mut obstacles: Vec<ElementOutline> = self.painted_elements.iter().map(|it| it.outline).collect();
+        let obstacles = self.painted_elements.iter().map(|element| element.outline).collect();
+        let mut painter = MarkPainter { canvas: self, ui, rect, playback, marks_past, obstacles };
+
         let mut actions = Vec::new();
         for mark in marks {
-            let stroke = Stroke::new(2.0, marks::colour(ui, mark.index));
-            let mut items = Vec::new();
-            for id in mark.target.messages.iter().take(MAX_ARROWS_PER_MARK) {
-                items.extend(self.outline_message(
-                    ui,
-                    rect,
-                    (playback, *id),
-                    stroke,
-                    marks_past,
-                    &mut obstacles,
-                ));
-            }
-            let has_events =
-                marks_past && mark.target.messages.is_empty() && mark.target.item_words.is_empty();
-            let events = mark.target.events.iter().filter(|_| has_events);
-            let mut actors: Vec<ActorId> = mark.target.actors.clone();
-            actors.extend(events.filter_map(|event| playback.trace().event(*event)?.actor));
-            actors.sort_unstable();
-            actors.dedup();
-            items.extend(actors.into_iter().filter_map(|actor| self.outline_actor(ui, rect, actor, stroke)));
-
-            for (number, item) in items.into_iter().enumerate() {
-                let font = theme::text_font(TextSize::Body, FontWeight::Semibold);
-                let label = mark.label.clone().filter(|_| number == 0);
-                let label = label.map(|label| ui.painter().layout_no_wrap(label, font, stroke.color));
-                let label_width = label.as_ref().map_or(0.0, |label| label.size().x + spacing::TIGHT_GAP);
-                let place = place_beside(item, vec2(BADGE_SIZE + label_width, BADGE_SIZE), rect, &obstacles);
-                obstacles.push(ElementOutline::Box(place));
-
-                // The badge is the end that is nearer to the item.
-                let side = if place.center().x < item.center().x { 1.0 } else { -1.0 };
-                let centre = place.center() + vec2(side * label_width / 2.0, 0.0);
-                if let Some(label) = label {
-                    ui.painter().rect_filled(place, BADGE_SIZE / 2.0, theme::palette(ui).canvas);
-                    let corner = place.center()
-                        - vec2(side * (BADGE_SIZE + spacing::TIGHT_GAP), 0.0) / 2.0
-                        - label.size() / 2.0;
-                    ui.painter().galley(corner, label, stroke.color);
-                }
-                if marks::badge(ui, centre, mark, number).clicked() {
+            for (number, item) in painter.outline_items(mark).into_iter().enumerate() {
+                if painter.show_badge(mark, number, item).clicked() {
                     actions.extend(mark.moment.map(UiAction::Seek));
                 }
             }
         }
         actions
     }
+}
+
+struct MarkPainter<'a> {
+    canvas: &'a Canvas,
+    ui: &'a Ui,
+    rect: Rect,
+    playback: &'a Playback,
+    marks_past: bool,
+    /// What a badge should not cover: the cluster, and the arrows and badges painted so far.
+    obstacles: Vec<ElementOutline>,
+}
+
+impl MarkPainter<'_> {
+    /// Outlines the messages and actors that `mark` points at. Returns the areas that its badges belong beside.
+    fn outline_items(&mut self, mark: &Mark) -> Vec<Rect> {
+        let stroke = Stroke::new(2.0, marks::colour(self.ui, mark.index));
+        let target = &mark.target;
+        let messages = target.messages.iter().take(MAX_ARROWS_PER_MARK);
+        let mut items: Vec<Rect> = messages.filter_map(|id| self.outline_message(*id, stroke)).collect();
+
+        let mut actors = target.actors.clone();
+        if self.marks_past && target.messages.is_empty() && target.item_words.is_empty() {
+            actors
+                .extend(target.events.iter().filter_map(|event| self.playback.trace().event(*event)?.actor));
+        }
+        actors.sort_unstable();
+        actors.dedup();
+        items.extend(actors.into_iter().filter_map(|actor| self.outline_actor(actor, stroke)));
+        items
+    }
+
+    /// Shows the badge of a mark's item with this `number`. Only the first has the mark's label.
+    fn show_badge(&mut self, mark: &Mark, number: usize, item: Rect) -> Response {
+        let ui = self.ui;
+        let colour = marks::colour(ui, mark.index);
+        let label = mark.label.as_ref().filter(|_| number == 0).map(|label| {
+            let font = theme::text_font(TextSize::Body, FontWeight::Semibold);
+            ui.painter().layout_no_wrap(label.clone(), font, colour)
+        });
+        let label_width = label.as_ref().map_or(0.0, |label| label.size().x + spacing::TIGHT_GAP);
+        let place =
+            place_beside(item, vec2(BADGE_SIZE + label_width, BADGE_SIZE), self.rect, &self.obstacles);
+        self.obstacles.push(ElementOutline::Box(place));
+
+        // The badge is at the end that is nearer to the item.
+        let towards_item = if place.center().x < item.center().x { Vec2::RIGHT } else { Vec2::LEFT };
+        if let Some(label) = label {
+            let centre = place.center() - towards_item * (BADGE_SIZE + spacing::TIGHT_GAP) / 2.0;
+            ui.painter().rect_filled(place, BADGE_SIZE / 2.0, theme::palette(ui).canvas);
+            ui.painter().galley(centre - label.size() / 2.0, label, colour);
+        }
+        marks::badge(ui, place.center() + towards_item * label_width / 2.0, mark, number)
+    }
 
     /// Outlines an actor, and returns the outline's bounds. Returns `None` if the actor is hidden.
-    fn outline_actor(&self, ui: &Ui, canvas: Rect, actor: ActorId, stroke: Stroke) -> Option<Rect> {
-        let (centre, radius) = self.actor_centre_and_radius(actor, canvas)?;
+    fn outline_actor(&self, actor: ActorId, stroke: Stroke) -> Option<Rect> {
+        let (centre, radius) = self.canvas.actor_centre_and_radius(actor, self.rect)?;
         let radius =
             if actor.is_client() { radius + spacing::TIGHT_GAP } else { radius_with_status_rings(radius) };
         let bounds = Rect::from_center_size(centre, Vec2::splat(2.0 * radius));
         let corner = if actor.is_client() { radius / 2.0 } else { radius };
-        ui.painter().rect_stroke(bounds, corner, stroke, StrokeKind::Inside);
+        self.ui.painter().rect_stroke(bounds, corner, stroke, StrokeKind::Inside);
         Some(bounds)
     }
 
-    /// Outlines a message's pill or, failing that, draws its arrow and adds it to `obstacles`. Returns the area that the badge belongs beside.
-    fn outline_message(
-        &self,
-        ui: &Ui,
-        canvas: Rect,
-        (playback, id): (&Playback, MessageId),
-        stroke: Stroke,
-        marks_past: bool,
-        obstacles: &mut Vec<ElementOutline>,
-    ) -> Option<Rect> {
-        let pill = self.painted_elements.iter().find(|it| it.what == PaintedElementKind::Pill(id));
-        if let Some(ElementOutline::Box(pill)) = pill.map(|it| it.outline) {
+    /// Outlines a message's pill or, failing that, draws its arrow. Returns the area that the badge belongs beside.
+    fn outline_message(&mut self, id: MessageId, stroke: Stroke) -> Option<Rect> {
+        let Self { canvas, ui, rect, playback, .. } = *self;
+        let pill =
+            canvas.painted_elements.iter().find(|element| element.what == PaintedElementKind::Pill(id));
+        if let Some(ElementOutline::Box(pill)) = pill.map(|element| element.outline) {
             ui.painter().rect_stroke(pill.expand(2.0), pill.height(), stroke, StrokeKind::Outside);
             return Some(pill.expand(spacing::TIGHT_GAP));
         }
 
-        let arrow = playback.timeline().arrow(id).filter(|_| marks_past)?;
-        let (from, from_radius) = self.actor_centre_and_radius(arrow.from, canvas)?;
-        let (to, to_radius) =
-            self.actor_centre_and_radius(arrow.to, canvas).filter(|_| arrow.to != arrow.from)?;
+        // After a rewind, the trace also has messages that are yet to be sent.
+        let arrow = playback.timeline().arrow(id)?;
+        if !self.marks_past || arrow.from == arrow.to || arrow.sent > playback.shown_moment().at {
+            return None;
+        }
+
+        let (from, from_radius) = canvas.actor_centre_and_radius(arrow.from, rect)?;
+        let (to, to_radius) = canvas.actor_centre_and_radius(arrow.to, rect)?;
         let heading = (to - from).normalized();
         let aside = heading.rot90() * ARROW_OFFSET;
         let start = from + heading * radius_with_status_rings(from_radius) + aside;
@@ -119,14 +134,16 @@ impl Canvas {
             arrow.ended <= playback.shown_moment().at && arrow.end_event < playback.shown_event_count();
         let is_lost = has_ended && arrow.end.is_lost();
         let tip = if has_ended && !is_lost { end } else { start.lerp(end, 0.6) };
-        let barbs = [heading + heading.rot90() * 0.6, heading - heading.rot90() * 0.6].map(|barb| barb * 7.0);
+
+        // The barbs of a lost message go on to form a cross.
         ui.painter().line_segment([start, tip], stroke);
-        obstacles.extend(
-            (0..=10_u8).map(|step| ElementOutline::Disc(start.lerp(tip, f32::from(step) / 10.0), 2.0)),
-        );
-        for barb in barbs {
+        for side in [0.6, -0.6] {
+            let barb = (heading + heading.rot90() * side) * 7.0;
             ui.painter().line_segment([tip - barb, if is_lost { tip + barb } else { tip }], stroke);
         }
+
+        let along = (0..=10_u8).map(|step| start.lerp(tip, f32::from(step) / 10.0));
+        self.obstacles.extend(along.map(|point| ElementOutline::Disc(point, 2.0)));
         Some(Rect::from_center_size(start.lerp(tip, 0.5) + aside, Vec2::splat(spacing::STANDARD_GAP)))
     }
 }
@@ -151,7 +168,9 @@ fn place_beside(item: Rect, size: Vec2, canvas: Rect, obstacles: &[ElementOutlin
             Rect::from_min_size(corner.min(canvas.max - size).max(canvas.min), size)
         })
     });
-    let covered =
-        |place: &Rect| obstacles.iter().filter(|it| it.overlap_depth_with_rect(*place) > 0.0).count();
+
+    let covered = |place: &Rect| {
+        obstacles.iter().filter(|outline| outline.overlap_depth_with_rect(*place) > 0.0).count()
+    };
     around.min_by_key(covered).unwrap_or(item)
 }

@@ -37,12 +37,14 @@ pub(super) fn document(
     svg.element("rect", &rect_attributes(page), ground, Stroke::NONE);
 
     // What is clipped away entirely, such as the rest of a scrolled panel, must not be in the file at all.
-    let is_visible =
-        |it: &&ClippedShape| it.clip_rect.intersect(page).intersects(it.shape.visual_bounding_rect());
+    let is_visible = |clipped: &&ClippedShape| {
+        clipped.clip_rect.intersect(page).intersects(clipped.shape.visual_bounding_rect())
+    };
     let visible = Vec::from_iter(shapes.iter().filter(is_visible));
     for (index, group) in visible.chunk_by(|one, next| one.clip_rect == next.clip_rect).enumerate() {
         let clip = group[0].clip_rect.intersect(page);
-        let is_clipped = group.iter().any(|it| !clip.contains_rect(it.shape.visual_bounding_rect()));
+        let is_clipped =
+            group.iter().any(|clipped| !clip.contains_rect(clipped.shape.visual_bounding_rect()));
         if is_clipped {
             let _ = writeln!(
                 svg.0,
@@ -68,16 +70,20 @@ impl Svg {
             Shape::Circle(circle) => {
                 self.ellipse(circle.center, Vec2::splat(circle.radius), 0.0, circle.fill, circle.stroke);
             }
-            Shape::Ellipse(it) => self.ellipse(it.center, it.radius, it.angle, it.fill, it.stroke),
+            Shape::Ellipse(oval) => {
+                self.ellipse(oval.center, oval.radius, oval.angle, oval.fill, oval.stroke)
+            }
             Shape::LineSegment { points, stroke } => {
                 self.path("L", points, false, Color32::TRANSPARENT, *stroke)
             }
-            Shape::Path(it) => self.path("L", &it.points, it.closed, it.fill, solid(&it.stroke, shape)),
-            Shape::QuadraticBezier(it) => {
-                self.path("Q", &it.points, it.closed, it.fill, solid(&it.stroke, shape))
+            Shape::Path(path) => {
+                self.path("L", &path.points, path.closed, path.fill, solid(&path.stroke, shape))
             }
-            Shape::CubicBezier(it) => {
-                self.path("C", &it.points, it.closed, it.fill, solid(&it.stroke, shape))
+            Shape::QuadraticBezier(curve) => {
+                self.path("Q", &curve.points, curve.closed, curve.fill, solid(&curve.stroke, shape))
+            }
+            Shape::CubicBezier(curve) => {
+                self.path("C", &curve.points, curve.closed, curve.fill, solid(&curve.stroke, shape))
             }
             Shape::Band(band) => {
                 let top = band.points.iter().map(|point| Pos2::new(point.x, point.y.min));
@@ -153,6 +159,7 @@ impl Svg {
             let attributes = format!("{} rx=\"{}\"{turn}", rect_attributes(rect), round(fit(radii.nw)));
             return self.element("rect", &attributes, shape.fill, shape.stroke);
         }
+
         let mut data = String::new();
         for (corner, radius, before, after) in corners {
             let radius = round(fit(radius));
@@ -182,6 +189,7 @@ impl Svg {
                 None => paths.push((colour, triangle)),
             }
         }
+
         for (colour, data) in paths {
             self.element("path", &format!("d=\"{data}\""), colour, Stroke::NONE);
         }
@@ -330,7 +338,8 @@ mod tests {
     }
 
     fn paint_shapes(ui: &mut Ui) {
-        let (palette, painter) = (theme::palette(ui), ui.painter());
+        let palette = theme::palette(ui);
+        let painter = ui.painter();
         let stroke = Stroke::new(4.0, palette.broken);
         let square = |x, y| Rect::from_min_size(pos2(x, y), vec2(50.0, 40.0));
         painter.rect(square(10.0, 10.0), 8, palette.act.gamma_multiply(0.5), stroke, StrokeKind::Outside);
@@ -371,7 +380,8 @@ mod tests {
     fn text_stays_text_whatever_it_contains() {
         let svg = svg_of(Theme::Light, |ui| {
             ui.label(RichText::new("</text><script>&\nsecond line"));
-            let (font, colour) = (theme::mono_font(TextSize::Body), theme::palette(ui).text);
+            let font = theme::mono_font(TextSize::Body);
+            let colour = theme::palette(ui).text;
             ui.painter().text(pos2(0.0, 500.0), Align2::LEFT_TOP, "off the page", font, colour);
         });
         assert!(svg.contains("<title>&lt;A&gt; &amp; B</title>") && !svg.contains("off the page"));

@@ -27,7 +27,7 @@ const TIMELINE_HEIGHT_FRACTION_RANGE: [f32; 2] = [0.42, 0.55];
 
 impl App {
     /// Shows the layout for an embedded run or a presentation: the cluster diagram, a bottom bar and, if enabled, the lab's own
-    /// view and the timeline.
+    /// view and the timeline. A lesson's scene takes the place of all but the bar.
     pub(super) fn embedded_or_presentation_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let bar = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(14, 0));
         let presents = self.state.stage == WindowLayoutMode::Presentation;
@@ -53,6 +53,10 @@ impl App {
             if self.state.beside.is_some() {
                 return self.side_by_side_ui(ui, whole, actions);
             }
+            if self.state.shown_scene().is_some() {
+                return self.scene_ui(ui, whole, actions);
+            }
+
             let [has_strip, has_time] = self.state.lower_panel_visibility();
             let [usual, most] = TIMELINE_HEIGHT_FRACTION_RANGE.map(|share| share * whole.height());
             let least = timeline::min_height(self.state.playback.timeline()).ceil();
@@ -106,8 +110,14 @@ impl App {
         ui.label(RichText::new(now).font(theme::mono_medium_font(TextSize::Title)));
         ui.add_space(spacing::WIDE_GAP);
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-            let headline = VerdictHeadline::for_playback(&self.state.playback);
-            widgets::verdict_badge(ui, headline.verdict, &headline.words);
+            // A scene drops the alarms of earlier steps.
+            let headline = match self.state.shown_scene() {
+                Some(_) => self.state.is_headline_shown().then(|| self.state.verdict_headline()),
+                None => Some(VerdictHeadline::for_playback(&self.state.playback)),
+            };
+            if let Some(headline) = headline {
+                widgets::verdict_badge(ui, headline.verdict, &headline.words);
+            }
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                 let narration = if self.state.is_prediction_pending() {
                     String::new()

@@ -12,8 +12,14 @@ pub(super) struct SceneState {
     current: Option<Scene>,
     /// What a lesson's scene was computed from. Matching its marks searches the trace, so an idle frame must not repeat it.
     inputs: Option<LessonSceneInputs>,
-    /// Whether the learner chose the scene or the workbench, and when. The choice lapses when the occasion changes.
-    choice: Option<(Occasion, bool)>,
+    /// The learner's choice between the scene and the workbench. It lapses when the occasion changes.
+    choice: Option<Choice>,
+}
+
+#[derive(Clone, Copy)]
+struct Choice {
+    occasion: Occasion,
+    is_scene: bool,
 }
 
 /// A run and, in a lesson, a step before or after it is done. Finishing a step thus brings back the figure that explains it.
@@ -31,6 +37,11 @@ struct LessonSceneInputs {
     shown_events: EventId,
 }
 
+/// Whether `tab` can hold the text of a story's scene.
+pub(super) fn tells_story(tab: SidePanelTab) -> bool {
+    matches!(tab, SidePanelTab::Verdict | SidePanelTab::ViolationSearch)
+}
+
 impl State {
     /// The scene of the open lesson step or story as of the latest frame, even while the workbench covers it.
     #[doc(hidden)]
@@ -40,9 +51,12 @@ impl State {
 
     /// The scene, if the stage shows it in place of the workbench.
     pub(crate) fn shown_scene(&self) -> Option<&Scene> {
-        let choice = self.scene.choice.filter(|(occasion, _)| *occasion == self.occasion());
-        let is_chosen = || choice.map_or_else(|| !self.needs_workbench(), |(_, is_scene)| is_scene);
-        self.scene().filter(|_| self.can_show_scene() && !self.is_debugging() && is_chosen())
+        let scene = self.scene().filter(|_| self.can_show_scene() && !self.is_debugging())?;
+        let is_chosen = match self.scene.choice {
+            Some(choice) if choice.occasion == self.occasion() => choice.is_scene,
+            _ => !self.needs_workbench(),
+        };
+        is_chosen.then_some(scene)
     }
 
     /// Whether a scene is available, but the workbench or the debugger is shown instead.
@@ -56,7 +70,9 @@ impl State {
     }
 
     fn can_show_scene(&self) -> bool {
-        self.stage == WindowLayoutMode::AllPanels
+        // A presented or embedded link chooses its own views.
+        let is_presented_lesson = self.stage == WindowLayoutMode::Presentation && self.lesson.is_some();
+        (self.stage == WindowLayoutMode::AllPanels || is_presented_lesson)
             && self.beside.is_none()
             && self.shown_exercise().is_none()
             && !self.is_welcome_screen()
@@ -76,12 +92,12 @@ impl State {
     }
 
     pub(super) fn open_scene(&mut self) {
-        self.scene.choice = Some((self.occasion(), true));
+        self.scene.choice = Some(Choice { occasion: self.occasion(), is_scene: true });
         self.close_debugger();
     }
 
     pub(super) fn open_workbench(&mut self) {
-        self.scene.choice = Some((self.occasion(), false));
+        self.scene.choice = Some(Choice { occasion: self.occasion(), is_scene: false });
     }
 
     /// Leaves the scene for something that only the workbench can show. A story that begins later still gets its scene.
@@ -93,8 +109,8 @@ impl State {
 
     /// Leaves the scene, unless `tab` is its text.
     pub(super) fn leave_scene_for_tab(&mut self, tab: SidePanelTab) {
-        let tells_story = matches!(tab, SidePanelTab::Verdict | SidePanelTab::ViolationSearch);
-        if tab != SidePanelTab::Lesson && (self.lesson.is_some() || !tells_story) {
+        let is_text = tab == SidePanelTab::Lesson || self.lesson.is_none() && tells_story(tab);
+        if !is_text {
             self.leave_scene();
         }
     }
@@ -106,8 +122,12 @@ impl State {
 
     pub(super) fn update_scene(&mut self) {
         let Some(open) = self.lesson.as_ref().filter(|_| !self.is_counterexample_open()) else {
+            // A proof's run, within a lesson, has no scene.
+            let scene = if self.lesson.is_none() { self.story_scene() } else { None };
+            if scene != self.scene() {
+                self.scene.current = scene.cloned();
+            }
             self.scene.inputs = None;
-            self.scene.current = if self.lesson.is_none() { self.story_scene().cloned() } else { None };
             return;
         };
 

@@ -83,11 +83,13 @@ pub(crate) fn badge(ui: &Ui, centre: Pos2, mark: &Mark, id_salt: impl Hash + Deb
 }
 
 pub(crate) fn paint_badge(ui: &Ui, centre: Pos2, mark: &Mark) {
-    let (painter, fill) = (ui.painter(), colour(ui, mark.index));
+    let painter = ui.painter();
+    let fill = colour(ui, mark.index);
     if lit(ui.ctx()) == Some(mark.index) {
         painter.circle_filled(centre, BADGE_SIZE / 2.0 + HALO_WIDTH, fill.gamma_multiply(0.3));
     }
     painter.circle_filled(centre, BADGE_SIZE / 2.0, fill);
+
     let font = theme::text_font(TextSize::Label, FontWeight::Semibold);
     painter.text(centre, Align2::CENTER_CENTER, mark.letter(), font, theme::palette(ui).on_act);
 }

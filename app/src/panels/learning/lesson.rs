@@ -145,7 +145,7 @@ struct LessonStepRenderer<'a> {
     style: ProseStyle,
     marked_phrases: Vec<MarkedPhrase>,
     announcement: Announcement,
-    /// Whether the step or its phase has only just changed.
+    /// Whether the step or its phase changed in this frame.
     is_new_page: bool,
 }
 
@@ -295,6 +295,14 @@ impl<'a> LessonStepRenderer<'a> {
         if let Some(attempt) = active_lesson.attempt.as_ref().filter(|_| includes_exercise) {
             exercise::show_attempt(ui, attempt, &self.state.queued_actions);
         }
+
+        // A finished step opens at its outcome, which begins with the question that it answers.
+        if phase == StepPhase::Done && (shows_intro || !is_compact) {
+            show_divider(ui);
+            if self.is_new_page && shows_intro {
+                ui.scroll_to_cursor_animation(Some(Align::TOP), ScrollAnimation::none());
+            }
+        }
         if let Some(prediction) = &active_lesson.current_step().predict
             && active_lesson.session().current_answer().is_some()
             && !is_compact
@@ -312,16 +320,9 @@ impl<'a> LessonStepRenderer<'a> {
                 }
             }
             StepPhase::AwaitingLearnerAction => self.show_task_and_hints(ui, actions),
-            StepPhase::Done => {
-                if shows_intro || !is_compact {
-                    show_divider(ui);
-                }
-                if self.is_new_page && shows_intro {
-                    ui.scroll_to_cursor_animation(Some(Align::TOP), ScrollAnimation::none());
-                }
-                self.show_step_outcome(ui, actions);
-            }
+            StepPhase::Done => self.show_step_outcome(ui, actions),
         }
+
         if active_lesson.lesson().is_review_lesson() {
             recap::show_learning_path_summary_toggle(ui, active_lesson);
         } else if !state.is_beginner_mode() {

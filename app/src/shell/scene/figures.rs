@@ -2,29 +2,26 @@
 //!
 //! Places depend on the kinds of figure and the size of the stage, and not on faults or messages, so playback moves nothing.
 
-use eframe::egui::{Align, Label, Layout, Rect, RichText, Ui, UiBuilder, vec2};
+use eframe::egui::{Rect, Ui, vec2};
 use lessons::StepPhase;
 use run::Playback;
 use run::diagram::MessageDiagram;
 use run::scene::{Figure, FigureContent, Mark, Scene, panel_shows};
-use sim::ActorId;
 
+use super::cluster_figure::ClusterFigure;
+use super::header::{self, is_roomy};
 use crate::action::UiAction;
 use crate::diagram::DiagramView;
-use crate::panels::learning::shopping_lists;
-use crate::panels::workbench::{chips, code_figure};
-use crate::shell::cluster_pane::canvas_ui;
+use crate::panels::workbench::code_figure;
 use crate::shell::stage::paint_divider;
 use crate::shell::{App, with_clipped_ui};
 use crate::state::State;
 use crate::state::scene::Occasion;
-use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::theme::spacing;
 use crate::whiteboard::PanelView;
 use crate::widgets;
 use crate::within::Within;
 
-/// A stage narrower than this has small margins, and shows one figure at a time unless it is tall.
-const MIN_ROOMY_WIDTH: f32 = 520.0;
 const MIN_WIDTH_FOR_COLUMNS: f32 = 800.0;
 /// The height that two stacked figures need on a stage of `[less than, at least]` the roomy width.
 const MIN_HEIGHTS_FOR_ROWS: [f32; 2] = [720.0, 480.0];
@@ -34,30 +31,43 @@ const FIRST_WIDTH_FRACTION: f32 = 0.56;
 const LOWER_HEIGHT_FRACTIONS: [f32; 2] = [0.3, 0.48];
 /// The share of the height for a lower figure that has no preferred height, such as the cluster.
 const LOWER_CLUSTER_FRACTION: f32 = 0.38;
-/// The width that the first title leaves for the chips, on a `[narrow, roomy]` stage.
-const CHIPS_WIDTHS: [f32; 2] = [132.0, 300.0];
 
 /// What the figures remember between frames.
 #[derive(Default)]
 pub(in crate::shell) struct SceneViews {
     diagrams: [DiagramView; 2],
     panels: [PanelView; 2],
+    pub cluster: ClusterFigure,
     /// The area of the figures in this frame.
     pub rect: Option<Rect>,
-    /// The area of the cluster in this frame, if it is one of the figures.
-    pub cluster_rect: Option<Rect>,
     /// The height to which the learner has dragged the text on a phone.
     pub sheet_height: Option<f32>,
     /// The figure that the learner has switched to, where only one fits.
     chosen_figure: Option<(Occasion, usize)>,
     /// The mark that was lit in the previous frame.
     lit_mark: Option<usize>,
-    /// The occasion on which the learner asked for the actors that the cluster hides.
-    shows_all_actors: Option<Occasion>,
     /// The height of the title above each figure.
     header_heights: [f32; 2],
-    /// The lower figure, the stage, and the height that the figure has needed so far on that stage.
-    lower_height: Option<(FigureContent, Rect, f32)>,
+    lower_figure: Option<LowerFigure>,
+}
+
+/// The lower of two figures, and the height that it has needed so far on this stage.
+struct LowerFigure {
+    content: FigureContent,
+    stage: Rect,
+    height: f32,
+}
+
+impl LowerFigure {
+    /// Whether `content` takes this figure's place without moving it. A new subject is no reason to move.
+    fn is_continued_by(&self, content: &FigureContent, stage: Rect) -> bool {
+        let is_same_kind = match (&self.content, content) {
+            (FigureContent::Panel(old), FigureContent::Panel(new)) => old.id == new.id,
+            (FigureContent::Messages(_), FigureContent::Messages(_)) => true,
+            _ => false,
+        };
+        is_same_kind && self.stage == stage
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,6 +85,7 @@ impl Arrangement {
         // A message diagram needs the whole width, and two panels often share their columns.
         let prefers_rows = contents.iter().any(|content| matches!(content, FigureContent::Messages(_)))
             || contents.iter().all(|content| matches!(content, FigureContent::Panel(_)));
+
         let has_height = stage.height() >= MIN_HEIGHTS_FOR_ROWS[usize::from(is_roomy(stage))];
         match (has_height, stage.width() >= MIN_WIDTH_FOR_COLUMNS) {
             (true, true) if prefers_rows => Self::Rows,
@@ -83,10 +94,6 @@ impl Arrangement {
             (false, false) => Self::Single,
         }
     }
-}
-
-fn is_roomy(stage: Rect) -> bool {
-    stage.width() >= MIN_ROOMY_WIDTH
 }
 
 fn side_margin(stage: Rect) -> f32 {
@@ -103,22 +110,18 @@ impl SceneViews {
             _ => return (stage.height() * LOWER_CLUSTER_FRACTION).round(),
         };
         let [min, max] = LOWER_HEIGHT_FRACTIONS.map(|fraction| fraction * stage.height());
-        let is_same = |(shown, rect, _): &&mut (FigureContent, Rect, f32)| {
-            *rect == stage
-                && match (shown, content) {
-                    (FigureContent::Panel(shown), FigureContent::Panel(panel)) => shown.id == panel.id,
-                    (shown, content) => std::mem::discriminant(shown) == std::mem::discriminant(content),
-                }
-        };
-        let Some((_, _, height)) = self.lower_height.as_mut().filter(is_same) else {
+
+        let Some(lower) = self.lower_figure.as_mut().filter(|lower| lower.is_continued_by(content, stage))
+        else {
             // The preferred height is still that of the previous figure.
-            self.lower_height = Some((content.clone(), stage, min));
+            self.lower_figure = Some(LowerFigure { content: content.clone(), stage, height: min });
             return min.round();
         };
         if !is_playing {
-            *height = height.max(preferred + self.header_heights[1] + spacing::STANDARD_GAP).within(min, max);
+            let needed = preferred + self.header_heights[1] + spacing::STANDARD_GAP;
+            lower.height = lower.height.max(needed).within(min, max);
         }
-        height.round()
+        lower.height.round()
     }
 
     /// The figure to show where only one fits. While the learner must act, it is the cluster.
@@ -127,7 +130,9 @@ impl SceneViews {
         let must_act = state.lesson.as_ref().is_some_and(|open| {
             open.phase() == StepPhase::AwaitingLearnerAction && open.current_step().button.is_empty()
         });
-        let cluster = scene.figures.iter().position(|it| matches!(it.content, FigureContent::Cluster(_)));
+        let cluster =
+            scene.figures.iter().position(|figure| matches!(figure.content, FigureContent::Cluster(_)));
+
         let index = chosen.map(|(_, index)| index).or(cluster.filter(|_| must_act));
         index.filter(|index| *index < scene.figures.len().min(2)).unwrap_or(0)
     }
@@ -204,6 +209,7 @@ impl App {
                 stage.split_left_right_at_x((stage.left() + stage.width() * FIRST_WIDTH_FRACTION).round())
             }
         };
+
         for (index, rect) in [first, second].into_iter().enumerate() {
             let extras = HeaderExtras { has_chips: has_chips && index == 0, has_switch: false };
             self.figure_ui(ui, rect, index, extras, actions);
@@ -211,13 +217,13 @@ impl App {
         paint_divider(ui, first, second);
 
         // A figure knows its preferred height only once it has been shown.
-        if let Some(lower) = self.state.scene().and_then(|scene| scene.figures.get(1))
-            && arrangement == Arrangement::Rows
-            && (self.panel_states.scene.lower_height(&lower.content, stage, is_playing) - second.height())
-                .abs()
-                > 1.0
+        if arrangement == Arrangement::Rows
+            && let Some(lower) = self.state.scene().and_then(|scene| scene.figures.get(1))
         {
-            ui.ctx().request_repaint();
+            let wanted = self.panel_states.scene.lower_height(&lower.content, stage, is_playing);
+            if (wanted - second.height()).abs() > 1.0 {
+                ui.ctx().request_repaint();
+            }
         }
     }
 
@@ -231,24 +237,23 @@ impl App {
     ) {
         let Self { state, panel_states, .. } = self;
         let Some(scene) = state.scene() else { return };
-        let (figure, views) = (&scene.figures[index], &mut panel_states.scene);
+        let figure = &scene.figures[index];
+        let views = &mut panel_states.scene;
         let stage = views.rect.unwrap_or(rect);
         let inside = rect.shrink2(vec2(side_margin(stage), 0.0));
+
         let title = views.title(state, figure, index);
         let bottom = with_clipped_ui(ui, inside, ["first title", "second title"][index], |ui| {
             ui.spacing_mut().item_spacing.y = 0.0;
             ui.add_space(if is_roomy(stage) { spacing::STANDARD_GAP } else { spacing::TIGHT_GAP });
-            if extras.has_switch {
-                let row = header_row(ui, theme::control_height(ui));
-                let ui = &mut row_ui(ui, row, Layout::left_to_right(Align::Center));
-                if let Some(chosen) = widgets::segmented_control(ui, &switch_labels(scene), index) {
-                    views.chosen_figure = Some((state.occasion(), chosen));
-                    ui.ctx().request_repaint();
-                }
-                chips_ui(ui, state, row.with_min_x(ui.cursor().left()), actions);
+            if extras.has_switch
+                && let Some(chosen) = header::switch_ui(ui, state, scene, index, extras.has_chips, actions)
+            {
+                views.chosen_figure = Some((state.occasion(), chosen));
+                ui.ctx().request_repaint();
             }
             let has_chips = extras.has_chips && !extras.has_switch;
-            title_ui(ui, state, (&title, figure.caption.as_deref()), has_chips, actions);
+            header::title_ui(ui, state, &title, figure.caption.as_deref(), has_chips, actions);
             ui.cursor().top()
         });
         views.header_heights[index] = bottom - rect.top();
@@ -259,161 +264,25 @@ impl App {
         if !body.is_positive() {
             return;
         }
-        let (playback, marks, selection) = (&state.playback, &scene.marks[..], &state.selection);
-        let salt = ["first figure", "second figure"][index];
-        match &figure.content {
+
+        let State { playback, selection, .. } = &*state;
+        with_clipped_ui(ui, body, ["first figure", "second figure"][index], |ui| match &figure.content {
             FigureContent::Cluster(actors) => {
-                let actors = actors.clone();
-                return self.cluster_figure_ui(ui, body, &actors, actions);
+                views.cluster.show(ui, &mut panel_states.canvas, state, scene, actors, actions);
             }
-            FigureContent::Messages(spec) => with_clipped_ui(ui, body, salt, |ui| {
-                actions.extend(views.diagrams[index].show(ui, body, playback, spec, marks, selection));
-            }),
-            FigureContent::Panel(spec) => with_clipped_ui(ui, body, salt, |ui| {
-                actions.extend(views.panels[index].show(ui, body, playback, spec, marks, selection));
-            }),
-            FigureContent::Code(name) => {
-                with_clipped_ui(ui, body, salt, |ui| code_figure::show(ui, state, name))
+            FigureContent::Messages(spec) => {
+                actions.extend(views.diagrams[index].show(ui, body, playback, spec, &scene.marks, selection));
             }
-        }
+            FigureContent::Panel(spec) => {
+                actions.extend(views.panels[index].show(ui, body, playback, spec, &scene.marks, selection));
+            }
+            FigureContent::Code(name) => code_figure::show(ui, state, name),
+        });
+
+        // A panel knows its title only once it has been shown.
         if figure.title.is_none() && views.title(state, figure, index) != title {
             ui.ctx().request_repaint();
         }
-    }
-
-    /// Shows the cluster with only the `chosen` actors, above a line that names the others.
-    fn cluster_figure_ui(
-        &mut self,
-        ui: &mut Ui,
-        rect: Rect,
-        chosen: &[ActorId],
-        actions: &mut Vec<UiAction>,
-    ) {
-        let Self { state, panel_states, .. } = self;
-        let Some(scene) = state.scene() else { return };
-        let (views, canvas) = (&mut panel_states.scene, &mut panel_states.canvas);
-        let actors = state.playback.view().actors.iter().map(|actor| actor.id);
-        let hidden: Vec<ActorId> = actors.filter(|id| !chosen.is_empty() && !chosen.contains(id)).collect();
-        let shows_all = views.shows_all_actors == Some(state.occasion());
-        let footer_height = if hidden.is_empty() { 0.0 } else { theme::control_height(ui) };
-        let (area, footer) = rect.split_top_bottom_at_y(rect.bottom() - footer_height);
-        let with_lists = area;
-        let has_lists = state.lesson_allows_ui_element("lists");
-        let area = if has_lists { shopping_lists::area_left_of_shopping_lists(area) } else { area };
-        views.cluster_rect = Some(area);
-
-        // A message diagram is the better place to mark what has already happened.
-        let marks_past = !scene.figures.iter().any(|it| matches!(it.content, FigureContent::Messages(_)));
-        with_clipped_ui(ui, area, "canvas", |ui| {
-            canvas.hidden_actors = if shows_all { Vec::new() } else { hidden.clone() };
-            canvas.is_figure = true;
-            canvas_ui(ui, canvas, state, state.is_beginner_mode(), [0.0; 2], actions);
-            canvas.is_figure = false;
-            canvas.hidden_actors.clear();
-            actions.extend(canvas.show_marks(ui, area, &state.playback, &scene.marks, marks_past));
-        });
-        shopping_lists::show_shopping_lists(ui, &state.shopping_lists(), with_lists, |actor| {
-            canvas.actor_centre_and_radius(actor, area)
-        });
-        if hidden.is_empty() {
-            return;
-        }
-
-        let footer = footer
-            .shrink2(vec2(if views.rect.is_some_and(is_roomy) { 0.0 } else { spacing::STANDARD_GAP }, 0.0));
-        let ui = &mut row_ui(ui, footer, Layout::left_to_right(Align::Center));
-        if !shows_all {
-            ui.label(theme::secondary_text(ui, describe_hidden(&hidden)));
-        }
-        let link = if shows_all { "Hide the others" } else { "Show all" };
-        if !crate::raster::is_export(ui.ctx()) && widgets::text_link(ui, link).clicked() {
-            views.shows_all_actors = (!shows_all).then(|| state.occasion());
-            ui.ctx().request_repaint();
-        }
-    }
-}
-
-fn describe_hidden(actors: &[ActorId]) -> String {
-    match actors {
-        [only] => format!("{only} is hidden."),
-        [first, second] => format!("{first} and {second} are hidden."),
-        [first, second, third] => format!("{first}, {second} and {third} are hidden."),
-        _ => {
-            let nodes = actors.iter().filter(|actor| actor.is_node()).count();
-            let counts = [(nodes, "node"), (actors.len() - nodes, "client")].into_iter();
-            let parts: Vec<String> = counts
-                .filter(|(count, _)| *count > 0)
-                .map(|(count, noun)| crate::text_format::format_count_with_noun(count as u64, noun))
-                .collect();
-            format!("{} are hidden.", parts.join(" and "))
-        }
-    }
-}
-
-/// The names of the two figures in the switch, which has no room for their titles.
-fn switch_labels(scene: &Scene) -> [&'static str; 2] {
-    let labels = [0, 1].map(|index| match scene.figures[index].content {
-        FigureContent::Cluster(_) => "Cluster",
-        FigureContent::Messages(_) => "Messages",
-        FigureContent::Panel(_) => "State",
-        FigureContent::Code(_) => "Code",
-    });
-    if labels[0] == labels[1] { ["Figure 1", "Figure 2"] } else { labels }
-}
-
-fn header_row(ui: &mut Ui, height: f32) -> Rect {
-    ui.allocate_space(vec2(ui.available_width(), height)).1
-}
-
-fn row_ui(ui: &mut Ui, rect: Rect, layout: Layout) -> Ui {
-    ui.new_child(UiBuilder::new().max_rect(rect).layout(layout))
-}
-
-fn chips_ui(ui: &mut Ui, state: &State, rect: Rect, actions: &mut Vec<UiAction>) {
-    if state.lesson_allows_ui_element("chips") {
-        chips::show_fault_chips(&mut row_ui(ui, rect, Layout::right_to_left(Align::Center)), state, actions);
-    }
-}
-
-/// Shows a title, with the caption beside it if that leaves room for the chips, and otherwise below it.
-fn title_ui(
-    ui: &mut Ui,
-    state: &State,
-    (title, caption): (&str, Option<&str>),
-    has_chips: bool,
-    actions: &mut Vec<UiAction>,
-) {
-    let (palette, whole) = (theme::palette(ui), ui.max_rect());
-    let width = whole.width() - if has_chips { CHIPS_WIDTHS[usize::from(is_roomy(whole))] } else { 0.0 };
-    let title_font = theme::text_font(TextSize::Subtitle, FontWeight::Semibold);
-    let title_size = ui.painter().layout(title.to_owned(), title_font.clone(), palette.text, width).size();
-    let caption = caption.map(|caption| {
-        let font = theme::text_font(TextSize::Secondary, FontWeight::Regular);
-        ui.painter().layout(caption.to_owned(), font, palette.soft, whole.width())
-    });
-    let (beside, below) = match caption {
-        Some(caption) if title_size.x + spacing::WIDE_GAP + caption.size().x <= width => {
-            (Some(caption), None)
-        }
-        caption => (None, caption),
-    };
-
-    let min_height = if has_chips { theme::control_height(ui) } else { spacing::CONTROL_HEIGHT };
-    let row = header_row(ui, min_height.max(title_size.y));
-    let line = Rect::from_center_size(row.center(), vec2(row.width(), title_size.y));
-    let text_ui = &mut row_ui(ui, line.with_max_x(line.left() + width), Layout::top_down(Align::Min));
-    let heading = widgets::heading(text_ui, 3, RichText::new(title).font(title_font).color(palette.text));
-    let mut right = heading.rect.right();
-    if let Some(caption) = beside {
-        let ui = &mut row_ui(ui, row.with_min_x(right + 12.0), Layout::left_to_right(Align::Center));
-        right = ui.add(Label::new(caption)).rect.right();
-    }
-    if has_chips {
-        chips_ui(ui, state, row.with_min_x(right + spacing::STANDARD_GAP), actions);
-    }
-    if let Some(caption) = below {
-        ui.add(Label::new(caption));
-        ui.add_space(spacing::TIGHT_GAP);
     }
 }
 

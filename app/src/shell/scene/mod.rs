@@ -1,6 +1,8 @@
 //! The layouts of a scene: its figures, the text of the lesson or the story, and a slim bar of controls.
 
+mod cluster_figure;
 mod figures;
+mod header;
 
 use eframe::egui::{CentralPanel, Frame, Margin, Panel, Rect, ScrollArea, Ui, vec2};
 
@@ -50,6 +52,7 @@ impl App {
 
     fn desktop_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         self.top_bar_ui(ui, false, actions);
+
         let width = TEXT_COLUMN_WIDTH.min(ui.available_width() * MAX_TEXT_WIDTH_FRACTION).floor();
         let column = Panel::left("scene text").exact_size(width).resizable(false);
         column.frame(theme::panel_frame(ui).inner_margin(TEXT_MARGIN)).show(ui, |ui| {
@@ -64,7 +67,7 @@ impl App {
             let (stage, bar) = ui.max_rect().split_top_bottom_at_y(ui.max_rect().bottom() - BAR_HEIGHT);
             self.scene_ui(ui, stage, actions);
             self.scene_bar_ui(ui, bar, BarContents::for_width(bar.width()), actions);
-            self.selection_card_ui(ui, self.panel_states.scene.cluster_rect, stage, actions);
+            self.selection_card_ui(ui, self.panel_states.scene.cluster.rect, stage, actions);
         });
     }
 
@@ -75,6 +78,7 @@ impl App {
             let height = self.scene_sheet_height(ui, whole.height());
             let (above, sheet) = whole.split_top_bottom_at_y(whole.bottom() - height);
             let (stage, bar) = above.split_top_bottom_at_y(above.bottom() - PHONE_BAR_HEIGHT);
+
             self.scene_ui(ui, stage, actions);
             self.scene_bar_ui(ui, bar, BarContents::Compact, actions);
             self.scene_sheet_ui(ui, sheet, actions);
@@ -89,6 +93,7 @@ impl App {
         CentralPanel::default().frame(Frame::new().fill(theme::palette(ui).canvas)).show(ui, |ui| {
             let (stage, side) = ui.max_rect().split_left_right_at_fraction(1.0 - MAX_TEXT_WIDTH_FRACTION);
             let (bar, sheet) = side.split_top_bottom_at_y(side.top() + PHONE_BAR_HEIGHT);
+
             self.scene_ui(ui, stage, actions);
             self.scene_bar_ui(ui, bar, BarContents::WithoutPlayback, actions);
             self.scene_sheet_ui(ui, sheet, actions);
@@ -102,8 +107,10 @@ impl App {
         let question = self.state.lesson.as_ref().filter(|open| open.is_prediction_pending());
         let needed = question.and_then(|open| lesson::needed_bottom_sheet_height(ui, open));
         let automatic = needed.map_or(usual, |needed| (needed + spacing::WIDE_GAP).within(usual, max));
+
         let limit = available_height - PHONE_BAR_HEIGHT - MIN_PANE_HEIGHT;
-        self.panel_states.scene.sheet_height.map_or(automatic, |it| it.within(MIN_PANE_HEIGHT, limit)).round()
+        let dragged = self.panel_states.scene.sheet_height;
+        dragged.map_or(automatic, |height| height.within(MIN_PANE_HEIGHT, limit)).round()
     }
 
     /// Shows the text in a small window. The selection's card takes its place, because it would cover the whole figure.

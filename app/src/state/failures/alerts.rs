@@ -107,6 +107,7 @@ impl State {
     /// violations). Playback is not paused during a lecture or an unfinished lesson step, which decide for themselves where to
     /// stop.
     pub fn pause_at_violation(&mut self, since_event: EventId) {
+        // A scene drops the alarms of earlier steps, even if the learner rewinds and replays them.
         let since_event = self.shown_scene().map_or(since_event, |scene| scene.since.max(since_event));
         let Some(event) = self.shown_alerts.take_unreported_violation_event(&self.playback, since_event)
         else {

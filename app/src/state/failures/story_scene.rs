@@ -2,8 +2,8 @@
 
 use run::scene::Scene;
 
-use crate::action::SidePanelTab;
 use crate::state::State;
+use crate::state::scene::tells_story;
 
 impl State {
     /// The scene of the open run's story, if that story is about messages.
@@ -19,19 +19,17 @@ impl State {
     /// presents. Whoever is injecting faults by hand, or trying to avert a failure, needs the cluster to stay, and a
     /// programmer needs the editor.
     pub(in crate::state) fn is_story_presented(&self) -> bool {
-        if let Some(summary) = self.visible_summary().filter(|it| it.is_summary_of(self.playback.run())) {
+        let run = self.playback.run();
+        if let Some(summary) = self.visible_summary().filter(|summary| summary.is_summary_of(run)) {
             let is_editing = self.has_editor() && self.is_inspector_shown();
             return summary.tries.is_none() && !summary.writes && !is_editing;
         }
 
         let layout = &self.saved.layout;
-        let tells_story = |tab| matches!(tab, SidePanelTab::Verdict | SidePanelTab::ViolationSearch);
-        let is_told = match self.is_inspector_shown() {
-            true if tells_story(layout.tab) => true,
-            _ => !self.wide && tells_story(layout.sheet),
-        };
-        let found = self.search.latest_search().and_then(|search| search.shown_failure(self.playback.run()));
-        is_told && !self.has_editor() && found.is_some_and(|(run, ..)| run == self.playback.run())
+        let is_told =
+            self.is_inspector_shown() && tells_story(layout.tab) || !self.wide && tells_story(layout.sheet);
+        let found = self.search.latest_search().and_then(|search| search.shown_failure(run));
+        is_told && !self.has_editor() && found.is_some_and(|(failing, ..)| failing == run)
     }
 }
 
@@ -40,7 +38,7 @@ mod tests {
     use run::{Playback, Run};
 
     use super::*;
-    use crate::action::{RunSummaryAction, UiAction, ViolationSearchAction};
+    use crate::action::{RunSummaryAction, SidePanelTab, UiAction, ViolationSearchAction};
     use crate::state::storage::saved_state::SavedState;
 
     const PAID_TWICE: &str = include_str!("../../../gallery/paid-twice.txt");
