@@ -4,7 +4,8 @@ use lessons::scene::Passage;
 use lessons::session::LearnerAnswer;
 use lessons::{Lesson, LessonSession, check, warnings};
 use run::Playback;
-use run::scene::{FigureContent, Mark};
+use run::scene::{FigureContent, Mark, Target};
+use sim::whiteboard::DiagramItem;
 use sim::{ActorId, EventId, RunPosition, Span};
 
 const SCENE: &str = "scene: messages n1..n3 only=prepare,accept";
@@ -200,6 +201,40 @@ fn a_finished_step_keeps_its_marks_and_its_answer_wherever_the_learner_goes() {
 }
 
 #[test]
+fn a_skipped_question_keeps_its_answer() {
+    let question =
+        "predict: Is it?\n- Yes | if fact(chosen, n1)\n  Yes.\n- No | if not fact(chosen, n1)\n  No.\n";
+    let text = LESSON.replace("do: put c1 list=book to n1\nuntil: answered(c1, book)\n", question);
+    let (mut session, mut playback) = solved(&text, LearnerAnswer::NotSure);
+    session.advance_to_next_step(&mut playback).unwrap();
+    session.skip_step(&mut playback);
+
+    playback.jump_to(RunPosition::START);
+    assert_eq!(session.answer_feedback(&playback).unwrap().truth, "Yes");
+}
+
+#[test]
+fn the_latest_loss_need_not_be_of_the_latest_message() {
+    // The first Prepare is lost on arrival at n2, and the second as soon as it is sent.
+    let text = LESSON
+        .replace("nodes=3", "nodes=5")
+        .replace("do: put c1", "do: crash n2; drop next 1 n1→n3 prepare; put c1")
+        .replace("@ fact(chosen, n1)", "@ lost(n1, *, prepare)");
+    let (session, playback) = solved(&text, LearnerAnswer::NotSure);
+    let mark = marks(&session, &playback).pop().unwrap();
+    assert_eq!(playback.timeline().arrow(mark.target.messages[0]).unwrap().to, ActorId::node(2));
+}
+
+#[test]
+fn a_target_selects_its_actors_heading_beside_its_other_parts() {
+    let n1 = ActorId::node(1);
+    let heading = DiagramItem::default().selecting(n1);
+    let event = Target { events: vec![EventId(1)], ..Target::default() };
+    assert!(!event.selects(&heading));
+    assert!(Target { actors: vec![n1], ..event }.selects(&heading));
+}
+
+#[test]
 fn no_mark_comes_before_its_event_even_if_the_run_has_been_there() {
     let (mut session, mut playback) = solved(LESSON, LearnerAnswer::NotSure);
     assert_eq!(marks(&session, &playback).len(), 3);
@@ -242,6 +277,9 @@ fn the_check_rejects_a_mark_that_the_figures_do_not_show() {
         ("asked(c1, bike)", "figures"),
         ("node(n9)", "n9"),
         ("item(bike)", "panels"),
+        ("item(→)", "needs a word"),
+        ("node(,)", "needs an argument"),
+        ("fifth fact(chosen, n1)", "fifth fact(chosen, n1) matches nothing"),
         ("leads(n1)", "unknown target"),
         ("most fact(chosen)", "“most”"),
         ("fact(chosen", "parenthesis"),
@@ -280,6 +318,7 @@ fn the_check_rejects_unknown_names_in_a_scene() {
         ("messages from=#two", "“two”"),
         ("messages n3..n1", "range"),
         ("cluster slot=1", "slot="),
+        ("messages only=,", "needs a name and a value"),
     ] {
         assert_rejected(SCENE, &format!("scene: {figure}"), SCENE_LINE, word);
     }

@@ -227,9 +227,11 @@ fn describe_call(
     value: &ConditionValue,
     mismatch: &Mismatch,
 ) -> Option<Explanation> {
-    let (playback, expected) = (call.playback, &mismatch.expected);
+    let playback = call.playback;
+    let expected = &mismatch.expected;
     let names = playback.lab().names();
     let shown = format_value(value);
+
     let first_actor = || call.actors_named_by_argument(0).first().copied();
     let property = |name: &str| {
         let actor = first_actor()?;
@@ -249,9 +251,8 @@ fn describe_call(
         "state_bytes" => return describe_largest(call, Root::State, "state", expected),
         "role" => return property("role"),
         "version" => {
-            return property(
-                Some(playback.lab().about().version).filter(|word| !word.is_empty()).unwrap_or("version"),
-            );
+            let word = playback.lab().about().version;
+            return property(if word.is_empty() { "version" } else { word });
         }
         "field" => {
             return property(&format!("“{}”", names.alias_or_id(NameKind::Field, &call.argument_text(1))));
@@ -268,17 +269,20 @@ fn describe_call(
         "reaches" => format!("the number of nodes that {} can reach is {shown}{expected}", first_actor()?),
         "in_log" | "committed" => {
             let entry = if function == "committed" { "committed entry" } else { "entry" };
-            let (holder, text) = (name_actors(call, 0, "any node"), call.argument_text(1));
+            let holder = name_actors(call, 0, "any node");
+            let text = call.argument_text(1);
             let verb = if value.is_truthy() { "is" } else { "is not" };
             format!("the {entry} “{text}” {verb} in the log of {holder}")
         }
         "cut" => {
-            let (one, other) = (name_actors(call, 0, "any node"), name_actors(call, 1, "any node"));
+            let one = name_actors(call, 0, "any node");
+            let other = name_actors(call, 1, "any node");
             format!("{} partition separates {one} from {other}", if value.is_truthy() { "a" } else { "no" })
         }
         "sent" | "received" | "lost" => {
             let kind = join_with(call.specific_arguments(2).iter().map(|kind| format!("“{kind}” ")), "");
-            let (from, to) = (name_actors(call, 0, "any node"), name_actors(call, 1, "any node"));
+            let from = name_actors(call, 0, "any node");
+            let to = name_actors(call, 1, "any node");
             let message = format!("{kind}message from {from} to {to} is {function}");
             with_time(format!("the last {message}"), format!("no {message}"))
         }
@@ -322,6 +326,7 @@ fn describe_statuses(call: &FunctionCall<'_>) -> Option<Explanation> {
         (ActorStatus::NotStarted, "not started"),
         (ActorStatus::Up, "up"),
     ];
+
     let clauses = statuses.into_iter().filter_map(|(status, word)| {
         match &Vec::from_iter(actors.iter().filter(|actor| actor.status == status).map(|actor| actor.id))[..]
         {
@@ -368,17 +373,20 @@ fn describe_largest(
 
 /// Quotes the fact that decides `fact(…)`, or the first one too many for `count(…)`.
 fn describe_facts(function: &str, call: &FunctionCall<'_>, mismatch: &Mismatch) -> Option<Explanation> {
-    let (playback, expected) = (call.playback, &mismatch.expected);
+    let playback = call.playback;
+    let expected = &mismatch.expected;
     let id = call.argument_text(0);
     let mut words = call.specific_arguments(2);
     words.insert(0, playback.lab().names().alias_or_id(NameKind::Fact, &id).to_owned());
-    let (name, actors) = (words.join(" "), name_actors(call, 1, "any node"));
+    let name = words.join(" ");
+    let actors = name_actors(call, 1, "any node");
 
     let facts = Vec::from_iter(call.matching_facts());
     let Some(last) = facts.last() else {
         let expected = if function == "count" { expected.as_str() } else { "" };
         return Some(Explanation::new(format!("“{name}” never happens on {actors}{expected}")));
     };
+
     let allowed = mismatch.bound.and_then(|bound| usize::try_from(bound).ok()).unwrap_or(0);
     let (at, event) = *facts.get(allowed).filter(|_| function == "count").unwrap_or(last);
     let fact = playback.trace().facts.iter_for_event(event).find(|fact| fact.name == id)?;

@@ -3,6 +3,7 @@
 //! A condition asks only when something last happened. A mark needs the events and messages themselves, and is updated in every
 //! frame, so a [`Search`] reads each part of the trace once.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use run::Playback;
@@ -28,12 +29,12 @@ pub(crate) struct Search {
     since: EventId,
     next_event: EventId,
     /// A message that waits for a disk sync is recorded after the event that sent it, so sends have their own cursor.
-    next_message: usize,
+    next_message: Option<usize>,
 }
 
 impl Search {
     pub(crate) fn starting_at(since: EventId) -> Self {
-        Self { since, next_event: since, next_message: 0 }
+        Self { since, next_event: since, next_message: None }
     }
 
     /// Searches on, up to but not including the event `end`, and returns the new matches in order.
@@ -49,7 +50,14 @@ impl Search {
         match function.as_str() {
             "fact" => facts(&call, events),
             "did" => commands(&call, events),
-            "broken" => Vec::from_iter(violation(&call, events)),
+            "broken" => {
+                // The checker may find a violation some frames after its event, so the events are not used up until it has.
+                let found = violation(&call, events.clone());
+                if found.is_none() {
+                    self.next_event = events.start;
+                }
+                Vec::from_iter(found)
+            }
             "sent" | "received" | "lost" => self.messages(function, &call, events),
             _ => operations(function, &call, events),
         }
@@ -63,17 +71,18 @@ impl Search {
     ) -> Vec<Occurrence> {
         let trace = call.playback.trace();
         let time_of = |event: u64| trace.event(EventId(event)).map_or(Time::MAX, |record| record.at);
-        let (from, to) = (time_of(events.start.0), time_of(events.end.0 - 1));
+        let from = time_of(events.start.0);
+        let to = time_of(events.end.0 - 1);
+
         let arrows = &trace.story.arrows;
         let indices: Vec<usize> = match function {
             "sent" => {
-                let start = match self.next_message {
-                    0 => arrows.partition_point(|arrow| arrow.sent < from),
-                    next => next,
-                };
+                let start =
+                    self.next_message.unwrap_or_else(|| arrows.partition_point(|arrow| arrow.sent < from));
                 let has_left = |arrow: &MessageArrow| arrow.sent <= to && arrow.sent_by < events.end;
-                self.next_message = start + arrows.range(start..).take_while(has_left).count();
-                (start..self.next_message).collect()
+                let end = start + arrows.range(start..).take_while(has_left).count();
+                self.next_message = Some(end);
+                (start..end).collect()
             }
             "received" => {
                 let records = trace.events.range(events.start.0 as usize..events.end.0 as usize);
@@ -81,7 +90,15 @@ impl Search {
                     |kind| if let EventKind::Deliver(id) = kind { Some(id.0 as usize) } else { None };
                 records.filter_map(|record| delivered(record.kind)).collect()
             }
-            _ => trace.story.arrow_indices_between(from, to).collect(),
+            _ => {
+                // Messages need not be lost in the order in which they were sent.
+                let losses = trace.story.arrow_indices_between(from, to).filter_map(|index| {
+                    let arrow = arrows.get(index)?;
+                    (arrow.end.is_lost() && events.contains(&arrow.end_event))
+                        .then_some((arrow.end_event, index))
+                });
+                BTreeSet::from_iter(losses).into_iter().map(|(_, index)| index).collect()
+            }
         };
 
         let is_wanted = call.message_filter();
@@ -95,9 +112,7 @@ impl Search {
                     (arrow.sent_by, format!("{from} sends its {} to {to}", title()))
                 }
                 "received" => (arrow.end_event, format!("{to} receives {from}'s {}", title())),
-                "lost" if arrow.end.is_lost() && events.contains(&arrow.end_event) => {
-                    (arrow.end_event, format!("{from}'s {} to {to} is lost", title()))
-                }
+                "lost" => (arrow.end_event, format!("{from}'s {} to {to} is lost", title())),
                 _ => return None,
             };
             Some(Occurrence { event, message: Some(MessageId(index as u64)), description })
@@ -145,15 +160,19 @@ fn violation(call: &FunctionCall<'_>, events: Range<EventId>) -> Option<Occurren
 
 fn operations(function: &str, call: &FunctionCall<'_>, events: Range<EventId>) -> Vec<Occurrence> {
     let trace = call.playback.trace();
-    let (clients, filters) = (call.actors_named_by_argument(0), call.operation_filters(1));
+    let clients = call.actors_named_by_argument(0);
+    let filters = call.operation_filters(1);
     let later = &trace.history[trace.history.partition_point(|(event, _)| *event < events.start)..];
+
     let occurrence = |&(event, step): &(EventId, HistoryStep)| {
         let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = step;
         let operation = trace.story.operations.get(id.0 as usize)?;
         if !clients.contains(&operation.client) || !passes_filters(operation, &filters) {
             return None;
         }
-        let (client, label) = (operation.client, &operation.label);
+
+        let client = operation.client;
+        let label = &operation.label;
         let description = match (function, step, operation.outcome) {
             ("asked", HistoryStep::Invoked(_), _) => format!("{client} requests “{label}”"),
             ("answered", HistoryStep::Completed(_), OperationOutcome::Ok) => {

@@ -333,9 +333,10 @@ impl LessonParser<'_> {
             }
             if let Some(value) = scene_value(&line).filter(|_| self.has_scenes) {
                 self.end_paragraph(&mut paragraph, &mut step.prose)?;
-                run::on_demand::call(|| FigureLine::check(value, &step, earlier))
+                let number = self.line_index + 1;
+                run::on_demand::call(|| FigureLine::check(number, value, &step, earlier))
                     .map_err(|reason| self.error(reason))?;
-                step.add_scene_line(self.line_index + 1, value);
+                step.add_scene_line(number, value);
                 self.line_index += 1;
                 continue;
             }

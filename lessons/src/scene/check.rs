@@ -9,7 +9,8 @@ use sim::rules::RuleCard;
 
 use super::FigureLine;
 use super::mark::TargetSpec;
-use super::resolve::{Resolution, panel_shows};
+use super::resolve::Resolution;
+use super::tracking::{Match, TrackedMark, panel_shows};
 use crate::LessonSession;
 use crate::check::LessonProblem;
 use crate::condition::validation::ConditionValidator;
@@ -26,9 +27,9 @@ impl<'a> SceneChecker<'a> {
     /// Returns the problems of the current step, which must be done.
     pub(crate) fn check(session: &'a LessonSession, playback: &'a Playback) -> Vec<LessonProblem> {
         let mut checker = Self { session, playback, problems: Vec::new() };
-        for (number, line) in &session.resolve_with_reply(playback, None).figures {
+        for line in &session.resolve_with_reply(playback, None).figures {
             for reason in checker.unknown_names(line) {
-                checker.report(*number, &reason);
+                checker.report(line.number, &reason);
             }
         }
         // No mark can be found in a figure that does not exist.
@@ -36,9 +37,10 @@ impl<'a> SceneChecker<'a> {
             return checker.problems;
         }
 
-        let choices = session.step().predict.as_ref().map_or(0, |question| question.choices.len());
-        for choice in 0..choices.max(1) {
-            checker.check_marks(&session.resolve_with_reply(playback, Some(choice)));
+        for choice in 0..session.choices().len().max(1) {
+            let resolution = session.resolve_with_reply(playback, Some(choice));
+            checker.check_marks(&resolution);
+            checker.check_shading(&resolution);
         }
         checker.problems
     }
@@ -55,6 +57,7 @@ impl<'a> SceneChecker<'a> {
         let playback = self.playback;
         let mut reasons =
             Vec::from_iter(line.actors().iter().filter_map(|actor| self.check_actor(*actor).err()));
+
         match &line.figure.content {
             FigureContent::Cluster(_) => {}
             FigureContent::Panel(spec) => reasons.extend(playback.panel(spec).err()),
@@ -62,9 +65,12 @@ impl<'a> SceneChecker<'a> {
             FigureContent::Messages(spec) => {
                 let mut known = KnownLabNames::new(playback.run());
                 known.add_names_from_playback(playback);
-                for kind in spec.only.iter().chain(&spec.except).chain(&spec.folded_kinds) {
+                for kind in
+                    spec.only.iter().chain(&spec.except).chain(&spec.folded_kinds).chain(&spec.brief_kinds)
+                {
                     reasons.extend(known.check_name(LabNameCategory::MessageType, kind).err());
                 }
+
                 let in_bars = spec.bars.iter().flat_map(|bar| bar.ends.iter().chain([&bar.start]));
                 for fact in spec.facts.iter().chain(in_bars).map(String::as_str).chain(spec.value_facts()) {
                     reasons.extend(known.check_name(LabNameCategory::TraceFact, fact).err());
@@ -85,9 +91,11 @@ impl<'a> SceneChecker<'a> {
     }
 
     fn check_code_name(&self, name: &str) -> Result<(), String> {
-        let (lab, parameters) = (self.playback.lab(), self.playback.parameters());
+        let lab = self.playback.lab();
+        let parameters = self.playback.parameters();
         let program = parameters.code().map(|code| code.text()).or(lab.code(parameters)).unwrap_or_default();
         let card = RuleCard::parse(lab.card()).ok();
+
         let mut known = function_names(program);
         known.extend(card.iter().flat_map(|card| &card.rules).map(|rule| rule.id.as_str()));
         if known.contains(&name) {
@@ -98,53 +106,62 @@ impl<'a> SceneChecker<'a> {
     }
 
     fn check_marks(&mut self, resolution: &Resolution) {
-        let (playback, step) = (self.playback, self.session.step());
         let scene = resolution.scene();
-        let validator = ConditionValidator::new(Some(playback.run()));
         for mark in &resolution.marks {
-            let phrase = mark.phrase(step);
-            for (spec, (target, descriptions)) in
-                mark.spec.targets.iter().zip(mark.parts(&resolution.figures, playback))
-            {
-                let is_found = !descriptions.is_empty();
-                let (written, unknown_name) = match spec {
-                    // Validation plays sample runs, so it is used only to explain a failure.
-                    TargetSpec::Events(_, call) if is_found => (call.to_string(), None),
-                    TargetSpec::Events(_, call) => {
-                        (call.to_string(), validator.validate_value_expression(call).err())
-                    }
-                    TargetSpec::Actors(actors) => {
-                        ("node(…)".to_owned(), actors.iter().find_map(|actor| self.check_actor(*actor).err()))
-                    }
-                    TargetSpec::Items(words) => (format!("item({})", words.join(", ")), None),
+            let phrase = mark.phrase(self.session.step());
+            for tracked in &mark.targets {
+                let reason = match tracked.to_match(&resolution.figures, self.playback) {
+                    Some(found) => self.check_match(&tracked.spec, &found, scene.as_ref()),
+                    None => Some(self.explain_no_match(&tracked.spec)),
                 };
-                let reason = match unknown_name {
-                    Some(reason) => reason,
-                    None if !is_found && matches!(spec, TargetSpec::Items(_)) => {
-                        format!("{written} matches nothing in the scene's panels")
-                    }
-                    None if !is_found => format!(
-                        "{written} matches nothing in the scene's period. If it happened earlier, add “from=” to the “scene:” line"
-                    ),
-                    None if scene.as_ref().is_some_and(|scene| !shows(scene, &target, playback)) => format!(
-                        "{written} matches nothing in the scene's figures, although it is in the run ({}). Add its actor, message \
-                         or fact to a figure",
-                        descriptions[0]
-                    ),
-                    None => continue,
-                };
-                self.report(phrase.line, &format!("in the mark “{}”: {reason}", phrase.plain_text()));
+                if let Some(reason) = reason {
+                    self.report(phrase.line, &format!("in the mark “{}”: {reason}", phrase.plain_text()));
+                }
             }
         }
+    }
 
-        for (number, line) in &resolution.figures {
+    /// Says what is wrong with a target that has matched something. The workbench, which is no scene, shows everything.
+    fn check_match(&self, spec: &TargetSpec, found: &Match, scene: Option<&Scene>) -> Option<String> {
+        self.unknown_actor(spec).or_else(|| {
+            (!shows(scene?, &found.target, self.playback)).then(|| {
+                format!(
+                    "{spec} matches nothing in the scene's figures, although it is in the run ({}). Add its actor, message or \
+                     fact to a figure",
+                    found.descriptions[0]
+                )
+            })
+        })
+    }
+
+    fn unknown_actor(&self, spec: &TargetSpec) -> Option<String> {
+        let TargetSpec::Actors(actors) = spec else { return None };
+        actors.iter().find_map(|actor| self.check_actor(*actor).err())
+    }
+
+    fn explain_no_match(&self, spec: &TargetSpec) -> String {
+        let reason = match spec {
+            // Validation plays sample runs, so it is used only to explain a failure.
+            TargetSpec::Events(_, call) => {
+                ConditionValidator::new(Some(self.playback.run())).validate_value_expression(call).err()
+            }
+            TargetSpec::Actors(_) => self.unknown_actor(spec),
+            TargetSpec::Items(_) => Some(format!("{spec} matches nothing in the scene's panels")),
+        };
+        reason.unwrap_or_else(|| {
+            format!("{spec} matches nothing in the scene's period. If it happened earlier, add “from=” to the “scene:” line")
+        })
+    }
+
+    fn check_shading(&mut self, resolution: &Resolution) {
+        let has_event = |mark: &TrackedMark| {
+            mark.targets.iter().any(|target| matches!(target.spec, TargetSpec::Events(..)))
+        };
+        for line in &resolution.figures {
             let Some(letter) = line.shade else { continue };
-            let mark = resolution.marks.get(usize::from(letter as u8 - b'A'));
-            if !mark.is_some_and(|mark| {
-                mark.spec.targets.iter().any(|target| matches!(target, TargetSpec::Events(..)))
-            }) {
+            if !resolution.marks.get(usize::from(letter as u8 - b'A')).is_some_and(has_event) {
                 self.report(
-                    *number,
+                    line.number,
                     &format!("“shade={letter}” needs a mark {letter} that points at an event"),
                 );
             }

@@ -29,6 +29,8 @@ pub(crate) enum Start {
 /// A parsed `scene:` line. Its figure still lacks what only a run can supply: its first event, and the event to shade.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FigureLine {
+    /// Its number in the file, from 1.
+    pub number: usize,
     pub figure: Figure,
     pub start: Start,
     /// The letter of the mark whose past and future are shaded.
@@ -45,16 +47,18 @@ pub(crate) fn resembles_figure(value: &str) -> bool {
 
 impl FigureLine {
     /// Returns `None` for `workbench`, which is no figure.
-    pub(crate) fn parse(value: &str) -> Result<Option<Self>, String> {
+    pub(crate) fn parse(number: usize, value: &str) -> Result<Option<Self>, String> {
         let mut parts = value.splitn(3, '|').map(str::trim);
         let mut words = parts.next().unwrap_or_default().split_whitespace();
         let mut text = || parts.next().filter(|text| !text.is_empty()).map(str::to_owned);
-        let (title, caption) = (text(), text());
+        let title = text();
+        let caption = text();
+
         let kind = words.next().ok_or("“scene:” needs a figure, as in “scene: messages n1 n2”")?;
         let words: Vec<&str> = words.collect();
 
         let content = match (kind, &words[..]) {
-            ("workbench", []) if title.is_none() => return Ok(None),
+            ("workbench", []) if title.is_none() && caption.is_none() => return Ok(None),
             ("workbench", _) => return Err("nothing can follow “scene: workbench”".to_owned()),
             ("code", [name, ..]) if !name.contains('=') => FigureContent::Code((*name).to_owned()),
             ("code", _) => return Err("“scene: code” needs the name of a function or a rule".to_owned()),
@@ -62,11 +66,12 @@ impl FigureLine {
             ("messages", _) => FigureContent::Messages(DiagramSpec::default()),
             (id, _) => FigureContent::Panel(PanelSpec { id: id.to_owned(), ..PanelSpec::default() }),
         };
-        let mut line = Self { figure: Figure { title, caption, content }, start: Start::Step, shade: None };
 
+        let figure = Figure { title, caption, content };
+        let mut line = Self { number, figure, start: Start::Step, shade: None };
         for word in words.into_iter().skip(usize::from(kind == "code")) {
             match word.split_once('=') {
-                Some((name, value)) if name.is_empty() || value.is_empty() => {
+                Some((name, value)) if name.is_empty() || value.trim_matches(',').is_empty() => {
                     return Err(format!("“{word}” needs a name and a value, with no spaces, as in slot=1"));
                 }
                 Some((name, value)) => line.set_option(name, value)?,
@@ -76,16 +81,21 @@ impl FigureLine {
         Ok(Some(line))
     }
 
-    /// Checks that `value` can be the next `scene:` line of `step`, which follows the steps `earlier`.
-    pub(crate) fn check(value: &str, step: &LessonStep, earlier: &[LessonStep]) -> Result<(), String> {
-        let line = Self::parse(value)?;
-        let before: Vec<&str> = step.scene_lines().map(|(_, text)| text).collect();
-        match before[..] {
+    /// Checks that `value`, on line `number`, can be the next `scene:` line of `step`, which follows the steps `earlier`.
+    pub(crate) fn check(
+        number: usize,
+        value: &str,
+        step: &LessonStep,
+        earlier: &[LessonStep],
+    ) -> Result<(), String> {
+        let line = Self::parse(number, value)?;
+        match Vec::from_iter(step.scene_lines())[..] {
             [] => {}
-            [other] if line.is_some() && Self::parse(other)?.is_some() => {}
+            [(other_number, other)] if line.is_some() && Self::parse(other_number, other)?.is_some() => {}
             [_] => return Err("“scene: workbench” must be the step's only “scene:” line".to_owned()),
             _ => return Err("a step can have at most two “scene:” lines".to_owned()),
         }
+
         match line.map(|line| line.start) {
             Some(Start::Earlier(id) | Start::EarlierSetup(id))
                 if !earlier.iter().chain([step]).any(|step| step.id == id) =>
@@ -115,6 +125,7 @@ impl FigureLine {
                 return Err(format!("“scene: code” takes one name, so remove “{word}”"));
             }
         };
+
         for actor in parse_actors(word)? {
             if actors.contains(&actor) {
                 return Err(format!("the figure lists {actor} twice"));
@@ -132,6 +143,7 @@ impl FigureLine {
             (FigureContent::Messages(spec), "only") => spec.only.extend(list()),
             (FigureContent::Messages(spec), "except") => spec.except.extend(list()),
             (FigureContent::Messages(spec), "fold") => spec.folded_kinds.extend(list()),
+            (FigureContent::Messages(spec), "brief") => spec.brief_kinds.extend(list()),
             (FigureContent::Messages(spec), "facts") => spec.facts.extend(list()),
             (FigureContent::Messages(spec), "value") => spec.value = Some(value.to_owned()),
             (FigureContent::Messages(spec), "bar") => spec.bars.push(parse_bar(value)?),
@@ -169,12 +181,14 @@ pub(super) fn parse_actors(word: &str) -> Result<Vec<ActorId>, String> {
     let (Ok(first), Ok(last)) = (first.parse::<ActorId>(), last.parse::<ActorId>()) else {
         return Err(format!("“{word}” is not a node or a client. Write n1, c1 or n1..n5"));
     };
+
     let length = last.number().checked_sub(first.number()).filter(|_| first.is_client() == last.is_client());
     if length.is_none_or(|length| length >= MAX_ACTORS_IN_RANGE) {
         return Err(format!(
             "“{word}” is not a range of up to {MAX_ACTORS_IN_RANGE} nodes or clients, such as n1..n5"
         ));
     }
+
     let actor = if first.is_client() { ActorId::client } else { ActorId::node };
     Ok((first.number()..=last.number()).map(actor).collect())
 }

@@ -1,11 +1,15 @@
 //! Parses a mark: `[phrase](@ TARGET; TARGET | label)`.
 
+use std::fmt;
+
+use sim::ActorId;
+use sim::kit::join_with;
+
 use super::figure::parse_actors;
 use super::{Passage, WrittenMark};
 use crate::condition::{Condition, Expression};
 use crate::prose::{Paragraph, ProseSpan, find_closing_parenthesis, parse_markup};
 use crate::suggestions::unknown_word_message;
-use sim::ActorId;
 
 const TARGET_FUNCTIONS: &[&str] = &[
     "fact", "sent", "received", "lost", "asked", "answered", "failed", "gave_up", "did", "broken", "node",
@@ -32,6 +36,17 @@ pub(crate) enum TargetSpec {
     Items(Vec<String>),
 }
 
+impl fmt::Display for TargetSpec {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Events(Pick::Nth(index), call) => write!(f, "{} {call}", ORDINALS[*index]),
+            Self::Events(Pick::Latest | Pick::All, call) => write!(f, "{call}"),
+            Self::Actors(actors) => write!(f, "node({})", join_with(actors, " ")),
+            Self::Items(words) => write!(f, "item({})", words.join(", ")),
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct MarkSpec {
     pub targets: Vec<TargetSpec>,
@@ -43,6 +58,7 @@ impl MarkSpec {
     pub(crate) fn parse(source: &str) -> Result<Self, String> {
         let targets = split_outside_quotes(source, '|').next().unwrap_or_default();
         let label = source.get(targets.len() + 1..).map(str::trim).filter(|label| !label.is_empty());
+
         let targets: Vec<_> =
             split_outside_quotes(targets, ';').map(parse_target).collect::<Result<_, _>>()?;
         if targets.iter().filter(|target| matches!(target, TargetSpec::Items(_))).count() > 1 {
@@ -66,6 +82,7 @@ fn parse_target(text: &str) -> Result<TargetSpec, String> {
         .strip_suffix(')')
         .and_then(|call| call.split_once('('))
         .ok_or_else(|| format!("“{text}” is not a target. Use a function, as in fact(leader, n1)"))?;
+
     let (quantifier, function) = head.rsplit_once(' ').unwrap_or(("", head));
     let pick = match quantifier.trim() {
         "" => Pick::Latest,
@@ -79,13 +96,19 @@ fn parse_target(text: &str) -> Result<TargetSpec, String> {
         _ if !TARGET_FUNCTIONS.contains(&function) => {
             Err(unknown_word_message("target", function, TARGET_FUNCTIONS))
         }
-        _ if arguments.trim().is_empty() => Err(format!("“{function}()” needs an argument")),
+        _ if arguments.trim_matches([' ', ',']).is_empty() => {
+            Err(format!("“{function}()” needs an argument"))
+        }
         "node" | "item" if pick != Pick::Latest => {
             Err(format!("“{quantifier}” cannot come before “{function}(…)”"))
         }
         "node" => {
             let words = arguments.split([' ', ',']).filter(|word| !word.is_empty());
             Ok(TargetSpec::Actors(words.map(parse_actors).collect::<Result<Vec<_>, _>>()?.concat()))
+        }
+        // Items are selected by their words, so without a word every item would be.
+        "item" if !arguments.contains(char::is_alphanumeric) => {
+            Err(format!("“item({arguments})” needs a word or a number"))
         }
         "item" => {
             let words = split_outside_quotes(arguments, ',').map(|word| word.trim().trim_matches('"'));
@@ -119,6 +142,7 @@ pub(crate) fn parse_marked_paragraph(
             rest = parse_markup(rest)?.map_or(&rest[character.len_utf8()..], |(_, after)| after);
             continue;
         };
+
         let end = find_closing_parenthesis(after)
             .ok_or_else(|| format!("the mark “[{phrase}](@ …” has no closing parenthesis"))?;
         let source = after[..end].trim();
@@ -136,7 +160,10 @@ pub(crate) fn parse_marked_paragraph(
     }
     pieces.extend(Paragraph::parse(unparsed)?.pieces);
 
-    let is_unread = |piece: &ProseSpan| matches!(piece, ProseSpan::Plain(text) | ProseSpan::Strong(text) if text.contains("](@"));
+    let is_unread = |piece: &ProseSpan| match piece {
+        ProseSpan::Plain(text) | ProseSpan::Strong(text) => text.contains("](@"),
+        _ => false,
+    };
     if pieces.iter().any(is_unread) {
         return Err("a mark needs its opening “[”, and cannot be inside bold text or another mark. \
             Write [**phrase**](@ TARGET)"

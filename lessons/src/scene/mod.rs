@@ -4,10 +4,11 @@ mod check;
 mod figure;
 mod mark;
 mod resolve;
+mod tracking;
 
 pub(crate) use check::SceneChecker;
 pub(crate) use figure::{FigureLine, resembles_figure};
-pub(crate) use mark::{MarkSpec, parse_marked_paragraph};
+pub(crate) use mark::parse_marked_paragraph;
 pub(crate) use resolve::{SceneCache, StepPeriods};
 
 use std::fmt;

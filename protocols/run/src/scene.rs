@@ -90,14 +90,20 @@ impl Mark {
 impl Target {
     /// Whether this points at an item of a panel. An actor's item is its heading.
     pub fn selects(&self, item: &DiagramItem) -> bool {
-        if self.item_words.is_empty() {
-            // A mark on a message is not about whatever else happened when the message was sent.
-            return match (&self.messages[..], &self.events[..]) {
-                ([], []) => item.actor().is_some_and(|actor| self.actors.contains(&actor)),
-                ([], events) => item.event.is_some_and(|event| events.contains(&event)),
-                (messages, _) => item.message.is_some_and(|message| messages.contains(&message)),
-            };
-        }
+        let is_heading = item.actor().is_some_and(|actor| self.actors.contains(&actor));
+
+        // A mark on a message is not about whatever else happened when the message was sent.
+        let is_named = if !self.item_words.is_empty() {
+            self.finds_its_words_in(item)
+        } else if !self.messages.is_empty() {
+            item.message.is_some_and(|message| self.messages.contains(&message))
+        } else {
+            item.event.is_some_and(|event| self.events.contains(&event))
+        };
+        is_heading || is_named
+    }
+
+    fn finds_its_words_in(&self, item: &DiagramItem) -> bool {
         let own = || item.words.iter().chain([&item.text]).flat_map(|text| words_of(text));
         let mut wanted = self.item_words.iter().flat_map(|text| words_of(text));
         wanted.all(|word| own().any(|other| other.eq_ignore_ascii_case(word)))

@@ -1,0 +1,169 @@
+//! Performs one action of a step's `first:` or `do:` line.
+
+use run::{Playback, PlaybackProgress};
+use sim::{ProgramSource, RunPosition, Span};
+
+use super::{LessonSession, SolutionReplayError};
+use crate::command::StepCommand;
+use crate::condition::{Condition, ConditionEventWindow, ConditionValue};
+use crate::file::StepAction;
+
+/// The maximum simulated time to wait for a condition in a recorded solution or in a step's `play`.
+const MAX_CONDITION_WAIT: Span = Span::secs(60);
+/// The maximum number of events to simulate while waiting for a condition to become true. The same number is used as the batch
+/// size when a run is replayed with `Playback::advance_seek_and_checks`.
+pub(crate) const CONDITION_WAIT_EVENT_BUDGET: u64 = 300_000;
+
+/// The error message for a condition that is still false after [`MAX_CONDITION_WAIT`]. A likely cause is a wrong fact or field
+/// name, which cannot be checked statically.
+const CONDITION_NOT_MET_MESSAGE: &str = "the condition was not met within 60 s of simulated time. Check the names of its facts and fields with \
+     `potholes lab ID`";
+
+impl LessonSession {
+    /// Rewinds the run to the start of an earlier step. See [`StepAction::Back`].
+    ///
+    /// # Errors
+    /// Fails if there is no such step.
+    pub fn rewind_to_step(
+        &mut self,
+        step_id: &str,
+        playback: &mut Playback,
+    ) -> Result<(), SolutionReplayError> {
+        self.perform_action(&StepAction::Back(step_id.to_owned()), playback)
+    }
+
+    pub(crate) fn perform_action(
+        &mut self,
+        action: &StepAction,
+        playback: &mut Playback,
+    ) -> Result<(), SolutionReplayError> {
+        match action {
+            StepAction::Command(text) => StepCommand::parse(text)
+                .and_then(|command| perform_command(command, playback))
+                .map_err(|reason| self.solution_error(text.clone(), &reason)),
+            StepAction::Program(name) => self
+                .load_program(name, playback)
+                .map_err(|reason| self.solution_error(format!("program {name}"), reason)),
+            StepAction::Search(runs) => self
+                .test_program(*runs, playback)
+                .map_err(|reason| self.solution_error(format!("search {runs}"), &reason)),
+            StepAction::Wait(span) => {
+                playback.advance_to(playback.shown_moment().at + *span);
+                Ok(())
+            }
+            StepAction::Until(condition) => self
+                .run_until(condition, playback)
+                .map_err(|reason| self.solution_error(format!("until {condition}"), reason)),
+            StepAction::Look(moment) => self
+                .look_at(moment, playback)
+                .map_err(|reason| self.solution_error(format!("look {moment}"), reason)),
+            StepAction::Back(id) => self
+                .go_back(id, playback)
+                .map_err(|reason| self.solution_error(format!("back #{id}"), reason)),
+        }
+    }
+
+    fn load_program(&self, name: &str, playback: &mut Playback) -> Result<(), &'static str> {
+        let program = match self.lesson.node_program_source(name) {
+            Some(text) => Some(ProgramSource::new(text)),
+            // `own` is the lab's built-in program for this workload. A challenge tests only a program that the run holds.
+            None if name == "own" => playback
+                .lab()
+                .code(playback.parameters())
+                .filter(|_| self.is_challenge())
+                .map(ProgramSource::new),
+            None => return Err("the lesson has no program with that name"),
+        };
+        replay_with_program(playback, program);
+        Ok(())
+    }
+
+    fn look_at(&self, moment: &Condition, playback: &mut Playback) -> Result<(), &'static str> {
+        let position = self.jump_position(moment, playback).ok_or("that event has not happened")?;
+        playback.jump_to(position);
+        Ok(())
+    }
+
+    fn go_back(&mut self, step_id: &str, playback: &mut Playback) -> Result<(), &'static str> {
+        let index = self.lesson.step_index(step_id).filter(|index| *index < self.checkpoints.len());
+        self.restore_checkpoint(index.ok_or("no earlier step has that ID")?, playback);
+        // Later events belong to the current step.
+        self.hide_past_events_from_conditions(playback);
+        Ok(())
+    }
+
+    /// Plays until `condition` holds, for at most [`MAX_CONDITION_WAIT`] and [`CONDITION_WAIT_EVENT_BUDGET`] events.
+    pub(super) fn run_until(
+        &self,
+        condition: &Condition,
+        playback: &mut Playback,
+    ) -> Result<(), &'static str> {
+        let scope = self.events_visible_to_step_conditions();
+        let limit = playback.shown_moment().at + MAX_CONDITION_WAIT;
+        let is_met = playback.run_until(
+            &|playback| condition.holds(playback, scope),
+            limit,
+            CONDITION_WAIT_EVENT_BUDGET,
+        );
+        if is_met { Ok(()) } else { Err(CONDITION_NOT_MET_MESSAGE) }
+    }
+
+    pub(super) fn solution_error(&self, action: String, reason: &str) -> SolutionReplayError {
+        SolutionReplayError { step: self.step().id.clone(), action, reason: reason.to_owned() }
+    }
+
+    /// Evaluates the expression that gives the target time of a reply's `see:` link or a `look` action. It first considers only the
+    /// events that the current step's conditions see. If the event that the expression names is not among them, it considers the
+    /// whole run.
+    pub(crate) fn evaluate_jump_time(
+        &self,
+        time_expression: &Condition,
+        playback: &Playback,
+    ) -> ConditionValue {
+        let here = time_expression.evaluate(playback, self.events_visible_to_step_conditions());
+        if here.is_truthy() {
+            here
+        } else {
+            time_expression.evaluate(playback, ConditionEventWindow::default())
+        }
+    }
+
+    /// The position that a `see:` link or a `look` action jumps to, if its event has happened.
+    pub(super) fn jump_position(
+        &self,
+        time_expression: &Condition,
+        playback: &Playback,
+    ) -> Option<RunPosition> {
+        match self.evaluate_jump_time(time_expression, playback) {
+            ConditionValue::Happened(time) => time.map(RunPosition::end_of),
+            _ => None,
+        }
+    }
+}
+
+fn perform_command(command: StepCommand<'_>, playback: &mut Playback) -> Result<(), String> {
+    match command {
+        StepCommand::Lab(spec) => *playback = Playback::new(spec.to_run()?),
+        StepCommand::Replay(name) => *playback = Playback::new(crate::recordings::open(name)?),
+        // Only the UI has the learner's saved programs, so it handles `continue`.
+        StepCommand::Continue { .. } => {}
+        StepCommand::Simulator(sim::Command::Set { parameter, value }) => {
+            playback.set_parameter(&format!("{parameter}={value}")).map_err(|error| error.to_string())?;
+            finish_replay(playback);
+        }
+        StepCommand::Simulator(command) => {
+            playback.issue_command(command).map_err(|error| error.to_string())?;
+        }
+    }
+    Ok(())
+}
+
+/// Replaces the run's program, and replays the run up to the position that was shown.
+pub(super) fn replay_with_program(playback: &mut Playback, program: Option<ProgramSource>) {
+    playback.set_program(program);
+    finish_replay(playback);
+}
+
+fn finish_replay(playback: &mut Playback) {
+    while playback.advance_seek_and_checks(CONDITION_WAIT_EVENT_BUDGET) != PlaybackProgress::Done {}
+}

@@ -1,0 +1,77 @@
+//! Steps that test the learner's program in many generated runs.
+
+use run::failure_search::SearchBudget;
+use run::{Playback, Run};
+
+use super::LessonSession;
+use crate::assignment::judge::Judge;
+use crate::assignment::task::Task;
+use crate::command::StepCommand;
+use crate::file::StepAction;
+
+impl LessonSession {
+    /// From now on, skips the `search` actions in recorded solutions and counts them as passed. A search tests a program in many
+    /// generated runs, which could block the UI for a minute. The UI therefore calls this when it skips a step or resumes a
+    /// lesson at a later step. The searches still run in [`crate::check`], and in the UI after [`LessonSession::queue_solution`].
+    pub fn skip_solution_program_tests(&mut self) {
+        self.skips_solution_program_tests = true;
+    }
+
+    /// Returns the run on which to base the generated runs that test the learner's program. Returns `None` unless the lab runs a
+    /// program and the step's `until:` condition calls `survived()`, which counts the tests passed. The run has no commands
+    /// and has the settings that the step began with. Only the program, and any setting that the step's solution changes, are
+    /// taken from `learner_run`.
+    pub fn base_run_for_testing_program(&self, learner_run: &Run) -> Option<Run> {
+        let checkpoint = self.checkpoints.get(self.step_index).filter(|_| self.is_challenge())?;
+        checkpoint.run.lab().code(&checkpoint.parameters)?;
+
+        let mut run = checkpoint.run.clone();
+        run.commands.clear();
+        run.parameters = checkpoint.parameters.clone();
+        // A run without a program must not pass on the lab's built-in solution.
+        run.parameters.set_code(learner_run.parameters.code().or(checkpoint.parameters.code()).cloned());
+
+        for action in &self.step().solution {
+            if let Some(StepCommand::Simulator(sim::Command::Set { parameter, .. })) = action.command()
+                && let Ok((index, _)) = run.parameters.find(&parameter)
+                && let Some(value) = learner_run.parameters.value_at(index)
+            {
+                run.parameters.set_value(index, value);
+            }
+        }
+        Some(run)
+    }
+
+    /// The number of tests that the step asks for, which is the count in its solution's `search` action.
+    #[doc(hidden)]
+    pub fn required_test_count(&self) -> Option<u64> {
+        let count =
+            |action: &StepAction| if let StepAction::Search(tests) = action { Some(*tests) } else { None };
+        self.step().solution.iter().filter_map(count).max()
+    }
+
+    /// Whether the step's `until:` condition counts the tests that the program has passed.
+    pub(super) fn is_challenge(&self) -> bool {
+        self.step().until.as_ref().is_some_and(|until| until.calls_function("survived"))
+    }
+
+    /// Performs a `search` action, and records in the playback how many of the `runs` passed.
+    pub(super) fn test_program(&self, runs: u64, playback: &mut Playback) -> Result<(), String> {
+        let parameters = playback.parameters().clone();
+        if self.skips_solution_program_tests {
+            playback.record_violation_free_runs(&parameters, runs);
+            return Ok(());
+        }
+
+        let base =
+            self.base_run_for_testing_program(playback.run()).unwrap_or_else(|| playback.run().clone());
+        let verdict = Judge::new(Task::challenge(base, SearchBudget::Tests(runs))).finish();
+        playback.record_violation_free_runs(&parameters, verdict.passed_trials);
+        match verdict.counterexample() {
+            Some((_, violation)) => {
+                Err(format!("the search found a run that violates a guarantee: {}", violation.sentence))
+            }
+            None => Ok(()),
+        }
+    }
+}

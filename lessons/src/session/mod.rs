@@ -1,0 +1,250 @@
+//! Tracks a learner's progress through a lesson.
+//!
+//! Each step has up to four phases. The run plays up to the question ([`StepPhase::AutoPlaying`]), pauses while the question is open
+//! ([`StepPhase::AwaitingPrediction`]), waits for the learner to act ([`StepPhase::AwaitingLearnerAction`]) and then is done ([`StepPhase::Done`]). The start of
+//! each step is a checkpoint. This module never reads a clock: the caller supplies the learner's idle time.
+//!
+//! This file has the session's state and its phases. The other files each add the methods for one job.
+
+mod actions;
+mod answers;
+mod challenge;
+mod checkpoints;
+mod queue;
+mod solution;
+mod text;
+
+pub(crate) use actions::CONDITION_WAIT_EVENT_BUDGET;
+
+use run::{Playback, Run};
+use serde::{Deserialize, Serialize};
+use sim::{RunPosition, Span, Time};
+
+use crate::file::{HintKind, Lesson, LessonStep};
+use crate::handle::LessonHandle;
+use crate::header::LabRunSpec;
+use crate::prose::RenderedProseSpan;
+use crate::scene::SceneCache;
+use answers::StepOutcome;
+use checkpoints::Checkpoint;
+use queue::SolutionQueue;
+
+/// The learner's phase within a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum StepPhase {
+    /// The run plays automatically until the step's `play:` condition holds.
+    #[serde(rename = "Playing")]
+    AutoPlaying,
+    /// The question is open. The run is paused and its outcome is hidden.
+    #[serde(rename = "Predicting")]
+    AwaitingPrediction,
+    /// The step waits for the learner to make its `until:` condition true.
+    #[serde(rename = "Acting")]
+    AwaitingLearnerAction,
+    /// The step is complete: its `until:` condition has been met or, if it has none, its question has been answered.
+    Done,
+}
+
+/// Tells the UI that the step has entered a new phase.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StepPhaseChange {
+    /// Pause the run, because the learner has to answer or act.
+    AwaitingLearner,
+    /// The step is done. Pause the run and show the feedback.
+    StepDone,
+}
+
+/// The learner's answer to a question.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LearnerAnswer {
+    /// The choice at this index, in file order.
+    Choice(usize),
+    /// "I am not sure."
+    #[serde(rename = "Unknown")]
+    NotSure,
+}
+
+/// The feedback on a learner's answer.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AnswerFeedback {
+    /// Whether the answer was correct. `None` for "I am not sure".
+    pub right: Option<bool>,
+    /// The text of the learner's choice.
+    pub chosen: String,
+    /// The text of the choice that is correct in this run.
+    pub truth: String,
+    /// The explanation to show.
+    pub words: Vec<RenderedProseSpan>,
+    /// The position in the run that the feedback's link jumps to. `None` if there is no such link.
+    pub see: Option<RunPosition>,
+}
+
+/// A learner's progress through one lesson.
+#[derive(Clone, Debug)]
+pub struct LessonSession {
+    lesson: LessonHandle,
+    step_index: usize,
+    phase: StepPhase,
+    answers: Vec<Option<LearnerAnswer>>,
+    /// The state of the run at the start of each step that has been entered.
+    checkpoints: Vec<Checkpoint>,
+    queue: SolutionQueue,
+    /// Whether to skip the `search` actions in a recorded solution, which test a program in many generated runs. A skipped search
+    /// counts as passed. See [`LessonSession::skip_solution_program_tests`].
+    skips_solution_program_tests: bool,
+    pub(crate) scene_cache: SceneCache,
+    outcome: Option<StepOutcome>,
+}
+
+/// The reason a recorded solution could not be carried out.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("step “{step}”, “{action}”: {reason}")]
+pub struct SolutionReplayError {
+    /// The step's ID.
+    pub step: String,
+    /// The action that failed, as written in the lesson.
+    pub action: String,
+    /// Why it failed.
+    pub reason: String,
+}
+
+/// Creates the run that a lesson starts with.
+///
+/// # Errors
+/// Fails if the lab or one of the settings does not exist.
+pub fn starting_run(lesson: &Lesson) -> Result<Run, String> {
+    let Lesson { lab, revision, seed, set, .. } = lesson;
+    LabRunSpec {
+        lab_id: lab.clone(),
+        revision: Some(*revision),
+        seed: *seed,
+        setting_assignments: set.clone(),
+    }
+    .to_run()
+}
+
+impl LessonSession {
+    /// Starts a lesson, and returns the session and the playback of its run.
+    ///
+    /// # Errors
+    /// Fails if the lesson's lab or settings do not exist, or if its first step cannot be set up.
+    pub fn begin(lesson: impl Into<LessonHandle>) -> Result<(Self, Playback), String> {
+        let lesson = lesson.into();
+        let mut playback = Playback::new(starting_run(&lesson)?);
+        let mut session = Self {
+            step_index: 0,
+            phase: StepPhase::AutoPlaying,
+            answers: vec![None; lesson.steps.len()],
+            lesson,
+            checkpoints: Vec::new(),
+            queue: SolutionQueue::default(),
+            skips_solution_program_tests: false,
+            scene_cache: SceneCache::default(),
+            outcome: None,
+        };
+
+        session.enter_step(&mut playback).map_err(|error| error.to_string())?;
+        Ok((session, playback))
+    }
+
+    /// The lesson being followed.
+    pub fn lesson(&self) -> &Lesson {
+        &self.lesson
+    }
+
+    /// The index of the current step.
+    pub fn step_index(&self) -> usize {
+        self.step_index
+    }
+
+    /// The current step.
+    pub fn step(&self) -> &LessonStep {
+        &self.lesson.steps[self.step_index]
+    }
+
+    /// The current step's phase.
+    pub fn phase(&self) -> StepPhase {
+        self.phase
+    }
+
+    /// Whether this is the last step and it is done.
+    pub fn is_finished(&self) -> bool {
+        self.phase == StepPhase::Done && self.step_index + 1 == self.lesson.steps.len()
+    }
+
+    /// Whether a question is open, in which case the run must stay paused.
+    pub fn is_awaiting_prediction(&self) -> bool {
+        self.phase == StepPhase::AwaitingPrediction
+    }
+
+    /// Advances the current step to its next phase if the condition that it is waiting for holds, and returns the change, if any.
+    /// Call it whenever the playback has moved.
+    pub fn update_phase(&mut self, playback: &Playback) -> Option<StepPhaseChange> {
+        match self.phase {
+            StepPhase::AutoPlaying => {
+                let play = self.step().play.as_ref();
+                if !play.is_none_or(|play| play.holds(playback, self.events_visible_to_step_conditions())) {
+                    return None;
+                }
+                self.phase = self.phase_after_playing();
+                Some(StepPhaseChange::AwaitingLearner)
+            }
+            StepPhase::AwaitingLearnerAction => {
+                let until = self.step().until.as_ref()?;
+                if !until.holds(playback, self.events_visible_to_step_conditions()) {
+                    return None;
+                }
+                self.finish_step(playback);
+                Some(StepPhaseChange::StepDone)
+            }
+            StepPhase::AwaitingPrediction | StepPhase::Done => None,
+        }
+    }
+
+    /// The phase in which the step first waits for the learner.
+    fn phase_after_playing(&self) -> StepPhase {
+        if self.step().predict.is_some() {
+            StepPhase::AwaitingPrediction
+        } else {
+            StepPhase::AwaitingLearnerAction
+        }
+    }
+
+    /// Plays event by event up to `until`, stopping early if the step enters a new phase.
+    pub fn play_until_phase_change(
+        &mut self,
+        playback: &mut Playback,
+        until: Time,
+    ) -> Option<StepPhaseChange> {
+        self.perform_due_step_actions(playback);
+        if let Some(signal) = self.update_phase(playback) {
+            return Some(signal);
+        }
+
+        while playback.next_event_time().is_some_and(|next| next <= until) {
+            if !playback.try_step_one_event() {
+                break;
+            }
+            self.perform_due_step_actions(playback);
+            if let Some(signal) = self.update_phase(playback) {
+                return Some(signal);
+            }
+        }
+
+        if playback.shown_moment().at < until {
+            playback.advance_to(until);
+            self.perform_due_step_actions(playback);
+        }
+        self.update_phase(playback)
+    }
+
+    /// Completes the current step if it is an exercise. The caller marks the answers.
+    #[doc(hidden)]
+    pub fn complete_exercise(&mut self) {
+        if self.step().exercise().is_some() {
+            self.phase = StepPhase::Done;
+        }
+    }
+}
+
+crate::deprecated::aliases!(session);
