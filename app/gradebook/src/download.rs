@@ -82,7 +82,8 @@ impl Reader<'_> {
     pub fn read_all(&self, sources: &[String]) -> Vec<Upload> {
         let mut uploads = Vec::new();
         for source in sources {
-            let (path, first) = (Path::new(source), uploads.len());
+            let path = Path::new(source);
+            let first = uploads.len();
             if path.is_dir() || path.is_file() {
                 self.read_path(path, 0, &mut uploads);
             } else if looks_like_file_name(source) {
@@ -92,6 +93,7 @@ impl Reader<'_> {
                 uploads.push(Upload { is_link: true, ..Upload::new(source.clone(), content) });
                 continue;
             }
+
             for upload in uploads[first..].iter_mut().filter(|upload| upload.source.starts_with(source)) {
                 upload.download_path_len = source.len();
             }
@@ -133,7 +135,8 @@ impl Reader<'_> {
         entries.sort();
 
         let is_environment = path.join(ENVIRONMENT_FILE).is_file();
-        let (first, mut has_hidden_files) = (uploads.len(), false);
+        let first = uploads.len();
+        let mut has_hidden_files = false;
         for entry in entries {
             let name = entry.file_name().unwrap_or_default().to_string_lossy();
             has_hidden_files |= is_hidden(&name);
@@ -236,7 +239,8 @@ fn list_zip(archive: &zip::Archive) -> Result<(Vec<zip::Entry>, BTreeSet<String>
         Ok(())
     })?;
 
-    let (mut entries, mut hidden_folders) = (Vec::new(), BTreeSet::new());
+    let mut entries = Vec::new();
+    let mut hidden_folders = BTreeSet::new();
     archive.list(|entry| {
         let mut start = 0;
         for name in entry.name.split('/') {

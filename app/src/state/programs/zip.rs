@@ -21,15 +21,20 @@ const ENTRY_FORMAT: [u8; 10] = [20, 0, 0, 8, 0, 0, 0, 0, 0x21, 0];
 
 /// The files are small, so they are not compressed. The limits on a program keep every size and count within its field.
 pub(crate) fn pack(files: &[FileSpan<'_>]) -> Vec<u8> {
-    let (mut archive, mut directory) = (Vec::new(), Vec::new());
+    let mut archive = Vec::new();
+    let mut directory = Vec::new();
     let length = |bytes: &[u8]| (bytes.len() as u32).to_le_bytes();
     for file in files {
-        let (name, text) = (file.name.as_bytes(), file.text.as_bytes());
-        let (crc, size) = (crc32(text).to_le_bytes(), length(text));
+        let name = file.name.as_bytes();
+        let text = file.text.as_bytes();
+        let crc = crc32(text).to_le_bytes();
+        let size = length(text);
+
         let entry = [&ENTRY_FORMAT[..], &crc, &size, &size, &length(name)[..2], &[0; 2]].concat();
         directory.extend([&b"PK\x01\x02\x14\0"[..], &entry, &[0; 10], &length(&archive), name].concat());
         archive.extend([&b"PK\x03\x04"[..], &entry, name, text].concat());
     }
+
     let count = (files.len() as u16).to_le_bytes();
     let end = [&b"PK\x05\x06\0\0\0\0"[..], &count, &count, &length(&directory), &length(&archive), &[0; 2]]
         .concat();
@@ -62,6 +67,7 @@ impl Entry<'_> {
         let packed = self.contents.data();
         let too_large =
             || format!("{} is larger than the limit of {} kB", self.name, MAX_PROGRAM_BYTES / 1024);
+
         let bytes = match self.method {
             _ if self.is_encrypted => return Err("the zip file has a password. Unpack it first".to_owned()),
             _ if packed.len() > MAX_PROGRAM_BYTES => return Err(too_large()),
@@ -93,7 +99,9 @@ fn list<'a>(archive: &'a ZipSliceArchive<&[u8]>) -> Option<Vec<Entry<'a>>> {
     let is_tool_folder = |name: &str| {
         name.starts_with('.') && name != "." || ["__MACOSX", "site-packages", "venv"].contains(&name)
     };
-    let (mut headers, mut entries) = (archive.entries(), Vec::new());
+
+    let mut headers = archive.entries();
+    let mut entries = Vec::new();
     while let Some(header) = headers.next_entry().ok()? {
         let path = String::from_utf8_lossy(header.file_path().as_bytes()).replace('\\', "/");
         let (folder, name) = path.split_at(path.rfind('/').map_or(0, |slash| slash + 1));
@@ -196,6 +204,7 @@ impl ZippedProgram {
         if files::check_names([main.name.as_str()]).is_err() {
             main.name = files::DEFAULT_MAIN_FILE.to_owned();
         }
+
         // A file with headers is a whole program, as the editor saves it.
         let is_whole = files::has_headers(&main.text);
         let program = files::follow_imports::<Box<dyn Error>>(main, |name| {
@@ -264,7 +273,8 @@ mod tests {
 
     #[test]
     fn a_folder_opens_with_its_assignment_and_without_its_clutter() {
-        let (first, second) = (task("First"), task("Second"));
+        let first = task("First");
+        let second = task("Second");
         let archive = zip(&[
             ("setup.py", ""),
             ("__MACOSX/work/._main.py", "?"),
