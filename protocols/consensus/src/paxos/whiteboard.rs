@@ -11,6 +11,9 @@ const MAX_SHOWN_SLOTS: u64 = 10;
 /// The maximum number of ballots, one per row, in the whiteboard's table of votes.
 const MAX_SHOWN_BALLOTS: usize = 5;
 
+/// A fact, with its time, its node and its event.
+type TracedFact<'a> = (Time, ActorId, EventId, &'a Fact);
+
 /// One row of the diagram's table of votes, which covers a single log slot. The row shows which acceptors promised a ballot, and
 /// which accepted that ballot's value for the slot.
 #[derive(Default)]
@@ -34,6 +37,21 @@ struct BallotRound<'a> {
     chosen_in: Option<EventId>,
 }
 
+impl BallotRound<'_> {
+    fn is_chosen(&self, settings: &Settings) -> bool {
+        self.accepted_by.len() >= settings.majority()
+    }
+
+    /// Whether the `higher` ballots have taken so many acceptors that this one can no longer reach a majority.
+    fn is_preempted(&self, higher: &[Self], settings: &Settings) -> bool {
+        let has_moved_on = |id: &ActorId| {
+            higher.iter().any(|round| round.promised_by.contains(id) || round.accepted_by.contains(id))
+        };
+        let available = settings.node_ids().filter(|id| self.accepted_by.contains(id) || !has_moved_on(id));
+        available.count() < settings.majority()
+    }
+}
+
 pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> Whiteboard {
     let chosen_slot =
         past.subject("slot").and_then(|slot| slot.parse().ok()).filter(|slot| *slot > 0).map(Slot);
@@ -41,6 +59,7 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
     let mut facts: Vec<_> =
         past.facts_with_events((Time::ZERO, end)).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM).collect();
     facts.reverse();
+
     let on_violation = past.shown_violation().is_some();
     let slot = facts.iter().rev().find_map(|(.., fact)| match fact {
         Fact::Proposes { slot, .. } => Some(*slot),
@@ -50,7 +69,8 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
     let slot = chosen_slot.or(slot).unwrap_or(Slot(1));
 
     let mut rounds = recent_rounds(&facts, slot, past.scene_start());
-    add_rejections(&mut rounds, past);
+    add_rejections(&mut rounds, &facts, past, end);
+
     let expanded = past.subject("promises").and_then(|ballot| ballot.parse().ok()).map(Ballot);
     let mut ballots = ballots_panel(cluster.settings, &rounds, slot, expanded, on_violation);
     whiteboard_helpers::add_violation_note(&mut ballots, past);
@@ -61,13 +81,14 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
 /// Summarises from `facts` how the acceptors voted on `shown_slot` in recent ballots. Returns at most [`MAX_SHOWN_BALLOTS`]
 /// rounds, lowest ballot first. The ballots before the first proposal are left out, unless they began in a scene.
 fn recent_rounds<'a>(
-    facts: &[(Time, ActorId, EventId, &'a Fact)],
+    facts: &[TracedFact<'a>],
     shown_slot: Slot,
     scene_start: Option<Time>,
 ) -> Vec<BallotRound<'a>> {
     let mut rounds: Vec<BallotRound<'a>> = Vec::new();
     let mut ballot_by_proposer = SortedMap::new();
     let mut held = SortedMap::new();
+
     for (at, actor, event, fact) in facts {
         if let Fact::Proposes { slot, ballot, payload }
         | Fact::Accepts { slot, ballot, payload }
@@ -94,6 +115,7 @@ fn recent_rounds<'a>(
             }
             _ => continue,
         };
+
         // A proposer that forgets its ballot can reuse it for another value, which then gets a row of its own.
         let fits = |round: &BallotRound<'_>| {
             round.ballot == ballot && round.value.zip(value).is_none_or(|(old, new)| old == new)
@@ -130,6 +152,7 @@ fn recent_rounds<'a>(
             }
         }
     }
+
     let matters = |round: &BallotRound<'_>| {
         round.value.is_some() || scene_start.is_some_and(|start| round.began >= start)
     };
@@ -140,22 +163,27 @@ fn recent_rounds<'a>(
     rounds
 }
 
-/// Notes which acceptors have refused a message of each ballot. They report no fact then, so this reads their responses.
-fn add_rejections(rounds: &mut [BallotRound<'_>], past: &TraceSoFar<'_>) {
+/// Notes which acceptors have refused a message of each ballot by `end`. They report no fact then, so this reads their responses.
+fn add_rejections(
+    rounds: &mut [BallotRound<'_>],
+    facts: &[TracedFact<'_>],
+    past: &TraceSoFar<'_>,
+    end: Time,
+) {
     let Some(start) = rounds.iter().map(|round| round.began).min() else { return };
-    let begun = past.facts::<Fact>((start, past.now())).filter_map(|(at, proposer, fact)| match fact {
-        Fact::Begins { ballot } => Some((at, proposer, *ballot)),
+    let begun = Vec::from_iter(facts.iter().filter_map(|(at, proposer, _, fact)| match fact {
+        Fact::Begins { ballot } => Some((*at, *proposer, *ballot)),
         _ => None,
-    });
-    let begun = Vec::from_iter(begun);
+    }));
 
-    let messages = past.messages((start, past.now()));
+    let messages = past.messages((start, end));
     for (refusal, _) in messages.iter().filter(|(_, kind)| *kind == "refused") {
         let Some(request) = past.message_handled_in(refusal.sent_by).and_then(|id| past.message(id)) else {
             continue;
         };
         let latest = begun.iter().rfind(|(at, proposer, _)| *proposer == request.from && *at <= request.sent);
         let Some((.., ballot)) = latest else { continue };
+
         for round in rounds.iter_mut().filter(|round| round.ballot == *ballot) {
             round.rejected_by.push(refusal.from);
         }
@@ -177,15 +205,7 @@ fn ballots_panel(
 ) -> Panel {
     let acceptors = settings.node_ids().map(|id| id.to_string());
     let mut grid = Grid::with_columns("", acceptors.chain(["result".to_owned()]));
-    let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
-    // A ballot can still succeed while a majority has accepted it or has promised nothing higher.
-    let is_preempted = |index: usize| {
-        let has_moved_on = |id: &ActorId| {
-            rounds[index + 1..].iter().any(|it| it.promised_by.contains(id) || it.accepted_by.contains(id))
-        };
-        settings.node_ids().filter(|id| rounds[index].accepted_by.contains(id) || !has_moved_on(id)).count()
-            < settings.majority()
-    };
+
     for (index, round) in rounds.iter().enumerate() {
         let proposer = round.ballot.owner(settings.nodes);
         let colour = ballot_colour(round.ballot, settings);
@@ -193,6 +213,7 @@ fn ballots_panel(
             let text = format!("ballot {}\n{remark}", round.ballot);
             DiagramItem::new(&text, ItemStyle::SeriesColour(colour)).selecting(proposer)
         };
+
         let is_expanded = expanded == Some(round.ballot);
         if is_expanded {
             let promises = settings.node_ids().map(|id| promise_cell(round, id, colour));
@@ -204,21 +225,7 @@ fn ballots_panel(
             }
         }
 
-        let conflicts = on_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
-        let (votes, majority) = (round.accepted_by.len(), settings.majority());
-        let mut result = match round.value {
-            Some(value) if is_chosen(round) => {
-                let style = if conflicts { ItemStyle::Violation } else { ItemStyle::Leader };
-                DiagramItem::new(&format!("{}\nchosen", value.short_label()), style)
-            }
-            // A promise that can be forgotten settles nothing.
-            _ if is_preempted(index) && !settings.potholes.forget_promise => {
-                DiagramItem::new("preempted", ItemStyle::Down).bare()
-            }
-            Some(_) => DiagramItem::new(&format!("{votes} of {majority}\nvotes"), ItemStyle::Pending).bare(),
-            None => DiagramItem::new("phase 1", ItemStyle::Pending).bare(),
-        };
-        result.event = round.chosen_in;
+        let result = result_cell(settings, rounds, index, on_violation);
         // Beside a row of promises, other promises would be mistaken for them.
         let shows_promises = expanded.is_none() || round.value.is_none();
         let votes = settings.node_ids().map(|id| {
@@ -228,6 +235,7 @@ fn ballots_panel(
         let remark = if is_expanded { "phase 2".to_owned() } else { format!("led by {proposer}") };
         grid.push_row(heading(&remark), votes.chain([Some(result)]));
     }
+
     let mut panel = Panel::new(&format!("Acceptors' votes for slot {slot}"), Diagram::Grid(grid))
         .with_id("votes")
         .with_subject("slot", &slot)
@@ -237,13 +245,44 @@ fn ballots_panel(
         _ => "A value is chosen once a majority of the acceptors accept it in one ballot.",
     };
     panel.add_note(key, ItemStyle::Faint);
-    let miscounted =
-        rounds.iter().find_map(|it| Some((it.ballot, it.promises_counted_from_other_ballots.first()?)));
+
+    let miscounted = rounds
+        .iter()
+        .find_map(|round| Some((round.ballot, round.promises_counted_from_other_ballots.first()?)));
     if let Some((ballot, (acceptor, old))) = miscounted {
         let text = format!("{acceptor}'s promise for ballot {old} was counted towards ballot {ballot}.");
         panel.add_note(&text, ItemStyle::Violation);
     }
     panel
+}
+
+/// Returns the table cell that shows what became of the ballot at `index`.
+fn result_cell(
+    settings: &Settings,
+    rounds: &[BallotRound<'_>],
+    index: usize,
+    on_violation: bool,
+) -> DiagramItem {
+    let round = &rounds[index];
+    let mut cell = match round.value {
+        Some(value) if round.is_chosen(settings) => {
+            let conflicts =
+                rounds.iter().any(|other| other.is_chosen(settings) && other.value != round.value);
+            let style = if on_violation && conflicts { ItemStyle::Violation } else { ItemStyle::Leader };
+            DiagramItem::new(&format!("{}\nchosen", value.short_label()), style)
+        }
+        // A promise that can be forgotten settles nothing.
+        _ if round.is_preempted(&rounds[index + 1..], settings) && !settings.potholes.forget_promise => {
+            DiagramItem::new("preempted", ItemStyle::Down).bare()
+        }
+        Some(_) => {
+            let text = format!("{} of {}\nvotes", round.accepted_by.len(), settings.majority());
+            DiagramItem::new(&text, ItemStyle::Pending).bare()
+        }
+        None => DiagramItem::new("phase 1", ItemStyle::Pending).bare(),
+    };
+    cell.event = round.chosen_in;
+    cell
 }
 
 /// Returns the table cell that shows what `acceptor` held when it promised the ballot of `round`, or `None` if it has not promised.
@@ -261,8 +300,9 @@ fn promise_cell(round: &BallotRound<'_>, acceptor: ActorId, colour: u8) -> Optio
 fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId, colour: u8) -> Option<DiagramItem> {
     let is_stale = round.promises_counted_from_other_ballots.iter().any(|(id, _)| *id == acceptor);
     let vote = round.value.filter(|_| round.accepted_by.contains(&acceptor)).map(SlotValue::short_label);
-    let (has_promised, has_rejected) =
-        (round.promised_by.contains(&acceptor), round.rejected_by.contains(&acceptor));
+    let has_promised = round.promised_by.contains(&acceptor);
+    let has_rejected = round.rejected_by.contains(&acceptor);
+
     let (text, style) = match vote {
         Some(value) if is_stale => (format!("{value}\nold promise"), ItemStyle::Violation),
         Some(value) if round.overwritten_at.contains(&acceptor) => {
@@ -277,6 +317,7 @@ fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId, colour: u8) -> Option<D
         }
         None => return None,
     };
+
     let mut cell = DiagramItem::new(&text, style);
     if round.accepted_by.contains(&acceptor) {
         cell = cell.with_words("vote");
