@@ -70,13 +70,13 @@ pub enum Message {
     #[routine]
     Status(ReplicaStatus),
     /// Retransmitted votes and requests, possibly signed by other replicas.
-    #[says("relay {}", describe_sequence_range(it))]
+    #[says("relay seq {}", describe_sequence_range(it, "–"))]
     #[detail("relays {} for {}", match it.iter().map(|one| one.votes.len()).sum::<usize>() {
         1 => "1 vote".to_owned(),
         many => format!("{many} votes"),
     }, match it.len() {
-        1 => format!("sequence number {}", describe_sequence_range(it)),
-        _ => format!("sequence numbers {}", describe_sequence_range(it)),
+        1 => format!("sequence number {}", describe_sequence_range(it, " to ")),
+        _ => format!("sequence numbers {}", describe_sequence_range(it, " to ")),
     })]
     Relay(Arc<[ResentSlot]>),
     /// The CHECKPOINT messages that prove a checkpoint stable.
@@ -145,10 +145,10 @@ fn pre_prepare_label(number: SequenceNumber, request: &str) -> String {
     }
 }
 
-fn describe_sequence_range(entries: &[ResentSlot]) -> String {
+fn describe_sequence_range(entries: &[ResentSlot], separator: &str) -> String {
     let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return "nothing".to_owned() };
     let (first, last) = (first.number, last.number);
-    if first < last { format!("{first} to {last}") } else { first.to_string() }
+    if first < last { format!("{first}{separator}{last}") } else { first.to_string() }
 }
 
 crate::deprecated::aliases!(pbft::message);
