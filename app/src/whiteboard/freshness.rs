@@ -44,28 +44,24 @@ impl Freshness {
     /// Returns whether the caller must lay out its picture now, and assumes that it does. `is_changed` says that the caller wants
     /// another picture.
     pub fn renew(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2, is_changed: bool) -> bool {
+        let statuses = playback.guarantee_statuses();
         let conditions = Conditions {
             view_size,
             pixels_per_point: ui.pixels_per_point(),
             is_dark_theme: theme::palette(ui).dark,
             history_revision: playback.trace_version(),
-            violation_count: playback
-                .guarantee_statuses()
-                .iter()
-                .filter(|status| status.broken.is_some())
-                .count(),
+            violation_count: statuses.iter().filter(|status| status.broken.is_some()).count(),
         };
         let shown = (playback.shown_moment(), playback.trace_digest());
         let now = ui.input(|input| input.time);
         let is_moving = self.previous_moment.replace(shown) != Some(shown);
+
         let fill = ui.fonts(|fonts| fonts.font_atlas_fill_ratio());
         let is_atlas_new = fill < std::mem::replace(&mut self.font_atlas_fill_ratio, fill);
 
-        match self
-            .last_layout
-            .as_ref()
-            .filter(|(before, ..)| *before == conditions && !is_atlas_new && !is_changed)
-        {
+        let is_reusable = !is_atlas_new && !is_changed;
+        let reusable = self.last_layout.as_ref().filter(|(before, ..)| is_reusable && *before == conditions);
+        match reusable {
             Some((_, moment, _)) if *moment == shown => false,
             Some((.., at)) if is_moving && now - at < REDRAW_INTERVAL_SECONDS => {
                 ui.ctx().request_repaint();

@@ -108,6 +108,7 @@ impl PanelView {
             let (place, response) = ui.allocate_exact_size(figure.size, Sense::CLICK);
             response.widget_info(|| WidgetInfo::labeled(Role::Image, true, &figure.title));
             ui.ctx().accesskit_node_builder(response.id, |node| node.set_description(&*figure.description));
+
             if let Some((area, ring)) = &figure.hash_ring {
                 let mut painter =
                     ChartPainter::new(ui.painter().clone(), theme::palette(ui), &mut self.label_cache);
@@ -116,6 +117,7 @@ impl PanelView {
                 painter.flush_shapes();
             }
             _ = super::paint_layer(ui, &mut figure.layer, place.min);
+
             self.interaction.handle_panel_input(ui, &response, &figure.items, playback, &mut actions);
             self.show_marks(ui, place.min.to_vec2(), &mut actions);
         });
@@ -141,20 +143,15 @@ impl PanelView {
                 ui.ctx().request_repaint();
             }
         }
+
         if is_stale || self.marks != marks {
             self.marks = marks.to_vec();
             let Figure { items, obstacles, texts, size, .. } = &self.figure;
             let mut painter =
                 ChartPainter::new(ui.painter().clone(), theme::palette(ui), &mut self.label_cache);
             let mut width = |label: &str| painter.text_width(self.figure.mark_label_font(), label);
-            self.placed_marks = mark_layout::place_marks(
-                marks,
-                items,
-                obstacles,
-                texts,
-                Rect::from_min_size(Pos2::ZERO, *size),
-                &mut width,
-            );
+            let bounds = Rect::from_min_size(Pos2::ZERO, *size);
+            self.placed_marks = mark_layout::place_marks(marks, items, obstacles, texts, bounds, &mut width);
         }
     }
 
@@ -171,20 +168,16 @@ impl PanelView {
                 let radius = if is_round { outline.height() / 2.0 } else { 5.0 };
                 ui.painter().rect_stroke(outline, radius, (1.8, colour), StrokeKind::Outside);
             }
+
             if let Some((place, label)) = placed.label.zip(mark.label.as_deref()) {
                 let mut painter =
                     ChartPainter::new(ui.painter().clone(), theme::palette(ui), &mut self.label_cache);
                 let at = place.left_center() + offset;
-                painter.draw_truncated_text(
-                    at,
-                    Align2::LEFT_CENTER,
-                    self.figure.mark_label_font(),
-                    label,
-                    colour,
-                    f32::INFINITY,
-                );
+                let font = self.figure.mark_label_font();
+                painter.draw_truncated_text(at, Align2::LEFT_CENTER, font, label, colour, f32::INFINITY);
                 painter.flush_shapes();
             }
+
             if marks::badge(ui, placed.badge + offset, mark, &self.spec.id).clicked() {
                 actions.extend(mark.moment.map(UiAction::Seek));
             }
@@ -227,19 +220,9 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
         notes.retain(|(_, style)| *style != ItemStyle::Faint);
     }
 
-    let room = view - vec2(0.0, height_of(&notes));
-    let (zoom, least) = choose_zoom(&mut pen, diagram, room);
-    let height = match diagram {
-        Diagram::TokenRing(_) => room.y,
-        _ if fills_its_room(diagram) => room.y.max(least.y * zoom),
-        _ => (room.y - BADGE_ROOM).min(least.y * zoom * MAX_STRETCH).max(least.y * zoom),
-    };
-    let area = vec2(room.x.max(least.x * zoom), height);
-    pen.zoom = zoom;
-    // The outline of a marked item needs a little room at the sides, unless the diagram has none to give.
-    let inset =
-        vec2(if area.x - least.x * zoom >= 4.0 * OUTLINE_ROOM { 2.0 * OUTLINE_ROOM } else { 0.0 }, 0.0);
-    panel_layout::draw_diagram(&mut pen, Rect::from_min_size(Pos2::ZERO, (area - inset) / zoom), diagram);
+    let notes_height = height_of(&notes);
+    let area = draw_to_fit(&mut pen, diagram, view - vec2(0.0, notes_height));
+    let zoom = pen.zoom;
 
     // A table takes only the room that it needs, so it is moved to the middle.
     let item_rects = pen.interactive_item_rects.iter().map(|(rect, _)| rect);
@@ -249,8 +232,8 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
         .map(|rect| *rect * zoom)
         .reduce(Rect::union);
     let drawn = drawn.filter(|_| !fills_its_room(diagram)).unwrap_or(Rect::from_min_size(Pos2::ZERO, area));
-    let size = vec2(area.x, view.y.max(drawn.height() + height_of(&notes)));
-    let spare = (size.y - drawn.height() - height_of(&notes)).max(0.0);
+    let size = vec2(area.x, view.y.max(drawn.height() + notes_height));
+    let spare = (size.y - drawn.height() - notes_height).max(0.0);
     let below = spare.min(BADGE_ROOM);
     let shift =
         vec2((size.x - drawn.width()).max(0.0) / 2.0 - drawn.left(), (spare - below) / 2.0 - drawn.top())
@@ -292,6 +275,29 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
     }
 }
 
+/// Draws a diagram as large as `room` allows, and sets the pen's zoom. Returns the size used, which exceeds `room` if the diagram
+/// must scroll.
+fn draw_to_fit<'a>(pen: &mut DiagramPainter<'_, 'a>, diagram: &'a Diagram, room: Vec2) -> Vec2 {
+    let (zoom, least) = choose_zoom(pen, diagram, room);
+    let least = least * zoom;
+    let height = match diagram {
+        Diagram::TokenRing(_) => room.y,
+        _ if fills_its_room(diagram) => room.y.max(least.y),
+        _ => (room.y - BADGE_ROOM).min(least.y * MAX_STRETCH).max(least.y),
+    };
+    let area = vec2(room.x.max(least.x), height);
+
+    // The outline of a marked item needs a little room at the sides, unless the diagram has none to give.
+    let inset = if area.x - least.x >= 4.0 * OUTLINE_ROOM { 2.0 * OUTLINE_ROOM } else { 0.0 };
+    pen.zoom = zoom;
+    panel_layout::draw_diagram(
+        pen,
+        Rect::from_min_size(Pos2::ZERO, (area - vec2(inset, 0.0)) / zoom),
+        diagram,
+    );
+    area
+}
+
 /// Exchanges the rows and columns of a table that is too wide, which reads better than wrapping it. Returns `None` for a log, and if
 /// the table would not become narrower or would become very tall.
 fn transpose(table: &Grid) -> Option<Grid> {
@@ -301,6 +307,7 @@ fn transpose(table: &Grid) -> Option<Grid> {
     if !is_plain || !(table.rows.len() + 1..=MAX_TRANSPOSED_COLUMNS).contains(&table.column_headings.len()) {
         return None;
     }
+
     let headings = table.rows.iter().map(|row| diagram_painter::first_two_label_lines(&row.heading).0);
     let mut turned = Grid::with_columns(&table.corner_label, headings);
     for (index, heading) in table.column_headings.iter().enumerate() {

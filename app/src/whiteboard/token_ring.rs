@@ -1,4 +1,4 @@
-//! Draws a [`TokenRing`]: tokens outside the circle, keys on it with their names inside, and a table in the middle.
+//! Draws a [`TokenRing`]: tokens outside the circle, keys on it with their names inside, and a table in the middle or beside it.
 
 use std::f32::consts::TAU;
 
@@ -20,11 +20,15 @@ const TOKEN_DISTANCE: f32 = 24.0;
 const MAX_LABELLED_TOKENS: usize = 24;
 /// A caption that more keys than this have is left out, because the arcs and the table say the same.
 const MAX_EQUAL_CAPTIONS: usize = 6;
+/// The depth that the keys' names need inside the circle.
+const KEY_NAME_ROOM: f32 = 36.0;
 const ARC_WIDTH: f32 = 7.0;
 /// The width of an arc whose keys have just changed hands.
 const CHANGED_ARC_WIDTH: f32 = 13.0;
 const TABLE_ROW_HEIGHT: f32 = 16.0;
 const TABLE_GAP: f32 = 10.0;
+/// The room between a ring and a table beside it.
+const SIDE_GAP: f32 = 16.0;
 
 #[derive(Clone, Copy)]
 struct Circle {
@@ -55,7 +59,18 @@ fn turn_of(position: u32) -> f32 {
 pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a TokenRing) {
     let has_labels = ring.tokens.len() <= MAX_LABELLED_TOKENS;
     let margin = if has_labels { TOKEN_DISTANCE + TOKEN_RADIUS + 2.0 } else { CHANGED_ARC_WIDTH + 4.0 };
-    let circle = Circle { centre: rect.center(), radius: (rect.size().min_elem() / 2.0 - margin).max(40.0) };
+    let diameter = rect.size().min_elem();
+    let mut circle = Circle { centre: rect.center(), radius: (diameter / 2.0 - margin).max(40.0) };
+
+    // A small ring needs its inside for the keys' names, so the table moves out if there is room.
+    let table = TableLayout::measure(pen, ring);
+    let mut table_area = Rect::from_center_size(circle.centre, table.size);
+    let is_beside =
+        !circle.holds(table_area, KEY_NAME_ROOM) && diameter + SIDE_GAP + table.size.x <= rect.width();
+    if is_beside {
+        circle.centre.x -= (SIDE_GAP + table.size.x) / 2.0;
+        table_area = table_area.translate(vec2((diameter + SIDE_GAP) / 2.0, 0.0));
+    }
 
     draw_arcs(pen, circle, ring);
     if has_labels {
@@ -68,18 +83,35 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a T
         _ if has_labels => draw_direction(pen, circle, &ring.tokens),
         _ => {}
     }
-    draw_table(pen, circle, ring);
+
+    let summary_area = Rect::from_center_size(circle.centre, vec2(table.summary_width, LABEL_LINE_HEIGHT));
+    if is_beside || circle.holds(table_area, CHANGED_ARC_WIDTH / 2.0) {
+        table.draw(pen, table_area, ring);
+    } else if circle.holds(summary_area, CHANGED_ARC_WIDTH / 2.0) {
+        draw_item(pen, summary_area, &ring.summary, true);
+    }
+    draw_keys(pen, circle, &ring.keys, has_labels);
+}
+
+fn draw_keys<'a>(
+    pen: &mut DiagramPainter<'_, 'a>,
+    circle: Circle,
+    keys: &'a [RingKey],
+    has_labelled_tokens: bool,
+) {
     // The keys that stand out choose their places first.
-    let has_moves = ring.keys.iter().any(|key| !key.caption.is_empty());
-    for has_caption in [true, false] {
-        for key in ring.keys.iter().filter(|key| key.caption.is_empty() != has_caption) {
+    let (captioned, others): (Vec<_>, Vec<_>) = keys.iter().partition(|key| !key.caption.is_empty());
+    for key in &captioned {
+        let alike = captioned.iter().filter(|other| other.caption == key.caption).count();
+        draw_key(pen, circle, key, alike <= MAX_EQUAL_CAPTIONS);
+    }
+
+    for key in others {
+        if has_labelled_tokens || captioned.is_empty() {
+            draw_key(pen, circle, key, false);
+        } else {
             // Among so many arcs, nobody can follow the keys that stayed.
-            if has_moves && !has_caption && !has_labels {
-                draw_dot(pen, circle.point(turn_of(key.position), 0.0));
-                continue;
-            }
-            let alike = ring.keys.iter().filter(|other| other.caption == key.caption).count();
-            draw_key(pen, circle, key, has_caption && alike <= MAX_EQUAL_CAPTIONS);
+            draw_dot(pen, circle.point(turn_of(key.position), 0.0));
         }
     }
 }
@@ -87,6 +119,9 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a T
 /// Draws the arc that ends at each token, in the colour of its owner.
 fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, ring: &TokenRing) {
     let tokens = &ring.tokens;
+    // A ring with a single key is about the walk from that key, and not about who owns the arcs.
+    let is_walk = ring.keys.len() == 1;
+
     for (index, token) in tokens.iter().enumerate() {
         let mut clockwise = tokens.iter().cycle().skip(index).take(tokens.len());
         let Some(owner) = clockwise.find(|token| token.change != TokenChange::Removed) else { return };
@@ -96,8 +131,6 @@ fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, ring: &TokenRing)
             None => turn_of(tokens[tokens.len() - 1].position) - 1.0,
         };
 
-        // A ring with a single key is about the walk from that key, and not about who owns the arcs.
-        let is_walk = ring.keys.len() == 1;
         let colour = pen.line_colour(if is_walk { ItemStyle::Faint } else { owner.item.style });
         let holds_key =
             ring.keys.iter().any(|key| (end - turn_of(key.position)).rem_euclid(1.0) < end - start);
@@ -106,11 +139,13 @@ fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, ring: &TokenRing)
         } else {
             Stroke::new(ARC_WIDTH, blend_colours(colour, pen.painter.palette.canvas, 130))
         };
+
         let steps = ((end - start) * 120.0).ceil().max(1.0);
         let points =
             (0..=steps as usize).map(|step| circle.point(start + (end - start) * step as f32 / steps, 0.0));
         pen.painter.shapes.push(Shape::line(points.collect(), stroke));
     }
+
     // A mark's label must not cover the circle.
     let pieces = (0..72).map(|piece| circle.point(piece as f32 / 72.0, 0.0));
     pen.label_obstacles.extend(pieces.map(|centre| Rect::from_center_size(centre, Vec2::splat(ARC_WIDTH))));
@@ -143,8 +178,9 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
             TokenChange::Added => (own, own, palette.canvas),
             TokenChange::Removed => (palette.faint, palette.canvas, palette.soft),
         };
-        let (place, centre) = (turn_of(token.position), circle.point(turn, TOKEN_DISTANCE));
-        let notch = [circle.point(place, -8.0), circle.point(place, 8.0)];
+
+        let centre = circle.point(turn, TOKEN_DISTANCE);
+        let notch = [-8.0, 8.0].map(|outwards| circle.point(turn_of(token.position), outwards));
         pen.painter.shapes.extend([
             Shape::line_segment(notch, (4.0, palette.canvas)),
             Shape::line(vec![notch[0], notch[1], centre], (1.5, colour)),
@@ -156,6 +192,7 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
         } else {
             pen.painter.shapes.push(Shape::circle_stroke(centre, TOKEN_RADIUS, (1.2, colour)));
         }
+
         pen.draw_text(
             centre,
             Align2::CENTER_CENTER,
@@ -220,63 +257,70 @@ fn draw_arrow(
     pen.painter.shapes.push(Shape::line(points, stroke));
 }
 
-/// Draws the summary in the middle of the ring, and below it the table if that fits.
-fn draw_table<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, ring: &'a TokenRing) {
-    let table = &ring.table;
-    let heading_width =
-        table.rows.iter().map(|row| pen.item_width(heading_font(), &row.heading)).fold(0.0, f32::max);
-    let mut widths = Vec::new();
-    for (index, name) in table.column_headings.iter().enumerate() {
-        let cells = table.rows.iter().filter_map(|row| row.cells.get(index)?.as_ref());
-        let widest = cells.map(|cell| pen.item_width(label_font(), cell)).fold(0.0, f32::max);
-        widths.push(widest.max(pen.painter.text_width(small_font(), name)).min(80.0) + TABLE_GAP);
-    }
-    let size = vec2(
-        heading_width + widths.iter().sum::<f32>(),
-        (table.rows.len() + 2) as f32 * TABLE_ROW_HEIGHT + 4.0,
-    );
-    let area = Rect::from_center_size(circle.centre, size);
-    let has_table = circle.holds(area, CHANGED_ARC_WIDTH);
+/// The measurements of a ring's summary and of the table below it.
+struct TableLayout {
+    summary_width: f32,
+    heading_width: f32,
+    column_widths: Vec<f32>,
+    size: Vec2,
+}
 
-    let top = if has_table { area.center_top() } else { circle.centre };
-    let summary = Rect::from_center_size(
-        top + vec2(0.0, 7.0),
-        vec2(pen.item_width(heading_font(), &ring.summary), LABEL_LINE_HEIGHT),
-    );
-    draw_item(pen, summary, &ring.summary, true);
-    if !has_table {
-        return;
+impl TableLayout {
+    fn measure(pen: &mut DiagramPainter<'_, '_>, ring: &TokenRing) -> Self {
+        let rows = &ring.table.rows;
+        let summary_width = pen.item_width(heading_font(), &ring.summary);
+        let heading_width =
+            rows.iter().map(|row| pen.item_width(heading_font(), &row.heading)).fold(0.0, f32::max);
+
+        let mut column_widths = Vec::new();
+        for (index, name) in ring.table.column_headings.iter().enumerate() {
+            let cells = rows.iter().filter_map(|row| row.cells.get(index)?.as_ref());
+            let widest = cells.map(|cell| pen.item_width(label_font(), cell)).fold(0.0, f32::max);
+            column_widths.push(widest.max(pen.painter.text_width(small_font(), name)).min(80.0));
+        }
+
+        let width = heading_width + column_widths.iter().map(|width| TABLE_GAP + width).sum::<f32>();
+        let size = vec2(width.max(summary_width), (rows.len() + 2) as f32 * TABLE_ROW_HEIGHT + 4.0);
+        Self { summary_width, heading_width, column_widths, size }
     }
 
-    let palette = pen.painter.palette;
-    let row_top = |row: usize| area.top() + 4.0 + (row + 1) as f32 * TABLE_ROW_HEIGHT;
-    let cell_rect = |row: usize, column: usize| {
-        let left = area.left() + heading_width + widths[..column].iter().sum::<f32>() + TABLE_GAP;
-        Rect::from_min_size(pos2(left, row_top(row)), vec2(widths[column] - TABLE_GAP, TABLE_ROW_HEIGHT))
-    };
-    for (column, name) in table.column_headings.iter().enumerate() {
-        let rect = cell_rect(0, column);
-        pen.draw_text(
-            rect.center(),
-            Align2::CENTER_CENTER,
-            small_font(),
-            name,
-            palette.faint,
-            rect.width() + 0.5,
-        );
-    }
-    pen.painter.shapes.push(Shape::hline(area.x_range(), row_top(1), (1.0, palette.hairline)));
-    for (index, row) in table.rows.iter().enumerate() {
-        let heading =
-            Rect::from_min_size(pos2(area.left(), row_top(index + 1)), vec2(heading_width, TABLE_ROW_HEIGHT));
-        draw_item(pen, heading, &row.heading, true);
-        for (column, cell) in row.cells.iter().enumerate().take(widths.len()) {
-            if let Some(cell) = cell {
-                draw_item(pen, cell_rect(index + 1, column), cell, false);
+    fn draw<'a>(&self, pen: &mut DiagramPainter<'_, 'a>, area: Rect, ring: &'a TokenRing) {
+        let palette = pen.painter.palette;
+        let summary =
+            Align2::CENTER_TOP.anchor_size(area.center_top(), vec2(self.summary_width, LABEL_LINE_HEIGHT));
+        draw_item(pen, summary, &ring.summary, true);
+
+        // Row 0 has the columns' headings. The columns end at the right edge.
+        let row_top = |row: usize| area.top() + 4.0 + (row + 1) as f32 * TABLE_ROW_HEIGHT;
+        let cell_rect = |row: usize, column: usize| {
+            let after = self.column_widths[column + 1..].iter().map(|width| TABLE_GAP + width).sum::<f32>();
+            let size = vec2(self.column_widths[column], TABLE_ROW_HEIGHT);
+            Align2::RIGHT_TOP.anchor_size(pos2(area.right() - after, row_top(row)), size)
+        };
+        for (column, name) in ring.table.column_headings.iter().enumerate() {
+            let rect = cell_rect(0, column);
+            pen.draw_text(
+                rect.center(),
+                Align2::CENTER_CENTER,
+                small_font(),
+                name,
+                palette.faint,
+                rect.width() + 0.5,
+            );
+        }
+        pen.painter.shapes.push(Shape::hline(area.x_range(), row_top(1), (1.0, palette.hairline)));
+
+        for (number, row) in (1..).zip(&ring.table.rows) {
+            let size = vec2(self.heading_width, TABLE_ROW_HEIGHT);
+            draw_item(pen, Rect::from_min_size(pos2(area.left(), row_top(number)), size), &row.heading, true);
+            for (column, cell) in row.cells.iter().enumerate().take(self.column_widths.len()) {
+                if let Some(cell) = cell {
+                    draw_item(pen, cell_rect(number, column), cell, false);
+                }
             }
         }
+        pen.label_obstacles.push(area);
     }
-    pen.label_obstacles.push(area);
 }
 
 fn draw_item<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, item: &'a DiagramItem, is_heading: bool) {
@@ -288,64 +332,47 @@ fn draw_item<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, item: &'a Diagram
 
 /// Draws a key's dot, and its name where there is room. The caption is the first thing to be left out.
 fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingKey, shows_caption: bool) {
-    let palette = pen.painter.palette;
-    let (turn, item) = (turn_of(key.position), &key.item);
+    let turn = turn_of(key.position);
     let dot = circle.point(turn, 0.0);
-    let stands_out = !key.caption.is_empty();
-    let name_width = pen.item_width(heading_font(), item) + if stands_out { 12.0 } else { 0.0 };
+    let padding = if key.caption.is_empty() { 0.0 } else { 12.0 };
+    let name_width = pen.item_width(heading_font(), &key.item) + padding;
     let caption_width = pen.painter.text_width(small_font(), &key.caption) + 5.0;
 
-    let widths = shows_caption.then_some(name_width + caption_width).into_iter().chain([name_width]);
-    let place =
-        widths.filter_map(|width| free_place(pen, circle, turn, vec2(width, LABEL_LINE_HEIGHT))).next();
+    let mut widths = shows_caption.then_some(name_width + caption_width).into_iter().chain([name_width]);
+    let place = widths.find_map(|width| free_place(pen, circle, turn, vec2(width, LABEL_LINE_HEIGHT)));
     if let Some(place) = place {
-        // The name is at the end that is nearer to the dot.
-        let is_right = dot.x > place.center().x;
-        let name = match is_right {
-            true => place.with_min_x(place.right() - name_width),
-            false => place.with_max_x(place.left() + name_width),
-        };
-        let colour = if item.style == ItemStyle::Plain { palette.text } else { pen.line_colour(item.style) };
-        let line = Stroke::new(1.0, if stands_out { colour } else { colour.gamma_multiply(0.5) });
-        pen.painter.shapes.push(Shape::line_segment([dot, nearest_point(name, dot)], line));
-        if stands_out {
-            pen.painter.fill_rect(name, 7, colour);
-            pen.draw_text(
-                name.center(),
-                Align2::CENTER_CENTER,
-                heading_font(),
-                &item.text,
-                palette.canvas,
-                name_width,
-            );
-        } else {
-            pen.draw_text(
-                name.center(),
-                Align2::CENTER_CENTER,
-                small_font(),
-                &item.text,
-                colour,
-                name_width + 0.5,
-            );
-        }
-        if place.width() > name_width + 1.0 {
-            let anchor = if is_right { Align2::LEFT_CENTER } else { Align2::RIGHT_CENTER };
-            pen.draw_text(
-                anchor.pos_in_rect(&place),
-                anchor,
-                small_font(),
-                &key.caption,
-                palette.text,
-                caption_width,
-            );
-        }
-        pen.label_obstacles.push(place);
+        draw_key_label(pen, key, dot, place, name_width);
     }
     draw_dot(pen, dot);
-    pen.interactive_item_rects.push((
-        place.map_or(Rect::from_center_size(dot, Vec2::splat(9.0)), |place| place.expand2(vec2(2.0, 0.5))),
-        item,
-    ));
+
+    let area =
+        place.map_or(Rect::from_center_size(dot, Vec2::splat(9.0)), |place| place.expand2(vec2(2.0, 0.5)));
+    pen.interactive_item_rects.push((area, &key.item));
+}
+
+/// Draws a key's name at the end of `place` that is nearer to its dot, and its caption in any room that remains.
+fn draw_key_label(pen: &mut DiagramPainter<'_, '_>, key: &RingKey, dot: Pos2, place: Rect, name_width: f32) {
+    let palette = pen.painter.palette;
+    let item = &key.item;
+    let (name, caption_anchor) = match dot.x > place.center().x {
+        true => (place.with_min_x(place.right() - name_width), Align2::LEFT_CENTER),
+        false => (place.with_max_x(place.left() + name_width), Align2::RIGHT_CENTER),
+    };
+
+    let colour = if item.style == ItemStyle::Plain { palette.text } else { pen.line_colour(item.style) };
+    let stands_out = !key.caption.is_empty();
+    let line = Stroke::new(1.0, if stands_out { colour } else { colour.gamma_multiply(0.5) });
+    pen.painter.shapes.push(Shape::line_segment([dot, nearest_point(name, dot)], line));
+    if stands_out {
+        pen.painter.fill_rect(name, 7, colour);
+    }
+    let (font, ink) = if stands_out { (heading_font(), palette.canvas) } else { (small_font(), colour) };
+    pen.draw_text(name.center(), Align2::CENTER_CENTER, font, &item.text, ink, name_width + 0.5);
+
+    // Nothing is drawn if there is no room.
+    let at = caption_anchor.pos_in_rect(&place);
+    pen.draw_text(at, caption_anchor, small_font(), &key.caption, palette.text, place.width() - name_width);
+    pen.label_obstacles.push(place);
 }
 
 fn draw_dot(pen: &mut DiagramPainter<'_, '_>, centre: Pos2) {

@@ -6,13 +6,20 @@ use crate::placement::hash::splitmix;
 use crate::placement::ring::HashRing;
 use crate::store::{Settings, Shard, ShardMap};
 use sim::prelude::drawing::*;
-use sim::whiteboard::ItemStyle::{Faint, Plain};
+use sim::whiteboard::ItemStyle::{Faint, InTransition, Plain};
+
+/// The number of servers that can have a hue of their own.
+const HUES: usize = 6;
 
 pub(super) struct Placement<'a> {
     pub settings: &'a Settings,
     pub map: &'a ShardMap,
     /// Each shard's owner before the latest join or leave. Empty if there has been none.
     pub previous_owners: Vec<ActorId>,
+}
+
+fn server_item(server: ActorId) -> DiagramItem {
+    DiagramItem::new(&server.to_string(), server_colour(server)).selecting(server)
 }
 
 fn ring_position(shard: &Shard) -> u64 {
@@ -28,12 +35,22 @@ impl Placement<'_> {
         })
     }
 
+    /// The servers from before and after the latest join or leave, in order.
+    fn servers(&self) -> Vec<ActorId> {
+        Vec::from_iter(SortedSet::from_iter(self.map.members.iter().chain(&self.map.before).copied()))
+    }
+
+    fn count_owned(&self, server: ActorId) -> usize {
+        self.map.shards.iter().filter(|shard| shard.wanted == server).count()
+    }
+
     fn name(&self, shard: &Shard) -> Arc<str> {
         self.settings.range_name(shard.low, shard.high)
     }
 
     fn shard_item(&self, text: &str, shard: &Shard, moved_from: Option<ActorId>) -> DiagramItem {
-        let (name, owner) = (self.name(shard), shard.wanted);
+        let name = self.name(shard);
+        let owner = shard.wanted;
         let (fate, detail) = match moved_from {
             Some(old) => ("moved", format!("Shard {name} moves from {old} to {owner}.")),
             None => ("stayed", format!("Shard {name} belongs to {owner}.")),
@@ -48,6 +65,7 @@ impl Placement<'_> {
         if self.previous_owners.is_empty() {
             return format!("{shards} on {}", pluralize(self.map.members.len() as u64, "server"));
         }
+
         let moved = self.moves().filter(|(_, old)| old.is_some()).count();
         let is_done = self.map.shards.iter().all(Shard::is_settled_on_planned_owner);
         format!("{moved} of {shards} {}", if is_done { "moved" } else { "must move" })
@@ -55,22 +73,31 @@ impl Placement<'_> {
 
     /// A column for each shard, with its owner before and after.
     pub fn table_panel(&self) -> Panel {
-        let mut grid = Grid::with_columns("shard", self.map.shards.iter().map(|shard| self.name(shard)));
         let has_changed = !self.previous_owners.is_empty();
+        // Two servers of one colour would suggest that a shard had stayed, so in a large cluster colour only means “moved”.
+        let has_enough_hues = self.servers().len() <= HUES;
+        let style = |server: ActorId, has_moved: bool| match (has_changed, has_moved) {
+            (true, false) => Faint,
+            _ if has_enough_hues => server_colour(server),
+            (_, true) => InTransition,
+            (_, false) => Plain,
+        };
+
+        let mut grid = Grid::with_columns("shard", self.map.shards.iter().map(|shard| self.name(shard)));
         if has_changed {
-            let cell = |(shard, old): (&Shard, Option<ActorId>)| {
-                DiagramItem::new(&old.unwrap_or(shard.wanted).to_string(), old.map_or(Faint, server_colour))
-            };
-            grid.push_row(DiagramItem::new("before", Plain), self.moves().map(cell));
+            let before = self.moves().map(|(shard, old)| {
+                let owner = old.unwrap_or(shard.wanted);
+                DiagramItem::new(&owner.to_string(), style(owner, old.is_some()))
+            });
+            grid.push_row(DiagramItem::new("before", Plain), before);
         }
-        let cells = self.moves().map(|(shard, old)| {
+
+        let after = self.moves().map(|(shard, old)| {
             let mut cell = self.shard_item(&shard.wanted.to_string(), shard, old);
-            if has_changed && old.is_none() {
-                cell.style = Faint;
-            }
+            cell.style = style(shard.wanted, old.is_some());
             cell
         });
-        grid.push_row(DiagramItem::new(if has_changed { "after" } else { "server" }, Plain), cells);
+        grid.push_row(DiagramItem::new(if has_changed { "after" } else { "server" }, Plain), after);
         Panel::new(&self.summary(), Diagram::Grid(grid)).with_id("placement")
     }
 
@@ -84,17 +111,14 @@ impl Placement<'_> {
         let mut keys = Vec::from_iter(self.moves().map(key));
         keys.sort_by_key(|key| key.position);
 
-        let servers =
-            Vec::from_iter(SortedSet::from_iter(self.map.members.iter().chain(&self.map.before).copied()));
-        let ring = TokenRing {
-            tokens: self.tokens(&servers),
-            keys,
-            summary: DiagramItem::new(&self.summary(), Plain).with_words("summary"),
-            table: match baseline {
-                Some(tokens) if tokens != self.settings.points => self.comparison(tokens),
-                _ => self.shard_counts(&servers),
-            },
+        let servers = self.servers();
+        let (heading, table) = match baseline.filter(|tokens| *tokens != self.settings.points) {
+            Some(tokens) => ("Shards per server".to_owned(), self.comparison(tokens)),
+            None => (self.summary(), self.shard_counts(&servers)),
         };
+        let summary = DiagramItem::new(&heading, Plain).with_words("summary");
+        let ring = TokenRing { tokens: self.tokens(&servers), keys, summary, table };
+
         let key = match self.settings.effective_placement_scheme() {
             PlacementScheme::BoundedLoads => {
                 "Each dot is a shard, and belongs to the next server clockwise that has room."
@@ -114,16 +138,11 @@ impl Placement<'_> {
         let headings = [baseline, self.settings.points].map(|tokens| pluralize(u64::from(tokens), "token"));
         let mut grid = Grid::with_columns("", headings);
         for server in members {
-            let shards = || self.map.shards.iter();
             let number = Some(u32::from(server.number()));
-            let would_own = shards().filter(|shard| ring.owner(ring_position(shard)) == number).count();
-            let owns = shards().filter(|shard| shard.wanted == *server).count();
-            let cells = [(would_own, "baseline"), (owns, "after")]
+            let would_own = self.map.shards.iter().filter(|shard| ring.owner(ring_position(shard)) == number);
+            let cells = [(would_own.count(), "baseline"), (self.count_owned(*server), "after")]
                 .map(|(count, word)| DiagramItem::new(&count.to_string(), Plain).with_words(word));
-            grid.push_row(
-                DiagramItem::new(&server.to_string(), server_colour(*server)).selecting(*server),
-                cells,
-            );
+            grid.push_row(server_item(*server), cells);
         }
         grid
     }
@@ -141,12 +160,9 @@ impl Placement<'_> {
             };
             let ordinal = counts.get(&server).map_or(1, |count| count + 1);
             counts.insert(server, ordinal);
-            let item = DiagramItem::new(&server.to_string(), server_colour(server)).selecting(server);
-            RingToken {
-                position: (position >> 32) as u32,
-                item: item.with_words(&format!("token {ordinal}")),
-                change,
-            }
+
+            let item = server_item(server).with_words(&format!("token {ordinal}"));
+            RingToken { position: (position >> 32) as u32, item, change }
         };
         ring.virtual_nodes().iter().map(token).collect()
     }
@@ -157,15 +173,15 @@ impl Placement<'_> {
             Grid::with_columns("", if has_changed { &["before", "after"][..] } else { &["shards"] });
         for server in servers {
             let before = self.previous_owners.iter().filter(|owner| *owner == server).count();
-            let after = self.map.shards.iter().filter(|shard| shard.wanted == *server).count();
+            let after = self.count_owned(*server);
+
             let cell = |count: usize, members: &[ActorId], style| match members.contains(server) {
                 true => DiagramItem::new(&count.to_string(), style),
                 false => DiagramItem::new("–", Faint),
             };
             let style = if has_changed && before == after { Faint } else { Plain };
             let cells = has_changed.then(|| cell(before, &self.map.before, Faint)).into_iter();
-            let heading = DiagramItem::new(&server.to_string(), server_colour(*server)).selecting(*server);
-            grid.push_row(heading, cells.chain([cell(after, &self.map.members, style)]));
+            grid.push_row(server_item(*server), cells.chain([cell(after, &self.map.members, style)]));
         }
         grid
     }
