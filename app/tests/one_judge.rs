@@ -6,6 +6,7 @@ mod repairs;
 use lessons::assignment::includes;
 use lessons::assignment::judge::Judge;
 use lessons::assignment::practice::{built_in_problems, built_in_text};
+use lessons::assignment::scenarios::Requirement;
 use lessons::assignment::scheme::DEFAULT_POINTS;
 use lessons::assignment::task::Task;
 use lessons::project::{STAGES, Stage};
@@ -125,6 +126,20 @@ fn callers_agree_on_each_wrong_repair() {
         let mark = agreed_mark(built_in_text(repair.problem).unwrap(), &repair.program(), repair.name);
         assert_eq!(mark, Mark { is_passed: false, points: 0.0 }, "{}", repair.name);
     }
+}
+
+#[test]
+fn a_missed_goal_is_explained_like_an_unmet_requirement() {
+    let repair = repairs::repairs(repairs::WRONG).find(|repair| repair.name == "gives-up-at-once").unwrap();
+    let mut state = State::at_welcome_screen(SavedState::default());
+    state.open_assignment(repair.assignment());
+    state.apply_action(UiAction::Open(None));
+    state.apply_action(UiAction::Edit(RunEdit::Code(repair.program())));
+    state.pause_playback();
+    test_in_window(&mut state);
+
+    let link = state.share_link();
+    assert!(Requirement::from_link(&link, state.playback.run()).unwrap().is_some(), "{link}");
 }
 
 /// A stage as its teacher has it, with the solution.

@@ -291,10 +291,13 @@ impl Assignment {
         self.survives > 0 || self.has_named_tests()
     }
 
-    /// Whether this is a practice problem that asks only for a repaired program.
+    /// Whether this is a practice problem that asks only for a repaired program. It reads the header, so keep the result.
     #[doc(hidden)]
     pub fn is_repair(&self) -> bool {
-        let is_debrief = |(_, key, value): &(usize, String, &str)| key == "debrief" && !value.is_empty();
-        self.tests_program() && variants::header_entries(&self.text).iter().any(is_debrief)
+        let header = variants::header_entries(&self.text);
+        let is_problem = header
+            .iter()
+            .any(|(_, key, value)| key == "debrief" && !crate::header::unquote(value).is_empty());
+        is_problem && self.tests_program()
     }
 }

@@ -1,6 +1,7 @@
 //! The requirement of the test whose failing run is open. It is checked again whenever that run gets another program.
 
 use lessons::assignment::scenarios::Requirement;
+use lessons::assignment::test_result::TestFailure;
 use lessons::assignment::unmet::{RequirementCheck, RequirementStatus, Unmet};
 use run::story::Harm;
 
@@ -25,16 +26,29 @@ impl State {
     /// Starts to check the open run against `line`, the value of a `require:` line. Returns `None` if that is not valid.
     pub(in crate::state) fn require(&mut self, line: &str) -> Option<()> {
         run::on_demand::call(|| {
-            let run = self.playback.run();
-            self.debugger.requirement = Some(RequirementCheck::new(Requirement::parse(line, run).ok()?, run));
-            // The summary knows only about guarantees.
-            self.narration.summary_of_linked_run = None;
-            // The card of the node that the link selects would cover the explanation.
-            self.is_selected_by_user = false;
-            // What becomes of a request lies after the playhead, and the timeline and the debugger's answers should cover it.
-            self.look_for_failure(self.playback.run().end);
+            self.check_requirement(Requirement::parse(line, self.playback.run()).ok()?);
             Some(())
         })
+    }
+
+    /// Starts to check the open run against the requirement that `failure` has missed, if a `require:` line can express it.
+    pub(in crate::state) fn require_missed(&mut self, failure: &TestFailure) {
+        let Some(link) = &failure.link else { return };
+        run::on_demand::call(|| {
+            if let Ok(Some(requirement)) = Requirement::from_link(link, self.playback.run()) {
+                self.check_requirement(requirement);
+            }
+        });
+    }
+
+    fn check_requirement(&mut self, requirement: Requirement) {
+        self.debugger.requirement = Some(RequirementCheck::new(requirement, self.playback.run()));
+        // The summary knows only about guarantees.
+        self.narration.summary_of_linked_run = None;
+        // The card of the node that the link selects would cover the explanation.
+        self.is_selected_by_user = false;
+        // What becomes of a request lies after the playhead, and the timeline and the debugger's answers should cover it.
+        self.look_for_failure(self.playback.run().end);
     }
 
     /// The value of a link's `require=` option, which is empty if the open run has no requirement.

@@ -599,16 +599,19 @@ impl State {
         self.check_lesson_goal();
     }
 
-    /// Opens the starting run at the moment that shows why the program misses the challenge's goal.
+    /// Opens the starting run at the moment that shows why the program misses the goal, and explains that as for a named test.
     fn show_missed_goal(&mut self, failure: &TestFailure) {
         let Some(missed) = failure.open().filter(|_| self.page.is_none() && self.home.is_none()) else {
             return;
         };
+
         if missed.run != *self.playback.run() {
             self.playback.open_on_new_branch(missed.run, missed.shown, "missed goal");
+            self.rearm_alerts_after_run_edit();
         }
         self.pause_playback();
         self.seek(missed.shown);
+        self.require_missed(failure);
     }
 
     /// Replaces a failure that was opened early with the shrunk run, so that one undo still leads back to the learner's own run.

@@ -29,6 +29,8 @@ const GRADING_EVENTS_PER_FRAME: u64 = 20_000;
 pub struct ActiveAssignment {
     pub(super) definition: Assignment,
     pub(crate) scheme: Scheme,
+    /// [`Assignment::is_repair`], which reads the header and so is too slow for every frame.
+    is_repair: bool,
     pub(crate) handout: Vec<Block>,
     /// The named tests, if there are any. They take the place of the grader.
     pub(crate) suite: Option<TestSuite>,
@@ -65,6 +67,7 @@ impl ActiveAssignment {
     pub fn new(assignment: Assignment) -> ActiveAssignment {
         let scheme = assignment.scheme();
         ActiveAssignment {
+            is_repair: assignment.is_repair(),
             exercises: scheme.exercises(),
             attempt: Attempt::new(&assignment, &scheme),
             handout: run::on_demand::call(|| handout::parse(&assignment.handout())),
@@ -222,7 +225,7 @@ impl ActiveAssignment {
 
     /// Whether this is a practice problem that asks only for a repaired program.
     pub(crate) fn is_repair(&self) -> bool {
-        self.scheme.practice.is_problem() && self.kind() == ProblemKind::FindTheBug
+        self.is_repair
     }
 
     /// The number of commands for which `run` is scored.
