@@ -9,6 +9,8 @@ use crate::within::nearest_point;
 
 /// The gap between a badge and its label.
 const LABEL_GAP: f32 = 5.0;
+/// How far a badge may be from its outline, nearest first.
+const GAPS_TO_OUTLINE: [f32; 2] = [6.0, 24.0];
 /// Items that are at most this far apart share an outline.
 const MAX_JOINED_GAP: f32 = 6.0;
 
@@ -34,46 +36,60 @@ pub(super) fn place_marks(
     let mut taken = obstacles.to_vec();
     let mut placed = Vec::new();
     for (position, mark) in marks.iter().enumerate() {
-        let selected = items.iter().filter(|(_, item)| mark.target.selects(item));
-        let outlines = join_neighbours(selected.map(|(rect, _)| *rect));
+        let (selected, others): (Vec<_>, Vec<_>) =
+            items.iter().partition(|(_, item)| mark.target.selects(item));
+        let outlines = join_neighbours(selected.iter().map(|(rect, _)| *rect));
         let Some(first) = outlines.first() else { continue };
 
-        let with_label = mark.label.as_deref().map(|label| BADGE_SIZE + LABEL_GAP + label_width(label));
-        let mut candidates = with_label.into_iter().chain([BADGE_SIZE]).flat_map(|width| {
-            let outlines = &outlines;
-            [6.0, 24.0].into_iter().flat_map(move |gap| {
-                outlines.iter().flat_map(move |outline| {
-                    places_around(outline.expand(gap), vec2(width, BADGE_SIZE), bounds)
-                })
-            })
-        });
-        let free = candidates.find(|(place, _)| {
-            bounds.contains_rect(*place) && !taken.iter().any(|other| other.intersects(*place))
-        });
-        // The middle of an edge belongs to one row, whereas a corner lies between two. But a corner never has text.
-        let badge_at = |point| {
-            Rect::from_center_size(
-                nearest_point(bounds.shrink(BADGE_SIZE / 2.0), point),
-                Vec2::splat(BADGE_SIZE),
-            )
+        // A badge that is nearer to another item would seem to mark that item.
+        let is_suitable = |(place, is_badge_last): &(Rect, bool)| {
+            let badge = split(*place, *is_badge_last).0;
+            let distance =
+                outlines.iter().map(|outline| outline.distance_to_pos(badge)).fold(f32::MAX, f32::min);
+            bounds.contains_rect(*place)
+                && !taken.iter().any(|other| other.intersects(*place))
+                && others.iter().all(|(other, _)| other.distance_to_pos(badge) + MAX_JOINED_GAP >= distance)
         };
-        let mut edges = [first.left_center(), first.right_center()].into_iter().map(badge_at);
-        let edge = edges.find(|place| !texts.iter().any(|text| text.intersects(*place)));
-        let (place, is_badge_last) = free.unwrap_or((edge.unwrap_or(badge_at(first.left_top())), false));
+        // Without room for its label, a mark is only a badge.
+        let with_label = mark.label.as_deref().map(|label| BADGE_SIZE + LABEL_GAP + label_width(label));
+        let widths = with_label.into_iter().chain([BADGE_SIZE]);
+        let free = widths.flat_map(|width| places_near(&outlines, width, bounds)).find(is_suitable);
+        let (place, is_badge_last) = free.unwrap_or_else(|| (place_on_edge(*first, texts, bounds), false));
         taken.push(place.expand(2.0));
 
-        let (badge_x, label) = match is_badge_last {
-            true => {
-                (place.right() - BADGE_SIZE / 2.0, place.with_max_x(place.right() - BADGE_SIZE - LABEL_GAP))
-            }
-            false => {
-                (place.left() + BADGE_SIZE / 2.0, place.with_min_x(place.left() + BADGE_SIZE + LABEL_GAP))
-            }
-        };
-        let badge = pos2(badge_x, place.center().y);
+        let (badge, label) = split(place, is_badge_last);
         placed.push(PlacedMark { position, outlines, badge, label: Some(label).filter(Rect::is_positive) });
     }
     placed
+}
+
+/// Divides a mark's place into the centre of its badge and the room for its label.
+fn split(place: Rect, is_badge_last: bool) -> (Pos2, Rect) {
+    let to_centre = vec2(BADGE_SIZE / 2.0, 0.0);
+    if is_badge_last {
+        (place.right_center() - to_centre, place.with_max_x(place.right() - BADGE_SIZE - LABEL_GAP))
+    } else {
+        (place.left_center() + to_centre, place.with_min_x(place.left() + BADGE_SIZE + LABEL_GAP))
+    }
+}
+
+/// The places of this width around any of `outlines`, best first.
+fn places_near(outlines: &[Rect], width: f32, bounds: Rect) -> impl Iterator<Item = (Rect, bool)> {
+    let surroundings =
+        GAPS_TO_OUTLINE.iter().flat_map(|gap| outlines.iter().map(|outline| outline.expand(*gap)));
+    surroundings.flat_map(move |around| places_around(around, vec2(width, BADGE_SIZE), bounds))
+}
+
+/// A place for a badge on the outline itself.
+fn place_on_edge(outline: Rect, texts: &[Rect], bounds: Rect) -> Rect {
+    let badge_at = |point| {
+        Rect::from_center_size(nearest_point(bounds.shrink(BADGE_SIZE / 2.0), point), Vec2::splat(BADGE_SIZE))
+    };
+
+    // The middle of an edge belongs to one row, whereas a corner lies between two. But a corner never has text.
+    let mut edges = [outline.left_center(), outline.right_center()].into_iter().map(badge_at);
+    let edge = edges.find(|place| !texts.iter().any(|text| text.intersects(*place)));
+    edge.unwrap_or_else(|| badge_at(outline.left_top()))
 }
 
 /// Joins the rectangles that are side by side in a row or a column.
@@ -97,11 +113,13 @@ fn places_around(around: Rect, size: Vec2, bounds: Rect) -> [(Rect, bool); 8] {
     let right = (Align2::LEFT_CENTER.anchor_size(around.right_center(), size), false);
     let left = (Align2::RIGHT_CENTER.anchor_size(around.left_center(), size), true);
     let [outer, inner] = if around.center().x >= bounds.center().x { [right, left] } else { [left, right] };
+
     let from_badge = |y: f32, is_badge_last: bool| {
         let offset = if is_badge_last { size.x - BADGE_SIZE / 2.0 } else { BADGE_SIZE / 2.0 };
         (Rect::from_min_size(pos2(around.center().x - offset, y), size), is_badge_last)
     };
-    let (below, above) = (around.bottom(), around.top() - size.y);
+    let below = around.bottom();
+    let above = around.top() - size.y;
     let centred = |y: f32| (Rect::from_min_size(pos2(around.center().x - size.x / 2.0, y), size), false);
     [
         outer,
