@@ -2,6 +2,7 @@
 
 use eframe::egui::{Context, Pos2, RawInput, Rect, Theme};
 use lessons::{Lesson, LessonHandle};
+use potholes::action::WindowLayoutMode;
 use potholes::canvas::overlap::{self, PaintedElementKind};
 use potholes::state::saved_state::ThemeChoice;
 
@@ -127,7 +128,8 @@ fn no_lesson_s_scene_has_overlapping_or_clipped_text() {
     });
     let themes = testkit::pick_by_test_depth(&[Theme::Dark][..], &[Theme::Dark, Theme::Light][..]);
 
-    let (mut wrong, mut checked) = (Vec::new(), 0);
+    let mut wrong = Vec::new();
+    let mut checked = 0;
     for (lesson, step, is_done) in testkit::every_nth_unless_deep(steps, 7) {
         let state = at_step(lesson.into(), step, is_done);
         if state.scene().is_some() {
@@ -159,7 +161,7 @@ fn the_cluster_shows_only_the_chosen_actors_until_the_learner_asks_for_all() {
     let mut window = window_at(LAPTOP, LESSON, 0, false);
     let is_drawn = |window: &Harness<'_, App>, client| {
         let wanted = PaintedElementKind::Actor(ActorId::client(client));
-        window.state().canvas().painted_elements().iter().any(|it| it.what == wanted)
+        window.state().canvas().painted_elements().iter().any(|element| element.what == wanted)
     };
     assert!(is_drawn(&window, 1) && !is_drawn(&window, 2));
     assert!(
@@ -252,6 +254,74 @@ fn a_new_violation_after_an_earlier_one_raises_the_alarm() {
         assert!(state.playback.harm().is_some());
         assert_eq!(state.is_headline_shown(), is_done);
     }
+}
+
+#[test]
+fn a_finished_step_shows_its_question_above_the_answer() {
+    let question =
+        "predict: Is it down?\n- Yes | if did(crash)\n  It is.\n- No | if not did(crash)\n  It is.\n";
+    let text = LESSON.replace("do: crash n1\n", &format!("{question}do: crash n1\n"));
+    // The outcome is taller than the panel.
+    let text = text.replace("It is down.", &"Down-down-down-down-down-down. ".repeat(40));
+    let window = window_at(LAPTOP, &text, 0, true);
+
+    let labels = labels::painted(&window.output().shapes);
+    for text in ["Is it down?", "Result: Yes"] {
+        assert!(
+            labels.iter().any(|label| label.text == text && label.visible_rect() == label.rect),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_screen_reader_finds_messages_and_links_only_while_they_stand_still() {
+    let mut state = lab();
+    state.playback.issue_command(sim::command::parse_command("put c1 list=milk").unwrap()).unwrap();
+    // The frames are so short that the request stays in flight.
+    let mut window = harness_of(LAPTOP, state, 0.001);
+
+    for is_playing in [true, false] {
+        window.state_mut().state_mut().apply_action(UiAction::Window(Command::PlayOrPause));
+        pass(&mut window, 4);
+        assert!(!window.state().state().playback.view().flights.is_empty());
+        for name in ["Message ", "Link n1-n2"] {
+            assert_eq!(window.query_all_by_label_contains(name).count() == 0, is_playing, "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_presented_lesson_shows_its_scene_without_an_earlier_alarm() {
+    let present = |step, is_done| {
+        let mut window = window_at(LAPTOP, LESSON, step, is_done);
+        window.state_mut().state_mut().apply_action(UiAction::Stage(WindowLayoutMode::Presentation));
+        pass(&mut window, 4);
+        assert!(window.state().scene_rect().is_some() && window.query_by_label("Workbench").is_none());
+        window
+    };
+    let has_alarm = |window: &Harness<'_, App>| {
+        let headline = window.state().state().verdict_headline();
+        labels::painted(&window.output().shapes).iter().any(|label| label.text == headline.words)
+    };
+    present(0, false).get_by_label("Their messages");
+    assert!(has_alarm(&present(1, true)));
+    assert!(!has_alarm(&present(2, false)));
+}
+
+#[test]
+fn the_cluster_draws_no_arrow_for_a_message_that_is_yet_to_be_sent() {
+    let text = LESSON.replace("scene: messages | Their messages\n", "");
+    let text = text.replace("@ node(n1) | the store", "@ received(c1, n1)");
+    let mut window = window_at(LAPTOP, &text.replace("cluster n1 n2 c1 |", "cluster from=first |"), 0, true);
+    let badges = |window: &Harness<'_, App>| {
+        labels::painted(&window.output().shapes).iter().filter(|label| label.text == "A").count()
+    };
+    assert_eq!(badges(&window), 2, "one is in the text and one in the cluster");
+
+    window.state_mut().state_mut().apply_action(UiAction::Seek(RunPosition::START));
+    pass(&mut window, 4);
+    assert_eq!(badges(&window), 1);
 }
 
 #[test]
