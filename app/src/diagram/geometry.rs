@@ -2,11 +2,12 @@
 //!
 //! The code thinks in two axes, *along* the lanes and *across* them, so that it serves both directions of time.
 
-use crate::within::Within;
-use eframe::egui::{Pos2, Rect, Vec2, lerp, pos2};
+use eframe::egui::{Pos2, Rect, Vec2, pos2};
 use run::diagram::{Arrow, MessageDiagram, Period, PeriodKind};
 use sim::EventId;
 use sim::timeline_data::MessageOutcome;
+
+use crate::within::Within;
 
 /// Each spacing that is tried is this fraction of the one before.
 const SPACING_STEP: f32 = 0.94;
@@ -103,7 +104,7 @@ impl Geometry {
         let mut geometry = Self { flow, ..Self::default() };
         geometry.place_lanes(diagram, flow.across(room), values);
 
-        let (widest, narrowest) = flow.pick((210.0, 24.0), (60.0, 13.0));
+        let (widest, narrowest) = flow.pick((210.0, 24.0), (80.0, 13.0));
         geometry.spacing = spacing.unwrap_or(widest);
         let mut length = geometry.place_columns(diagram, geometry.spacing, values);
         if length > flow.along(room) {
@@ -233,10 +234,11 @@ impl Geometry {
             _ => self.flow.along(self.size) + CORNER_RADIUS,
         };
         let end = period.end.map_or(open_end, |event| self.along_of(diagram, event));
+
         let lane = self.lanes[period.lane];
         let across = match period.kind {
             PeriodKind::Operation => [lane - 4.0, lane + 4.0],
-            PeriodKind::Bar => [lane - self.flow.pick(24.0_f32, 14.0).min(self.lane_gap * 0.6), lane],
+            PeriodKind::Bar => [lane - self.flow.pick(24.0_f32, 20.0).min(self.lane_gap * 0.6), lane],
             PeriodKind::Down | PeriodKind::Paused => [lane - 10.0, lane + 10.0],
             PeriodKind::Partition => {
                 let half = self.flow.pick(9.0_f32, 5.0).min(self.lane_gap / 5.0);
@@ -259,7 +261,8 @@ impl Geometry {
         let flow = self.flow;
         let start = self.along_of(diagram, arrow.sent_by);
         let end = arrow.ended_by.map_or(self.now, |event| self.along_of(diagram, event));
-        let (from, to) = (self.lanes[arrow.from], self.lanes[arrow.to]);
+        let from = self.lanes[arrow.from];
+        let to = self.lanes[arrow.to];
         if arrow.from == arrow.to {
             let corners = [(start, from), (start, from - 14.0), (end, from - 14.0), (end, from)];
             return rounded(&corners.map(|(along, across)| flow.pos(along, across)));
@@ -273,6 +276,7 @@ impl Geometry {
                 .barrier(diagram, arrow)
                 .unwrap_or(to - direction * (self.lane_gap * 0.3).min(MAX_LOSS_DISTANCE)),
         };
+
         let waits = self
             .breaks
             .iter()
@@ -289,6 +293,7 @@ impl Geometry {
             }
         }
         tracks.push((track, end));
+
         let turn = ((end - start) / 3.0).min(flow.pick(22.0, 12.0));
         let mut corners = vec![flow.pos(start, from), flow.pos(start + turn, track)];
         if arrow.ended_by.is_none() {
@@ -322,7 +327,8 @@ fn rounded(corners: &[Pos2]) -> Vec<Pos2> {
         let towards = |other: Pos2| {
             corner + (other - corner).normalized() * CORNER_RADIUS.min(corner.distance(other) / 2.0)
         };
-        let (before, after) = (towards(three[0]), towards(three[2]));
+        let before = towards(three[0]);
+        let after = towards(three[2]);
         path.extend(
             [0.0, 0.25, 0.5, 0.75, 1.0]
                 .map(|share| before.lerp(corner, share).lerp(corner.lerp(after, share), share)),
@@ -335,10 +341,11 @@ fn rounded(corners: &[Pos2]) -> Vec<Pos2> {
 /// The point that is `share` of the way along a path, and the path's direction there.
 pub(super) fn point_on(path: &[Pos2], share: f32) -> (Pos2, Vec2) {
     let total: f32 = path.windows(2).map(|pair| pair[0].distance(pair[1])).sum();
-    let mut left = lerp(0.0..=total, share);
+    let mut left = total * share;
     let mut found = (path[0], Vec2::X);
     for pair in path.windows(2).filter(|pair| pair[0] != pair[1]) {
-        let (length, direction) = (pair[0].distance(pair[1]), (pair[1] - pair[0]).normalized());
+        let length = pair[0].distance(pair[1]);
+        let direction = (pair[1] - pair[0]).normalized();
         found = (pair[0] + direction * left.min(length), direction);
         if left <= length {
             break;

@@ -6,7 +6,7 @@ use sim::EventId;
 use sim::timeline_data::MessageOutcome;
 
 use super::geometry::{distance_to_path, point_on};
-use super::layout::roughly;
+use super::labels::roughly;
 use super::paint::Picture;
 use crate::action::{Selection, UiAction};
 use crate::text_format::capitalize_first;
@@ -41,6 +41,7 @@ impl Picture<'_> {
             .map(|(index, (_, position))| (Hit::Point(index), position.distance(pointer)));
         let mut paths =
             arrows().map(|(index, (_, path))| (Hit::Arrow(index), distance_to_path(path, pointer)));
+
         nearest(&mut tips.chain(points)).or_else(|| nearest(&mut paths)).or_else(|| {
             geometry.periods.iter().rposition(|area| area.expand(3.0).contains(pointer)).map(Hit::Period)
         })
@@ -93,10 +94,12 @@ impl Picture<'_> {
         if !response.has_focus() {
             return;
         }
+
         let filter = EventFilter { horizontal_arrows: true, vertical_arrows: true, ..EventFilter::default() };
         self.ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, filter));
         let pressed = |key| self.ui.input_mut(|input| input.consume_key(Modifiers::NONE, key));
-        let (sideways, upright) = ([Key::ArrowLeft, Key::ArrowRight], [Key::ArrowUp, Key::ArrowDown]);
+        let sideways = [Key::ArrowLeft, Key::ArrowRight];
+        let upright = [Key::ArrowUp, Key::ArrowDown];
         let (along, across) = self.layout.geometry.flow.pick((sideways, upright), (upright, sideways));
 
         let events = self.diagram.points.iter().filter(|point| point.lane.is_some()).map(|point| point.event);
@@ -111,6 +114,7 @@ impl Picture<'_> {
                 );
             }
         }
+
         if pressed(Key::Enter) {
             let in_flight = self.diagram.arrows.iter().filter(|arrow| arrow.ended_by.is_none());
             let messages = in_flight.map(|arrow| Selection::Message(arrow.message)).collect();
@@ -130,10 +134,7 @@ impl Picture<'_> {
     }
 
     pub fn describe_point(&self, point: &Point) -> String {
-        let facts = &self.playback.trace().facts;
-        let facts = facts
-            .range(facts.first_fact_index_from_event(point.event)..)
-            .take_while(|fact| fact.event == point.event);
+        let facts = self.playback.trace().facts.iter_for_event(point.event);
         let mut lines =
             vec![format!("{}: {}", point.at, run::debug::describe_event(self.playback, point.event))];
         lines.extend(facts.take(4).map(|fact| fact.sentence.to_string()));
@@ -142,7 +143,8 @@ impl Picture<'_> {
     }
 
     fn describe_arrow(&self, arrow: &Arrow) -> String {
-        let (from, to) = (self.diagram.lanes[arrow.from].actor, self.diagram.lanes[arrow.to].actor);
+        let from = self.diagram.lanes[arrow.from].actor;
+        let to = self.diagram.lanes[arrow.to].actor;
         let mut text =
             format!("“{}” from {from} to {to}\n{}", arrow.label, capitalize_first(arrow.fate.description()));
         if let Some(record) = self.playback.timeline().arrow(arrow.message)

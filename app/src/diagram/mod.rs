@@ -1,10 +1,13 @@
 //! Draws the message diagram of a run, which `run::diagram` describes.
 //!
-//! `layout` decides where everything goes, with `geometry` for the lines and `placer` for the labels. Its result is kept until the
-//! diagram or its size changes. `paint` and `input` run in every frame.
+//! `layout` decides where everything goes, with `geometry` for the lines, and `labels`, `badges` and `placer` for the texts. Its result
+//! is kept until the diagram or its size changes. `paint` and `input` run in every frame.
 
+mod badges;
+mod colours;
 mod geometry;
 mod input;
+mod labels;
 mod layout;
 mod paint;
 mod placer;
@@ -16,7 +19,7 @@ use eframe::egui::{
     WidgetInfo, pos2, vec2,
 };
 use run::Playback;
-use run::diagram::{Anchor, DiagramSpec, LiveDiagram, MessageDiagram, Tint};
+use run::diagram::{Anchor, Cone, DiagramSpec, LiveDiagram, Tally, Tint};
 use run::scene::Mark;
 use sim::EventId;
 use sim::kit::join_as_prose_list;
@@ -27,7 +30,8 @@ use crate::theme::{self, FontWeight};
 use crate::widgets::marks;
 use geometry::Flow;
 use input::Hit;
-use layout::{Layout, Style};
+use labels::Style;
+use layout::Layout;
 use paint::Picture;
 
 /// The room for the lanes' headings, along the lanes.
@@ -39,12 +43,32 @@ const KEYS: &str =
     "The arrow keys go through the events and the actors, and Enter selects a message in flight.";
 
 /// What a layout depends on, apart from the diagram.
-#[derive(PartialEq)]
 struct Setting {
     room: Vec2,
     /// Each mark's label.
     labels: Vec<Option<String>>,
     shows_all: bool,
+}
+
+/// What the footer says.
+struct Footer {
+    tally: Tally,
+    /// How to read the diagram.
+    key: String,
+    /// What is not drawn, and why.
+    omissions: String,
+    /// Ways to say both, longest first.
+    texts: [String; 4],
+}
+
+impl Footer {
+    fn new(tally: &Tally, key: &str) -> Self {
+        let omissions = tally.describe(true);
+        let in_brief = tally.describe(false);
+        let count = format!("{} not drawn.", tally.total - tally.drawn);
+        let texts = [format!("{key} {omissions}"), format!("{key} {in_brief}"), in_brief, count];
+        Self { tally: tally.clone(), key: key.to_owned(), omissions, texts }
+    }
 }
 
 #[derive(Default)]
@@ -59,6 +83,9 @@ pub(crate) struct DiagramView {
     shows_all: bool,
     /// The event whose past and future are shaded.
     shaded: Option<EventId>,
+    /// The past and future of the event that was last shaded, for the present layout.
+    cone: Option<(EventId, Option<Cone>)>,
+    footer: Option<Footer>,
     /// The part of the layout that was last scrolled into view.
     followed: Option<Rect>,
 }
@@ -131,9 +158,10 @@ impl DiagramView {
     }
 
     fn lay_out(&mut self, ui: &Ui, flow: Flow, room: Vec2, marks: &[Mark]) {
-        let labels = marks.iter().map(|mark| mark.label.clone()).collect();
-        let setting = Some(Setting { room, labels, shows_all: self.shows_all });
-        let is_same_setting = setting == self.setting;
+        let labels = || marks.iter().map(|mark| &mark.label);
+        let is_same_setting = self.setting.as_ref().is_some_and(|setting| {
+            setting.room == room && setting.shows_all == self.shows_all && setting.labels.iter().eq(labels())
+        });
         if is_same_setting && self.revision == self.live.revision() {
             return;
         }
@@ -144,7 +172,8 @@ impl DiagramView {
             |text: &str, style, wrap_width| paint::galley(ui, text, style, wrap_width).size().ceil();
         self.layout = Layout::new(self.live.diagram(), marks, flow, room.floor(), spacing, &measure);
         self.followed = self.followed.filter(|_| is_same_setting);
-        self.setting = setting;
+        self.cone = None;
+        self.setting = Some(Setting { room, labels: labels().cloned().collect(), shows_all: self.shows_all });
         self.revision = self.live.revision();
     }
 
@@ -166,6 +195,7 @@ impl DiagramView {
             marks,
             offset: rect.min.round().to_vec2(),
         };
+
         let hit = picture.hit(&response);
         picture.point_and_click(&response, hit, &mut self.shaded, actions);
         picture.handle_keys(&response, selection, &mut self.shaded, actions);
@@ -183,8 +213,11 @@ impl DiagramView {
             }
         });
 
-        if let Some(cone) = self.shaded.and_then(|event| diagram.cone(event)) {
-            picture.cone(&cone);
+        if self.cone.as_ref().map(|(event, _)| *event) != self.shaded {
+            self.cone = self.shaded.map(|event| (event, diagram.cone(event)));
+        }
+        if let Some((_, Some(cone))) = &self.cone {
+            picture.cone(cone);
         }
         picture.lanes_and_periods();
         picture.outlines();
@@ -250,8 +283,11 @@ impl DiagramView {
         selection: &Selection,
         actions: &mut Vec<UiAction>,
     ) {
-        let (diagram, geometry, palette) = (self.live.diagram(), &self.layout.geometry, theme::palette(ui));
+        let diagram = self.live.diagram();
+        let geometry = &self.layout.geometry;
+        let palette = theme::palette(ui);
         let flow = geometry.flow;
+
         let mut previous = Rect::NOTHING;
         for (index, (lane, across)) in diagram.lanes.iter().zip(&geometry.lanes).enumerate() {
             let font = theme::text_font_sized(15.0, FontWeight::Semibold);
@@ -316,8 +352,8 @@ impl DiagramView {
 
             let left = |width: f32| flow.pick(rect.left(), rect.center().x - width / 2.0);
             let below_name = rect.top() + name.size().y;
-            let colour =
-                actor_colour(diagram, index).map_or(palette.text, |tint| paint::tint_colour(palette, tint));
+            // A lane's name is coloured only if its colour is in use.
+            let colour = self.layout.colours.get(palette, Tint::Actor(lane.actor)).unwrap_or(palette.text);
             ui.painter().galley(pos2(left(name.size().x), rect.top()), name, colour);
             if let Some(kind) = kind {
                 ui.painter().galley(pos2(left(kind.size().x), below_name), kind, palette.faint);
@@ -327,35 +363,33 @@ impl DiagramView {
 
     fn footer(&mut self, ui: &Ui, area: Rect, flow: Flow, marks: &[Mark]) {
         let diagram = self.live.diagram();
-        let has_link = !is_export(ui.ctx());
-        let room = area.width() - if has_link { LINK_WIDTH } else { 0.0 } - 4.0;
         let shaded = self.shaded.filter(|event| diagram.point_index(*event).is_some()).map(|event| {
             let mark = marks.iter().find(|mark| mark.target.events.contains(&event));
             let name = mark.map_or_else(|| "the event".to_owned(), |mark| mark.letter().to_string());
             format!("Blue is the past of {name} and purple its future, by the arrows drawn.")
         });
-        let key = if let Some(key) = &shaded {
-            key.as_str()
-        } else if self
-            .setting
-            .as_ref()
-            .is_some_and(|setting| flow.along(self.layout.geometry.size - setting.room) > 1.0)
-        {
-            "Scroll for the rest."
-        } else {
-            flow.pick("Time runs to the right, not to scale.", "Time runs down.")
+        let length = self.layout.geometry.size;
+        let scrolls = self.setting.as_ref().is_some_and(|setting| flow.along(length - setting.room) > 1.0);
+        let key = match &shaded {
+            Some(key) => key.as_str(),
+            None if scrolls => "Scroll for the rest.",
+            None => flow.pick("Time runs to the right, not to scale.", "Time runs down."),
         };
-        let (in_full, in_brief) = (diagram.tally.describe(true), diagram.tally.describe(false));
-        let omitted = format!("{} not drawn.", diagram.tally.total - diagram.tally.drawn);
-        let texts = [format!("{key} {in_full}"), format!("{key} {in_brief}"), in_brief, omitted];
-        let mut galleys = texts.iter().map(|text| paint::galley(ui, text, Style::Aside, f32::INFINITY));
+        self.footer.take_if(|footer| footer.tally != diagram.tally || footer.key != key);
+        let footer = self.footer.get_or_insert_with(|| Footer::new(&diagram.tally, key));
+
+        let has_link = !is_export(ui.ctx());
+        let room = area.width() - if has_link { LINK_WIDTH } else { 0.0 } - 4.0;
+        let mut galleys =
+            footer.texts.iter().map(|text| paint::galley(ui, text, Style::Aside, f32::INFINITY));
         if let Some(text) = galleys.find(|text| text.size().x <= room) {
             let rect = Rect::from_min_size(area.left_center() + vec2(4.0, -text.size().y / 2.0), text.size());
             ui.painter().galley(rect.min, text, theme::palette(ui).faint);
         }
 
         if has_link {
-            self.shows_all ^= link(ui, area, if self.shows_all { "Show less" } else { "Show all" }, &in_full);
+            self.shows_all ^=
+                link(ui, area, if self.shows_all { "Show less" } else { "Show all" }, &footer.omissions);
         }
     }
 }
@@ -368,20 +402,13 @@ fn link(ui: &Ui, footer: Rect, label: &str, tooltip: &str) -> bool {
     let response =
         ui.interact(rect.expand2(vec2(4.0, reach)), ui.scope_id().with("show all"), Sense::click());
     response.widget_info(|| WidgetInfo::labeled(Role::Button, true, label));
+
     ui.painter().galley(rect.min, text, theme::palette(ui).act);
     if response.has_focus() {
         ui.painter().rect_stroke(rect.expand(2.0), 4.0, theme::focus_ring_stroke(ui), StrokeKind::Middle);
     }
     let response = if tooltip.is_empty() { response } else { response.on_hover_text(tooltip) };
     response.on_hover_cursor(CursorIcon::PointingHand).clicked()
-}
-
-/// A lane's name is coloured only if its colour is in use.
-fn actor_colour(diagram: &MessageDiagram, lane: usize) -> Option<Tint> {
-    let tint = Tint::Actor(diagram.lanes[lane].actor);
-    let is_used = diagram.arrows.iter().any(|arrow| arrow.tint == tint)
-        || diagram.periods.iter().any(|period| period.tint == tint);
-    is_used.then_some(tint)
 }
 
 fn summary(spec: &DiagramSpec) -> String {

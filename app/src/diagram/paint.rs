@@ -1,16 +1,20 @@
 //! Paints a diagram that has been laid out.
 
+use std::f32::consts::FRAC_PI_2;
 use std::sync::Arc;
 
+use eframe::egui::epaint::TextShape;
 use eframe::egui::{Color32, Galley, Pos2, Rect, Shape, Stroke, StrokeKind, Ui, Vec2, vec2};
 use run::Playback;
 use run::diagram::{Anchor, Arrow, Cone, MessageDiagram, PeriodKind, Tint};
 use run::scene::Mark;
+use sim::EventId;
 use sim::timeline_data::MessageOutcome;
-use sim::{ActorId, EventId};
 
+use super::badges::BADGE_GAP;
 use super::geometry::point_on;
-use super::layout::{BADGE_GAP, Label, Layout, Style, VALUE_PADDING, is_arrow_among};
+use super::labels::{Label, Style, VALUE_PADDING};
+use super::layout::{Emphasis, Layout, is_arrow_among};
 use crate::action::{Selection, UiAction};
 use crate::theme::{self, FontWeight, Palette, blend_colours};
 use crate::widgets::marks::{self, BADGE_SIZE};
@@ -21,8 +25,6 @@ const MARKED_ARROW_WIDTH: f32 = 2.6;
 /// How much of its colour, out of 256, an arrow keeps if the marks are about something else.
 const FADED_WEIGHT: u16 = 150;
 const DOT_RADIUS: f32 = 3.5;
-/// The series colours of clients and of values, in an order that keeps the first few far apart.
-const DISTINCT_SERIES: [usize; 6] = [1, 4, 2, 3, 0, 5];
 
 /// Lays out a text in no particular colour.
 pub(super) fn galley(ui: &Ui, text: &str, style: Style, wrap_width: f32) -> Arc<Galley> {
@@ -34,16 +36,6 @@ pub(super) fn galley(ui: &Ui, text: &str, style: Style, wrap_width: f32) -> Arc<
         Style::Mark => theme::text_font_sized(14.0, FontWeight::Semibold),
     };
     ui.painter().layout(text.to_owned(), font, Color32::PLACEHOLDER, wrap_width)
-}
-
-pub(super) fn tint_colour(palette: &Palette, tint: Tint) -> Color32 {
-    let index = |actor: ActorId| usize::from(actor.number().saturating_sub(1));
-    match tint {
-        Tint::Plain => palette.soft,
-        Tint::Actor(node) if node.is_node() => palette.series_colour(index(node)),
-        Tint::Actor(client) => tint_colour(palette, Tint::Value(index(client))),
-        Tint::Value(index) => palette.series_colour(DISTINCT_SERIES[index % DISTINCT_SERIES.len()]),
-    }
 }
 
 /// One frame of a diagram.
@@ -60,6 +52,11 @@ pub(super) struct Picture<'a> {
 impl Picture<'_> {
     fn palette(&self) -> &'static Palette {
         theme::palette(self.ui)
+    }
+
+    fn colour(&self, tint: Tint) -> Color32 {
+        let palette = self.palette();
+        self.layout.colours.get(palette, tint).unwrap_or(palette.soft)
     }
 
     /// An opaque wash of a colour, so that overlapping shapes leave no seams.
@@ -103,6 +100,7 @@ impl Picture<'_> {
                     vec![self.pos(edge, from), self.pos(near, from), self.pos(far, to), self.pos(edge, to)];
                 self.ui.painter().add(Shape::convex_polygon(corners, fill, Stroke::new(1.0, fill)));
             };
+
             for (lane, across) in geometry.lanes.iter().enumerate() {
                 let Some(along) = reach(lane) else { continue };
                 quad((along, across - half), (along, across + half));
@@ -116,7 +114,10 @@ impl Picture<'_> {
     }
 
     pub fn lanes_and_periods(&self) {
-        let (painter, palette, geometry) = (self.ui.painter(), self.palette(), &self.layout.geometry);
+        let painter = self.ui.painter();
+        let palette = self.palette();
+        let geometry = &self.layout.geometry;
+
         for (_, area) in &geometry.breaks {
             painter.rect_filled(area.translate(self.offset), 5.0, palette.soft.gamma_multiply(0.06));
         }
@@ -125,9 +126,10 @@ impl Picture<'_> {
             painter.line_segment(line, Stroke::new(1.2, self.wash(palette.link, 190)));
         }
 
-        let (operation_weight, fault_weight) = if self.layout.has_marks() { (60, 110) } else { (95, 170) };
+        let (operation_weight, fault_weight) = if self.layout.has_marks { (60, 110) } else { (95, 170) };
         for (period, area) in self.diagram.periods.iter().zip(&geometry.periods) {
-            let (area, colour) = (area.translate(self.offset), tint_colour(palette, period.tint));
+            let area = area.translate(self.offset);
+            let colour = self.colour(period.tint);
             let (radius, fill, edge) = match period.kind {
                 PeriodKind::Operation => (4.0, self.wash(colour, operation_weight), Color32::TRANSPARENT),
                 PeriodKind::Bar => (4.0, self.wash(colour, 36), self.wash(colour, 170)),
@@ -165,21 +167,20 @@ impl Picture<'_> {
 
     pub fn arrows(&self, selection: &Selection, hovered: Option<usize>) {
         let palette = self.palette();
-        let has_marks = self.layout.has_marks();
-        let mut arrows: Vec<_> =
-            self.diagram.arrows.iter().zip(&self.layout.geometry.arrows).enumerate().collect();
-        arrows.sort_by_key(|(index, _)| self.layout.mark_of_arrow(*index).is_some());
-        for (index, (arrow, path)) in arrows {
+        let lit = (0..self.marks.len()).find(|mark| self.is_lit(*mark));
+        for &(emphasis, index) in &self.layout.arrows {
+            let arrow = &self.diagram.arrows[index];
+            let path = &self.layout.geometry.arrows[index];
             if !self.ui.is_rect_visible(Rect::from_points(path).translate(self.offset).expand(8.0)) {
                 continue;
             }
-            let mut lit_marks = self.layout.anchors.iter().enumerate().filter(|(mark, _)| self.is_lit(*mark));
-            let is_picked = lit_marks.any(|(_, anchors)| is_arrow_among(anchors, index))
+
+            let is_picked = lit.is_some_and(|mark| is_arrow_among(&self.layout.anchors[mark], index))
                 || *selection == Selection::Message(arrow.message);
-            let is_bold = is_picked || hovered == Some(index) || self.layout.mark_of_arrow(index).is_some();
-            let colour = if is_picked { palette.act } else { tint_colour(palette, arrow.tint) };
-            let causes_mark = path.last().is_some_and(|end| self.layout.mark_at(*end).is_some());
-            let is_faded = has_marks && !is_bold && !causes_mark;
+            let is_bold = is_picked || hovered == Some(index) || emphasis == Emphasis::Marked;
+            let is_faded = emphasis == Emphasis::Faded && !is_bold;
+
+            let colour = if is_picked { palette.act } else { self.colour(arrow.tint) };
             let colour = if is_faded { self.wash(colour, FADED_WEIGHT) } else { colour };
             let stroke = Stroke::new(if is_bold { MARKED_ARROW_WIDTH } else { ARROW_WIDTH }, colour);
             let cross = if is_faded { Stroke::new(1.6, colour) } else { Stroke::new(2.2, palette.text) };
@@ -188,7 +189,9 @@ impl Picture<'_> {
     }
 
     fn arrow(&self, arrow: &Arrow, path: &[Pos2], stroke: Stroke, cross: Stroke) {
-        let (painter, flow) = (self.ui.painter(), self.layout.geometry.flow);
+        let painter = self.ui.painter();
+        let flow = self.layout.geometry.flow;
+
         let (end, direction) = point_on(path, self.progress(arrow));
         let is_before_end = |corner: &&Pos2| flow.along(end - **corner) > 0.0;
         let corners = path[1..path.len() - 1].iter().filter(is_before_end);
@@ -232,7 +235,8 @@ impl Picture<'_> {
     }
 
     pub fn points(&self, ringed: [Option<EventId>; 2]) {
-        let (painter, palette) = (self.ui.painter(), self.palette());
+        let painter = self.ui.painter();
+        let palette = self.palette();
         let mut previous = None;
         for (point, position) in self.diagram.points.iter().zip(&self.layout.geometry.points) {
             let position = *position + self.offset;
@@ -242,6 +246,7 @@ impl Picture<'_> {
             if ringed.contains(&Some(point.event)) {
                 painter.circle_filled(position, 11.0, palette.act.gamma_multiply(0.35));
             }
+
             // Two events may share a dot.
             if previous.replace(position) == Some(position) && !point.is_violation {
                 continue;
@@ -272,23 +277,27 @@ impl Picture<'_> {
                 ));
             }
         }
+
         for (index, label) in self.layout.labels.iter().enumerate().filter(|(_, label)| is_visible(label)) {
             self.label(index, label, actions);
         }
     }
 
     fn label(&self, index: usize, label: &Label, actions: &mut Vec<UiAction>) {
-        let (painter, palette) = (self.ui.painter(), self.palette());
+        let painter = self.ui.painter();
+        let palette = self.palette();
         let rect = label.rect.translate(self.offset);
+
         let value_mark = label.owner.and_then(|owner| self.layout.mark_at(owner));
         let value_colour =
-            if value_mark.is_none() && self.layout.has_marks() { palette.soft } else { palette.text };
+            if value_mark.is_none() && self.layout.has_marks { palette.soft } else { palette.text };
         let mut colour = match label.style {
             Style::Value => value_colour,
             _ if label.is_violation => palette.broken,
             Style::ShortValue => value_colour,
-            _ => tint_colour(palette, label.tint),
+            _ => self.colour(label.tint),
         };
+
         let mut left = rect.left();
         if label.style == Style::Value {
             let edge = match value_mark {
@@ -320,7 +329,11 @@ impl Picture<'_> {
         }
 
         let text = galley(self.ui, &label.text, label.style, label.wrap_width);
-        painter.galley(Pos2::new(left, rect.center().y - text.size().y / 2.0), text, colour);
+        if label.is_turned {
+            painter.add(TextShape::new(rect.left_bottom(), text, colour).with_angle(-FRAC_PI_2));
+        } else {
+            painter.galley(Pos2::new(left, rect.center().y - text.size().y / 2.0), text, colour);
+        }
     }
 
     /// The playhead's position along the lanes, if anything after it is drawn.

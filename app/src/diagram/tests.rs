@@ -12,7 +12,8 @@ use sim::{ActorId, Time};
 
 use super::DiagramView;
 use super::geometry::Flow;
-use super::layout::{Layout, Style};
+use super::labels::Style;
+use super::layout::Layout;
 use crate::action::{Selection, UiAction};
 use crate::theme;
 
@@ -67,7 +68,8 @@ fn no_label_overlaps_or_is_clipped_and_every_mark_has_a_badge_in_any_lab() {
         let marks: Vec<Mark> = diagram.points.iter().step_by(7).take(4).enumerate().map(mark).collect();
 
         for room in [DESK, PHONE] {
-            let (layout, id) = (lay_out(&diagram, &marks, room, None), lab.about().id);
+            let layout = lay_out(&diagram, &marks, room, None);
+            let id = lab.about().id;
             let bounds = Rect::from_min_size(Pos2::ZERO, layout.geometry.size);
             assert_eq!(layout.geometry.flow.across(bounds.size()), layout.geometry.flow.across(room), "{id}");
             for (index, label) in layout.labels.iter().enumerate() {
@@ -95,7 +97,8 @@ fn a_growing_diagram_is_seldom_respaced() {
     let mut playback = held_write();
     let mut previous: Vec<f32> = Vec::new();
     let mut spacing = None;
-    let (mut growths, mut moves) = (0, 0);
+    let mut growths = 0;
+    let mut moves = 0;
     for millis in (0..2_400).step_by(10) {
         playback.advance_to(Time::millis(millis));
         let spec = DiagramSpec { folded_kinds: vec!["lock".into()], ..lock_lanes() };
@@ -156,7 +159,8 @@ fn clicks_select_actors_and_messages_and_shade_events() {
     assert_eq!(harness.state().selection, Selection::Actor(ActorId::client(1)));
 
     let view = &harness.state().view;
-    let (diagram, geometry) = (view.live.diagram().clone(), view.layout.geometry.clone());
+    let diagram = view.live.diagram().clone();
+    let geometry = view.layout.geometry.clone();
     let held = diagram.arrows.iter().position(|arrow| arrow.was_held).unwrap();
     click(&mut harness, *geometry.arrows[held].last().unwrap());
     assert_eq!(harness.state().selection, Selection::Message(diagram.arrows[held].message));
@@ -177,7 +181,8 @@ fn the_keyboard_reaches_events_actors_and_messages_in_flight() {
         harness.run_steps(2);
         (harness.state().view.shaded, harness.state().selection.clone())
     };
-    let (first, second) = (press(Key::ArrowRight).0, press(Key::ArrowRight).0);
+    let first = press(Key::ArrowRight).0;
+    let second = press(Key::ArrowRight).0;
     assert!(first.is_some() && first < second);
     assert_eq!(press(Key::ArrowDown).1, Selection::Actor(ActorId::node(2)));
     assert!(matches!(press(Key::Enter).1, Selection::Message(_)));

@@ -40,7 +40,8 @@ fn late_write() -> Playback {
 }
 
 fn assert_matches_trace(diagram: &MessageDiagram, playback: &Playback, context: &str) {
-    let (trace, shown) = (playback.trace(), playback.shown_event_count());
+    let trace = playback.trace();
+    let shown = playback.shown_event_count();
     let mut seen = std::collections::BTreeSet::new();
     for arrow in &diagram.arrows {
         for message in arrow.messages() {
@@ -88,7 +89,9 @@ fn assert_matches_trace(diagram: &MessageDiagram, playback: &Playback, context: 
 
 #[test]
 fn every_arrow_of_every_lab_is_a_traced_message() {
-    let (mut losses, mut folds, mut faults) = (0, 0, 0);
+    let mut losses = 0;
+    let mut folds = 0;
+    let mut faults = 0;
     for lab in catalog::labs().iter() {
         for seed in 1..=testkit::pick_by_test_depth(1, 6) {
             let mut run = Run::new(*lab).with_seed(seed);
@@ -154,6 +157,26 @@ fn repeats_that_differ_in_a_timestamp_are_folded_only_on_request() {
 }
 
 #[test]
+fn a_brief_label_names_only_the_kind() {
+    let playback = late_write();
+    let grant = |spec: &DiagramSpec| MessageDiagram::of(&playback, spec, &[]).arrows[1].label.clone();
+    assert_eq!(grant(&lanes("n2 c1")), "token 1");
+    assert_eq!(grant(&DiagramSpec { brief_kinds: vec!["granted".into()], ..lanes("n2 c1") }), "lock grant");
+}
+
+#[test]
+fn a_post_and_its_broadcast_share_a_dot() {
+    let playback = playback("clocks", "load=off gossip_interval=60s", &["2s post c1 soup to n2"], 2_500);
+    let spec = DiagramSpec { only: vec!["posts".into()], value: Some("posted.3".into()), ..lanes("n2 n3") };
+    let diagram = MessageDiagram::of(&playback, &spec, &[]);
+    assert_matches_trace(&diagram, &playback, "clocks");
+
+    let post = diagram.points.iter().find(|point| !point.values.is_empty()).unwrap();
+    let broadcast = diagram.arrows.iter().find(|arrow| arrow.sent_by > post.event).unwrap();
+    assert_eq!(diagram.column_of(broadcast.sent_by), post.column);
+}
+
+#[test]
 fn a_field_that_is_no_subject_can_colour_the_arrows() {
     let commands = ["200ms lie n1 equivocate", "200ms put c1 order=attack", "200ms put c2 order=retreat"];
     let playback = playback("pbft", "three_f=on load=off clients=2", &commands, 500);
@@ -206,7 +229,8 @@ fn the_future_is_drawn_only_once_it_has_been_seen() {
     let spec = DiagramSpec::default();
     let mut live = LiveDiagram::default();
     live.update(&playback, &spec, &[], false);
-    let (whole, revision) = (live.diagram().clone(), live.revision());
+    let whole = live.diagram().clone();
+    let revision = live.revision();
 
     playback.jump_to(RunPosition::end_of(Time::millis(100)));
     live.update(&playback, &spec, &[], false);

@@ -1,12 +1,12 @@
 //! Chooses the lanes and the messages to draw, folds repeats and finds fans.
 
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::names::NameKind;
 use sim::ordered::{SortedMap, SortedSet};
 use sim::subject::MessageContents;
 use sim::timeline_data::{MessageArrow, MessageOutcome};
 use sim::trace::EventKind;
 
+use super::labels;
 use super::points::{Annotations, MIN_BREAK};
 use super::{Arrow, Colouring, HiddenReason, Lane, MessageDiagram, Source, Tint};
 use crate::causal_cone::direct_causes;
@@ -19,11 +19,12 @@ const ARROWS_DROPPED_AT_ONCE: usize = 40;
 /// How many messages of the marks' causal past are kept, nearest first. Labels begin to collide at about 30 arrows.
 const MAX_CAUSES: usize = 20;
 const MAX_LOSSES: usize = 8;
-const MAX_LABEL_CHARS: usize = 28;
 /// How many causes are followed to find the actor that began an exchange.
 const MAX_EXCHANGE_LENGTH: usize = 24;
 
-#[derive(Clone)]
+/// Equal for messages with the same ends and contents.
+type Identity = (ActorId, ActorId, u64);
+
 struct Message<'a> {
     id: MessageId,
     /// As it was at the end of the diagram's period.
@@ -38,30 +39,23 @@ impl Message<'_> {
         (self.record.end != MessageOutcome::InFlight).then_some(self.record.end_event)
     }
 
-    /// Equal for messages with the same ends and contents.
-    fn identity(&self, source: &Source<'_>) -> Option<(ActorId, ActorId, u64)> {
+    fn identity(&self, source: &Source<'_>) -> Option<Identity> {
         let contents = self.contents?;
-        let digest = match is_among(source, &self.record, &source.spec.folded_kinds) {
-            true => {
-                sim::digest::hash_of(&format!("{:?}", (&contents.label, &contents.subjects, &contents.body)))
-            }
-            false => contents.digest,
+        let digest = if source.is_among(&self.record, &source.spec.folded_kinds) {
+            sim::digest::hash_of(&format!("{:?}", (&contents.label, &contents.subjects, &contents.body)))
+        } else {
+            contents.digest
         };
         Some((self.record.from, self.record.to, digest))
     }
 }
 
 /// Adds the lanes, the arrows and the tally. Returns the first event that there is room for.
-pub(super) fn add(
-    source: &Source<'_>,
-    annotations: &Annotations,
-    total: u64,
-    diagram: &mut MessageDiagram,
-) -> EventId {
+pub(super) fn add(source: &Source<'_>, annotations: &Annotations, diagram: &mut MessageDiagram) -> EventId {
     let tally = &mut diagram.tally;
-    tally.total = total;
     let mut messages = Vec::new();
     for id in source.replay.messages() {
+        tally.total += 1;
         let Some(mut record) = source.trace.story.arrow(id) else { continue };
         if record.end_event >= source.window.end {
             record.end = MessageOutcome::InFlight;
@@ -89,6 +83,7 @@ pub(super) fn add(
         messages = fold(source, annotations, messages);
     }
 
+    // The oldest messages give way to the latest, unless they are marked.
     let excess = messages.len().saturating_sub(MAX_ARROWS).next_multiple_of(ARROWS_DROPPED_AT_ONCE);
     let first_kept = messages.get(excess).filter(|_| excess > 0);
     let first_event = first_kept.map_or(source.window.start, |message| message.record.sent_by);
@@ -97,6 +92,7 @@ pub(super) fn add(
         messages.into_iter().partition(|message| message.mark.is_some());
     messages.extend(recent);
     tally.hide(HiddenReason::Earlier, dropped.iter().map(|message| 1 + message.folded.len() as u64).sum());
+
     tally.drawn = messages.len() as u64;
     tally.folded = messages.iter().map(|message| message.folded.len() as u64).sum();
 
@@ -106,7 +102,8 @@ pub(super) fn add(
 }
 
 fn reason_to_hide(source: &Source<'_>, message: &Message<'_>) -> Option<HiddenReason> {
-    let (spec, record) = (source.spec, &message.record);
+    let spec = source.spec;
+    let record = &message.record;
     if source.shows_all {
         return None;
     }
@@ -121,7 +118,7 @@ fn reason_to_hide(source: &Source<'_>, message: &Message<'_>) -> Option<HiddenRe
         return Some(if record.routine { HiddenReason::Routine } else { HiddenReason::Unmarked });
     }
 
-    let is_among = |kinds: &[String]| is_among(source, record, kinds);
+    let is_among = |kinds: &[String]| source.is_among(record, kinds);
     // A prompt response to something that happened before the diagram would only be a loose end.
     let is_loose_end =
         record.sent_by < source.window.start && !record.asks && record.ended.since(record.sent) < MIN_BREAK;
@@ -137,16 +134,6 @@ fn reason_to_hide(source: &Source<'_>, message: &Message<'_>) -> Option<HiddenRe
     } else {
         (record.from == record.to).then_some(HiddenReason::ToItself)
     }
-}
-
-fn is_among(source: &Source<'_>, record: &MessageArrow, kinds: &[String]) -> bool {
-    kinds
-        .iter()
-        .any(|word| source.trace.names().id_for_alias(NameKind::Message, word) == kind_of(source, record))
-}
-
-fn kind_of(source: &Source<'_>, record: &MessageArrow) -> &'static str {
-    source.trace.story.kinds.get(usize::from(record.kind)).copied().unwrap_or_default()
 }
 
 /// Keeps the marked messages, what marked events send, the nearest part of the marks' causal past, and the nearest losses.
@@ -220,6 +207,7 @@ fn choose_actors(source: &Source<'_>, messages: &[Message<'_>]) -> Vec<ActorId> 
         .chain(source.marked_events().filter_map(|event| source.trace.event(event)?.actor))
         .chain(source.marked_events().flat_map(|event| super::periods::actors_stopped_by(source, event)))
         .chain(messages.iter().filter(|message| message.mark.is_some()).flat_map(ends));
+
     // In a small cluster every node has a lane from the start, so that the lanes stay where they are.
     let started = source.trace.story.lanes.iter().filter(|lane| {
         lane.actor.is_node() && lane.bands.first().is_some_and(|band| band.event < source.window.end)
@@ -256,29 +244,33 @@ fn lanes(source: &Source<'_>, actors: &[ActorId]) -> Vec<Lane> {
 fn fold<'a>(source: &Source<'_>, annotations: &Annotations, messages: Vec<Message<'a>>) -> Vec<Message<'a>> {
     let mut eventful: SortedSet<EventId> =
         annotations.keys().copied().chain(source.marked_events()).collect();
+    let identities: Vec<_> = messages.iter().map(|message| message.identity(source)).collect();
     let mut seen = std::collections::BTreeSet::new();
-    for message in &messages {
-        if message.identity(source).is_none_or(|identity| seen.insert(identity)) {
+    for (message, identity) in messages.iter().zip(&identities) {
+        if identity.is_none_or(|identity| seen.insert(identity)) {
             eventful.insert(source.deciding_event(message.record.sent_by));
         }
     }
 
     let mut kept: Vec<Message<'a>> = Vec::new();
     // The latest arrow between each two actors, in either direction: a retry that follows a response is not a mere repeat.
-    let mut latest: SortedMap<(ActorId, ActorId), usize> = SortedMap::new();
-    for message in messages {
+    let mut latest: SortedMap<(ActorId, ActorId), (usize, Option<Identity>)> = SortedMap::new();
+    for (message, identity) in messages.into_iter().zip(identities) {
         let MessageArrow { from, to, end, end_event, .. } = message.record;
         let pair = (from.min(to), from.max(to));
-        let original = latest.get(&pair).map(|index| &mut kept[*index]).filter(|original| {
-            message.identity(source).is_some_and(|identity| original.identity(source) == Some(identity))
-                && original.record.end == end
+        let twin = latest
+            .get(&pair)
+            .filter(|(_, other)| identity.is_some() && *other == identity)
+            .map(|(index, _)| *index);
+        let original = twin.map(|index| &mut kept[index]).filter(|original| {
+            original.record.end == end
                 && (message.mark.is_none() || message.mark == original.mark)
                 && !(end == MessageOutcome::Delivered && eventful.contains(&end_event))
         });
         match original {
             Some(original) => original.folded.push(message.id),
             None => {
-                latest.insert(pair, kept.len());
+                latest.insert(pair, (kept.len(), identity));
                 kept.push(message);
             }
         }
@@ -292,21 +284,6 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
     let mut coloured_values = Vec::new();
     let mut arrows: Vec<Arrow> = Vec::new();
     for message in messages {
-        let mut label = match message.contents.filter(|contents| !contents.label.is_empty()) {
-            Some(contents) => contents
-                .body
-                .as_deref()
-                .and_then(body_label)
-                .unwrap_or_else(|| shorten::to_fit(&contents.label, MAX_LABEL_CHARS)),
-            None => {
-                source.trace.names().title(NameKind::Message, kind_of(source, &message.record)).into_owned()
-            }
-        };
-        if let Some((detail, value)) = source.spec.detail.as_ref().zip(source.replay.details.get(&message.id))
-            && !label.split(|letter: char| !letter.is_alphanumeric()).any(|word| word == value)
-        {
-            label = format!("{label} ({} {})", detail.noun, shorten::to_fit(value, MAX_LABEL_CHARS));
-        }
         let is_held = || flights.iter().any(|flight| flight.id == message.id && flight.held);
         let mut arrow = Arrow {
             message: message.id,
@@ -315,7 +292,7 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
             sent_by: message.record.sent_by,
             ended_by: message.ended_by(),
             fate: message.record.end,
-            label,
+            label: labels::label(source, message.id, &message.record),
             tint: tint(source, actors, &message, &mut coloured_values),
             was_held: source.replay.held.contains(&message.id) || (message.ended_by().is_none() && is_held()),
             folded: message.folded,
@@ -327,23 +304,13 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
     arrows
 }
 
-/// A program's message with all its fields, if they fit. Its usual label would only count the items of a list or a map.
-fn body_label(json: &str) -> Option<String> {
-    let mut fields: serde_json::Map<String, serde_json::Value> = serde_json::from_str(json).ok()?;
-    let mut label = fields.remove("type")?.as_str()?.to_owned();
-    for (name, value) in fields.iter().filter(|(name, _)| !["msg_id", "in_reply_to"].contains(&name.as_str()))
-    {
-        label = format!("{label} {name}={}", value.to_string().replace('"', ""));
-    }
-    (label.chars().count() <= MAX_LABEL_CHARS).then_some(label)
-}
-
 /// A fan is a wave of like messages on different links: a broadcast, or the responses to one.
 fn fan_to_join(arrows: &[Arrow], arrow: &Arrow) -> Option<usize> {
     let is_alike = |other: &&Arrow| {
         other.label == arrow.label && other.tint == arrow.tint && other.folded.len() == arrow.folded.len()
     };
     let fan = arrows.iter().rev().find(is_alike)?.fan;
+
     let members = || arrows[fan..].iter().filter(|other| other.fan == fan);
     let is_under_way = members().any(|other| other.ended_by.is_none_or(|end| end > arrow.sent_by));
     let repeats_link = members().any(|other| (other.from, other.to) == (arrow.from, arrow.to));
@@ -370,6 +337,7 @@ fn origin(source: &Source<'_>, actors: &[ActorId], message: &MessageArrow) -> Ac
     if let Some(client) = [message.from, message.to].into_iter().find(|end| end.is_client()) {
         return client;
     }
+
     let mut origin = message.from;
     let mut event = message.sent_by;
     for _ in 0..MAX_EXCHANGE_LENGTH {
@@ -382,16 +350,4 @@ fn origin(source: &Source<'_>, actors: &[ActorId], message: &MessageArrow) -> Ac
         event = record.trigger;
     }
     origin
-}
-
-#[cfg(test)]
-mod tests {
-    use super::body_label;
-
-    #[test]
-    fn a_short_body_is_spelled_out() {
-        let label = body_label(r#"{"type": "gossip", "counts": {"n1": 2}, "msg_id": 7}"#);
-        assert_eq!(label.as_deref(), Some("gossip counts={n1:2}"));
-        assert_eq!(body_label(r#"{"type": "gossip", "seen": [100, 101, 102, 103, 104, 105]}"#), None);
-    }
 }

@@ -80,7 +80,9 @@ impl LiveDiagram {
         self.window = window.clone();
 
         let source = Source { playback, trace, spec, replay: &replay, window, marks: &self.marks, shows_all };
-        let mut diagram = source.build(replay.messages().count() as u64);
+        let mut diagram = source.build();
+
+        // The messages on either side of the window are only counted.
         let sent_in = |events: Range<EventId>| {
             messages_before(trace, events.end).saturating_sub(messages_before(trace, events.start))
         };

@@ -1,10 +1,11 @@
 //! The message diagram of a part of a run. Every arrow in it is a message of the trace.
 //!
 //! A diagram says what there is to draw and in which order, but has no coordinates. `live` keeps one up to date as a run plays.
-//! `replay` collects what the trace lacks, `arrows` chooses and folds the messages, `periods` finds what lasts a while, and `points`
-//! puts the events into columns.
+//! `replay` collects what the trace lacks, `arrows` chooses and folds the messages, `labels` words them, `periods` finds what lasts
+//! a while, and `points` puts the events into columns.
 
 mod arrows;
+mod labels;
 mod live;
 mod periods;
 mod points;
@@ -17,8 +18,9 @@ pub use spec::{BarSpec, Colouring, DetailSpec, DiagramSpec};
 pub use tally::{HiddenReason, Tally};
 
 use sim::ids::{ActorId, EventId, MessageId};
+use sim::names::NameKind;
 use sim::time::{Span, Time};
-use sim::timeline_data::MessageOutcome;
+use sim::timeline_data::{MessageArrow, MessageOutcome};
 use sim::trace::{EventKind, Trace};
 
 use crate::Playback;
@@ -229,6 +231,7 @@ impl MessageDiagram {
             .filter_map(|arrow| Some((arrow.ended_by?, arrow)))
             .collect();
         deliveries.sort_by_key(|(arrival, _)| *arrival);
+
         for (arrival, arrow) in deliveries.iter().rev() {
             if past[arrow.to] >= Some(*arrival) {
                 past[arrow.from] = past[arrow.from].max(Some(arrow.sent_by));
@@ -304,16 +307,28 @@ impl Source<'_> {
         sync.map_or(sent_by, |record| record.trigger)
     }
 
-    fn build(&self, total_messages: u64) -> MessageDiagram {
+    fn kind_of(&self, message: &MessageArrow) -> &'static str {
+        self.trace.story.kinds.get(usize::from(message.kind)).copied().unwrap_or_default()
+    }
+
+    /// Whether `kinds` has the ID of a message's kind, or an alias of it.
+    fn is_among(&self, message: &MessageArrow, kinds: &[String]) -> bool {
+        let kind = self.kind_of(message);
+        kinds.iter().any(|word| self.trace.names().id_for_alias(NameKind::Message, word) == kind)
+    }
+
+    fn build(&self) -> MessageDiagram {
         let mut diagram = MessageDiagram::default();
         let annotations = points::annotations(self);
-        let first_event = arrows::add(self, &annotations, total_messages, &mut diagram);
+        let first_event = arrows::add(self, &annotations, &mut diagram);
+
         let mut events = first_event..self.window.end;
         if self.is_limited() {
             let arrow_ends = diagram.arrows.iter().map(|arrow| arrow.ended_by.unwrap_or(arrow.sent_by));
             events.end =
                 arrow_ends.chain(self.marked_events()).max().map_or(events.end, |last| EventId(last.0 + 1));
         }
+
         periods::add(self, &events, &mut diagram);
         points::add(self, &events, annotations, &mut diagram);
         diagram.unknown_names = self.replay.unknown_names(self);

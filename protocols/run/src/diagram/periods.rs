@@ -49,6 +49,7 @@ fn operations(source: &Source<'_>, diagram: &MessageDiagram) -> Vec<Period> {
         diagram.arrows.iter().any(|arrow| arrow.sent_by == event || arrow.ended_by == Some(event))
             || source.marked_events().any(|marked| marked == event)
     };
+
     invoked[invoked.len().saturating_sub(MAX_OPERATIONS)..]
         .iter()
         .filter(|operation| {
@@ -74,6 +75,7 @@ fn stops(source: &Source<'_>, lane: usize, actor: ActorId) -> Vec<Period> {
     let bands = source.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
     let first = bands.partition_point(|band| band.event < source.window.start).saturating_sub(1);
     let last = bands.partition_point(|band| band.event < source.window.end);
+
     let period = |index: usize| {
         let (kind, label) = match bands[index].state {
             TimelineActorState::Down => (PeriodKind::Down, "down"),
@@ -112,6 +114,7 @@ fn bars(source: &Source<'_>, diagram: &MessageDiagram, bar: &BarSpec) -> Vec<Per
         source.trace.names().id_for_alias(NameKind::Fact, word) == fact.name
     };
     let first = facts.first_fact_index_from_event(source.window.start).saturating_sub(MAX_EARLIER_FACTS);
+
     let mut periods: Vec<Period> = Vec::new();
     for fact in facts.range(first..facts.first_fact_index_from_event(source.window.end)) {
         let Some(lane) = diagram.lane_of(fact.actor) else { continue };
@@ -184,6 +187,7 @@ fn fault_periods(source: &Source<'_>, diagram: &MessageDiagram, period: &FaultPe
             && (0..=border).all(|near| (border + 1..count).all(|far| are_apart(near, far)))
             && !diagram.arrows.iter().any(gets_across)
     };
+
     let sides: Vec<(usize, usize)> = (0..count).filter_map(|lane| Some((lane, side_of(lane)?))).collect();
     let borders: Vec<usize> =
         sides.windows(2).filter(|pair| pair[0].1 != pair[1].1).map(|pair| pair[0].0).collect();
@@ -193,6 +197,7 @@ fn fault_periods(source: &Source<'_>, diagram: &MessageDiagram, period: &FaultPe
             .map(|lane| at(PeriodKind::Partition, lane, "partition".to_owned()))
             .collect();
     }
+
     // Otherwise it is drawn as a fault of an actor on its smallest side.
     let smallest = sides.iter().min_by_key(|(_, side)| fault.sides[*side].len());
     Vec::from_iter(

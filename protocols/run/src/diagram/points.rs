@@ -11,7 +11,7 @@ use sim::timeline_data::{MessageOutcome, OperationOutcome};
 use sim::trace::EventKind;
 
 use super::spec::ValueSpec;
-use super::{Column, MessageDiagram, PeriodKind, Point, Source};
+use super::{Arrow, Column, MessageDiagram, PeriodKind, Point, Source};
 
 /// Events on different lanes share a column if they are at most this far apart, unless one causes the other.
 const SIMULTANEOUS: Span = Span::millis(10);
@@ -20,6 +20,8 @@ pub(super) const MIN_BREAK: Span = Span::millis(120);
 const MIN_FLIGHTS_PER_BREAK: u64 = 3;
 /// How many of the latest events are drawn only for a value or a fact.
 const MAX_ANNOTATED_EVENTS: usize = 200;
+/// How many syncs and timers may separate an event from the messages that announce it.
+const MAX_LOCAL_STEPS: usize = 16;
 const MAX_VALUE_CHARS: usize = 60;
 const MAX_NOTE_CHARS: usize = 32;
 
@@ -33,7 +35,10 @@ pub(super) type Annotations = SortedMap<EventId, Annotation>;
 
 /// The chosen values and facts of each event that has any.
 pub(super) fn annotations(source: &Source<'_>) -> Annotations {
-    let (spec, facts, names) = (source.spec, &source.trace.facts, source.trace.names());
+    let spec = source.spec;
+    let facts = &source.trace.facts;
+    let names = source.trace.names();
+
     let mut annotations = Annotations::new();
     if !spec.facts.is_empty() || spec.value.is_some() {
         let first = facts.first_fact_index_from_event(source.window.start);
@@ -70,25 +75,22 @@ pub(super) fn annotations(source: &Source<'_>) -> Annotations {
 /// Adds the points and the columns, once the arrows and the periods are known.
 pub(super) fn add(
     source: &Source<'_>,
-    period: &Range<EventId>,
+    window: &Range<EventId>,
     mut annotations: Annotations,
     diagram: &mut MessageDiagram,
 ) {
     let trace = source.trace;
     let lane_of = |event: EventId| diagram.lane_of(trace.event(event)?.actor?);
-    let is_command = |event: EventId| {
-        trace
-            .event(event)
-            .is_some_and(|record| matches!(record.kind, EventKind::Command(_) | EventKind::FaultEnded))
-    };
 
     let arrow_ends: SortedSet<EventId> =
         diagram.arrows.iter().flat_map(|arrow| [Some(arrow.sent_by), arrow.ended_by]).flatten().collect();
     let mut events = arrow_ends.clone();
     events.extend(diagram.periods.iter().flat_map(|period| [period.start, period.end]).flatten());
-    events.extend(source.marked_events().filter(|event| lane_of(*event).is_some() || is_command(*event)));
+    events.extend(
+        source.marked_events().filter(|event| lane_of(*event).is_some() || is_command(source, *event)),
+    );
     let annotated =
-        annotations.keys().rev().filter(|event| period.contains(*event) && lane_of(**event).is_some());
+        annotations.keys().rev().filter(|event| window.contains(*event) && lane_of(**event).is_some());
     events.extend(annotated.take(MAX_ANNOTATED_EVENTS).copied());
     note_operations(source, diagram, &arrow_ends, &mut annotations);
 
@@ -101,14 +103,19 @@ pub(super) fn add(
     for event in events.iter().copied() {
         let Some(record) = trace.event(event) else { continue };
         let Annotation { mut values, mut note } = annotations.remove(&event).unwrap_or_default();
+
         // That a marked event changed nothing is often the point.
         if let Some(actor) = record.actor.filter(|_| values.is_empty() && is_marked_itself(event)) {
             values = source.replay.values_after(actor, event);
         }
+
         let is_edge = diagram.periods.iter().any(|period| [period.start, period.end].contains(&Some(event)));
-        if let (EventKind::Command(index), false) = (record.kind, is_edge) {
+        if let EventKind::Command(index) = record.kind
+            && !is_edge
+        {
             note = trace.story.marks.get(index as usize).map(|command| command.describe(trace.names()));
         }
+
         points.push(Point {
             event,
             at: record.at,
@@ -120,7 +127,7 @@ pub(super) fn add(
         });
     }
 
-    diagram.columns = assign_columns(source, diagram, &mut points, &is_command);
+    diagram.columns = assign_columns(source, diagram, &mut points, &arrow_ends);
     diagram.points = points;
 }
 
@@ -156,6 +163,20 @@ fn note_operations(
     }
 }
 
+fn is_command(source: &Source<'_>, event: EventId) -> bool {
+    let record = source.trace.event(event);
+    record.is_some_and(|record| matches!(record.kind, EventKind::Command(_) | EventKind::FaultEnded))
+}
+
+/// Whether `earlier` led to `event` through nothing but its actor's own syncs and timers.
+fn is_local_sequel(source: &Source<'_>, event: EventId, earlier: EventId) -> bool {
+    let trigger = |event: &EventId| {
+        let record = source.trace.event(*event)?;
+        matches!(record.kind, EventKind::DiskSynced | EventKind::Timer(_)).then_some(record.trigger)
+    };
+    std::iter::successors(trigger(&event), trigger).take(MAX_LOCAL_STEPS).any(|cause| cause == earlier)
+}
+
 fn is_violation(source: &Source<'_>, event: EventId) -> bool {
     let violations = source.trace.violations.iter().filter(|violation| violation.event == event);
     violations.filter_map(|violation| source.playback.lab().invariants().get(violation.invariant)).any(
@@ -171,21 +192,30 @@ fn assign_columns(
     source: &Source<'_>,
     diagram: &MessageDiagram,
     points: &mut [Point],
-    is_command: &dyn Fn(EventId) -> bool,
+    arrow_ends: &SortedSet<EventId>,
 ) -> Vec<Column> {
     let delivered = diagram.arrows.iter().filter(|arrow| arrow.fate == MessageOutcome::Delivered);
     let flights = delivered.filter_map(|arrow| source.trace.story.arrow(arrow.message));
     let fastest = flights.map(|flight| flight.ended.since(flight.sent)).min().unwrap_or(Span::ZERO);
     let min_break = MIN_BREAK.max(Span(fastest.0.saturating_mul(MIN_FLIGHTS_PER_BREAK)));
 
-    // Sending what had to wait for the disk is drawn as part of the event that decided to send it.
+    // Sending what had to wait for the disk is drawn as part of the event that decided to send it. So is sending after a short
+    // timer, if that event has a value or a mark but no arrow of its own, and would otherwise be a stray dot.
+    let is_bare = |point: &Point| point.values.is_empty() && point.note.is_none();
+    let with_values = points.iter().filter(|point| !point.values.is_empty()).map(|point| point.event);
+    let strays: SortedSet<EventId> =
+        with_values.chain(source.marked_events()).filter(|event| !arrow_ends.contains(event)).collect();
     let continues = |point: &Point, earlier: EventId| {
-        source.deciding_event(point.event) == earlier && point.values.is_empty() && point.note.is_none()
+        is_bare(point)
+            && (source.deciding_event(point.event) == earlier
+                || (strays.contains(&earlier) && is_local_sequel(source, point.event, earlier)))
     };
+
     // The arrows of a fan meet in one point, up to the first that has a visible effect.
-    let fan_ending_at =
-        |event| diagram.arrows.iter().find(|arrow| arrow.ended_by == Some(event)).map(|arrow| arrow.fan);
-    let annotated = points.iter().filter(|point| !point.values.is_empty() || point.note.is_some());
+    let arrow_ending_at: SortedMap<EventId, &Arrow> =
+        diagram.arrows.iter().filter_map(|arrow| Some((arrow.ended_by?, arrow))).collect();
+    let fan_ending_at = |event: EventId| arrow_ending_at.get(&event).map(|arrow| arrow.fan);
+    let annotated = points.iter().filter(|point| !is_bare(point));
     let sends = diagram.arrows.iter().flat_map(|arrow| [arrow.sent_by, source.deciding_event(arrow.sent_by)]);
     let eventful: SortedSet<EventId> = annotated.map(|point| point.event).chain(sends).collect();
     let converges = |point: &Point, earlier: EventId| {
@@ -200,12 +230,12 @@ fn assign_columns(
     let mut previous_time = None;
     for point in points {
         let shares_column = columns.last().is_some_and(|column| {
-            let ends_here = diagram.arrows.iter().find(|arrow| arrow.ended_by == Some(point.event));
+            let ends_here = arrow_ending_at.get(&point.event);
             let occupant = point.lane.and_then(|lane| occupants.get(&lane));
             let delay = point.at.since(column_time);
             (delay <= SIMULTANEOUS
                 || (delay < min_break && occupant.is_some_and(|earlier| continues(point, *earlier))))
-                && is_command(point.event) == is_command(column.first_event)
+                && is_command(source, point.event) == is_command(source, column.first_event)
                 && occupant.is_none_or(|occupant| continues(point, *occupant) || converges(point, *occupant))
                 && ends_here.is_none_or(|arrow| arrow.sent_by < column.first_event)
         });
@@ -215,6 +245,7 @@ fn assign_columns(
             occupants.clear();
             column_time = point.at;
         }
+
         occupants.extend(point.lane.map(|lane| (lane, point.event)));
         previous_time = Some(point.at);
         point.column = columns.len() - 1;

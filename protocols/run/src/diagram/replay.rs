@@ -57,6 +57,7 @@ impl Observer {
             ValueSpec::Field(field) => Some(names.id_for_alias(NameKind::Field, field).to_owned()),
             ValueSpec::Fact { .. } => None,
         });
+
         let mut observer = Self {
             first_sent: replay.simulation.messages(),
             carried_over,
@@ -139,7 +140,8 @@ impl Observer {
     fn observe_messages(&mut self, messages: Vec<MessageContents>) {
         for message in messages {
             let value = |name: &Option<String>| Some((message.id, self.value_in(&message, name.as_ref()?)?));
-            let (colour, detail) = (value(&self.colour_name), value(&self.detail_name));
+            let colour = value(&self.colour_name);
+            let detail = value(&self.detail_name);
             self.colours.extend(colour);
             self.details.extend(detail);
             self.contents.insert(message.id, message);
@@ -231,6 +233,7 @@ impl Observer {
         if self.contents.is_empty() {
             return errors;
         }
+
         let subjects = source.spec.subjects.iter().map(|(name, value)| (name, value.as_str()));
         let colour = self.colour_name.as_ref().filter(|_| self.colours.is_empty()).map(|name| (name, "0"));
         let detail = self.detail_name.as_ref().filter(|_| self.details.is_empty()).map(|name| (name, "0"));

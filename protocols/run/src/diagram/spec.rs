@@ -15,6 +15,8 @@ pub struct DiagramSpec {
     pub except: Vec<String>,
     /// The kinds of message whose repeats are folded even if they differ in a timestamp or a flag.
     pub folded_kinds: Vec<String>,
+    /// The kinds of message that are labelled only with the name of their kind.
+    pub brief_kinds: Vec<String>,
     /// If there are any, only these messages and the marked ones are shown.
     pub messages: Vec<MessageId>,
     /// Names and values, such as `slot` and `1`. A message or a fact is hidden if it has another value under that name.

@@ -94,6 +94,7 @@ impl Narrator<'_> {
     /// Puts clients above nodes, but keeps each side of the first partition together, so that one line can show it.
     fn order_lanes(&self, actors: &mut [ActorId], beats: &[Beat]) {
         actors.order_by(|actor| (!actor.is_client(), *actor));
+
         let mut faults = beats.iter().flat_map(|beat| &beat.faults);
         let Some(groups) = faults.find_map(|timed| match &timed.command {
             Command::Cut { groups, .. } => Some(groups),
@@ -114,6 +115,7 @@ impl Narrator<'_> {
         let takes_side = |actor: &ActorId| {
             side_of(*actor).is_some() || groups.len() == 1 && (actor.is_node() || splits_clients)
         };
+
         let Some(top) = actors.iter().copied().find(takes_side).map(side_of) else { return };
         actors.order_by(|actor| match side_of(*actor) {
             side if side != top && takes_side(actor) => (true, side, actor.is_client(), *actor),
@@ -144,6 +146,7 @@ impl Narrator<'_> {
         if beat.purpose == Purpose::Misfire && has_planted_bug {
             return Some("The bug".to_owned());
         }
+
         let at_harm =
             beats.iter().rfind(|other| other.event == harm.event && other.purpose != Purpose::Fault);
         if at_harm.is_some_and(|last| std::ptr::eq(last, beat)) && !self.failure.is_deadline() {
@@ -192,8 +195,9 @@ impl Narrator<'_> {
 
         // One of the messages that a lasting fault cost stands for all, and preferably one that needs no further lane.
         for beat in &beats {
-            let has_lane =
-                |id: &&MessageId| trace.story.arrow(**id).is_some_and(|it| selection.actors.contains(&it.to));
+            let has_lane = |id: &&MessageId| {
+                trace.story.arrow(**id).is_some_and(|arrow| selection.actors.contains(&arrow.to))
+            };
             if let Some(id) = beat.messages.iter().find(has_lane).or(beat.messages.first()) {
                 self.add_message(&mut selection, *id);
             }
@@ -225,7 +229,8 @@ impl Narrator<'_> {
                 let chain = Vec::from_iter(
                     end.into_iter().flat_map(|event| self.causes(event).take(MAX_REQUEST_HOPS)),
                 );
-                let attempt = chain.iter().find(|id| arrow(id).is_some_and(|it| it.from == operation.client));
+                let attempt =
+                    chain.iter().find(|id| arrow(id).is_some_and(|sent| sent.from == operation.client));
                 let request = attempt.copied().or_else(|| self.request_of(operation));
                 groups.push(request.into_iter().chain(chain.first().copied()).collect());
             }
@@ -233,8 +238,8 @@ impl Narrator<'_> {
 
         // A path that starts at another step or at a client shows how the two are connected.
         let is_source = |id: &MessageId| {
-            arrow(id).is_some_and(|it| {
-                it.from.is_client() && !it.routine || is_told(self.deciding_event(it.sent_by))
+            arrow(id).is_some_and(|sent| {
+                sent.from.is_client() && !sent.routine || is_told(self.deciding_event(sent.sent_by))
             })
         };
         let chains =
@@ -246,9 +251,9 @@ impl Narrator<'_> {
         groups.extend(paths);
 
         for beat in beats.iter().filter(|beat| beat.purpose != Purpose::Request) {
-            let sent = self.failure.sent_in(beat.event).filter(|(_, it)| it.end_event <= last);
+            let sent = self.failure.sent_in(beat.event).filter(|(_, arrow)| arrow.end_event <= last);
             if beat.purpose == Purpose::Misfire || sent.clone().count() == 1 {
-                groups.extend(sent.filter(|(_, it)| !it.routine).map(|(id, _)| vec![id]));
+                groups.extend(sent.filter(|(_, arrow)| !arrow.routine).map(|(id, _)| vec![id]));
             }
         }
 
