@@ -20,8 +20,8 @@ const TOKEN_DISTANCE: f32 = 24.0;
 const MAX_LABELLED_TOKENS: usize = 24;
 /// A caption that more keys than this have is left out, because the arcs and the table say the same.
 const MAX_EQUAL_CAPTIONS: usize = 6;
-/// The depth that the keys' names need inside the circle.
-const KEY_NAME_ROOM: f32 = 36.0;
+/// The depth that the keys' names and captions need inside the circle.
+const KEY_NAME_ROOM: f32 = 60.0;
 const ARC_WIDTH: f32 = 7.0;
 /// The width of an arc whose keys have just changed hands.
 const CHANGED_ARC_WIDTH: f32 = 13.0;
