@@ -15,12 +15,12 @@ const BLUES: [usize; 3] = [0, 4, 5];
 pub(super) struct Colours(Vec<(Tint, usize)>);
 
 impl Colours {
-    /// Tints choose in order of appearance, so none changes its colour as the diagram grows.
+    /// Nodes choose first. Otherwise tints choose in order of appearance, so colours seldom change as the diagram grows.
     pub fn of(diagram: &MessageDiagram) -> Self {
         let arrows = diagram.arrows.iter().map(|arrow| (Some(arrow.sent_by), arrow.tint));
         let periods = diagram.periods.iter().map(|period| (period.start, period.tint));
         let mut uses: Vec<_> = arrows.chain(periods).collect();
-        uses.sort_by_key(|(event, _)| *event);
+        uses.sort_by_key(|(event, tint)| (!is_node(*tint), *event));
 
         let mut colours = Self::default();
         for (_, tint) in uses {
@@ -35,8 +35,8 @@ impl Colours {
         let Some(usual) = usual_series(tint).filter(|_| self.series(tint).is_none()) else { return };
         let taken = || self.0.iter().map(|(_, series)| *series);
         let is_free = |series: &usize| taken().all(|other| other != *series);
-        let is_node = matches!(tint, Tint::Actor(actor) if actor.is_node());
-        let avoids_blues = taken().any(|series| BLUES.contains(&series)) && !(is_node && is_free(&usual));
+        let avoids_blues =
+            taken().any(|series| BLUES.contains(&series)) && !(is_node(tint) && is_free(&usual));
 
         let mut free = std::iter::once(usual).chain(DISTINCT_SERIES).filter(is_free);
         let distinct = free.clone().find(|series| !(avoids_blues && BLUES.contains(series)));
@@ -52,6 +52,10 @@ impl Colours {
     pub fn get(&self, palette: &Palette, tint: Tint) -> Option<Color32> {
         self.series(tint).map(|series| palette.series_colour(series))
     }
+}
+
+fn is_node(tint: Tint) -> bool {
+    matches!(tint, Tint::Actor(actor) if actor.is_node())
 }
 
 fn usual_series(tint: Tint) -> Option<usize> {

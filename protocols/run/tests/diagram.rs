@@ -157,6 +157,20 @@ fn repeats_that_differ_in_a_timestamp_are_folded_only_on_request() {
 }
 
 #[test]
+fn an_event_that_is_marked_together_with_a_violation_shares_its_blame() {
+    let playback = late_write();
+    let spec = DiagramSpec { value: Some("list".into()), ..lanes("c1 c2 n1") };
+    let plain = MessageDiagram::of(&playback, &spec, &[]);
+    let first = plain.points.iter().position(|point| !point.values.is_empty()).unwrap();
+    let harm = plain.points.iter().find(|point| point.is_violation).unwrap();
+    assert!(!plain.points[first].is_violation);
+
+    let events = vec![plain.points[first].event, harm.event];
+    let marked = MessageDiagram::of(&playback, &spec, &[mark(Target { events, ..Target::default() })]);
+    assert!(marked.points[first].is_violation);
+}
+
+#[test]
 fn a_brief_label_names_only_the_kind() {
     let playback = late_write();
     let grant = |spec: &DiagramSpec| MessageDiagram::of(&playback, spec, &[]).arrows[1].label.clone();

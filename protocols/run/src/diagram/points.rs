@@ -123,7 +123,7 @@ pub(super) fn add(
             column: 0,
             values: values.iter().map(|value| shorten::to_fit(value, MAX_VALUE_CHARS)).collect(),
             note: note.map(|note| shorten::to_fit(&note, 2 * MAX_NOTE_CHARS)),
-            is_violation: is_violation(source, event),
+            is_violation: is_violation(source, event) || is_paired_with_violation(source, event),
         });
     }
 
@@ -185,6 +185,13 @@ fn is_violation(source: &Source<'_>, event: EventId) -> bool {
                 && source.playback.violation_counts_as_failure(invariant.name, event)
         },
     )
+}
+
+/// Whether a mark points at just this event and a violation. The two then conflict, and neither alone is to blame.
+fn is_paired_with_violation(source: &Source<'_>, event: EventId) -> bool {
+    let mut pairs =
+        source.marks.iter().filter(|target| target.events.len() == 2 && target.messages.is_empty());
+    pairs.any(|pair| pair.events.contains(&event) && pair.events.iter().any(|one| is_violation(source, *one)))
 }
 
 /// A point's column depends only on the points before it, so a growing diagram keeps its columns.
