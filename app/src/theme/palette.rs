@@ -128,7 +128,7 @@ pub const DARK_PALETTE: Palette = Palette {
         colour_from_hex(0xE2A06B),
         colour_from_hex(0xEC8FC4),
         colour_from_hex(0xB9C26A),
-        colour_from_hex(0x63D0E0),
+        colour_from_hex(0x52D6BE),
         colour_from_hex(0x9FB0C3),
     ],
 };
@@ -170,7 +170,7 @@ pub const LIGHT_PALETTE: Palette = Palette {
         colour_from_hex(0xAB5A1E),
         colour_from_hex(0xB23E86),
         colour_from_hex(0x6A7413),
-        colour_from_hex(0x0E7484),
+        colour_from_hex(0x08786B),
         colour_from_hex(0x56687C),
     ],
 };
