@@ -24,12 +24,12 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
     },
 ];
 
-/// Records the workers' responses in `responses`, and the modules that they receive in `modules`.
+/// Records the workers' responses in `responses`, and the list of modules that each receives in `moduleLists`.
 pub(super) fn record_messages(page: &Page) -> Result<()> {
     page.eval_js(
-        "window.responses = [], window.modules = new Set(), window.Worker = class extends Worker { \
+        "window.responses = [], window.moduleLists = [], window.Worker = class extends Worker { \
          constructor(...args) { super(...args); this.addEventListener('message', ({ data }) => responses.push(data)); } \
-         postMessage(data) { if (Array.isArray(data)) data.forEach((it) => modules.add(it)); super.postMessage(data); } }, true",
+         postMessage(data) { if (Array.isArray(data)) moduleLists.push(data); super.postMessage(data); } }, true",
     )
     .map(drop)
 }
@@ -66,6 +66,11 @@ fn workers_share_modules(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.run.lab === 'log'")?;
     host.set_behaviour(DownloadBehaviour::NotFound);
     search_with_workers(&page)?;
-    let count = page.eval_js("[...modules].filter((it) => it instanceof WebAssembly.Module).length")?;
-    ensure(count == 2, || format!("the workers received {count} distinct modules instead of 2"))
+
+    let each =
+        page.eval_js("moduleLists[0].filter((module) => module instanceof WebAssembly.Module).length")?;
+    let distinct = page.eval_js("new Set(moduleLists.flat()).size")?;
+    ensure(each.as_u64() > Some(1) && distinct == each, || {
+        format!("the first worker received {each} modules, and all workers received {distinct} distinct ones")
+    })
 }
