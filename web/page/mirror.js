@@ -74,10 +74,9 @@ export class Mirror {
   }
 
   // Announces the lines of `text` that are new. They become one paragraph, because screen readers shuffle those that arrive together.
-  // A line is left out if it repeats `focusedName`, the name of an element that is being read because it has just got the focus.
-  announce(text, focusedName) {
+  announce(text) {
     const lines = new Set(text.split('\n').filter(Boolean));
-    const added = [...lines].filter((line) => !this.announced.has(line) && line.replace(/\.$/, '') !== focusedName);
+    const added = [...lines].filter((line) => !this.announced.has(line));
     this.announced = lines;
     for (const paragraph of [...this.live.children]) {
       const isCurrent = paragraph.lines.some((line) => lines.has(line));
@@ -117,7 +116,6 @@ export class Mirror {
     const { revision, nodes, focus, live, title } = JSON.parse(text);
     this.seen = revision;
     if (title && title !== document.title) document.title = document.getElementById('title').textContent = title;
-    const hasFocusMoved = focus !== this.focus;
     this.updateEditor(nodes, focus);
 
     const shown = withGroups(nodes.slice(0, MOST).filter((node) => node.role !== 'textarea'), live);
@@ -136,7 +134,7 @@ export class Mirror {
     if (active) this.canvas.setAttribute('aria-activedescendant', active.id);
     else this.canvas.removeAttribute('aria-activedescendant');
     // A change of focus interrupts speech, so the announcement comes after it.
-    this.announce(live, hasFocusMoved ? active?.drawn?.name : undefined);
+    this.announce(live);
   }
 
   // Creates or updates the element for a node, writing only the attributes that have changed.
