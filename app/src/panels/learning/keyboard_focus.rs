@@ -6,11 +6,18 @@ fn primary_control_focus_request_id() -> Id {
     Id::unique("lesson by key")
 }
 
+fn last_pressed_id() -> Id {
+    Id::unique("lesson button pressed")
+}
+
 /// Lets the learner go through a lesson without the mouse. If the button `pressed` was activated with the keyboard, the next
 /// widget passed to [`focus_on_first_tab_press`] gets the focus.
 pub(super) fn request_focus_after_keyboard_press(ui: &Ui, pressed: &Response) {
     let by_key = pressed.has_focus();
-    ui.data_mut(|data| data.insert_temp(primary_control_focus_request_id(), by_key));
+    ui.data_mut(|data| {
+        data.insert_temp(primary_control_focus_request_id(), by_key);
+        data.insert_temp(last_pressed_id(), pressed.id);
+    });
 }
 
 /// Gives the keyboard focus to the widget of `response` when Tab is pressed while nothing has the focus. Also gives it the focus
@@ -37,7 +44,10 @@ pub(super) fn hold_focus_while_waiting(ui: &Ui, status: &Response, words: &str) 
     let holder = ui.interact(status.rect, Id::unique("lesson status"), Sense::focusable_noninteractive());
     crate::widgets::set_accessible_name(ui, &holder, Role::Group, words);
     ui.ctx().accesskit_node_builder(status.id, |node| node.set_hidden());
-    if ui.memory(|memory| memory.focused().is_none()) {
+
+    // The button keeps the focus for one frame after it has gone. Waiting for that would have the line read out twice.
+    let pressed: Option<Id> = ui.data(|data| data.get_temp(last_pressed_id()));
+    if ui.memory(|memory| memory.focused().is_none() || memory.focused() == pressed) {
         holder.request_focus();
     }
     holder.has_focus()
