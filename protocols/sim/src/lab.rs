@@ -157,6 +157,16 @@ pub trait Running: Send {
     fn actor_state(&self, _actor: ActorId) -> Option<&dyn std::any::Any> {
         None
     }
+    /// What is durable on an actor's disk, whose type only its lab knows.
+    #[doc(hidden)]
+    fn durable_state(&self, _actor: ActorId) -> Option<&dyn std::any::Any> {
+        None
+    }
+    /// A message that has not been handled or lost yet, whose type only its lab knows.
+    #[doc(hidden)]
+    fn message_in_flight(&self, _message: MessageId) -> Option<&dyn std::any::Any> {
+        None
+    }
     /// See [`Protocol::compile_expression`].
     #[doc(hidden)]
     fn compile_expression(&self, _source: &str) -> Option<crate::debug::CompiledExpression> {

@@ -102,6 +102,8 @@ extern crate self as sim;
 #[rustfmt::skip]
 mod deprecated;
 pub mod budget;
+#[doc(hidden)]
+pub mod cases;
 pub mod chaos;
 pub mod chunked_vec;
 pub mod client;

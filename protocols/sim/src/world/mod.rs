@@ -654,6 +654,14 @@ impl<P: Protocol> Running for World<P> {
         Some(self.actor(actor)?)
     }
 
+    fn durable_state(&self, actor: ActorId) -> Option<&dyn std::any::Any> {
+        Some(self.messages_and_disks.disks[usize::from(self.kernel.actor_index_of(actor)?)].durable())
+    }
+
+    fn message_in_flight(&self, message: MessageId) -> Option<&dyn std::any::Any> {
+        Some(self.messages_and_disks.get_message(self.kernel.handle_of_message(message)?)?)
+    }
+
     fn compile_expression(&self, source: &str) -> Option<crate::debug::CompiledExpression> {
         P::compile_expression(&self.settings, source)
     }
