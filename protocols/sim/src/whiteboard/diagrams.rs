@@ -296,6 +296,13 @@ impl Diagram {
                 }
             }
             Diagram::Ring(_) => {}
+            Diagram::Brackets(brackets) => {
+                items.extend(&brackets.cells);
+                for bracket in [&brackets.upper, &brackets.lower] {
+                    items.push(&bracket.item);
+                    items.extend(bracket.tags.iter().map(|(_, item)| item));
+                }
+            }
             Diagram::TokenRing(ring) => {
                 items.extend(ring.tokens.iter().map(|token| &token.item));
                 items.extend(ring.keys.iter().map(|key| &key.item));

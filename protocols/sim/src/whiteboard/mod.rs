@@ -4,17 +4,23 @@
 //! decides where everything goes, so the same picture works on a desk and on a phone. A picture is computed from the cluster's
 //! state and its [`TraceSoFar`] at the moment shown, and never affects the run.
 
+mod brackets;
 mod diagrams;
+mod handle;
 mod message_arrows;
 mod partitions;
 mod request;
 mod token_ring;
 mod trace_so_far;
 
+#[doc(hidden)]
+pub use brackets::{Bracket, Brackets};
 pub use diagrams::{
     Axis, Chart, Edge, Graph, GraphCard, GraphLayout, Grid, GridRow, IntervalBar, Lane, LaneArrow, MeterBar,
     Series, SeriesStyle, Swimlanes,
 };
+#[doc(hidden)]
+pub use handle::{Handle, HandleEdit, HandleUnit};
 #[doc(hidden)]
 pub use request::PanelRequest;
 #[doc(hidden)]
@@ -98,6 +104,9 @@ pub enum Diagram {
     /// A large consistent-hashing ring with labelled tokens and keys, which shows what a change of membership moved.
     #[doc(hidden)]
     TokenRing(TokenRing),
+    /// A row of cells with two brackets, which shows whether two quorums overlap.
+    #[doc(hidden)]
+    Brackets(Box<Brackets>),
 }
 
 /// How a diagram item is drawn. Do not rely on the style alone to convey meaning: the item's text must convey it too.
@@ -172,6 +181,9 @@ pub struct DiagramItem {
     /// Whether a cell is drawn without its box, or an arrow as a mere line, which cannot be mistaken for a message.
     #[doc(hidden)]
     pub is_bare: bool,
+    /// What dragging the item changes, if it can be dragged.
+    #[doc(hidden)]
+    pub handle: Option<Box<Handle>>,
 }
 
 impl DiagramItem {
