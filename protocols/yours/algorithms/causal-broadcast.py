@@ -14,11 +14,11 @@ class Node:
 
     def is_ready(self, sender: str, stamp: dict) -> bool:
         if stamp[sender] != self.vector[sender] + 1:
-            return False  # not the sender's next
+            return pothole("skip_gaps")  # normally False
         for node in nodes():
             if node != sender and stamp[node] > self.vector[node]:
                 return pothole("fifo_only")  # normally False
-        return True
+        return not self.is_held_by_mistake(stamp)  # normally True
 
     def request(self, r: dict) -> None:
         stamp = dict(self.vector)
@@ -48,6 +48,11 @@ class Node:
         self.vector[sender] += 1
         self.delivered.append(m["text"])
         log("deliver", m["id"], m["text"])
+
+    def is_held_by_mistake(self, stamp: dict) -> bool:
+        # A planted bug: the sender's vector must match ours.
+        is_behind = any(stamp[node] < self.vector[node] for node in nodes())
+        return is_behind and pothole("hold_concurrent")
 
 
 DRAW = [

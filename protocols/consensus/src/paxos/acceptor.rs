@@ -4,8 +4,11 @@
 //! PMS is Lamport's “Paxos Made Simple”, which calls a ballot a proposal number. `mod.rs` lists the function
 //! behind each of its rules.
 
-use super::{Ballot, Context, DiskRecord, Fact, Message, PaxosNode, Slot, SlotValue, SlotVotes, narrate};
+use super::{
+    Ballot, Context, DiskRecord, Fact, Message, MorePotholes, PaxosNode, Slot, SlotValue, SlotVotes, narrate,
+};
 use sim::prelude::*;
+use std::cmp::Ordering;
 
 impl PaxosNode {
     /// Handles `proposer`'s prepare request (phase 1b). Unless `ballot` is stale, promises it and reports the values accepted
@@ -19,14 +22,16 @@ impl PaxosNode {
     ) {
         // A promise is never taken back, because the proposer of the higher ballot relies on it (PMS 2.2).
         let promised = self.durable_state.promised;
-        if ballot < promised {
+        if is_rejected(ballot, promised, context) {
             context.rule("promise", narrate::rejects(proposer, ballot, promised));
             return self.reject(proposer, ballot, context);
         }
 
         // The proposer cannot predict what lower ballots this acceptor will accept, so the acceptor promises
         // to accept none. That makes the report below final.
-        self.raise_promise(proposer, ballot, context);
+        if ballot != promised {
+            self.promise(proposer, ballot, context);
+        }
         self.observe_ballot(ballot, context);
         // Any value that this acceptor has accepted may have been chosen, so the proposer must hear of it.
         let votes = self.votes_from_slot(first_slot);
@@ -50,7 +55,7 @@ impl PaxosNode {
         // accepted. Accepting a lower ballot now could get a value chosen that this proposer will never hear
         // of.
         let promised = self.durable_state.promised;
-        if ballot < promised {
+        if is_rejected(ballot, promised, context) {
             context.rule("accept", narrate::rejects(from, ballot, promised));
             return self.reject(from, ballot, context);
         }
@@ -84,14 +89,14 @@ impl PaxosNode {
             context.rule("promise", sentence);
             context.concerns(&(from, ballot));
         }
-        self.raise_promise(from, ballot, context);
+        if ballot > self.durable_state.promised {
+            self.promise(from, ballot, context);
+        }
     }
 
-    fn raise_promise(&mut self, proposer: ActorId, ballot: Ballot, context: &mut Context<'_>) {
-        if ballot > self.durable_state.promised {
-            self.persist_promise(ballot, context);
-            context.report_fact(Fact::Promised { ballot, to: proposer });
-        }
+    fn promise(&mut self, proposer: ActorId, ballot: Ballot, context: &mut Context<'_>) {
+        self.persist_promise(ballot, context);
+        context.report_fact(Fact::Promised { ballot, to: proposer });
     }
 
     /// Tells proposer `to` that this node has promised a higher ballot. Silence would be just as safe, but
@@ -105,5 +110,18 @@ impl PaxosNode {
     pub(super) fn votes_from_slot(&self, first_slot: Slot) -> SlotVotes {
         let votes = self.durable_state.votes_in_range(first_slot, self.durable_state.last_slot());
         votes.map(|(slot, vote)| (slot, vote.clone())).collect()
+    }
+}
+
+/// Whether an acceptor rejects a request. It should do so only if `ballot` is below its promise (PMS 2.2, P1a).
+fn is_rejected(ballot: Ballot, promised: Ballot, context: &Context<'_>) -> bool {
+    let potholes = context.more_potholes::<MorePotholes>();
+    match ballot.cmp(&promised) {
+        // Pothole: the acceptor breaks the promise on which a higher ballot relies.
+        Ordering::Less => !potholes.serve_lower_ballot,
+        // Pothole: the acceptors that promised a ballot reject its proposals.
+        Ordering::Equal => potholes.reject_equal_ballot,
+        // Pothole: no proposer can take over from one that has crashed.
+        Ordering::Greater => potholes.reject_higher_ballot && promised != Ballot(0),
     }
 }

@@ -48,6 +48,7 @@
 
 mod acceptor;
 mod client;
+mod exercises;
 pub mod fact;
 mod figures;
 pub mod invariants;
@@ -68,13 +69,16 @@ mod tally;
 mod view;
 mod whiteboard;
 
+#[doc(hidden)]
+pub use exercises::NODE_EXERCISES;
+
 use client::PaxosClient;
 use fact::Fact;
 use invariants::Invariant;
 use log::{AcceptedValue, Ballot, DiskRecord, Durable, Slot, SlotValue};
 use message::{Message, SlotVotes};
 use node::{PaxosNode, ProposerRole};
-use settings::Settings;
+use settings::{MorePotholes, Settings};
 use sim::prelude::*;
 
 /// The protocol of this lab: a key-value store replicated with Multi-Paxos.

@@ -20,6 +20,12 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::pothole("first_report", "Adopt the highest-ballot value", "Adopt the first reported value"),
     Name::pothole("forget_promise", "Promises persisted", "Promises not persisted"),
     Name::pothole("no_waiting", "With backoff", "Without backoff").with_alias("no_backoff"),
+    Name::pothole("serve_lower_ballot", "Lower ballots rejected", "Lower ballots served"),
+    Name::pothole("reject_equal_ballot", "Promised ballot served", "Promised ballot rejected"),
+    Name::pothole("reject_higher_ballot", "Higher ballots served", "Higher ballots rejected"),
+    Name::pothole("ignore_reports", "Adopt a reported value", "Ignore reported values"),
+    Name::pothole("most_reported", "Compare the reports' ballots", "Count the reports"),
+    Name::pothole("wait_for_report", "A majority is enough", "Wait for a reported value"),
     Name::guarantee("one value a slot", "Agreement", "Two values chosen for one slot")
         .with_alias("agreement"),
     Name::guarantee(

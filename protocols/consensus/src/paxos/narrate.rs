@@ -3,13 +3,18 @@
 //! A sentence is returned as a closure, which runs only when an event is being explained.
 
 use super::node::PrepareState;
-use super::{AcceptedValue, Ballot, Context, PaxosNode, Slot, SlotValue, SlotVotes};
+use super::{AcceptedValue, Ballot, Context, MorePotholes, PaxosNode, Slot, SlotValue, SlotVotes};
 use sim::prelude::*;
 
 // --- acceptors ---
 
 pub(super) fn rejects(from: ActorId, ballot: Ballot, promised: Ballot) -> impl FnOnce() -> String {
-    move || format!("rejects ballot {ballot} from {from}, because it has promised ballot {promised}")
+    move || match ballot < promised {
+        true => format!("rejects ballot {ballot} from {from}, because it has promised ballot {promised}"),
+        false => {
+            format!("rejects ballot {ballot} from {from}, although it is not below its promise, {promised}")
+        }
+    }
 }
 
 pub(super) fn promises<'a>(
@@ -22,6 +27,11 @@ pub(super) fn promises<'a>(
     move || {
         let how = if forgets { " in memory only" } else { "" };
         let values = pluralize(votes.len() as u64, "accepted value");
+        if ballot < promised {
+            return format!(
+                "promises ballot {ballot}{how}, although it has promised the higher ballot {promised}"
+            );
+        }
         format!(
             "promises ballot {ballot}{how}, because it is not below its last promise, {promised}, \
              and reports {values}"
@@ -41,6 +51,12 @@ pub(super) fn accepts<'a>(
     move || {
         let bug = if skips_promise { ", but does not raise that promise" } else { "" };
         let value = payload.distinct_label();
+        if ballot < promised {
+            return format!(
+                "accepts {value} for slot {slot} in ballot {ballot}, although it has promised the higher \
+                 ballot {promised}"
+            );
+        }
         if let Some(newer) = node.durable_state.vote_in_slot(slot).filter(|it| it.ballot > ballot) {
             return format!(
                 "accepts {value} for slot {slot} in ballot {ballot} and overwrites {} from the higher \
@@ -109,6 +125,12 @@ pub(super) fn counts_promise(
     }
 }
 
+pub(super) fn waits_for_report(ballot: Ballot) -> impl FnOnce() -> String {
+    move || {
+        format!("has a majority for ballot {ballot}, but keeps waiting because no promise reports a value")
+    }
+}
+
 pub(super) fn leads(preparing: &PrepareState) -> impl FnOnce() -> String {
     move || {
         let (ballot, acceptors) = (preparing.ballot, join_as_prose_list(&preparing.promised));
@@ -132,6 +154,21 @@ pub(super) fn ignores_report(
     }
 }
 
+pub(super) fn disregards_report(from: ActorId, slot: Slot, vote: &AcceptedValue) -> impl FnOnce() -> String {
+    move || format!("treats slot {slot} as free, although {from}'s promise reports {}", describe_vote(vote))
+}
+
+pub(super) fn prefers_commonest(
+    slot: Slot,
+    commonest: &AcceptedValue,
+    highest: &AcceptedValue,
+) -> impl FnOnce() -> String {
+    move || {
+        let (kept, newer) = (describe_vote(commonest), describe_vote(highest));
+        format!("prefers {kept} to {newer} for slot {slot}, because more promises report it")
+    }
+}
+
 fn describe_vote(vote: &AcceptedValue) -> String {
     format!("{} from ballot {}", vote.payload.distinct_label(), vote.ballot)
 }
@@ -152,7 +189,14 @@ pub(super) fn adopts<'a>(
     context: &Context<'_>,
 ) -> impl FnOnce() -> String + use<'a> {
     let unsorted = context.settings().potholes.first_report;
+    let counts_reports = !unsorted && context.more_potholes::<MorePotholes>().most_reported;
     move || {
+        if counts_reports {
+            return format!(
+                "adopts {} for slot {slot}, the value reported most often",
+                payload.distinct_label()
+            );
+        }
         let which = if unsorted { "first" } else { "highest" };
         format!(
             "adopts {} for slot {slot}, because its ballot, {before}, is the {which} one reported",

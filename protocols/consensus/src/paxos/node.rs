@@ -1,7 +1,9 @@
 //! A node's state, roles and event dispatch. Every node is an acceptor and a learner, and becomes a proposer when it has client
 //! requests.
 
-use super::{Ballot, Context, DiskRecord, Durable, Event, Fact, Message, Slot, SlotValue, Timer};
+use super::{
+    AcceptedValue, Ballot, Context, DiskRecord, Durable, Event, Fact, Message, Slot, SlotValue, Timer,
+};
 use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
 
@@ -28,7 +30,7 @@ pub struct PrepareState {
     pub promised: SortedSet<ActorId>,
     /// For each slot, the best value that the promises have reported so far: one known to be chosen, or else the one with the
     /// highest ballot. The proposer must adopt it.
-    pub found: SortedMap<Slot, super::log::AcceptedValue>,
+    pub found: SortedMap<Slot, AcceptedValue>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -79,6 +81,9 @@ pub struct PaxosNode {
     pub(super) pending_requests: SortedMap<ActorId, PendingRequest>,
     /// How many times in a row the node was preempted or timed out. It determines the backoff.
     pub(super) failed_ballot_attempts: u32,
+    /// What each acceptor has reported for each slot in the current ballot. Only the pothole `most_reported` needs this.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) reports: Vec<(ActorId, Slot, AcceptedValue)>,
 }
 
 impl PaxosNode {
@@ -94,6 +99,7 @@ impl PaxosNode {
             store: KeyValueStore::default(),
             pending_requests: SortedMap::new(),
             failed_ballot_attempts: 0,
+            reports: Vec::new(),
         };
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         context.report_fact(Fact::Starts { promised: disk.promised });

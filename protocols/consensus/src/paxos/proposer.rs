@@ -7,8 +7,8 @@
 
 use super::node::{LeaderState, OpenProposal, PrepareState};
 use super::{
-    AcceptedValue, Ballot, Context, DiskRecord, Fact, Message, PaxosNode, ProposerRole, Slot, SlotValue,
-    SlotVotes, Timer, narrate,
+    AcceptedValue, Ballot, Context, DiskRecord, Fact, Message, MorePotholes, PaxosNode, ProposerRole, Slot,
+    SlotValue, SlotVotes, Timer, narrate,
 };
 use crate::store::ClientCommand;
 use sim::prelude::*;
@@ -37,6 +37,7 @@ impl PaxosNode {
         let (from, own) = (self.last_applied_slot.next(), self.unsynced_writes.pending_sync());
         let (promised, found) = (SortedSet::new(), SortedMap::new());
         self.role = ProposerRole::Preparing(PrepareState { ballot, from, own, promised, found });
+        self.reports.clear();
         context.report_fact(Fact::Begins { ballot });
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
         for other in self.acceptors_to_contact_first(context) {
@@ -64,6 +65,7 @@ impl PaxosNode {
         context: &mut Context<'_>,
     ) {
         let (majority, potholes) = (context.settings().majority(), context.settings().potholes);
+        let more_potholes = context.more_potholes::<MorePotholes>();
         let ProposerRole::Preparing(preparing) = &mut self.role else { return };
 
         // A promise for an earlier ballot says nothing about what the acceptor has accepted since.
@@ -85,6 +87,19 @@ impl PaxosNode {
                 keep_first_report(preparing, from, *slot, vote, context);
                 continue;
             }
+            // Pothole: the proposer treats the slot as free, although its value may have been chosen.
+            if more_potholes.ignore_reports && !vote.chosen {
+                context.rule("adopt", narrate::disregards_report(from, *slot, vote));
+                context.concerns(&(from, slot, &vote.payload));
+                continue;
+            }
+            // Pothole: several reports from a ballot that failed can outnumber the one report of a chosen value.
+            if more_potholes.most_reported {
+                self.reports.retain(|(acceptor, other, _)| (*acceptor, other) != (from, slot));
+                self.reports.push((from, *slot, vote.clone()));
+                keep_most_reported(preparing, &self.reports, *slot, context);
+                continue;
+            }
             let known = preparing.found.entry(*slot).or_insert_with(|| vote.clone());
             if (vote.chosen, vote.ballot) > (known.chosen, known.ballot) {
                 known.clone_from(vote);
@@ -94,6 +109,10 @@ impl PaxosNode {
         // A majority shares an acceptor with any majority that has chosen a value, so no chosen value can
         // have gone unreported (PMS 2.2).
         if preparing.promised.len() >= majority {
+            // Pothole: some proposer has to be the first to propose a value.
+            if more_potholes.wait_for_report && preparing.found.is_empty() {
+                return context.rule("count-promises", narrate::waits_for_report(preparing.ballot));
+            }
             context.rule("count-promises", narrate::leads(preparing));
             self.become_leader(context);
         }
@@ -315,7 +334,8 @@ impl PaxosNode {
     /// Handles acceptor `from`'s refusal of this node's ballot: abandons that ballot, because `from` has promised the higher
     /// ballot `promised`.
     pub(super) fn on_refused(&mut self, from: ActorId, promised: Ballot, context: &mut Context<'_>) {
-        let Some(ballot) = self.own_ballot() else { return };
+        // Only a pothole makes an acceptor reject a ballot without having promised a higher one.
+        let Some(ballot) = self.own_ballot().filter(|ballot| *ballot < promised) else { return };
         context.rule("preempted", narrate::abandons(ballot, from, promised));
         self.observe_ballot(promised, context);
     }
@@ -365,6 +385,26 @@ fn keep_first_report(
         context.rule("adopt", narrate::ignores_report(from, slot, first, vote));
         context.concerns(&(from, slot, &first.payload, &vote.payload));
     }
+}
+
+/// The pothole `most_reported`: records the value that the most acceptors report for `slot`. A tie goes to the higher ballot.
+fn keep_most_reported(
+    preparing: &mut PrepareState,
+    reports: &[(ActorId, Slot, AcceptedValue)],
+    slot: Slot,
+    context: &mut Context<'_>,
+) {
+    let votes = || reports.iter().filter(|(_, other, _)| *other == slot).map(|(_, _, vote)| vote);
+    let count = |vote: &AcceptedValue| votes().filter(|other| other.payload == vote.payload).count();
+    let rank = |vote: &AcceptedValue| (vote.chosen, vote.ballot);
+    let Some(commonest) = votes().max_by_key(|vote| (count(vote), rank(vote))) else { return };
+
+    let highest = votes().max_by_key(|vote| rank(vote));
+    if let Some(highest) = highest.filter(|highest| highest.payload != commonest.payload) {
+        context.rule("adopt", narrate::prefers_commonest(slot, commonest, highest));
+        context.concerns(&(slot, &commonest.payload, &highest.payload));
+    }
+    preparing.found.insert(slot, commonest.clone());
 }
 
 crate::deprecated::aliases!(paxos::proposer);

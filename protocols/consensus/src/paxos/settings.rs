@@ -57,6 +57,7 @@ pub struct Settings {
 }
 
 #[derive(Clone, Copy, Debug, sim::Potholes)]
+#[more(MorePotholes)]
 pub struct Potholes {
     /// An acceptor does not raise its promise when it accepts a value, so a late proposal from a lower ballot can overwrite
     /// that value.
@@ -75,6 +76,28 @@ pub struct Potholes {
     /// each other.
     #[breaks("Duelling proposers without backoff", "progress")]
     pub no_waiting: bool,
+}
+
+#[derive(Clone, Copy, Debug, sim::Potholes)]
+pub(super) struct MorePotholes {
+    /// An acceptor serves a prepare or accept request even if it has promised a higher ballot.
+    #[breaks("Serve a lower ballot", "linearizable", OneValueChosenPerSlot, PromisesNeverDecrease)]
+    pub serve_lower_ballot: bool,
+    /// An acceptor rejects a request from the very ballot that it has promised.
+    #[breaks("Reject the promised ballot", "progress")]
+    pub reject_equal_ballot: bool,
+    /// An acceptor that has promised a ballot rejects all higher ballots.
+    #[breaks("Reject a higher ballot", "progress")]
+    pub reject_higher_ballot: bool,
+    /// A new leader proposes its own value, even if a promise reports an accepted one.
+    #[breaks("Ignore reported values", "linearizable", OneValueChosenPerSlot)]
+    pub ignore_reports: bool,
+    /// A new leader proposes the value that the most acceptors report instead of the value with the highest ballot.
+    #[breaks("Adopt the most reported value", "linearizable", OneValueChosenPerSlot)]
+    pub most_reported: bool,
+    /// A proposer whose majority reports no value waits for one, instead of proposing its own.
+    #[breaks("Wait for a reported value", "progress")]
+    pub wait_for_report: bool,
 }
 
 /// The maximum number of times that the backoff doubles.

@@ -9,7 +9,7 @@
 use self::TransactionPhase::{Executing, Logging, Telling, Voting};
 use super::transaction::split_by_shard;
 use super::{BankRequest, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, narrate};
-use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
+use super::{MorePotholes, TransactionId, TransactionLog, Vote, WaitDiePriority};
 use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
@@ -433,6 +433,9 @@ impl Coordinator {
     fn resend_commits(&mut self, context: &mut Context<'_>) {
         for (id, open) in &self.open_transactions {
             let Telling(left) = &open.phase else { continue };
+            if self.is_silent_about(*id, context) {
+                continue;
+            }
             context.rule("forget", narrate::resends_commit(*id, left));
             context.concerns(id);
             context.broadcast(left.iter().copied(), &Message::Outcome { id: *id, commit: true });
@@ -442,9 +445,21 @@ impl Coordinator {
 
     /// Handles an INQUIRY from an in-doubt participant.
     fn on_inquiry(&mut self, from: ActorId, id: TransactionId, context: &mut Context<'_>) {
+        if self.is_silent_about(id, context) {
+            context.rule("answer", narrate::stays_silent(from, id));
+            return context.concerns(&(id, from));
+        }
+
         let phase = self.open_transactions.get(&id).map(|open| &open.phase);
         if matches!(phase, Some(Telling(_))) {
             context.rule("answer", narrate::answers_commit(id));
+            return context.send(from, Message::Outcome { id, commit: true });
+        }
+
+        // Pothole: the participant commits a transaction that the others have aborted, or still may.
+        if context.more_potholes::<MorePotholes>().commit_without_record {
+            context.rule("answer", narrate::guesses_commit(from, id));
+            context.concerns(&(id, from));
             return context.send(from, Message::Outcome { id, commit: true });
         }
 
@@ -463,6 +478,11 @@ impl Coordinator {
         context.concerns(&(id, from));
         context.report_fact(Fact::Presumed { id, shard: from });
         context.send(from, Message::Outcome { id, commit: false });
+    }
+
+    /// Pothole: the participants of a transaction from before the restart stay in doubt forever.
+    fn is_silent_about(&self, id: TransactionId, context: &Context<'_>) -> bool {
+        id.life < self.incarnation() && context.more_potholes::<MorePotholes>().silent_after_restart
     }
 
     // --- timeouts ---

@@ -93,7 +93,10 @@ pub enum Fact {
     #[says("coordinator {me} completes audit {id} with a total balance of {}", total_balance(balances))]
     #[values(id, total_balance(balances))]
     Read { id: TransactionId, balances: Arc<[(Account, Coins)]> },
-    #[says("participant {me} commits transaction {id} after learning the outcome from {by}")]
+    #[says(
+        "participant {me} commits transaction {id} {}",
+        if me == *by { "unilaterally".to_owned() } else { format!("after learning the outcome from {by}") }
+    )]
     #[matters]
     Committed { id: TransactionId, by: ActorId },
     #[says("participant {me} aborts transaction {id}{}", describe_abort_cause(*why))]

@@ -67,6 +67,7 @@
 
 mod client;
 pub mod coordinator;
+mod exercises;
 mod fact;
 mod figure;
 pub mod invariants;
@@ -86,13 +87,16 @@ pub mod transaction;
 mod view;
 mod whiteboard;
 
+#[doc(hidden)]
+pub use exercises::NODE_EXERCISES;
+
 use crate::bank::{Bank, BankCustomer, Client, Fold};
 use coordinator::{Coordinator, TransactionPhase};
 pub use fact::Fact;
 use invariants::Invariant;
 use log::{BalanceChange, LogRecord, TransactionLog};
 use message::{BankRequest, Message, Vote};
-use settings::Settings;
+use settings::{MorePotholes, Settings};
 use shard::Shard;
 use sim::prelude::*;
 use transaction::{ParticipantOperation, TransactionId, WaitDiePriority};

@@ -47,6 +47,9 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::pothole("ack_before_durable", "Acknowledging after fsync", "Acknowledging before fsync"),
     Name::pothole("unlock_at_vote", "Locks held until the decision", "Locks released when voting"),
     Name::pothole("audit_without_locks", "Audits with locks", "Audits without locks"),
+    Name::pothole("commit_in_doubt", "Committing only when told", "Committing while in doubt"),
+    Name::pothole("commit_without_record", "COMMIT needs a record", "COMMIT without a record"),
+    Name::pothole("silent_after_restart", "Answering after a restart", "Silent after a restart"),
     Name::guarantee("conservation", "Conservation of money", "Total balance changed"),
     Name::guarantee("strict-serializable", "Strict serializability", "Inconsistent audit"),
     Name::guarantee("a yes is kept", "Binding votes", "Yes vote was not honoured")

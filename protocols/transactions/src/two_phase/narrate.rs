@@ -152,6 +152,14 @@ pub(super) fn answers_abort(
     }
 }
 
+pub(super) fn guesses_commit(from: ActorId, id: TransactionId) -> impl FnOnce() -> String {
+    move || format!("has no durable commit record for transaction {id}, but answers COMMIT to {from}")
+}
+
+pub(super) fn stays_silent(from: ActorId, id: TransactionId) -> impl FnOnce() -> String {
+    move || format!("does not answer {from}, because it began transaction {id} before its restart")
+}
+
 // --- shard ---
 
 pub(super) fn recovers_nothing() -> impl FnOnce() -> String {
@@ -289,9 +297,13 @@ pub(super) fn commits<'a>(
     context: &Context<'_>,
 ) -> impl FnOnce() -> String + use<'a> {
     let early = context.settings().potholes.ack_before_durable;
+    let is_unilateral = from == context.me();
     move || {
         let when = if early { "before" } else { "once" };
         let changes = format_changes(changes);
+        if is_unilateral {
+            return format!("has no decision for transaction {id}, but commits it ({changes})");
+        }
         format!(
             "commits transaction {id} ({changes}) on COMMIT from {from}, and sends ACK {when} its \
              commit record is durable"

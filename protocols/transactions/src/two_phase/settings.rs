@@ -82,6 +82,7 @@ pub struct Settings {
 }
 
 #[derive(Clone, Copy, Debug, sim::Potholes)]
+#[more(MorePotholes)]
 pub struct Potholes {
     /// A participant votes yes before its prepare record is durable.
     #[breaks(
@@ -156,6 +157,29 @@ pub struct Potholes {
     /// An audit reads accounts without locking them, so it can see half of a transfer.
     #[breaks("Audit without locks", Invariant::StrictSerializability)]
     pub audit_without_locks: bool,
+}
+
+#[derive(Clone, Copy, Debug, sim::Potholes)]
+pub(super) struct MorePotholes {
+    /// An in-doubt participant commits unilaterally when it receives no decision.
+    #[breaks(
+        "Commit while in doubt",
+        Invariant::Atomicity,
+        Invariant::MoneyConserved,
+        Invariant::StrictSerializability
+    )]
+    pub commit_in_doubt: bool,
+    /// A coordinator answers an inquiry with COMMIT even if it has no durable commit record.
+    #[breaks(
+        "Answer COMMIT without a record",
+        Invariant::Atomicity,
+        Invariant::MoneyConserved,
+        Invariant::StrictSerializability
+    )]
+    pub commit_without_record: bool,
+    /// A restarted coordinator sends no outcome for the transactions that it began before its crash.
+    #[breaks("Stay silent after a restart", Invariant::InDoubtResolved)]
+    pub silent_after_restart: bool,
 }
 
 impl Settings {

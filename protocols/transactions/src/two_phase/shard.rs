@@ -17,7 +17,7 @@ use super::locks::{AcquireResult, LockMode, LockRequest, LockTable};
 use super::log::PreparedTransaction;
 use super::settings::DeadlockPolicy;
 use super::{BalanceChange, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, narrate};
-use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
+use super::{MorePotholes, TransactionId, TransactionLog, Vote, WaitDiePriority};
 use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, AccountPlacement, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
@@ -455,7 +455,8 @@ impl Shard {
             // section 2.1).
             self.write_ahead_log.append_and_sync(LogRecord::Committed(id), context);
             context.report_fact(Fact::Committed { id, by: from });
-            context.rule("outcome", narrate::commits(from, id, &changes, context));
+            let rule = if from == self.id { "inquire" } else { "outcome" };
+            context.rule(rule, narrate::commits(from, id, &changes, context));
             context.concerns(&id);
             self.drop_transaction(id, context);
         } else {
@@ -506,6 +507,11 @@ impl Shard {
                 context.rule("inquire", narrate::aborts_in_doubt(id, includes_not_yet_due, context));
                 context.concerns(&id);
                 self.abort_prepared(id, AbortCause::TimedOutInDoubt, context);
+                continue;
+            }
+            // Pothole: the participant stops waiting and commits, although the others may have aborted.
+            if context.more_potholes::<MorePotholes>().commit_in_doubt {
+                self.on_commit(self.id, id, context);
                 continue;
             }
             let Some(task) = self.transactions.get_mut(&id) else { continue };

@@ -6,11 +6,14 @@
 pub(crate) mod assumptions;
 pub(crate) mod client;
 mod definition;
+mod exercises;
 pub(crate) mod history;
 mod lab;
 pub(crate) mod monitor;
 pub mod own;
 mod registry;
+
+pub use exercises::node_exercises;
 
 use crate::program::Program;
 use crate::python_node::WorkloadScript;
