@@ -2,10 +2,14 @@
 
 mod budgets;
 mod cards;
+mod controls;
 mod debugger;
+mod history_editor;
 mod instruments;
 mod labels;
 mod layout;
+mod node_exercises;
+mod pointing;
 mod scenes;
 mod stories;
 

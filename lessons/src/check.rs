@@ -5,6 +5,8 @@
 //! prose matches the run. It also checks that every name in a condition exists in the lab, that each mark is in its step's
 //! figures, and replays the runs that the lesson's proofs link to.
 
+mod task;
+
 use crate::condition::validation::ConditionValidator;
 use crate::condition::{Condition, ConditionEventWindow};
 use crate::file::{Lesson, LessonStep, StepAction};
@@ -276,8 +278,13 @@ fn check_step(
         line,
         reason: format!("step “{}”: {reason}", step.id),
     };
+    if step.has_history_task() {
+        let mistakes = run::on_demand::call(|| step.history_task().map(|task| task.problems(step.lines.until, step.lines.solution)));
+        problems.extend(mistakes.iter().flatten().map(|(line, reason)| problem(*line, reason)));
+    }
     session.play_until_learner_must_act(playback)?;
     if session.phase() == StepPhase::AwaitingPrediction {
+        problems.extend(run::on_demand::call(|| SceneChecker::check_candidates(session, playback)));
         session.record_answer(LearnerAnswer::NotSure);
     }
     if let Some(until) = &step.until {
@@ -286,6 +293,9 @@ fn check_step(
                 step.lines.until,
                 "the step's “until:” condition already holds before the learner does anything",
             ));
+        }
+        if step.has_task_lines() {
+            problems.extend(run::on_demand::call(|| task::check_task(session, playback)));
         }
         if redundancy == RedundantActionDetection::Enabled {
             check_no_redundant_solution_action(session, playback, step, problems);

@@ -11,6 +11,7 @@ use super::overlap::{ElementOutline, PaintedElementKind};
 use crate::action::UiAction;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::marks::{self, BADGE_SIZE};
+use crate::widgets::pointing::{self, Outline};
 
 /// The most messages that one mark draws as arrows.
 const MAX_ARROWS_PER_MARK: usize = 8;
@@ -30,6 +31,8 @@ impl Canvas {
     ) -> Vec<UiAction> {
         let obstacles = self.painted_elements.iter().map(|element| element.outline).collect();
         let mut painter = MarkPainter { canvas: self, ui, rect, playback, marks_past, obstacles };
+
+        painter.offer_candidates();
 
         let mut actions = Vec::new();
         for mark in marks {
@@ -54,6 +57,15 @@ struct MarkPainter<'a> {
 }
 
 impl MarkPainter<'_> {
+    fn offer_candidates(&self) {
+        pointing::offer(self.ui, |target| {
+            let actors = target.actors.iter().filter_map(|actor| self.actor_shape(*actor));
+            let pills = target.messages.iter().filter_map(|message| self.pill(*message));
+            let actors = actors.map(|(bounds, corner)| Outline::Box(bounds, corner));
+            Vec::from_iter(actors.chain(pills.map(|pill| Outline::round(pill.expand(2.0)))))
+        });
+    }
+
     /// Outlines the messages and actors that `mark` points at. Returns the areas that its badges belong beside.
     fn outline_items(&mut self, mark: &Mark) -> Vec<Rect> {
         let stroke = Stroke::new(2.0, marks::colour(self.ui, mark.index));
@@ -97,21 +109,31 @@ impl MarkPainter<'_> {
 
     /// Outlines an actor, and returns the outline's bounds. Returns `None` if the actor is hidden.
     fn outline_actor(&self, actor: ActorId, stroke: Stroke) -> Option<Rect> {
+        let (bounds, corner) = self.actor_shape(actor)?;
+        self.ui.painter().rect_stroke(bounds, corner, stroke, StrokeKind::Inside);
+        Some(bounds)
+    }
+
+    /// The bounds of an actor's outline, and the radius of its corners.
+    fn actor_shape(&self, actor: ActorId) -> Option<(Rect, f32)> {
         let (centre, radius) = self.canvas.actor_centre_and_radius(actor, self.rect)?;
         let radius =
             if actor.is_client() { radius + spacing::TIGHT_GAP } else { radius_with_status_rings(radius) };
         let bounds = Rect::from_center_size(centre, Vec2::splat(2.0 * radius));
         let corner = if actor.is_client() { radius / 2.0 } else { radius };
-        self.ui.painter().rect_stroke(bounds, corner, stroke, StrokeKind::Inside);
-        Some(bounds)
+        Some((bounds, corner))
+    }
+
+    fn pill(&self, id: MessageId) -> Option<Rect> {
+        let mut elements = self.canvas.painted_elements.iter();
+        let pill = elements.find(|element| element.what == PaintedElementKind::Pill(id))?;
+        if let ElementOutline::Box(rect) = pill.outline { Some(rect) } else { None }
     }
 
     /// Outlines a message's pill or, failing that, draws its arrow. Returns the area that the badge belongs beside.
     fn outline_message(&mut self, id: MessageId, stroke: Stroke) -> Option<Rect> {
         let Self { canvas, ui, rect, playback, .. } = *self;
-        let pill =
-            canvas.painted_elements.iter().find(|element| element.what == PaintedElementKind::Pill(id));
-        if let Some(ElementOutline::Box(pill)) = pill.map(|element| element.outline) {
+        if let Some(pill) = self.pill(id) {
             ui.painter().rect_stroke(pill.expand(2.0), pill.height(), stroke, StrokeKind::Outside);
             return Some(pill.expand(spacing::TIGHT_GAP));
         }

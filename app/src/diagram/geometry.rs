@@ -338,10 +338,13 @@ fn rounded(corners: &[Pos2]) -> Vec<Pos2> {
     path
 }
 
+pub(super) fn path_length(path: &[Pos2]) -> f32 {
+    path.windows(2).map(|pair| pair[0].distance(pair[1])).sum()
+}
+
 /// The point that is `share` of the way along a path, and the path's direction there.
 pub(super) fn point_on(path: &[Pos2], share: f32) -> (Pos2, Vec2) {
-    let total: f32 = path.windows(2).map(|pair| pair[0].distance(pair[1])).sum();
-    let mut left = total * share;
+    let mut left = path_length(path) * share;
     let mut found = (path[0], Vec2::X);
     for pair in path.windows(2).filter(|pair| pair[0] != pair[1]) {
         let length = pair[0].distance(pair[1]);

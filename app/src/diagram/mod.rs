@@ -4,6 +4,7 @@
 //! is kept until the diagram or its size changes. `paint` and `input` run in every frame.
 
 mod badges;
+mod candidates;
 mod colours;
 mod geometry;
 mod input;
@@ -27,7 +28,7 @@ use sim::kit::join_as_prose_list;
 use crate::action::{Selection, UiAction};
 use crate::raster::is_export;
 use crate::theme::{self, FontWeight};
-use crate::widgets::marks;
+use crate::widgets::{marks, pointing};
 use geometry::Flow;
 use input::Hit;
 use labels::Style;
@@ -229,6 +230,7 @@ impl DiagramView {
         picture.arrows(selection, hovered_arrow);
         picture.points([self.shaded, hovered_event]);
         picture.labels(actions);
+        picture.offer_candidates();
         let playhead = picture.playhead().filter(|_| !is_export(ui.ctx()));
         if let Some(playhead) = playhead {
             picture.veil(playhead);
@@ -310,6 +312,7 @@ impl DiagramView {
                 continue;
             }
             previous = rect.shrink(0.5);
+            pointing::offer_actor(ui, rect.expand2(vec2(6.0, 2.0)), lane.actor);
 
             // A lane that the spec does not name may appear while the run plays, so the keyboard reaches it through the diagram.
             let is_fixed = self.spec.actors.contains(&lane.actor);

@@ -14,11 +14,12 @@ use sim::whiteboard::{Diagram, DiagramItem, Grid, ItemStyle, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
 use super::freshness::Freshness;
+use super::grips::{Grip, Grips};
 use super::mark_layout::{self, PlacedMark};
 use super::panel_layout::{self, CachedShapeLayer};
 use super::pointer::WhiteboardInteraction;
 use super::views::{self, LabViewLayout as _};
-use crate::action::{Selection, UiAction};
+use crate::action::{HandleDrag, Selection, UiAction};
 use crate::canvas::labels::{LabelCache, LabelStyle};
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, FontWeight, TextSize};
@@ -50,21 +51,23 @@ pub(crate) struct PanelView {
     marks: Vec<Mark>,
     placed_marks: Vec<PlacedMark>,
     interaction: WhiteboardInteraction,
+    grips: Grips,
 }
 
 /// A panel that has been drawn into shapes. All rectangles are relative to its top-left corner.
 #[derive(Default)]
-struct Figure {
-    title: String,
-    description: String,
+pub(super) struct Figure {
+    pub title: String,
+    pub description: String,
     /// The size of the view, or more if the diagram does not fit and must scroll.
-    size: Vec2,
+    pub size: Vec2,
     /// The height that the panel would like at this width, or `None` if it fills any height.
-    natural_height: Option<f32>,
+    pub natural_height: Option<f32>,
     zoom: f32,
     is_table: bool,
-    layer: CachedShapeLayer,
+    pub layer: CachedShapeLayer,
     items: Vec<(Rect, DiagramItem)>,
+    grips: Vec<Grip>,
     /// What a mark's badge and label should not cover.
     obstacles: Vec<Rect>,
     /// The obstacles that are text.
@@ -82,6 +85,11 @@ impl PanelView {
     /// The height at which the panel that was last shown looks best.
     pub fn preferred_height(&self, width: f32) -> f32 {
         self.figure.natural_height.unwrap_or(width.min(600.0))
+    }
+
+    /// The drag that the user asks for in this frame. Call it once after [`Self::show`].
+    pub fn take_drag(&mut self) -> Option<HandleDrag> {
+        self.grips.take_request()
     }
 
     pub fn show(
@@ -118,8 +126,10 @@ impl PanelView {
             }
             _ = super::paint_layer(ui, &mut figure.layer, place.min);
 
+            crate::widgets::pointing::offer_items(ui, &figure.items, place.min.to_vec2(), figure.is_table);
             self.interaction.handle_panel_input(ui, &response, &figure.items, playback, &mut actions);
             self.show_marks(ui, place.min.to_vec2(), &mut actions);
+            self.grips.show(ui, &self.figure.grips, place.min, self.figure.zoom);
         });
         self.interaction.show_command_prompt(ui, playback, &mut actions);
         actions
@@ -135,9 +145,11 @@ impl PanelView {
                 let note = format!("This picture cannot be shown now: {error}.");
                 Panel::new("", Diagram::Grid(Grid::default())).with_note(&note, ItemStyle::Plain)
             });
-            // A text with marks explains the violation in its own words.
-            panel.notes.retain(|note| marks.is_empty() || note.style != ItemStyle::Violation);
+            // A text with marks explains the violation in its own words, but it cannot follow a drag.
+            let keeps_verdict = marks.is_empty() || !spec.handles.is_empty();
+            panel.notes.retain(|note| keeps_verdict || note.style != ItemStyle::Violation);
             let old = std::mem::replace(&mut self.figure, lay_out(ui, &mut self.label_cache, &panel, size));
+            self.figure.grips.retain(|grip| spec.offers(&grip.handle));
             // The window has already used the old title and height in this frame.
             if (&old.title, old.natural_height) != (&self.figure.title, self.figure.natural_height) {
                 ui.ctx().request_repaint();
@@ -193,7 +205,7 @@ impl Figure {
 }
 
 /// Draws a panel's diagram in the middle of a view of this size, with its notes below it.
-fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figure {
+pub(super) fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figure {
     let palette = theme::palette(ui);
     let mut pen = DiagramPainter::new(ChartPainter::new(ui.painter().clone(), palette, labels));
     pen.is_figure = true;
@@ -263,10 +275,11 @@ fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figur
         size,
         natural_height,
         zoom,
-        is_table: matches!(diagram, Diagram::Grid(_)),
+        is_table: matches!(diagram, Diagram::Grid(_) | Diagram::Brackets(_)),
         texts: text_rects.clone(),
         layer: CachedShapeLayer { shapes, text_rects, translation_since_layout: Vec2::ZERO },
         items,
+        grips: pen.grips.into_iter().map(|grip| grip.transformed(zoom, shift)).collect(),
         obstacles,
         hash_ring: match diagram {
             Diagram::Ring(ring) => Some((drawn.translate(shift), ring.clone())),
@@ -318,7 +331,7 @@ fn transpose(table: &Grid) -> Option<Grid> {
 }
 
 fn fills_its_room(diagram: &Diagram) -> bool {
-    !matches!(diagram, Diagram::Grid(_) | Diagram::Graph(_) | Diagram::MeterBars(_))
+    !matches!(diagram, Diagram::Grid(_) | Diagram::Graph(_) | Diagram::MeterBars(_) | Diagram::Brackets(_))
 }
 
 fn wrap_note(ui: &Ui, note: &DiagramItem, width: f32) -> Arc<Galley> {

@@ -12,6 +12,7 @@ mod code_row;
 mod field;
 pub(crate) mod marks;
 mod menu;
+pub(crate) mod pointing;
 pub mod qr;
 mod row;
 mod search_result;

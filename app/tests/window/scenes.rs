@@ -44,7 +44,7 @@ waiting: c3 to read
 then: It has read.
 ";
 
-fn at_step(lesson: LessonHandle, step: usize, is_done: bool) -> State {
+pub(super) fn at_step(lesson: LessonHandle, step: usize, is_done: bool) -> State {
     let (open, playback) = ActiveLesson::open_at_step(lesson, step, is_done).unwrap();
     let mut saved = SavedState::default();
     saved.layout.first = false;

@@ -1,5 +1,6 @@
 //! Parses a lesson file, line by line.
 
+use super::history_step;
 use super::{
     AnswerChoice, Hint, HintKind, Lesson, LessonFileError, LessonStep, MAX_LESSON_FILE_BYTES,
     MAX_PROSE_WORDS_PER_STEP, MAX_RUNS_PER_SEARCH_ACTION, MAX_STEPS_PER_LESSON, PredictionQuestion,
@@ -7,12 +8,15 @@ use super::{
 };
 use crate::command::{CONTINUE_USAGE, StepCommand};
 use crate::condition::Condition;
-use crate::exercise::Spec;
+use crate::exercise::{Kind, Spec};
 use crate::header::{ASSIGNMENT_HEADER_KEYS, ASSIGNMENT_REQUIREMENT_KEYS, LabRunSpec, display_file_name};
 use crate::notes::Note;
 use crate::prose::Paragraph;
-use crate::scene::{FigureLine, Passage, WrittenMark, parse_marked_paragraph, resembles_figure};
+use crate::scene::{
+    FigureLine, Passage, WrittenMark, parse_marked_paragraph, resembles_figure, split_choice_and_target,
+};
 use crate::suggestions::closest_match;
+use crate::task::{TASK_KEYS, check_task_line, resembles_controls};
 use sim::Span;
 use sim::ordered::SortedSet;
 
@@ -110,6 +114,19 @@ pub(crate) fn starts_with_instruction(line: &str) -> bool {
 /// Returns the value of a `scene:` line, or `None` for any other line.
 fn scene_value(line: &str) -> Option<&str> {
     line.trim_start().strip_prefix("scene:").map(str::trim)
+}
+
+/// Returns the key and the value of a `goal:`, `controls:` or `missed:` line. Within a step's text, such a line may be prose.
+fn task_line(line: &str, is_text_over: bool) -> Option<(&str, &str)> {
+    let (key, value) = line.trim_start().split_once(':').filter(|(key, _)| TASK_KEYS.contains(key))?;
+    let is_meant = is_text_over || key == "controls" && run::on_demand::call(|| resembles_controls(value));
+    is_meant.then(|| (key, value.trim()))
+}
+
+/// Returns a line's key and the task's key that it resembles, unless it is another instruction's.
+fn misspelt_task_key(line: &str) -> Option<(&str, &'static str)> {
+    let (word, _) = line.split_once(':').filter(|_| !starts_with_instruction(line))?;
+    Some((word, closest_match(word, TASK_KEYS)?))
 }
 
 /// Whether a line is the heading of a step or a note.
@@ -327,7 +344,7 @@ impl LessonParser<'_> {
         let mut paragraph = String::new();
         while let Some(line) = self.current_line().map(str::to_owned) {
             // Before the instructions, a subheading is part of the text.
-            let is_text_over = last > 0 || step.scene_lines().next().is_some();
+            let is_text_over = last > 0 || step.scene_lines().next().is_some() || step.has_controls();
             if strip_leading_word(&line, "##").is_some() || is_text_over && is_section_heading(&line) {
                 break;
             }
@@ -339,6 +356,17 @@ impl LessonParser<'_> {
                 step.add_scene_line(number, value);
                 self.line_index += 1;
                 continue;
+            }
+            if let Some((key, value)) = task_line(&line, is_text_over) {
+                self.end_paragraph(&mut paragraph, &mut step.prose)?;
+                run::on_demand::call(|| check_task_line(key, value, &step))
+                    .map_err(|reason| self.error(reason))?;
+                step.add_task_line(key, self.line_index + 1, value);
+                self.line_index += 1;
+                continue;
+            }
+            if is_text_over && let Some((word, known)) = misspelt_task_key(&line) {
+                return Err(self.error(format!("unknown instruction “{word}:”; did you mean “{known}:”?")));
             }
             let Some((key, value)) = self.split_instruction_key_value(&line)? else {
                 if is_text_over {
@@ -378,7 +406,18 @@ impl LessonParser<'_> {
                 ),
             });
         }
-        if step.exercise().is_some() {
+        if !step.has_history_task()
+            && step.has_task_lines()
+            && (step.until.is_none() || step.solution.is_empty() || !step.button.is_empty())
+        {
+            let reason = "a step with “goal:”, “controls:” or “missed:” needs “do:” and “until:”, and cannot have “button:”";
+            return Err(LessonFileError { line: step.line, ..self.error(reason) });
+        }
+        if step.has_history_task() {
+            if let Some(reason) = history_step::problem(&step) {
+                return Err(LessonFileError { line: step.line, ..self.error(reason) });
+            }
+        } else if step.has_exercise() {
             let has_control = !step.button.is_empty()
                 || step.hints.iter().any(|hint| !matches!(hint.kind, HintKind::Words(_)));
             if has_control || step.lines != StepInstructionLineNumbers::default() {
@@ -425,7 +464,11 @@ impl LessonParser<'_> {
         }
         // The text of an ordinary step may begin with “Exercise:”.
         let resembles_exercise = closest_match(&word.to_lowercase(), ["exercise"]).is_some();
-        if resembles_exercise && value.parse::<Spec>().is_err() && self.has_task_ahead() {
+        if resembles_exercise
+            && history_step::history_setup(value).is_none()
+            && value.parse::<Spec>().is_err()
+            && self.has_task_ahead()
+        {
             return Ok(None);
         }
         if STEP_INSTRUCTION_KEYS.contains(&word) && (word == "hint" || key == word) {
@@ -520,6 +563,12 @@ impl LessonParser<'_> {
         value: &str,
     ) -> Result<(), LessonFileError> {
         match key {
+            _ if history_step::is_history_instruction(step, key, value) => {
+                run::on_demand::call(|| {
+                    history_step::parse_instruction(step, self.line_index + 1, key, value)
+                })
+                .map_err(|reason| self.error(reason))?;
+            }
             "show" => {
                 let part = |part: &str| match part.split_once('=') {
                     Some(("strip", title)) => {
@@ -543,6 +592,9 @@ impl LessonParser<'_> {
             "play" => {
                 (step.play, step.lines.play) = (Some(self.parse_condition(value)?), self.line_index + 1);
             }
+            "exercise" if Kind::named(value).is_none() => {
+                step.set_node_exercise(value.parse().map_err(|error: String| self.error(error))?);
+            }
             "exercise" => step.set_exercise(value.parse::<Spec>().map_err(|e| self.error(e))?),
             "meanwhile" => step.meanwhile = value.to_owned(),
             "first" => step.first = self.parse_actions(value, true)?,
@@ -558,7 +610,10 @@ impl LessonParser<'_> {
             "predict" => {
                 self.line_index += 1;
                 step.lines.predict = self.line_index;
-                let choices = self.parse_choices()?;
+                let mut choices = self.parse_choices()?;
+                if self.has_scenes {
+                    run::on_demand::call(|| self.take_targets(&mut choices, step))?;
+                }
                 step.predict = Some(PredictionQuestion { question: value.to_owned(), choices });
                 return Ok(());
             }
@@ -706,6 +761,29 @@ impl LessonParser<'_> {
                 "either give every choice an “if” condition, or mark the one correct choice with “*” or “[x]”",
             )),
         }
+    }
+
+    /// Moves the targets of the choices that have one from their text to the step.
+    fn take_targets(
+        &self,
+        choices: &mut [AnswerChoice],
+        step: &mut LessonStep,
+    ) -> Result<(), LessonFileError> {
+        for (index, choice) in choices.iter_mut().enumerate() {
+            let (text, target) = split_choice_and_target(&choice.text)
+                .map_err(|reason| LessonFileError { line: choice.line, ..self.error(reason) })?;
+            if let Some(source) = target {
+                step.add_choice_target(index, source);
+                choice.text = text.to_owned();
+            }
+        }
+
+        if step.choice_targets().count() == 1 {
+            let reason =
+                "only one choice has a target, which singles it out. Give another choice a target too";
+            return Err(LessonFileError { line: step.lines.predict, ..self.error(reason) });
+        }
+        Ok(())
     }
 
     /// Parses the text after `see:` in an answer's feedback, as an expression for the time that its link jumps to. Returns

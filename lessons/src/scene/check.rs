@@ -2,12 +2,13 @@
 
 use run::Playback;
 use run::diagram::MessageDiagram;
-use run::scene::{FigureContent, Scene, Target};
+use run::scene::{Candidates, FigureContent, Scene, Target};
 use sim::ActorId;
 use sim::code::{Language, TokenKind};
 use sim::rules::RuleCard;
 
 use super::FigureLine;
+use super::candidates::places_in;
 use super::mark::TargetSpec;
 use super::resolve::Resolution;
 use super::tracking::{Match, TrackedMark, panel_shows};
@@ -15,6 +16,7 @@ use crate::LessonSession;
 use crate::check::LessonProblem;
 use crate::condition::validation::ConditionValidator;
 use crate::condition::vocabulary::{KnownLabNames, LabNameCategory};
+use crate::file::AnswerChoice;
 use crate::suggestions::unknown_word_message;
 
 pub(crate) struct SceneChecker<'a> {
@@ -45,6 +47,63 @@ impl<'a> SceneChecker<'a> {
         checker.problems
     }
 
+    /// Returns the problems of the candidates of the current step's question, which must be open.
+    pub(crate) fn check_candidates(session: &'a LessonSession, playback: &'a Playback) -> Vec<LessonProblem> {
+        let mut checker = Self { session, playback, problems: Vec::new() };
+        if session.step().choice_targets().next().is_none() {
+            return checker.problems;
+        }
+
+        let scene = session.resolve_with_reply(playback, None).scene();
+        match scene.as_ref().and_then(|scene| Some((scene, scene.candidates.as_ref()?))) {
+            Some((scene, candidates)) => checker.check_places(scene, candidates),
+            None => checker.report(
+                session.step().lines.predict,
+                "the choices have targets, but the step has no figure to point at. Add a “scene:” line",
+            ),
+        }
+        checker.problems
+    }
+
+    fn check_places(&mut self, scene: &Scene, candidates: &Candidates) {
+        let session = self.session;
+        let figure = &scene.figures[candidates.figure].content;
+        let targets = candidates.targets.iter().map(|(_, target)| target);
+        let places = places_in(figure, targets, &scene.marks, self.playback);
+        let choice = |candidate: usize| &session.choices()[candidates.targets[candidate].0];
+
+        for (candidate, own) in places.iter().enumerate() {
+            let AnswerChoice { text, line, .. } = choice(candidate);
+            if own.is_empty() {
+                let reason = format!(
+                    "the target of the choice “{text}” is not in the scene when the question is asked. One figure must show \
+                     the targets of all choices"
+                );
+                self.report(*line, &reason);
+            }
+
+            let overlaps = |other: &Vec<_>| own.iter().any(|place| other.contains(place));
+            if let Some(other) = places[..candidate].iter().position(overlaps) {
+                let other = &choice(other).text;
+                let reason = format!(
+                    "the targets of the choices “{other}” and “{text}” overlap. Make them more specific"
+                );
+                self.report(*line, &reason);
+            }
+        }
+
+        let marks = scene.marks.iter().map(|mark| &mark.target);
+        let marked = places_in(figure, marks, &scene.marks, self.playback).concat();
+        let is_marked = |candidate: &usize| places[*candidate].iter().any(|place| marked.contains(place));
+        if let [only] = Vec::from_iter((0..places.len()).filter(is_marked))[..] {
+            let AnswerChoice { text, line, .. } = choice(only);
+            let reason = format!(
+                "a mark in the step's text singles out the choice “{text}”. Move the mark to a reply"
+            );
+            self.report(*line, &reason);
+        }
+    }
+
     fn report(&mut self, line: usize, reason: &str) {
         let problem =
             LessonProblem { line, reason: format!("step “{}”: {reason}", self.session.step().id) };
@@ -60,7 +119,16 @@ impl<'a> SceneChecker<'a> {
 
         match &line.figure.content {
             FigureContent::Cluster(_) => {}
-            FigureContent::Panel(spec) => reasons.extend(playback.panel(spec).err()),
+            FigureContent::Panel(spec) => {
+                reasons.extend(playback.panel(spec).err());
+                reasons.extend(super::handles::unknown_handles(spec, playback));
+            }
+            FigureContent::Moves(spec) => {
+                reasons.extend(super::board::unknown_names(spec, playback));
+                if !super::board::takes_moves(playback.run()) {
+                    reasons.push("“scene: moves” needs “moves on” in a “first:” line".to_owned());
+                }
+            }
             FigureContent::Code(name) => reasons.extend(self.check_code_name(name).err()),
             FigureContent::Messages(spec) => {
                 let mut known = KnownLabNames::new(playback.run());
@@ -184,6 +252,12 @@ fn shows(scene: &Scene, target: &Target, playback: &Playback) -> bool {
             };
             // The cluster leaves past events to a message diagram, if there is one.
             target.actors.iter().any(is_shown) || shows_past && !has_diagram
+        }
+        FigureContent::Moves(spec) => {
+            // A marked message is on the board for as long as it waits.
+            let mut arrows = target.messages.iter().filter_map(|id| playback.timeline().arrow(*id));
+            target.actors.iter().any(|actor| spec.shows_actor(*actor))
+                || arrows.any(|arrow| spec.shows_actor(arrow.to))
         }
         FigureContent::Code(_) => false,
     })

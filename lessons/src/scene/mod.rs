@@ -1,13 +1,17 @@
 //! A step's `scene:` lines and the marks in its text, and how they become a [`run::scene::Scene`] of the learner's run.
 
+pub(crate) mod board;
+mod candidates;
 mod check;
 mod figure;
+mod handles;
 mod mark;
 mod resolve;
 mod tracking;
 
+pub(crate) use candidates::split_choice_and_target;
 pub(crate) use check::SceneChecker;
-pub(crate) use figure::{FigureLine, resembles_figure};
+pub(crate) use figure::{FigureLine, parse_actors, resembles_figure};
 pub(crate) use mark::parse_marked_paragraph;
 pub(crate) use resolve::{SceneCache, StepPeriods};
 

@@ -3,13 +3,13 @@
 use std::sync::{Mutex, PoisonError};
 
 use run::Playback;
-use run::scene::{Figure, FigureContent, Mark, Scene};
+use run::scene::{Candidates, Figure, FigureContent, Mark, Scene};
 use sim::EventId;
 use sim::names::NameKind;
 
 use super::figure::{FigureLine, Start};
 use super::tracking::TrackedMark;
-use super::{MarkedPhrase, Passage, WrittenMark};
+use super::{MarkedPhrase, Passage, WrittenMark, candidates};
 use crate::{LessonSession, LessonStep, StepPhase};
 
 /// Where a step begins in the run.
@@ -19,12 +19,14 @@ pub(crate) struct StepPeriods {
     pub setup: EventId,
     /// The first event after them.
     pub start: EventId,
+    /// The first event after its question was asked.
+    pub asked: EventId,
 }
 
 impl StepPeriods {
     /// If the run has been rewound to before `setup`, the setup is empty.
     pub(crate) fn new(setup: EventId, start: EventId) -> Self {
-        Self { setup: setup.min(start), start }
+        Self { setup: setup.min(start), start, asked: start }
     }
 }
 
@@ -43,6 +45,7 @@ impl Clone for SceneCache {
 struct Inputs {
     trace_version: u64,
     periods: StepPeriods,
+    is_asked: bool,
     is_done: bool,
     reply: Option<usize>,
 }
@@ -57,6 +60,9 @@ pub(super) struct Resolution {
     pub figures: Vec<FigureLine>,
     /// The marks of the text that is on screen, in the order of their letters.
     pub marks: Vec<TrackedMark>,
+    /// The first event of the figures.
+    since: EventId,
+    candidates: Option<Candidates>,
 }
 
 #[doc(hidden)]
@@ -84,8 +90,8 @@ impl LessonSession {
             let inputs = self.inputs(playback, self.explained_choice(playback));
             let mut resolution = match cache.take() {
                 Some(cached) if cached.inputs == inputs => cached,
-                // What happens after a step is done does not move its marks.
-                Some(cached) if cached.inputs.is_done && inputs.is_done => {
+                // What happens after a step is done does not move its marks, but a drag renumbers the events.
+                Some(cached) if cached.inputs.is_done && inputs.is_done && !self.step().offers_handles() => {
                     Resolution { end: cached.end, ..Resolution::new(self, playback, inputs) }
                 }
                 _ => Resolution::new(self, playback, inputs),
@@ -106,6 +112,7 @@ impl LessonSession {
         Inputs {
             trace_version: playback.trace_version(),
             periods: self.periods_of_step(self.step_index()),
+            is_asked: self.phase() != StepPhase::AutoPlaying,
             is_done: self.phase() == StepPhase::Done,
             reply,
         }
@@ -123,6 +130,10 @@ impl LessonSession {
             let Ok(Some(mut line)) = FigureLine::parse(number, text) else { continue };
             // A letter belongs to one step's text.
             line.shade = line.shade.filter(|_| owner == self.step_index());
+            // Only the step that offers handles is prepared for its past to change.
+            if let FigureContent::Panel(spec) = &mut line.figure.content {
+                spec.handles.retain(|_| owner == self.step_index());
+            }
             fit_to_run(&mut line.figure, self.first_event(&line.start), playback);
             figures.push(line);
         }
@@ -159,7 +170,7 @@ impl Resolution {
         }
 
         let end = playback.shown_event_count().max(inputs.periods.start);
-        Self { inputs, end, searched_to: None, figures, marks }
+        Self { inputs, end, searched_to: None, figures, marks, since, candidates: None }
     }
 
     fn update(&mut self, step: &LessonStep, playback: &Playback) {
@@ -168,7 +179,8 @@ impl Resolution {
             self.end = self.end.max(playback.shown_event_count());
         }
         let end = self.end.min(EventId(playback.trace().events.len() as u64));
-        if self.searched_to.replace(end) == Some(end) {
+        let searched_to = self.searched_to.replace(end);
+        if searched_to == Some(end) {
             return;
         }
 
@@ -176,10 +188,22 @@ impl Resolution {
             mark.targets.iter_mut().for_each(|target| target.search(playback, end));
             mark.resolved = mark.resolve(index, step, &self.figures, playback);
         }
+
+        // The candidates stay what they were when the question was asked.
+        let asked = self.inputs.periods.asked;
+        if self.inputs.is_asked && searched_to < Some(asked) {
+            let marks = self.resolved_marks();
+            self.candidates =
+                candidates::find(step, &self.figures, &marks, playback, self.since, asked.min(end));
+        }
+    }
+
+    fn resolved_marks(&self) -> Vec<Mark> {
+        self.marks.iter().filter_map(|mark| mark.resolved.clone()).collect()
     }
 
     pub(super) fn scene(&self) -> Option<Scene> {
-        let marks: Vec<Mark> = self.marks.iter().filter_map(|mark| mark.resolved.clone()).collect();
+        let marks = self.resolved_marks();
         let shaded = |line: &FigureLine| {
             let mut figure = line.figure.clone();
             if let FigureContent::Messages(spec) = &mut figure.content {
@@ -190,7 +214,13 @@ impl Resolution {
         };
 
         let figures: Vec<Figure> = self.figures.iter().map(shaded).collect();
-        (!figures.is_empty()).then_some(Scene { figures, marks, since: self.inputs.periods.setup })
+        let candidates = self.candidates.clone();
+        (!figures.is_empty()).then_some(Scene {
+            figures,
+            marks,
+            since: self.inputs.periods.setup,
+            candidates,
+        })
     }
 
     fn phrases(&self) -> Vec<MarkedPhrase> {
@@ -226,6 +256,7 @@ fn fit_to_run(figure: &mut Figure, since: EventId, playback: &Playback) {
             spec.facts.iter_mut().chain(in_bars).for_each(|fact| to_id(NameKind::Fact, fact));
         }
         FigureContent::Panel(spec) => spec.since = since,
+        FigureContent::Moves(spec) => super::board::resolve_aliases(spec, playback.lab()),
         FigureContent::Cluster(_) | FigureContent::Code(_) => {}
     }
 }

@@ -53,8 +53,7 @@ impl TrackedMark {
             return;
         }
 
-        let track = |spec| TrackedTarget { spec, search: Search::starting_at(since), found: Vec::new() };
-        let targets = targets.into_iter().map(track).collect();
+        let targets = targets.into_iter().map(|spec| TrackedTarget::new(spec, since)).collect();
         marks.push(Self { phrases: vec![phrase], targets, label, resolved: None });
     }
 
@@ -109,6 +108,10 @@ impl TrackedMark {
 }
 
 impl TrackedTarget {
+    pub(super) fn new(spec: TargetSpec, since: EventId) -> Self {
+        Self { spec, search: Search::starting_at(since), found: Vec::new() }
+    }
+
     /// Searches on, up to but not including the event `end`.
     pub(super) fn search(&mut self, playback: &Playback, end: EventId) {
         let TargetSpec::Events(pick, call) = &self.spec else { return };

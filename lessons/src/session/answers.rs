@@ -75,7 +75,8 @@ impl LessonSession {
     }
 
     /// The index of the first choice that is correct in this run.
-    pub(crate) fn correct_choice(&self, playback: &Playback) -> Option<usize> {
+    #[doc(hidden)]
+    pub fn correct_choice(&self, playback: &Playback) -> Option<usize> {
         match &self.outcome {
             Some(outcome) => outcome.replies.iter().position(|reply| reply.is_correct),
             None => self.choices().iter().position(|choice| self.is_correct(choice, playback)),

@@ -73,7 +73,18 @@ impl LessonSession {
 
     /// Where a step that has been entered begins in the run.
     pub(crate) fn periods_of_step(&self, index: usize) -> StepPeriods {
+        // A drag replays the run from its start, and then only the first event is sure to keep its number.
+        if self.lesson.steps.get(index).is_some_and(crate::LessonStep::offers_handles) {
+            return StepPeriods::default();
+        }
         self.checkpoints.get(index).map(|checkpoint| checkpoint.periods).unwrap_or_default()
+    }
+
+    /// Records where the step's `play:` line has brought the run, which is where its question is asked.
+    pub(super) fn note_end_of_playing(&mut self, playback: &Playback) {
+        if let Some(checkpoint) = self.checkpoints.get_mut(self.step_index) {
+            checkpoint.periods.asked = playback.shown_event_count();
+        }
     }
 
     /// Starts the current step: performs its setup actions (the `first:` line), and then saves the checkpoint to which the step
@@ -100,6 +111,7 @@ impl LessonSession {
     fn forget_progress(&mut self) {
         self.answers[self.step_index] = None;
         self.queue = SolutionQueue::default();
+        self.cancel_controls();
         self.scene_cache = SceneCache::default();
         self.outcome = None;
     }

@@ -10,6 +10,7 @@ mod actions;
 mod answers;
 mod challenge;
 mod checkpoints;
+mod controls;
 mod queue;
 mod solution;
 mod text;
@@ -27,6 +28,7 @@ use crate::prose::RenderedProseSpan;
 use crate::scene::SceneCache;
 use answers::StepOutcome;
 use checkpoints::Checkpoint;
+use controls::PressedControls;
 use queue::SolutionQueue;
 
 /// The learner's phase within a step.
@@ -89,6 +91,7 @@ pub struct LessonSession {
     /// The state of the run at the start of each step that has been entered.
     checkpoints: Vec<Checkpoint>,
     queue: SolutionQueue,
+    pressed: PressedControls,
     /// Whether to skip the `search` actions in a recorded solution, which test a program in many generated runs. A skipped search
     /// counts as passed. See [`LessonSession::skip_solution_program_tests`].
     skips_solution_program_tests: bool,
@@ -138,6 +141,7 @@ impl LessonSession {
             lesson,
             checkpoints: Vec::new(),
             queue: SolutionQueue::default(),
+            pressed: PressedControls::default(),
             skips_solution_program_tests: false,
             scene_cache: SceneCache::default(),
             outcome: None,
@@ -187,6 +191,7 @@ impl LessonSession {
                     return None;
                 }
                 self.phase = self.phase_after_playing();
+                self.note_end_of_playing(playback);
                 Some(StepPhaseChange::AwaitingLearner)
             }
             StepPhase::AwaitingLearnerAction => {
@@ -216,6 +221,10 @@ impl LessonSession {
         playback: &mut Playback,
         until: Time,
     ) -> Option<StepPhaseChange> {
+        if self.is_control_in_progress() && !self.is_solution_playback_in_progress() {
+            return run::on_demand::call(|| self.play_controls(playback, until));
+        }
+
         self.perform_due_step_actions(playback);
         if let Some(signal) = self.update_phase(playback) {
             return Some(signal);
@@ -241,7 +250,7 @@ impl LessonSession {
     /// Completes the current step if it is an exercise. The caller marks the answers.
     #[doc(hidden)]
     pub fn complete_exercise(&mut self) {
-        if self.step().exercise().is_some() {
+        if self.step().has_exercise() || self.step().has_history_task() {
             self.phase = StepPhase::Done;
         }
     }

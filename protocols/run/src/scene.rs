@@ -2,9 +2,13 @@
 //!
 //! A scene says what matters and never where it goes, so the same scene works on a desk, on a phone and in an exported picture.
 
+use sim::command::{ActorSelector, Command};
+use std::sync::Arc;
+
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::time::RunPosition;
-use sim::whiteboard::{DiagramItem, Panel};
+use sim::view::InspectorField;
+use sim::whiteboard::{DiagramItem, Handle, Panel};
 
 use crate::diagram::DiagramSpec;
 
@@ -16,6 +20,17 @@ pub struct Scene {
     pub marks: Vec<Mark>,
     /// The first event that belongs to the step. An earlier violation raises no alarm.
     pub since: EventId,
+    /// Present from the moment when a question that is answered by pointing is asked.
+    pub candidates: Option<Candidates>,
+}
+
+/// The things in a figure that stand for the choices of a question.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Candidates {
+    /// The index of the figure. Only one shows them, because a candidate that appeared more often than another would stand out.
+    pub figure: usize,
+    /// Each with the index of its choice. A choice such as “None of them” has no target.
+    pub targets: Arc<[(usize, Target)]>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -36,6 +51,8 @@ pub enum FigureContent {
     Panel(PanelSpec),
     /// The function of the nodes' program, or the rule on the lab's card, that has this name.
     Code(String),
+    /// The board on which the learner is the network.
+    Moves(BoardSpec),
 }
 
 /// One of the lab's panels, and what it is to be about.
@@ -48,6 +65,82 @@ pub struct PanelSpec {
     pub actors: Vec<ActorId>,
     /// The first event that a time axis must cover.
     pub since: EventId,
+    /// The names of the handles that the learner may drag.
+    pub handles: Vec<String>,
+}
+
+impl PanelSpec {
+    pub fn offers(&self, handle: &Handle) -> bool {
+        self.handles.iter().any(|name| handle.is_named_by(name))
+    }
+}
+
+/// What the board of moves shows and offers. An empty list is no limit.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct BoardSpec {
+    pub actors: Vec<ActorId>,
+    /// The fields on the cards, each as `name` or `label:name`.
+    pub fields: Vec<String>,
+    /// Some of [`Self::OFFERS`].
+    pub offers: Vec<String>,
+    /// The IDs of the timers that can be fired.
+    pub timers: Vec<String>,
+    /// The IDs of the kinds of message in the inboxes.
+    pub only: Vec<String>,
+    pub except: Vec<String>,
+    /// The requests to offer in place of those that are made from the lab's examples.
+    pub requests: Vec<Command>,
+}
+
+impl BoardSpec {
+    /// The kinds of move. A board that offers `crash` also offers `restart`.
+    pub const OFFERS: [&str; 7] = ["deliver", "drop", "duplicate", "fire", "crash", "restart", "request"];
+    /// Stands for an actor's one-line summary among the fields.
+    pub const SUMMARY: &str = "summary";
+
+    pub fn shows_actor(&self, actor: ActorId) -> bool {
+        self.actors.is_empty() || self.actors.contains(&actor)
+    }
+
+    pub fn shows_message(&self, kind: &str) -> bool {
+        admits(&self.only, kind) && !self.except.iter().any(|hidden| hidden == kind)
+    }
+
+    /// Whether the board offers this one of [`Self::OFFERS`].
+    pub fn offers(&self, kind: &str) -> bool {
+        admits(&self.offers, kind) || kind == "restart" && self.offers("crash")
+    }
+
+    /// Whether the board offers `command` whenever the run allows it. The command's aliases must be resolved.
+    pub fn allows(&self, command: &Command) -> bool {
+        let shows = |who: &ActorSelector| who.actor().is_none_or(|actor| self.shows_actor(actor));
+        let is_shown = match command {
+            Command::Deliver(which) | Command::Drop(which) | Command::Duplicate(which) => {
+                which.to.iter().all(shows) && which.kind.iter().all(|kind| self.shows_message(kind))
+            }
+            Command::Fire { who, timer } => shows(who) && admits(&self.timers, timer),
+            Command::Crash { who, .. } | Command::Restart(who) => shows(who),
+            _ => false,
+        };
+        is_shown && self.offers(command.keyword())
+    }
+
+    /// The name of each field, after the label that the author gave it, if any.
+    pub fn labelled_fields(&self) -> impl Iterator<Item = (Option<&str>, &str)> {
+        self.fields.iter().map(|field| match field.split_once(':') {
+            Some((label, name)) => (Some(label), name),
+            None => (None, field.as_str()),
+        })
+    }
+
+    /// Whether `name` is the field's ID, or its label with underscores for spaces.
+    pub fn is_name_of(name: &str, field: &InspectorField) -> bool {
+        field.id == name || field.name.split(' ').eq(name.split('_'))
+    }
+}
+
+fn admits(list: &[String], word: &str) -> bool {
+    list.is_empty() || list.iter().any(|listed| listed == word)
 }
 
 /// A phrase of the text, and the things in the figures that it is about.

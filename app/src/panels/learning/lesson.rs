@@ -17,7 +17,8 @@ use super::keyboard_focus::{
     focus_on_first_tab_press, hold_focus_while_waiting, request_focus_after_keyboard_press,
 };
 use super::prose::{self, Link, ProseStyle};
-use super::{exercise, notes, recap, shopping_lists};
+use super::task::Goal;
+use super::{exercise, node_exercise, notes, pointing, recap, shopping_lists};
 use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command;
 use crate::downloads;
@@ -46,6 +47,9 @@ pub fn show_lesson_panel(
     if let Some(reading) = &active_lesson.reading {
         return notes::show_page(ui, state, reading, &state.queued_actions);
     }
+    if let Some(harm) = active_lesson.shown_harm() {
+        return node_exercise::show_harm(ui, harm, &state.queued_actions);
+    }
     let whole = ui.available_height();
     let is_compact = whole < COMPACT_PANEL_HEIGHT_THRESHOLD;
     let mut renderer = LessonStepRenderer::new(ui, state, active_lesson, is_compact);
@@ -72,6 +76,9 @@ pub fn show_lesson_in_bottom_sheet(
     if let Some(reading) = &active_lesson.reading {
         return notes::show_page(ui, state, reading, &state.queued_actions);
     }
+    if let Some(harm) = active_lesson.shown_harm() {
+        return node_exercise::show_harm(ui, harm, &state.queued_actions);
+    }
     let height = ui.available_height();
     let mut renderer = LessonStepRenderer::new(ui, state, active_lesson, true);
     renderer.show(ui, height, false, actions);
@@ -85,6 +92,9 @@ pub fn needed_bottom_sheet_height(ui: &Ui, active_lesson: &ActiveLesson) -> Opti
     if let Some(reading) = &active_lesson.reading {
         // A note takes all the height that it can get, unless there is a run to look at.
         return reading.shown_block.is_none().then_some(f32::MAX);
+    }
+    if active_lesson.shown_harm().is_some() {
+        return None;
     }
     let phases = 0..=phase_ordinal(active_lesson.phase());
     ui.data(|data| {
@@ -145,6 +155,8 @@ struct LessonStepRenderer<'a> {
     style: ProseStyle,
     marked_phrases: Vec<MarkedPhrase>,
     announcement: Announcement,
+    /// The goal of a step that the learner solves by hand.
+    goal: Option<Goal>,
     /// Whether the step or its phase changed in this frame.
     is_new_page: bool,
 }
@@ -158,6 +170,7 @@ impl<'a> LessonStepRenderer<'a> {
             style: ProseStyle::reading(ui, is_compact),
             marked_phrases: active_lesson.session().marked_phrases(&state.playback),
             announcement: Announcement::default(),
+            goal: Goal::of(ui, state, active_lesson),
             is_new_page: false,
         }
     }
@@ -268,7 +281,12 @@ impl<'a> LessonStepRenderer<'a> {
         let shows_intro = match phase {
             // While the run plays towards an outcome, hide the text that describes that outcome.
             StepPhase::AutoPlaying => active_lesson.session().current_step_status_message().is_none(),
-            StepPhase::AwaitingPrediction | StepPhase::AwaitingLearnerAction => true,
+            StepPhase::AwaitingPrediction => true,
+            // On a phone, the figure needs the room once the learner is at work, and the goal sums up the text.
+            StepPhase::AwaitingLearnerAction => {
+                let is_at_work = self.goal.as_ref().is_some_and(|goal| goal.has_begun);
+                !(is_compact && is_at_work && active_lesson.current_step().goal().is_some())
+            }
             // The compact and plain layouts hide instructions that have been carried out, unless the figure has their letters.
             StepPhase::Done => has_marks || !is_compact && !state.is_beginner_mode(),
         };
@@ -292,8 +310,8 @@ impl<'a> LessonStepRenderer<'a> {
                 self.show_passage(ui, Passage::Intro(index), spans, style, actions);
             }
         }
-        if let Some(attempt) = active_lesson.attempt.as_ref().filter(|_| includes_exercise) {
-            exercise::show_attempt(ui, attempt, &self.state.queued_actions);
+        if let Some(shown) = state.shown_exercise().filter(|_| includes_exercise) {
+            exercise::show(ui, shown, &self.state.queued_actions);
         }
 
         // A finished step opens at its outcome, which begins with the question that it answers.
@@ -374,12 +392,14 @@ impl<'a> LessonStepRenderer<'a> {
         let mut order =
             lessons::guessability::choice_display_order(active_lesson.lesson(), active_lesson.current_step());
         order.push(prediction.choices.len());
+        let in_figure = pointing::show_instruction(ui, self.state, active_lesson, style);
+        order.retain(|choice| !in_figure.contains(choice));
         for (position, at) in order.into_iter().enumerate() {
             let text = prediction.choices.get(at).map_or("I am not sure", |choice| &choice.text);
             let is_selected = active_lesson.selected_answer_index() == Some(at);
             let row = widgets::sized_radio_row(ui, is_selected, text, TextSize::Subtitle);
             ui.add_space(if is_compact { 0.0 } else { spacing::TIGHT_GAP });
-            if position == 0 && active_lesson.selected_answer_index().is_none() {
+            if position == 0 && in_figure.is_empty() && active_lesson.selected_answer_index().is_none() {
                 focus_on_first_tab_press(ui, &row);
                 self.note_focus(&row);
             }
@@ -411,6 +431,12 @@ impl<'a> LessonStepRenderer<'a> {
             .is_some_and(|it| matches!(it.status, Status::Wrong(_) | Status::Revealed))
         {
             recap::show_revisit_step_link(ui, active_lesson, actions);
+        }
+        if let Some(goal) = &self.goal {
+            if !self.is_compact {
+                show_divider(ui);
+            }
+            goal.show_open(ui, self.state, self.style, &mut self.announcement);
         }
         let has_button = !active_lesson.current_step().button.is_empty();
         self.show_saved_program_links(ui, actions);
@@ -457,6 +483,8 @@ impl<'a> LessonStepRenderer<'a> {
             active_lesson.session().base_run_for_testing_program(self.state.playback.run()).is_some();
         if !has_button
             && !is_challenge
+            && !active_lesson.current_step().has_controls()
+            && !self.state.playback.is_taking_moves()
             && has_begun
             && !self.state.pace.is_playing()
             && !self.state.is_playback_at_end()
@@ -467,7 +495,8 @@ impl<'a> LessonStepRenderer<'a> {
             ));
         }
         let tip = "Rewind to the start of this step. Your attempt is kept as a branch.";
-        if !self.state.is_beginner_mode()
+        if self.goal.is_none()
+            && !self.state.is_beginner_mode()
             && !active_lesson.session().is_solution_playback_in_progress()
             && has_begun
             && widgets::text_link(ui, "Restart this step").on_hover_text(tip).clicked()
@@ -535,7 +564,10 @@ impl<'a> LessonStepRenderer<'a> {
             self.announcement.add(Part::Skipped, text);
         }
 
-        let step = active_lesson.current_step();
+        if let Some(goal) = self.goal.as_ref().filter(|_| !active_lesson.is_step_skipped) {
+            goal.show_success(ui, self.style, &mut self.announcement);
+        }
+
         let survived = state.playback.violation_free_search_run_count();
         if let Some(feedback) = active_lesson.answer_feedback(&state.playback) {
             self.show_feedback(ui, &feedback, actions);
@@ -543,9 +575,6 @@ impl<'a> LessonStepRenderer<'a> {
             let passed = format!("Your program passed {}", format_count_with_noun(survived, "trial"));
             widgets::verdict_heading(ui, theme::Verdict::Holds, &passed);
             self.announcement.add(Part::Outcome, passed);
-        } else if step.button.is_empty() && !step.solution.is_empty() && !active_lesson.is_step_skipped {
-            self.show_outcome_heading(ui, Some(true), "Goal reached");
-            self.announcement.add(Part::Outcome, "Goal reached");
         }
         for spans in active_lesson.session().render_closing_text(&state.playback) {
             self.show_passage(ui, Passage::Closing, &spans, self.style, actions);
@@ -649,6 +678,9 @@ impl<'a> LessonStepRenderer<'a> {
                     actions.push(UiAction::Window(Command::PlayOrPause));
                 }
                 return;
+            }
+            if let Some(goal) = self.goal.as_ref().filter(|_| !is_under_way) {
+                return goal.show_restart_button(ui, actions);
             }
             let test = state.search.latest_search().filter(|search| search.is_running() && search.is_test());
             let words = match (active_lesson.phase(), session.current_step_status_message()) {
@@ -863,3 +895,4 @@ fn show_glossary_terms(ui: &mut Ui, playback: &Playback, active_lesson: &ActiveL
 }
 
 crate::deprecated::aliases!(panels::lesson);
+use lessons::task::Shim; // SHIM

@@ -7,11 +7,13 @@ use lessons::StepPhase;
 use run::Playback;
 use run::diagram::MessageDiagram;
 use run::scene::{Figure, FigureContent, Mark, Scene, panel_shows};
+use sim::view::InFlightMessageView;
 
 use super::cluster_figure::ClusterFigure;
 use super::header::{self, is_roomy};
 use crate::action::UiAction;
 use crate::diagram::DiagramView;
+use crate::panels::learning::pointing;
 use crate::panels::workbench::code_figure;
 use crate::shell::stage::paint_divider;
 use crate::shell::{App, with_clipped_ui};
@@ -133,7 +135,8 @@ impl SceneViews {
         let cluster =
             scene.figures.iter().position(|figure| matches!(figure.content, FigureContent::Cluster(_)));
 
-        let index = chosen.map(|(_, index)| index).or(cluster.filter(|_| must_act));
+        let asked = scene.candidates.as_ref().filter(|_| !must_act).map(|candidates| candidates.figure);
+        let index = chosen.map(|(_, index)| index).or(asked).or(cluster.filter(|_| must_act));
         index.filter(|index| *index < scene.figures.len().min(2)).unwrap_or(0)
     }
 
@@ -157,6 +160,7 @@ impl SceneViews {
             FigureContent::Cluster(_) => "The cluster".to_owned(),
             FigureContent::Messages(spec) => DiagramView::default_title(&state.playback, spec),
             FigureContent::Panel(_) => self.panels[index].title().to_owned(),
+            FigureContent::Moves(_) => "You are the network".to_owned(),
             FigureContent::Code(name) => code_figure::default_title(state, name),
         })
     }
@@ -170,6 +174,10 @@ fn shows_mark(playback: &Playback, scene: &Scene, figure: &Figure, mark: &Mark) 
         FigureContent::Messages(spec) => MessageDiagram::of(playback, spec, &scene.marks).shows(&mark.target),
         FigureContent::Panel(spec) => {
             playback.panel(spec).is_ok_and(|panel| panel_shows(&panel, &mark.target))
+        }
+        FigureContent::Moves(spec) => {
+            let is_waiting = |flight: &InFlightMessageView| mark.target.messages.contains(&flight.id);
+            mark.target.actors.iter().any(|actor| spec.shows_actor(*actor)) || playback.view().flights.iter().any(is_waiting)
         }
         FigureContent::Code(_) => false,
     }
@@ -185,6 +193,15 @@ struct HeaderExtras {
 impl App {
     /// Shows the scene's figures, each under its title, in `stage`.
     pub(in crate::shell) fn scene_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<UiAction>) {
+        let Some(candidates) = self.state.scene().and_then(|scene| scene.candidates.clone()) else {
+            return self.figures_ui(ui, stage, actions);
+        };
+        let ctx = ui.ctx().clone();
+        let spots = widgets::pointing::collect(&ctx, candidates, || self.figures_ui(ui, stage, actions));
+        pointing::show_candidates(ui, &self.state, spots, actions);
+    }
+
+    fn figures_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<UiAction>) {
         let Some(scene) = self.state.scene().filter(|scene| !scene.figures.is_empty()) else { return };
         let views = &mut self.panel_states.scene;
         views.rect = Some(stage);
@@ -238,6 +255,7 @@ impl App {
         let Self { state, panel_states, .. } = self;
         let Some(scene) = state.scene() else { return };
         let figure = &scene.figures[index];
+        widgets::pointing::begin_figure(ui.ctx(), index);
         let views = &mut panel_states.scene;
         let stage = views.rect.unwrap_or(rect);
         let inside = rect.shrink2(vec2(side_margin(stage), 0.0));
@@ -275,8 +293,12 @@ impl App {
             }
             FigureContent::Panel(spec) => {
                 actions.extend(views.panels[index].show(ui, body, playback, spec, &scene.marks, selection));
+                if let Some(drag) = views.panels[index].take_drag() {
+                    state.queued_actions.push(drag);
+                }
             }
             FigureContent::Code(name) => code_figure::show(ui, state, name),
+            FigureContent::Moves(_) => {}
         });
 
         // A panel knows its title only once it has been shown.

@@ -62,7 +62,7 @@ impl Narrator<'_> {
             DiagramSpec { actors, messages, since, is_limited_to_marks: true, ..DiagramSpec::default() };
         let title = Some(self.failure.harm.name.clone());
         let figure = Figure { title, caption: None, content: FigureContent::Messages(spec) };
-        Some(Scene { figures: vec![figure], marks, since: EventId(0) })
+        Some(Scene { figures: vec![figure], marks, since: EventId(0), candidates: None })
     }
 
     /// Whether a message is lost, leads from one step to another, or gives a client the evidence of the harm.
