@@ -81,6 +81,7 @@ pub(super) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Res
     }
     run.resolve_command_aliases();
     run.sort_commands();
+    ::run::moves::place_moves(&mut run);
     Ok(run)
 }
 
@@ -125,6 +126,7 @@ impl CommandScriptContents {
                 .run;
             return CommandScriptContents::try_from_run(path, run, lab);
         }
+        let mut earlier = Vec::new();
         let commands = lines.map(|(number, line): (u32, _)| {
             let location = format!("{}, line {number}", path.display());
             // As in a run file: `at 1s heal`, `off at 1s heal`.
@@ -136,13 +138,14 @@ impl CommandScriptContents {
                 ("at", words) => words,
                 _ => rest,
             };
-            match ::run::text_format::parse_timed_command(words) {
+            match ::run::moves::parse_script_command(words, &earlier) {
                 Ok(timed) if timed.at.at > ::run::run::MAX_RUN_LENGTH => Err(CliError::Other(format!(
                     "{location}: {}",
                     ::run::text_format::ParseRunErrorKind::AfterEnd(timed.at)
                 ))),
                 Ok(mut timed) => {
                     timed.disabled = off;
+                    earlier.push(timed.clone());
                     Ok((location, timed))
                 }
                 Err(error) => Err(CliError::Other(format!("{location}: {error}"))),

@@ -110,7 +110,9 @@ pub fn message(input: TokenStream) -> TokenStream {
 /// field, if it has one, in the low bits. With `#[kind_below(4)]` on the enum, the index takes the low 4 bits instead.
 ///
 /// `#[shown]` on a variant draws the remaining time as an arc around the node. `#[named("id")]` replaces its kebab-case name.
-#[proc_macro_derive(Timer, attributes(named, shown, kind_below))]
+///
+/// `#[load]` marks a timer that generates background load. A timer named `think` needs no mark.
+#[proc_macro_derive(Timer, attributes(named, shown, load, kind_below))]
 pub fn timer(input: TokenStream) -> TokenStream {
     expand_derive(input, timers::derive_timer)
 }

@@ -52,6 +52,8 @@ pub fn derive_timer(input: &DeriveInput) -> syn::Result<TokenStream> {
     let first: TokenStream = first.into_iter().skip(3).collect();
     let names: Vec<_> = variants.iter().map(|variant| variant_id_tokens(variant)).collect();
     let shown = if shown.is_empty() { quote!(false) } else { quote!(::core::matches!(self, #(#shown)|*)) };
+    let load = variants.iter().filter(|variant| find_attribute(&variant.attrs, "load").is_some());
+    let load = load.map(|variant| &variant.ident);
     Ok(quote! {
         impl #this {
             /// The timers' names, as used by the `fire` command.
@@ -78,6 +80,14 @@ pub fn derive_timer(input: &DeriveInput) -> syn::Result<TokenStream> {
 
             fn shown(self) -> bool {
                 #shown
+            }
+
+            fn is_load(self) -> bool {
+                ::sim::protocol::Timer::name(self) == "think" #(|| ::core::matches!(self, Self::#load { .. }))*
+            }
+
+            fn all_names() -> &'static [&'static str] {
+                Self::NAMES
             }
         }
     })

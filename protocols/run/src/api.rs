@@ -125,7 +125,11 @@ impl RunRequest {
         }
         let before = run.commands.len();
         for at in &self.at {
-            let timed = with_error_context("at", at, text_format::parse_timed_command(at))?;
+            let timed = with_error_context(
+                "at",
+                at,
+                crate::moves::parse_script_command(at, &run.commands[before..]),
+            )?;
             if timed.at.at > MAX_RUN_LENGTH {
                 with_error_context("at", at, Err(ParseRunErrorKind::AfterEnd(timed.at)))?;
             }
@@ -139,6 +143,7 @@ impl RunRequest {
         }
         run.resolve_command_aliases();
         run.sort_commands();
+        crate::moves::place_moves(&mut run);
         if !run.has_room_for_command(0) {
             with_error_context("at", "", Err(ParseRunErrorKind::TextTooLong))?;
         }

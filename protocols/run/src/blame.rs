@@ -3,9 +3,10 @@
 
 use crate::offered_guarantees::{self, GuaranteeToCheck};
 use crate::run::Run;
-use sim::command::{ActorSelector, ClockChange, Command, DiskFaultOrRepair};
+use sim::command::{ActorSelector, ClockChange, Command, DiskFaultOrRepair, MessageSelector};
 use sim::ids::EventId;
 use sim::lab::{FaultClass, GuaranteeClaim, Invariant, Lab};
+use sim::moves::{self, Lateness};
 use sim::time::Span;
 use sim::timeline_data::ExecutedCommand;
 use sim::trace::{EventKind, Trace};
@@ -198,14 +199,54 @@ pub(crate) fn guarantee_applies_only_after_healing(lab: &dyn Lab, guarantee: &st
 }
 
 /// Returns the commands in the first `event_count` events, leaving out no-ops such as restarting a running node. Each parsed
-/// command is paired with its record in the trace.
+/// command is paired with its record in the trace. A move that only chooses the order of events is left out too, and a late
+/// move brings its [equivalent fault](equivalent_fault).
 pub(crate) fn commands_that_took_effect(
     trace: &Trace,
     event_count: EventId,
 ) -> Vec<(Command, &ExecutedCommand)> {
     let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count && !mark.nothing_to_do);
     let marks = marks.filter(|mark| &*mark.word != "drop" || !is_part_of_crash(trace, mark));
-    sim::sites::expand_sites_in_recorded_commands(&trace.story.sites, marks)
+    let mut commands = Vec::new();
+    for (command, mark) in sim::sites::expand_sites_in_recorded_commands(&trace.story.sites, marks) {
+        let as_move = moves::record(trace, mark.event);
+        if as_move.is_none() || !moves::only_chooses_order(&command) {
+            commands.push((command, mark));
+        }
+        commands.extend(as_move.and_then(|record| Some((equivalent_fault(record.lateness?), mark))));
+    }
+    commands
+}
+
+/// The fault that would make the same thing late outside move mode.
+pub(crate) fn equivalent_fault(lateness: Lateness) -> Command {
+    match lateness {
+        Lateness::Message { from, to } => {
+            let [from, to] = [from, to].map(|actor| Some(ActorSelector::Actor(actor)));
+            Command::Delay { which: MessageSelector { from, to, kind: None, number: 1 }, by: Span::ZERO }
+        }
+        Lateness::Actor(actor) => Command::Pause { who: ActorSelector::Actor(actor), span: None },
+    }
+}
+
+/// Describes `fault`, which [`commands_that_took_effect`] has paired with `mark`.
+fn describe_fault(run: &Run, fault: &Command, mark: &ExecutedCommand) -> String {
+    let is_equivalent = fault.keyword() != &*mark.word;
+    match fault {
+        Command::Delay { which: MessageSelector { from: Some(from), to: Some(to), .. }, .. }
+            if is_equivalent =>
+        {
+            format!(
+                "the moves keep a message from {from} to {to} waiting, but the protocol assumes timely messages"
+            )
+        }
+        Command::Pause { who, .. } if is_equivalent => {
+            format!(
+                "the moves keep {who} waiting past a deadline, but the protocol assumes that nodes act on time"
+            )
+        }
+        _ => mark.describe(run.lab().names()),
+    }
 }
 
 /// Whether the `drop` command `mark` stands for a send that a crash prevented. That is so if the message was sent at the instant
@@ -236,14 +277,14 @@ pub(crate) fn find_command_outside_fault_model(
     checked_guarantees: &[GuaranteeToCheck],
     commands: &[(Command, &ExecutedCommand)],
 ) -> Option<ViolationCause> {
-    let mark = first_command_outside(run, &claim.stands, guarantee, checked_guarantees, commands)?;
+    let (fault, mark) = first_command_outside(run, &claim.stands, guarantee, checked_guarantees, commands)?;
     let outside_lab = first_command_outside_lab_model(run, claim, guarantee, checked_guarantees, commands);
     let model =
         if outside_lab.is_some_and(|other| other.event == mark.event) { "the" } else { "this guarantee's" };
     Some(ViolationCause::Outside {
         command: mark.text.clone(),
         event: mark.event,
-        sentence: format!("outside {model} fault model: {}", mark.describe(run.lab().names())),
+        sentence: format!("outside {model} fault model: {}", describe_fault(run, fault, mark)),
     })
 }
 
@@ -268,7 +309,7 @@ pub(crate) fn first_command_outside_lab_model<'a>(
     }
 
     tolerated.extend(claim.stands.iter().cloned());
-    first_command_outside(run, &tolerated, guarantee, checked_guarantees, commands)
+    first_command_outside(run, &tolerated, guarantee, checked_guarantees, commands).map(|(_, mark)| *mark)
 }
 
 /// Finds the first of `commands` that is outside the fault model `tolerated` of `guarantee`.
@@ -277,13 +318,13 @@ pub(crate) fn first_command_outside_lab_model<'a>(
 ///
 /// A lab-specific command such as `leave n1` is outside the fault model if another of the lab's claims tolerates it and
 /// this one does not.
-fn first_command_outside<'a>(
+fn first_command_outside<'a, 'b>(
     run: &Run,
     tolerated: &[FaultClass],
     guarantee: &str,
     checked_guarantees: &[GuaranteeToCheck],
-    commands: &[(Command, &'a ExecutedCommand)],
-) -> Option<&'a ExecutedCommand> {
+    commands: &'b [(Command, &'a ExecutedCommand)],
+) -> Option<&'b (Command, &'a ExecutedCommand)> {
     let lab = run.lab();
     let claimed = checked_guarantees.iter().filter(|term| term.not_guaranteed_reason.is_none());
     let elsewhere =
@@ -343,14 +384,14 @@ pub(crate) fn injected_bugs_enabled_up_to(
     on
 }
 
-fn first_untolerated_command<'a>(
-    commands: &[(Command, &'a ExecutedCommand)],
+fn first_untolerated_command<'a, 'b>(
+    commands: &'b [(Command, &'a ExecutedCommand)],
     tolerated: &[FaultClass],
     excluded_verbs: &[&str],
     is_never_tolerated: impl Fn(&Command) -> bool,
-) -> Option<&'a ExecutedCommand> {
+) -> Option<&'b (Command, &'a ExecutedCommand)> {
     let mut byzantine: Vec<&ActorSelector> = Vec::new();
-    for (command, mark) in commands {
+    for entry @ (command, _) in commands {
         if let Command::Lie { who, .. } = command
             && !byzantine.contains(&who)
         {
@@ -361,7 +402,7 @@ fn first_untolerated_command<'a>(
             || is_never_tolerated(command)
             || !is_command_tolerated(command, tolerated, byzantine.len())
         {
-            return Some(mark);
+            return Some(entry);
         }
     }
     None
@@ -369,7 +410,11 @@ fn first_untolerated_command<'a>(
 
 /// Whether `command` stays within a fault model that allows the fault classes in `tolerated`. `byzantine_count` is the number of
 /// Byzantine nodes so far, which is compared with the model's limit.
-fn is_command_tolerated(command: &Command, tolerated: &[FaultClass], byzantine_count: usize) -> bool {
+pub(crate) fn is_command_tolerated(
+    command: &Command,
+    tolerated: &[FaultClass],
+    byzantine_count: usize,
+) -> bool {
     let has = |class: FaultClass| tolerated.contains(&class);
     let lies = |count: usize| {
         tolerated

@@ -31,6 +31,7 @@
 //! | [`compare`] | finds the first difference between two runs |
 //! | [`pasted_link`] | finds the link in text pasted from an email or a chat |
 //! | [`ineffective_commands`] | commands that had no effect |
+//! | `moves` | move mode: the moves on offer, and their previews |
 //! | `diagram` | the message diagram of a part of a run |
 //! | [`export`] | exports a run as a diagram or for other tools |
 //! | [`guarantees`] | the standard name, definition and violation of each guarantee |
@@ -67,6 +68,8 @@ mod loss_cause;
 mod lost_writes;
 mod measures;
 mod missing_claims;
+#[doc(hidden)]
+pub mod moves;
 mod offered_guarantees;
 #[doc(hidden)]
 pub mod on_demand;

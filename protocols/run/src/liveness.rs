@@ -33,12 +33,18 @@ pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool
     let upto = marks.partition_point(|mark| mark.event < event_count);
     let breaks = |mark: &&ExecutedCommand| {
         &*mark.word != "set"
-            && matches!(command_health_effect(mark, false, 0), CommandEffectOnClusterHealth::InjectsFault)
+            && matches!(
+                command_health_effect(trace, mark, false, 0),
+                CommandEffectOnClusterHealth::InjectsFault
+            )
     };
     let Some(broken) = marks[..upto].iter().rev().find(breaks).map(|mark| mark.event) else { return true };
     let heals = |mark: &&ExecutedCommand| {
         mark.event > broken
-            && matches!(command_health_effect(mark, false, 0), CommandEffectOnClusterHealth::HealsNodes(_))
+            && matches!(
+                command_health_effect(trace, mark, false, 0),
+                CommandEffectOnClusterHealth::HealsNodes(_)
+            )
     };
     let whole = trace.story.whole.iter().any(|(event, _)| *event >= broken && *event < event_count);
     whole || marks[..upto].iter().rev().any(|mark| heals(&mark))
@@ -79,7 +85,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
             }
             continue;
         }
-        match command_health_effect(mark, claim.partial_heal, nodes) {
+        match command_health_effect(trace, mark, claim.partial_heal, nodes) {
             CommandEffectOnClusterHealth::HealsNodes(who) => {
                 since.get_or_insert(mark.at.max(over));
                 lying.clear();
@@ -140,14 +146,20 @@ enum CommandEffectOnClusterHealth {
 }
 
 fn command_health_effect(
+    trace: &Trace,
     executed: &ExecutedCommand,
     allows_partial_heal: bool,
     node_count: usize,
 ) -> CommandEffectOnClusterHealth {
+    let as_move = sim::moves::record(trace, executed.event);
+    if as_move.is_some_and(|record| record.lateness.is_some()) {
+        return CommandEffectOnClusterHealth::InjectsFault;
+    }
     if executed.nothing_to_do && &*executed.word != "heal" {
         return CommandEffectOnClusterHealth::NeitherHarmsNorHeals;
     }
     match executed.command() {
+        Some(Command::Fire { .. }) if as_move.is_some() => CommandEffectOnClusterHealth::NeitherHarmsNorHeals,
         Some(Command::Heal(who)) if who.is_empty() || (allows_partial_heal && who.len() * 2 > node_count) => {
             CommandEffectOnClusterHealth::HealsNodes(who)
         }

@@ -83,9 +83,20 @@ impl Run {
             parameters: self.parameters.clone(),
             seed: self.seed,
             chaos: self.chaos,
-            end: self.end,
+            end: self.end_without_moves(),
             commands: enabled_commands(&self.commands).into(),
         }
+    }
+
+    /// When the run would end if its moves took no time. Random faults are planned for this length.
+    pub(crate) fn end_without_moves(&self) -> Time {
+        Time(self.end.0.saturating_sub(sim::moves::time_in_mode(&self.commands).0).max(1))
+    }
+
+    /// Replaces the commands, and moves the end by the time that the moves gain or lose. Moves thus never use up the run.
+    pub(crate) fn set_commands_keeping_length(&mut self, commands: Vec<TimedCommand>) {
+        let end = self.end_without_moves() + sim::moves::time_in_mode(&commands);
+        (self.commands, self.end) = (commands, end.min(MAX_RUN_LENGTH));
     }
 
     /// Replaces the user-facing names (aliases) in the run's commands with their stable IDs, such as `planned-restart` with

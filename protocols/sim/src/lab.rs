@@ -41,6 +41,7 @@ pub struct RunSetup {
     /// How often to inject random faults.
     pub chaos: ChaosLevel,
     /// The virtual time at which the run ends. Randomly injected faults are repaired 80 % of the way through the run.
+    /// The time spent between `moves on` and `moves off` does not count.
     pub end: Time,
     /// The commands to apply, sorted by their position in the run.
     pub commands: Arc<[TimedCommand]>,
@@ -257,6 +258,21 @@ pub trait Running: Send {
     #[doc(hidden)]
     fn refuses(&self, _command: &Command) -> bool {
         false
+    }
+    /// Whether the run is in [move mode](crate::moves).
+    #[doc(hidden)]
+    fn is_taking_moves(&self) -> bool {
+        false
+    }
+    /// What the next move can choose from, or `None` outside move mode.
+    #[doc(hidden)]
+    fn waiting(&self) -> Option<crate::moves::Waiting> {
+        None
+    }
+    /// When `command` would happen as the next move, or `None` outside move mode.
+    #[doc(hidden)]
+    fn position_for_move(&self, _command: &Command) -> Option<RunPosition> {
+        None
     }
     /// The size of all the messages that `actor` has sent to nodes so far, whether or not they arrived.
     #[doc(hidden)]

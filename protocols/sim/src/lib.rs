@@ -127,6 +127,8 @@ pub mod ids;
 pub(crate) mod kernel;
 pub mod kit;
 pub mod lab;
+#[doc(hidden)]
+pub mod moves;
 pub mod names;
 pub mod network;
 pub mod ordered;

@@ -298,6 +298,11 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn find_program_timer(_actor: &Self::Actor, _name: &str) -> Option<Self::Timer> {
         None
     }
+    /// The inverse of [`Protocol::find_program_timer`].
+    #[doc(hidden)]
+    fn program_timer_name(_actor: &Self::Actor, _timer: Self::Timer) -> Option<std::sync::Arc<str>> {
+        None
+    }
     /// The roles by which a command can refer to an actor, such as `leader` in `crash @leader`.
     fn roles() -> &'static [&'static str] {
         Self::INFO.roles

@@ -200,6 +200,11 @@ impl Protocol for UserProgramProtocol {
         node.timer_named(name)
     }
 
+    fn program_timer_name(actor: &Actor, timer: Timer) -> Option<std::sync::Arc<str>> {
+        let (Actor::Node(node), Timer::Own(index)) = (actor, timer) else { return None };
+        node.timer_name(index).cloned()
+    }
+
     fn network(settings: &Settings) -> Network {
         let mut network = maelstrom::network(settings)
             .unwrap_or_else(|| Network::with_uniform_latency((settings.latency_min, settings.latency_max)));

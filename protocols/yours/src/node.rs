@@ -477,6 +477,11 @@ impl Node {
         u16::try_from(index).ok().map(Timer::Own)
     }
 
+    /// The name that the program gave to `Timer::Own(index)`.
+    pub(crate) fn timer_name(&self, index: u16) -> Option<&Arc<str>> {
+        self.timer_names.get(usize::from(index))
+    }
+
     /// Reports a [`Fact::Becomes`] if the node's role or term has changed. The program declares them by setting the fields `role`
     /// and `term` of its state.
     fn report_role_if_changed(&mut self, context: &mut Context<'_>) {

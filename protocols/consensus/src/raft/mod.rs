@@ -155,6 +155,7 @@ pub enum Timer {
     #[named("think")]
     ClientNextRequest,
     /// Fires when the simulated operator should request the next membership change.
+    #[load]
     #[named("operate")]
     NextMembershipChange,
     #[named("retry")]

@@ -87,6 +87,7 @@ pub enum Timer {
     #[named("next")]
     WorkSliceDone,
     /// It is time for one of the client's simulated devices to make its next call. Holds the device's index, from 0.
+    #[load]
     Tick(u16),
     /// A load surge ends.
     #[named("calm")]

@@ -87,6 +87,7 @@ impl Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// A client sends its next request.
+    #[load]
     #[named("ask")]
     NextRequest,
     /// A client's load surge ends, and its request rate returns to normal.

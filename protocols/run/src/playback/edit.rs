@@ -100,6 +100,8 @@ impl Playback {
     /// but stays before the next event. If the run already continues past this position, a new branch is created with only the
     /// earlier commands and this one.
     ///
+    /// In move mode, the command is the next move, and the run's scripted commands wait until the mode ends.
+    ///
     /// # Errors
     /// Fails if the command is invalid, or if the run has reached its command or size limit.
     pub fn issue_command(&mut self, command: Command) -> Result<IssuedCommand, RunEditError> {
@@ -121,23 +123,36 @@ impl Playback {
             return Err(RunEditError::TooManyCommands);
         }
         let text = self.lab().names().format_with_aliases(&command);
-        let mut at = self.position_for_new_command();
-        if let Some(step) = max_rounding.filter(|step| at.at > self.shown_moment.at + *step) {
-            at = RunPosition::at(sim::Time((self.shown_moment.at.0 / step.0 + 1) * step.0));
+        let move_position = self.finish_move_and_place_next(&command);
+        let at = move_position.unwrap_or_else(|| self.position_for_new_command(max_rounding));
+        if at.at > crate::run::MAX_RUN_LENGTH {
+            let reason = "a run is limited to ten hours. Undo some moves first".to_owned();
+            return Err(CommandError::Verb { verb: command.keyword().to_owned(), reason }.into());
         }
         if !self.run.has_room_for_command(format!("at {at} {command}\n").len()) {
             return Err(RunEditError::RunTooLong);
         }
-        let later = self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment);
+        let ran = self.executed_command_count();
+        let later = ran < self.enabled_commands.len();
         let branched = later || self.is_showing_past();
         let branch_run_before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         if branched {
             self.save_branch_position();
-            self.run.commands.retain(|timed| timed.at <= self.shown_moment);
+        }
+        let timed = TimedCommand::new(at, command);
+        let is_in_mode_after = sim::moves::is_on_after(move_position.is_some(), &timed);
+        let commands = if move_position.is_some() || is_in_mode_after {
+            crate::moves::commands_with_move(&self.run.commands, ran, timed)
+        } else {
+            let mut commands = self.run.commands.clone();
+            commands.retain(|timed| !branched || timed.at <= self.shown_moment);
+            commands.insert(commands.partition_point(|timed| timed.at <= at), timed);
+            commands
+        };
+        self.run.set_commands_keeping_length(commands);
+        if branched {
             self.add_branch(&text);
         }
-        let index = self.run.commands.partition_point(|timed| timed.at <= at);
-        self.run.commands.insert(index, TimedCommand::new(at, command));
         self.truncate_to_shown_moment();
         let created_branch = branched.then(|| self.branches[self.current_branch_index].clone());
         let branch_run_after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
@@ -149,14 +164,15 @@ impl Playback {
             redo_branch_id: None,
         });
         // If the command is scheduled at exactly the moment shown, that moment is complete only after this advance.
-        self.simulate_event_batch(self.shown_moment.max(at), u64::MAX);
+        let to = if is_in_mode_after { RunPosition::end_of(at.at) } else { at };
+        self.simulate_event_batch(self.shown_moment.max(to), u64::MAX);
         self.jump_to(self.latest_simulated_moment);
         Ok(IssuedCommand { at, branched, text })
     }
 
     /// Returns the position at which to schedule a command that the user issues at the moment shown. It is before the next event,
     /// but never before a command that has already run.
-    fn position_for_new_command(&mut self) -> RunPosition {
+    fn position_for_new_command(&mut self, max_rounding: Option<sim::Span>) -> RunPosition {
         let at = self.shown_simulation_mut().hand_moment();
         let ran = self
             .enabled_commands
@@ -164,7 +180,11 @@ impl Playback {
             .rev()
             .find(|timed| timed.at <= self.shown_moment)
             .map(|timed| timed.at);
-        at.max(ran.unwrap_or(RunPosition::START)).min(RunPosition::end_of(self.run.end))
+        let at = at.max(ran.unwrap_or(RunPosition::START)).min(RunPosition::end_of(self.run.end));
+        match max_rounding.filter(|step| at.at > self.shown_moment.at + *step) {
+            Some(step) => RunPosition::at(Time((self.shown_moment.at.0 / step.0 + 1) * step.0)),
+            None => at,
+        }
     }
 
     /// Rewinds the simulation to the moment shown and gives it the run's current commands. The trace and keyframes after that
@@ -251,9 +271,9 @@ impl Playback {
     fn replace_commands_with_undo_label(&mut self, mut commands: Vec<TimedCommand>, label: &str) {
         commands.truncate(MAX_COMMANDS);
         let mut run = self.run.clone();
-        run.commands = commands;
+        TimedCommand::sort(&mut commands);
+        run.set_commands_keeping_length(commands);
         run.resolve_command_aliases();
-        run.sort_commands();
         if run != self.run {
             self.replace_run(run, label, false);
         }
@@ -363,7 +383,8 @@ impl Playback {
         let target = self.seek_target.unwrap_or(self.shown_moment);
         let same_start = run.parameters == self.run.parameters
             && (run.seed, run.chaos) == (self.run.seed, self.run.chaos)
-            && (run.end == self.run.end || run.chaos == sim::chaos::ChaosLevel::None);
+            && (run.end_without_moves() == self.run.end_without_moves()
+                || run.chaos == sim::chaos::ChaosLevel::None);
         let commands: Arc<[TimedCommand]> = enabled_commands(&run.commands).into();
         self.view();
         self.run = run;
@@ -505,6 +526,10 @@ impl Playback {
             self.branches.push(created_branch.clone());
         }
         self.restore_branch_and_run(&edit.branch_run_after_edit);
+        if sim::moves::ends_in_mode(&self.run.commands) {
+            // Playing does not lead to the move that is redone, so go there.
+            self.seek(RunPosition::end_of(self.run.end));
+        }
         if let Some(saved_branch) = edit.redo_branch_id.take() {
             self.branches.retain(|branch| branch.id != saved_branch);
             self.select_branch_by_id(edit.branch_run_after_edit.0);
@@ -554,7 +579,8 @@ impl Playback {
     fn is_prefix_of_another_branch(&self) -> bool {
         let same = |run: &Run| {
             run.parameters == self.run.parameters
-                && (run.seed, run.chaos, run.end) == (self.run.seed, self.run.chaos, self.run.end)
+                && (run.seed, run.chaos) == (self.run.seed, self.run.chaos)
+                && run.end_without_moves() == self.run.end_without_moves()
                 && run.commands.starts_with(&self.run.commands)
         };
         self.branches

@@ -14,12 +14,14 @@
 //! - `edit`: issuing and editing commands, branches and undo.
 //! - `lesson_support`: operations that lessons need.
 //! - `explain`: the actors' roles, the lab's diagram and the rules that fired.
+//! - `moves`: move mode.
 //! - `keyframes`: the snapshots that replays start from.
 
 mod edit;
 mod explain;
 mod keyframes;
 mod lesson_support;
+mod moves;
 mod panel;
 mod seek;
 
@@ -123,6 +125,8 @@ struct ShownMomentCache {
     counterexample: OnceCell<Option<Counterexample>>,
     outage: OnceCell<Option<Outage>>,
     harm: OnceCell<Option<Harm>>,
+    board: OnceCell<Option<crate::moves::Board>>,
+    played_moves: OnceCell<Vec<crate::moves::PlayedMove>>,
 }
 
 /// The maximum number of violations in one run for which alternative runs are simulated to find the cause.
@@ -153,6 +157,7 @@ impl Playback {
     /// Creates a playback positioned at the start of `run`.
     pub fn new(mut run: Run) -> Self {
         run.sort_commands();
+        crate::moves::place_moves(&mut run);
         let enabled_commands: Arc<[TimedCommand]> = enabled_commands(&run.commands).into();
         let start = run.lab().start(run.simulator_setup());
         let checker = LiveChecker::new(run.lab(), &run.parameters);

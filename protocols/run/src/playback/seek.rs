@@ -242,6 +242,11 @@ impl Playback {
         let stop = self.latest_simulation.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
         self.keyframes.count_extra_cost(self.latest_simulation.as_ref());
         let done = match stop {
+            // Time stands still after the last move.
+            StopReason::NoMoreEvents if self.latest_simulation.is_taking_moves() => {
+                self.latest_simulated_moment = self.position_after_events(self.latest_simulation.events().0);
+                true
+            }
             StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
                 self.latest_simulated_moment = to;
                 true

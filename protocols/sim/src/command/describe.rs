@@ -7,6 +7,7 @@ use super::{
 use crate::english::{join_as_prose_list, ordinal, pluralize};
 use crate::groups::GroupPart;
 use crate::ids::ActorId;
+use crate::moves::{ModeCommand, split_timer};
 use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
 use std::sync::Arc;
@@ -131,13 +132,14 @@ impl CommandDescriber {
                 format!(
                     "{}'s {} timer fires early",
                     self.describe_selector(who),
-                    self.0.title(NameKind::Timer, timer)
+                    self.0.title(NameKind::Timer, split_timer(timer).0)
                 )
             }
             Command::Set { parameter, value } => self.describe_setting_change(parameter, value),
             Command::Redraw(number) => format!("the run continues with a new random seed ({number})"),
             Command::Heal(who) if who.is_empty() => "all faults are healed".to_owned(),
             Command::Heal(who) => format!("all faults affecting {} are healed", self.describe_selectors(who)),
+            Command::Verb { .. } if let Some(of_mode) = ModeCommand::of(command) => of_mode.describe(),
             Command::Verb { verb, who, words } => self.describe_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 let is = if who.len() == 1 { "is" } else { "are" };

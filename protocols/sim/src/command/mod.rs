@@ -33,5 +33,6 @@ pub use syntax::{
 };
 pub(crate) use validate::built_in_program_refusal;
 pub use validate::{validate_command, validate_command_in_run};
+pub(crate) use word_cursor::is_valid_name;
 
 crate::deprecated::aliases!(command);

@@ -11,6 +11,7 @@ use super::{
     ActorSelector, ClockChange, Command, CommandError, DiskFaultOrRepair, KERNEL_COMMAND_IDS,
     LinkQualityOverrides, LinkSelector, MessageSelector, TimedCommand,
 };
+use crate::moves::{self, ModeCommand};
 use crate::spelling::closest_spelling;
 use crate::time::RunPosition;
 
@@ -26,6 +27,15 @@ pub fn parse_command(text: &str) -> Result<Command, CommandError> {
     let (first, rest) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
     if first.is_empty() {
         return Err(CommandError::Empty);
+    }
+    // A lab's own command of this name has a node or a client next.
+    if first == moves::KEYWORD
+        && rest.split_whitespace().next().and_then(ActorSelector::parse_actor_or_role).is_none()
+    {
+        let reason = "write “moves on”, “moves on syncs”, “moves off” or “moves sync n1”";
+        let command = ModeCommand::from_words(rest.split_whitespace()).map(Command::from);
+        return command
+            .ok_or_else(|| CommandError::Verb { verb: first.to_owned(), reason: reason.to_owned() });
     }
     let id = super::command_id_for_alias(first);
     if !KERNEL_COMMAND_IDS.contains(&id) {
@@ -109,10 +119,11 @@ fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Resul
         "hold" => Command::Hold(parse_link_selector(words)?),
         "release" if words.peek().is_none() => Command::Release(LinkSelector::All),
         "release" => Command::Release(parse_link_selector(words)?),
-        "fire" => Command::Fire {
-            who: words.parse_selector()?,
-            timer: words.parse_name("a timer name, such as election")?,
-        },
+        "fire" => {
+            let who = words.parse_selector()?;
+            let name = words.parse_name("a timer name, such as election")?;
+            Command::Fire { who, timer: moves::join_timer(&name, words.parse_message_ordinal()?) }
+        }
         "redraw" => Command::Redraw(words.parse_number("an integer, such as 17", 0, u32::MAX)?),
         "heal" if words.peek().is_none() => Command::Heal(Vec::new()),
         "heal" => Command::Heal(words.parse_selectors()?),

@@ -220,7 +220,7 @@ pub enum Command {
     Fire {
         /// The actor that set the timer.
         who: ActorSelector,
-        /// The timer's name in the lab.
+        /// The timer's name in the lab. `retry #2` is the second oldest timer of that name.
         timer: Arc<str>,
     },
     /// `set PARAM=VALUE`, for a parameter that may change during a run.
@@ -301,6 +301,7 @@ impl Command {
     /// do not have a single target, such as partitions and link or message faults.
     pub(crate) fn single_target_mut(&mut self) -> Option<&mut ActorSelector> {
         match self {
+            Command::Verb { who: crate::moves::NO_TARGET, .. } => None,
             Command::Restart(who)
             | Command::Resume(who)
             | Command::Crash { who, .. }

@@ -7,9 +7,10 @@ use crate::code::ProgramTimers;
 use crate::groups::{GroupPart, Groups};
 use crate::ids::ActorId;
 use crate::lab::info::{ActorCounts, CommandSpec};
+use crate::moves::{self, ModeCommand};
 use crate::names::{DisplayNames, NameKind};
 use crate::parameter::{ParameterError, Parameters};
-use crate::protocol::Protocol;
+use crate::protocol::{Protocol, Timer};
 use crate::spelling::closest_spelling;
 use std::sync::Arc;
 
@@ -47,6 +48,7 @@ pub fn validate_command_in_run<P: Protocol>(
             P::check_verb_under(&P::settings(parameters), verb, words)?;
             built_in_program_refusal::<P>(parameters, verb, words).map_or(Ok(()), Err)
         },
+        may_be_move: run_commands.iter().any(|timed| ModeCommand::of(&timed.command).is_some()),
         ..build_command_validator::<P>(parameters, Some(&sites))
     };
     validator.check_command_allowing_aliases(command)
@@ -73,6 +75,8 @@ fn build_command_validator<'a, P: Protocol>(
         display_names: crate::protocol::display_names_under::<P>(parameters),
         role_ids: P::roles(),
         timer_ids: P::timers(),
+        all_timer_ids: P::Timer::all_names(),
+        may_be_move: true,
         timers_of_user_program: P::program_timers,
         reason_client_cannot_send: |parameters, client| {
             P::reason_client_cannot_request(&P::settings(parameters), client)
@@ -97,6 +101,9 @@ struct CommandValidator<'a> {
     display_names: DisplayNames,
     role_ids: &'static [&'static str],
     timer_ids: &'static [&'static str],
+    all_timer_ids: &'static [&'static str],
+    /// Whether the command may run in move mode, in which any pending timer can be fired.
+    may_be_move: bool,
     timers_of_user_program: fn(&Parameters) -> Option<ProgramTimers>,
     reason_client_cannot_send: fn(&Parameters, ActorId) -> Option<String>,
     byzantine_behaviours: &'static [&'static str],
@@ -143,9 +150,12 @@ impl CommandValidator<'_> {
             }
             Command::Fire { who, timer } => {
                 self.check_selector(who)?;
-                self.check_timer(timer)
+                self.check_timer(moves::split_timer(timer).0)
             }
             Command::Set { parameter, value } => self.check_parameter_assignment(parameter, value),
+            Command::Verb { .. } if let Some(of_mode) = ModeCommand::of(command) => {
+                self.check_mode_command(of_mode)
+            }
             Command::Verb { verb, who, words } => self.check_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 if self.role_ids.contains(&&**name) {
@@ -165,17 +175,32 @@ impl CommandValidator<'_> {
         }
     }
 
+    fn check_mode_command(&self, command: ModeCommand) -> Result<(), CommandError> {
+        if self.parameters.code().is_some_and(crate::ProgramSource::is_external) {
+            let reason = "an external program or its recording cannot wait for moves. Use a built-in lab, or a program \
+                          in Python or Rhai";
+            return Err(CommandError::Verb { verb: moves::KEYWORD.to_owned(), reason: reason.to_owned() });
+        }
+        match command {
+            ModeCommand::Sync(node) => self.check_is_node("moves sync", &ActorSelector::Actor(node)),
+            ModeCommand::On { .. } | ModeCommand::Off => Ok(()),
+        }
+    }
+
     /// Checks that `name` is one of the lab's timers, or one that the learner's program sets. If the nodes run such a program,
     /// any name is accepted in a saved command, so that a saved run stays valid when the program renames a timer. Any name is
     /// also accepted if the program computes its timer names.
     fn check_timer(&self, name: &str) -> Result<(), CommandError> {
+        if self.may_be_move && self.all_timer_ids.contains(&name) {
+            return Ok(());
+        }
         let Some(ProgramTimers { literal_timer_names, has_computed_timer_names }) =
             (self.timers_of_user_program)(self.parameters)
         else {
             return self.check_known_name(NameKind::Timer, name, self.timer_ids);
         };
         let literal_timer_names: Vec<&str> = literal_timer_names.iter().map(String::as_str).collect();
-        if self.site_names.is_none()
+        if self.may_be_move
             || has_computed_timer_names
             || literal_timer_names.contains(&name)
             || self.timer_ids.contains(&name)

@@ -82,7 +82,7 @@ impl ActorSelector {
 
 /// Whether `word` is a valid name for a message kind, timer, Byzantine behaviour, parameter or lab-specific command. A name
 /// starts with a letter and has at most 40 ASCII letters, digits, underscores and hyphens.
-pub(super) fn is_valid_name(word: &str) -> bool {
+pub(crate) fn is_valid_name(word: &str) -> bool {
     word.len() <= 40
         && word.starts_with(|c: char| c.is_ascii_alphabetic())
         && word.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_' || b == b'-')

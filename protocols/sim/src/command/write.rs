@@ -179,6 +179,9 @@ impl Display for Command {
                 f.write_str("heal ")?;
                 write_selectors(f, who)
             }
+            Command::Verb { verb, who: crate::moves::NO_TARGET, words } => {
+                write!(f, "{verb} {}", words.join(" "))
+            }
             Command::Verb { verb, who, words } => {
                 write!(f, "{verb} {who}")?;
                 words.iter().try_for_each(|word| write!(f, " {word}"))

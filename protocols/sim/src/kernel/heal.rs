@@ -76,18 +76,23 @@ impl Kernel {
         effects.push(ProtocolDependentEffect::NotifyMonitorOfHeal { is_whole_cluster });
     }
 
+    fn has_late_move(&self) -> bool {
+        self.move_mode.as_ref().is_some_and(|mode| mode.has_been_late)
+    }
+
     /// Returns when the last message in flight will arrive, or `None` if any fault other than a crash is active.
     pub(crate) fn calm_from(&self) -> Option<Time> {
         let is_well = |index: ActorIndex| {
             let actor = self.actor(index);
             actor.status == ActorStatus::Down || !actor.faults.is_any_active()
         };
-        (self.links.are_all_links_healthy() && self.actor_indices().all(is_well)).then(|| {
-            let handles = self.in_flight_messages.handles_oldest_first();
-            let arrivals = handles.iter().map(|handle| self.in_flight_messages.get(*handle).arrives_at);
-            // A message that awaits a sync has no arrival time yet.
-            arrivals.filter(|at| *at != Time::MAX).fold(self.now(), Time::max)
-        })
+        (self.links.are_all_links_healthy() && !self.has_late_move() && self.actor_indices().all(is_well))
+            .then(|| {
+                let handles = self.in_flight_messages.handles_oldest_first();
+                let arrivals = handles.iter().map(|handle| self.in_flight_messages.get(*handle).arrives_at);
+                // A message that awaits a sync has no arrival time yet.
+                arrivals.filter(|at| *at != Time::MAX).fold(self.now(), Time::max)
+            })
     }
 
     /// Whether no fault is active and random fault injection is off or has been stopped by `heal`. It does not matter whether
@@ -101,6 +106,7 @@ impl Kernel {
         };
         (self.is_chaos_stopped || self.chaos_commands.is_empty())
             && self.links.are_all_links_healthy()
+            && !self.has_late_move()
             && self.actor_indices().all(is_well)
     }
 }

@@ -19,7 +19,7 @@ pub(crate) enum DeliveryStage {
     /// The message will be sent when its sender's disk sync completes. It gets its message ID only then.
     AwaitingSync,
     InFlight,
-    /// The message is waiting on a link that a `hold` command has blocked.
+    /// The message is waiting on a link that a `hold` command has blocked, or for a move.
     HeldOnLink,
     /// The message has arrived and is queued at a busy or paused receiver.
     QueuedAtReceiver,
@@ -136,7 +136,7 @@ impl InFlightMessages {
 }
 
 /// The hash of a [`Message::subtype`](crate::Message::subtype).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct SubtypeHash(std::num::NonZeroU32);
 
 impl SubtypeHash {

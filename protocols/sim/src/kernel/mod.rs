@@ -16,6 +16,7 @@
 //! | `overrides` | the lifetimes of overlapping faults |
 //! | `majority` | which nodes form a connected majority |
 //! | `select` | resolving the selectors in commands |
+//! | `moves`, `waiting` | move mode, in which every event waits for a command |
 //! | `records` | recording an actor's operations, facts and roles |
 
 #[cfg(test)]
@@ -25,6 +26,7 @@ mod heal;
 pub(crate) mod in_flight;
 pub(crate) mod links;
 mod majority;
+mod moves;
 mod overrides;
 pub(crate) mod partitions;
 pub(crate) mod pending_timers;
@@ -35,6 +37,7 @@ pub(crate) mod state;
 pub(crate) mod step;
 mod timers;
 pub(crate) mod transmission;
+pub(crate) mod waiting;
 
 use crate::clock::{Clock, InherentClockError};
 use crate::command::syntax::TimedCommand;
@@ -49,6 +52,7 @@ use crate::trace::{EventKind, EventRecord, TraceRecorder};
 use crate::view::ActorStatus;
 use in_flight::InFlightMessages;
 use links::LinkTable;
+use moves::MoveMode;
 use overrides::{FaultId, Lifetime};
 use pending_timers::PendingTimers;
 use queue::{EventQueue, EventQueueKey, ScheduledEvent};
@@ -127,6 +131,10 @@ pub struct Kernel {
     is_chaos_stopped: bool,
     /// When a `heal` command last ended the faults of the whole cluster. `None` if none has.
     pub(crate) cluster_healed_at: Option<Time>,
+    /// `Some` between `moves on` and `moves off`.
+    pub(crate) move_mode: Option<Box<MoveMode>>,
+    /// The virtual time that passed in move mode, up to the last `moves off`.
+    pub(crate) time_in_move_mode: Span,
 }
 
 impl Kernel {
@@ -206,6 +214,8 @@ impl Kernel {
             issued_lab_commands: Arc::default(),
             is_chaos_stopped: false,
             cluster_healed_at: None,
+            move_mode: None,
+            time_in_move_mode: Span::ZERO,
         };
         kernel.update_next_command();
         for actor_index in 0..count as u16 {
@@ -454,6 +464,10 @@ impl Kernel {
         self.update_next_command();
     }
 
+    pub(crate) fn next_scripted_command(&self) -> Option<&TimedCommand> {
+        self.scripted_commands.get(self.next_scripted_command_index as usize)
+    }
+
     /// Stores a lab-specific command, and returns the input that refers to it for the target actor to handle. Stored commands are
     /// never freed, because their number is bounded by the number of commands in the run.
     pub(crate) fn store_lab_command(&mut self, command: IssuedLabCommand) -> QueuedActorInput {
@@ -483,6 +497,9 @@ impl Kernel {
     /// is due immediately, it returns the current position.
     pub(crate) fn position_for_user_command(&mut self) -> RunPosition {
         let now = self.run_position();
+        if self.move_mode.is_some() {
+            return now;
+        }
         match self.peek_next_time_and_actor() {
             Some((next, _)) if next == self.now => now,
             next => {

@@ -77,9 +77,10 @@ impl PendingTimers {
         self.timer_slots.iter().map(|alarm| &alarm.timer)
     }
 
-    /// Returns the oldest timer that satisfies `predicate`.
-    pub fn oldest_matching(&self, predicate: impl Fn(&PendingTimer) -> bool) -> Option<&PendingTimer> {
-        self.min_matching_by_key(predicate, |_| ())
+    pub fn oldest_first(&self) -> Vec<&PendingTimer> {
+        let by_age =
+            BTreeMap::from_iter(self.timer_slots.iter().map(|slot| (slot.creation_order, &slot.timer)));
+        by_age.into_values().collect()
     }
 
     /// Returns the timer with the smallest `key` among those that satisfy `predicate`. The oldest wins a tie.

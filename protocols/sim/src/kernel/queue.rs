@@ -30,7 +30,6 @@ impl EventQueueKey {
         Self { due_nanos: time.0, packed_tie_breaker, scheduled_at_nanos: created.0 }
     }
 
-    #[cfg(test)]
     pub fn due_time(&self) -> Time {
         Time(self.due_nanos)
     }
@@ -190,6 +189,11 @@ impl EventQueue {
             }
         }
         Some(event.into())
+    }
+
+    /// Like [`Self::pop`], but also returns the entry's key.
+    pub fn pop_with_key(&mut self) -> Option<(EventQueueKey, ScheduledEvent)> {
+        Some((self.heap.first()?.key, self.pop()?))
     }
 
     /// Replaces the root with `entry`, and moves it down until the heap is ordered.

@@ -16,6 +16,8 @@ use crate::view::ActorStatus;
 pub(crate) enum KernelStep {
     /// The run has reached the position `until` that was passed to [`Kernel::step`].
     ReachedTargetTime,
+    /// The run is in move mode, and the last move is over.
+    AwaitingMove,
     /// No events or commands remain.
     NoMoreEvents,
     /// The run hit a limit; see [`Kernel::describe_exceeded_limit`].
@@ -64,6 +66,9 @@ impl Kernel {
     pub(crate) fn step(&mut self, until: RunPosition, trace: &mut TraceRecorder<'_>) -> KernelStep {
         if self.exceeds_event_or_message_limit() {
             return KernelStep::EventOrMessageLimitHit;
+        }
+        if self.move_mode.is_some() {
+            return self.step_in_move_mode(until, trace);
         }
         loop {
             let next = self.event_queue.next_time();
@@ -116,7 +121,7 @@ impl Kernel {
     }
 
     #[inline]
-    fn advance_time_to(&mut self, time: Time) {
+    pub(super) fn advance_time_to(&mut self, time: Time) {
         if time > self.now {
             self.now = time;
             self.event_count_at_current_instant = 0;
@@ -125,7 +130,7 @@ impl Kernel {
 
     // --- commands ---
 
-    /// Recomputes the next command. Call this whenever a command list, a position in one, or `is_chaos_stopped` changes.
+    /// Recomputes the next command. Call this whenever a command list, a position in one, the mode or `is_chaos_stopped` changes.
     pub(super) fn update_next_command(&mut self) {
         let upcoming = |is_from_chaos, list: &[TimedCommand], command_index: u32| {
             list.get(command_index as usize).map(|timed| NextCommand {
@@ -135,7 +140,7 @@ impl Kernel {
             })
         };
         let hand = upcoming(false, &self.scripted_commands, self.next_scripted_command_index);
-        let chaos = if self.is_chaos_stopped {
+        let chaos = if self.is_chaos_stopped || self.move_mode.is_some() {
             None
         } else {
             upcoming(true, &self.chaos_commands, self.next_chaos_command_index)
@@ -188,7 +193,7 @@ impl Kernel {
     }
 
     /// Returns the time of the next event or command and the actor that will handle it (`None` for a command or the end of a
-    /// fault). Discards stale entries at the front of the event queue.
+    /// fault). Discards stale entries at the front of the event queue. It must not be called in move mode.
     pub(crate) fn peek_next_time_and_actor(&mut self) -> Option<(Time, Option<ActorIndex>)> {
         while let Some((time, scheduled)) = self.event_queue.peek()
             && !self.is_scheduled_event_still_valid(scheduled)
@@ -271,7 +276,11 @@ impl Kernel {
         }
     }
 
-    fn dispatch_slow_path(&mut self, scheduled: ScheduledEvent, trace: &mut TraceRecorder<'_>) -> KernelStep {
+    pub(super) fn dispatch_slow_path(
+        &mut self,
+        scheduled: ScheduledEvent,
+        trace: &mut TraceRecorder<'_>,
+    ) -> KernelStep {
         match scheduled {
             ScheduledEvent::MessageArrival { .. } | ScheduledEvent::Timer { .. } => {
                 KernelStep::HandledByKernel
@@ -355,7 +364,7 @@ impl Kernel {
 
     /// Takes the next input from the queue of an actor that has become idle, and returns the step that handles it. A timer expiry
     /// is discarded if the timer has since been cancelled or set again.
-    fn dispatch_next_queued_input(&mut self, actor_index: ActorIndex) -> KernelStep {
+    pub(super) fn dispatch_next_queued_input(&mut self, actor_index: ActorIndex) -> KernelStep {
         let now = self.now;
         let actor = self.actor_mut(actor_index);
         actor.is_wakeup_scheduled = false;

@@ -6,7 +6,7 @@ use super::state::{ActorState, PendingSync, QueuedActorInput};
 use super::{ActorIndex, Kernel};
 use crate::ids::{EventId, SyncId};
 use crate::random::RandomPurpose;
-use crate::time::Span;
+use crate::time::{Span, Time};
 use crate::trace::{EventKind, TraceRecorder};
 
 impl Kernel {
@@ -64,6 +64,25 @@ impl Kernel {
                 .event_queue_key
                 .with_time(actor.clock.simulated_time_of_monotonic_deadline(timer.deadline).max(now));
             self.ensure_timer_queued(actor_index, at);
+        }
+    }
+
+    /// Queues an actor's timers again after move mode, which began at `waiting_since`. A timer that is overdue gets back the time
+    /// that it had left when it began to wait.
+    pub(super) fn postpone_overdue_timers(&mut self, actor_index: ActorIndex, waiting_since: Time) {
+        for index in 0..self.actor(actor_index).timers.len() {
+            let now = self.now;
+            let actor = self.actor_mut(actor_index);
+            let (timer, _) = actor.timers.timer_mut_with_queue_entry(index);
+            let due = timer.event_queue_key.due_time();
+            if due < now {
+                let postponed = now + due.since(waiting_since).min(timer.duration);
+                timer.deadline = actor.clock.monotonic_time(postponed);
+                timer.event_queue_key = timer.event_queue_key.with_time(postponed);
+            }
+
+            actor.timers.set_queue_entry(index, None);
+            self.ensure_timer_queued(actor_index, index);
         }
     }
 
@@ -201,7 +220,7 @@ mod tests {
     use super::*;
     use crate::network::{LatencyModel, LinkProfile, Network};
     use crate::protocol::ActorCounts;
-    use crate::time::{RunPosition, Time};
+    use crate::time::RunPosition;
     use proptest::prelude::*;
     use std::collections::BTreeMap;
     use std::sync::Arc;

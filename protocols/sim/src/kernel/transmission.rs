@@ -198,7 +198,9 @@ impl Kernel {
             faults.insert(FaultKind::Delay);
         }
         let stream = profile.stream;
-        let loss = quality.loss.unwrap_or(profile.loss);
+        // In move mode, only a move loses or duplicates a message.
+        let is_random = self.move_mode.is_none();
+        let loss = if is_random { quality.loss.unwrap_or(profile.loss) } else { 0 };
         let lost = loss > 0 && draw(RandomPurpose::MessageLoss).chance_in_basis_points(loss);
         let reorder = quality.reorder.unwrap_or(profile.reorder);
         if reorder > 0 && !stream {
@@ -208,7 +210,7 @@ impl Kernel {
                 latency = latency + Span(draw.random_below(latency.0.saturating_mul(5)));
             }
         }
-        let doubled = quality.duplicate.unwrap_or(profile.duplicate);
+        let doubled = if is_random { quality.duplicate.unwrap_or(profile.duplicate) } else { 0 };
         let twice =
             doubled > 0 && !stream && draw(RandomPurpose::MessageDuplication).chance_in_basis_points(doubled);
         let second = if twice {

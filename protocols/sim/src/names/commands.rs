@@ -92,6 +92,13 @@ impl NameTranslator {
         selector.kind.iter_mut().for_each(|kind| self.translate_id_or_alias(NameKind::Message, kind));
     }
 
+    fn translate_timer(&self, timer: &mut Arc<str>) {
+        let (name, number) = crate::moves::split_timer(timer);
+        let mut name = name.into();
+        self.translate_id_or_alias(NameKind::Timer, &mut name);
+        *timer = crate::moves::join_timer(&name, number);
+    }
+
     fn translate_assignment(&self, setting: &mut Arc<str>, value: &mut Arc<str>) {
         let id = self.names.id_for_alias(NameKind::Setting, setting);
         *value = match self.output_form {
@@ -114,7 +121,7 @@ impl NameTranslator {
                 self.translate_message_selector(which);
                 self.translate_id_or_alias(NameKind::ByzantineBehaviour, how);
             }
-            Command::Fire { timer, .. } => self.translate_id_or_alias(NameKind::Timer, timer),
+            Command::Fire { timer, .. } => self.translate_timer(timer),
             Command::Set { parameter, value } => self.translate_assignment(parameter, value),
             Command::Verb { verb, .. } => self.translate_id_or_alias(NameKind::LabCommand, verb),
             _ => {}

@@ -236,7 +236,8 @@ impl Name {
         self.is_gradual
     }
 
-    pub(super) fn paper_name(&self) -> Option<&'static str> {
+    #[doc(hidden)]
+    pub fn paper_name(&self) -> Option<&'static str> {
         match self.detail {
             NameDetails::Message { paper_name } => Some(paper_name),
             _ => None,

@@ -118,4 +118,14 @@ pub trait Timer: Copy + Eq + Debug + Send + Sync + 'static {
     fn shown(self) -> bool {
         false
     }
+    /// Whether the timer generates background load, as a client's think time does. Nothing relies on when it fires.
+    #[doc(hidden)]
+    fn is_load(self) -> bool {
+        self.name() == "think"
+    }
+    /// The names of all the timers, if they are known.
+    #[doc(hidden)]
+    fn all_names() -> &'static [&'static str] {
+        &[]
+    }
 }

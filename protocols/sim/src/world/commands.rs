@@ -1,6 +1,7 @@
 //! Executes commands. Protocol-dependent commands are handled here, and the rest in [`crate::kernel::faults`].
 
 use super::World;
+use super::moves::timer_kinds;
 use crate::Time;
 use crate::command::progress::Delivery;
 use crate::command::{ActorSelector, Command, LinkSelector, MessageSelector, built_in_program_refusal};
@@ -10,6 +11,7 @@ use crate::kernel::ActorIndex;
 use crate::kernel::faults::ProtocolDependentEffect;
 use crate::kernel::state::{IssuedLabCommand, QueuedActorInput};
 use crate::kernel::step::ActorInputAdmission;
+use crate::moves::{self, ModeCommand};
 use crate::protocol::{Monitor as _, MonitorEvent, Protocol, Timer};
 use crate::random::RandomPurpose;
 use crate::timeline_data::ExecutedCommand;
@@ -42,6 +44,14 @@ impl<P: Protocol> World<P> {
             let (nothing_to_do, why) = (false, Arc::default());
             trace.story.marks.push(ExecutedCommand { at, event, word, text, nothing_to_do, why, by_chaos });
         }
+        let as_move = self.kernel.assess_move(&expanded_commands, &timer_kinds::<P>(&self.actors));
+        if let Some((record, trace)) = as_move.as_ref().zip(recorder.trace.as_deref_mut()) {
+            trace.facts.annotations.push((event, Arc::new(record.clone())));
+        }
+        let is_late = as_move.as_ref().is_some_and(|record| record.lateness.is_some());
+        if let Some(mode) = &mut self.kernel.move_mode {
+            mode.has_been_late |= is_late;
+        }
         let mut done = false;
         for order in &expanded_commands {
             done |= self.try_execute_resolved_command(order, event, recorder);
@@ -49,10 +59,13 @@ impl<P: Protocol> World<P> {
         if by_chaos {
             self.kernel.resume_random_faults();
         }
-        if done && let Some(kind) = FaultKind::injected_by(&timed.command) {
+        let is_fault = done
+            && timed.command.is_fault()
+            && !(as_move.is_some() && moves::only_chooses_order(&timed.command));
+        if is_fault && let Some(kind) = FaultKind::injected_by(&timed.command) {
             self.kernel.coverage.faults.insert(kind);
         }
-        if done && timed.command.is_fault() {
+        if is_fault || is_late {
             self.has_unhealed_fault = true;
             self.notify_monitor(0, event, &MonitorEvent::Disturbed, recorder);
         }
@@ -73,7 +86,11 @@ impl<P: Protocol> World<P> {
         event: EventId,
         recorder: &mut TraceRecorder<'_>,
     ) -> bool {
+        let is_move = self.kernel.move_mode.is_some() || ModeCommand::of(command).is_some();
         match command {
+            _ if is_move && moves::only_chooses_order(command) => {
+                self.kernel.apply_ordering_move(command, &timer_kinds::<P>(&self.actors))
+            }
             _ if self.monitor.refusal(self.kernel.now(), command).is_some() => false,
             Command::Fire { who, timer } => self.try_fire_timer(who, timer, recorder),
             Command::Set { parameter, value } => self.try_set_live_parameter(parameter, value),
@@ -174,11 +191,15 @@ impl<P: Protocol> World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) -> bool {
         let Some(slot) = self.kernel.resolve_actor(selector) else { return false };
-        let named = |packed: u64| P::Timer::unpack(packed).name() == timer;
+        let (name, number) = moves::split_timer(timer);
         let timers = &self.kernel.actor(slot).timers;
+        let mut named = timers
+            .oldest_first()
+            .into_iter()
+            .filter(|timer| P::Timer::unpack(timer.packed_timer_id).name() == name);
         let of_program =
             || timers.get(P::find_program_timer(self.actors[usize::from(slot)].as_ref()?, timer)?.pack());
-        let set = timers.oldest_matching(|timer| named(timer.packed_timer_id)).or_else(of_program).copied();
+        let set = named.nth((number as usize).saturating_sub(1)).or_else(of_program).copied();
         let Some(timer) = set else { return false };
         self.handle_or_enqueue_input(
             slot,

@@ -1,6 +1,7 @@
 //! A running cluster: the kernel, plus one protocol's messages, disks and actor states.
 
 mod commands;
+mod moves;
 mod no_effect;
 mod values;
 mod views;
@@ -192,6 +193,7 @@ impl<P: Protocol> World<P> {
             KernelStep::RunCommand { is_from_fault_generator, command_index } => {
                 self.execute_command(is_from_fault_generator, command_index, recorder)
             }
+            KernelStep::AwaitingMove => return self.make_scripted_move(until, recorder),
             KernelStep::BootActor { actor_index } => self.start_actor(actor_index, recorder),
             KernelStep::CompleteSync { actor_index } => {
                 if let Some(PendingSync { id, cumulative_writes_covered, triggering_event }) =
@@ -472,10 +474,12 @@ impl<P: Protocol> World<P> {
     /// gone quiet with work unfinished would never be judged.
     fn check_deadlines_after_last_event(&mut self, recorder: &mut TraceRecorder<'_>) {
         let Some(last_event) = self.kernel.event_count().0.checked_sub(1).map(EventId) else { return };
+        let end = self.setup.end + self.kernel.time_in_move_mode;
         let mut checked = None;
         while let Some(due) =
             self.monitor.due().filter(|due| *due <= self.kernel.now() && Some(*due) > checked)
-            && self.kernel.peek_next_time_and_actor().is_none_or(|(next, _)| next > self.setup.end)
+            && self.kernel.move_mode.is_none()
+            && self.kernel.peek_next_time_and_actor().is_none_or(|(next, _)| next > end)
         {
             let mut report = MonitorReport::with_clocks(due, None);
             self.monitor.on_due(due, &mut report);
@@ -564,7 +568,10 @@ impl<P: Protocol> Running for World<P> {
     }
 
     fn next(&mut self) -> Option<NextEvent> {
-        let (at, slot) = self.kernel.peek_next_time_and_actor()?;
+        let (at, slot) = match self.kernel.move_mode {
+            None => self.kernel.peek_next_time_and_actor()?,
+            Some(_) => self.peek_next_in_move_mode()?,
+        };
         Some(NextEvent { at, actor: slot.map(|slot| self.kernel.actor_id(slot)) })
     }
 
@@ -761,6 +768,19 @@ impl<P: Protocol> Running for World<P> {
 
     fn refuses(&self, command: &Command) -> bool {
         self.monitor.refusal(self.kernel.now(), command).is_some()
+    }
+
+    fn is_taking_moves(&self) -> bool {
+        self.kernel.move_mode.is_some()
+    }
+
+    fn waiting(&self) -> Option<crate::moves::Waiting> {
+        let names = crate::protocol::display_names_under::<P>(&self.parameters);
+        self.kernel.waiting(names, &moves::timer_kinds::<P>(&self.actors))
+    }
+
+    fn position_for_move(&self, command: &Command) -> Option<RunPosition> {
+        self.is_taking_moves().then(|| self.earliest_position_of_move(command))
     }
 
     fn bytes_sent(&self, actor: ActorId) -> u64 {

@@ -5,6 +5,7 @@ use crate::command::{ActorSelector, Command, built_in_program_refusal};
 use crate::groups::GroupPart;
 use crate::kernel::partitions::MAX_PARTITIONS;
 use crate::kernel::{ActorIndex, Kernel};
+use crate::moves::{ModeCommand, split_timer};
 use crate::names::{DisplayNames, NameKind};
 use crate::protocol::{Monitor as _, Protocol, display_names_for};
 use crate::view::ActorStatus;
@@ -24,6 +25,11 @@ impl<P: Protocol> World<P> {
         };
         if let Some(who) = command.clone().selectors_mut().into_iter().map(|who| &*who).find(is_nobody) {
             return explain_unmatched_selector(&self.kernel, display_names_for::<P>(), command, who);
+        }
+        if let Some(reason) =
+            expanded_commands.first().and_then(|first| explain_ineffective_move(&self.kernel, first))
+        {
+            return reason;
         }
         if let Some(reason) =
             expanded_commands.iter().find_map(|it| self.monitor.refusal(self.kernel.now(), it))
@@ -67,6 +73,23 @@ impl<P: Protocol> World<P> {
 }
 
 const NO_MATCHING_TARGET_TEXT: &str = "the command had nothing to act on";
+
+/// Explains a command that had no effect because of the rules of move mode.
+fn explain_ineffective_move(kernel: &Kernel, command: &Command) -> Option<String> {
+    Some(match (ModeCommand::of(command), command) {
+        (Some(ModeCommand::On { .. }), _) => "the run was already waiting for moves".to_owned(),
+        (Some(_), _) if kernel.move_mode.is_none() => "the run was not waiting for moves".to_owned(),
+        (Some(ModeCommand::Sync(node)), _) => format!("{node} had no sync in progress"),
+        (_, Command::Deliver(which)) if kernel.move_mode.is_some() => kernel
+            .obstacle_to(which)
+            .map_or_else(|| "there was no such message".to_owned(), |obstacle| obstacle.to_string()),
+        (_, Command::Fire { who, .. }) if kernel.move_mode.is_some() => {
+            let actor = kernel.actor(kernel.resolve_actor(who)?);
+            (actor.status == ActorStatus::Paused).then(|| format!("{} was paused", actor.id))?
+        }
+        _ => return None,
+    })
+}
 
 /// Explains to the user why `selector`, the role, site or ID that `command` names as a target, matched no actor.
 fn explain_unmatched_selector(
@@ -135,9 +158,13 @@ fn explain_ineffective_resolved_command(
         Command::Resume(who) => of(who, "was not paused"),
         Command::Slow { who, .. } => of(who, "was already running at that speed"),
         Command::Lie { who, .. } => of(who, "was not Byzantine"),
-        Command::Fire { who, timer } => {
-            of(who, &format!("had no {} timer running", names.title(NameKind::Timer, timer)))
-        }
+        Command::Fire { who, timer } => match split_timer(timer) {
+            (name, 1) => of(who, &format!("had no {} timer running", names.title(NameKind::Timer, name))),
+            (name, number) => of(
+                who,
+                &format!("had fewer than {number} {} timers running", names.title(NameKind::Timer, name)),
+            ),
+        },
         Command::Cut { groups, .. } if kernel.resolve_partition_sides(groups).iter().any(Vec::is_empty) => {
             "one side of the partition was empty".to_owned()
         }
