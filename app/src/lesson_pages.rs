@@ -126,6 +126,17 @@ fn instructions(course: &ActiveLesson, playback: &Playback) -> String {
             escape_markup(&attempt.exercise.question()).replace('\n', "<br>\n")
         );
     }
+    if let Some(Ok(case)) = course.node_attempt.as_ref().map(|attempt| &attempt.case) {
+        let _ = writeln!(
+            html,
+            "<p><strong>Exercise:</strong> {}</p>\n<ul>",
+            escape_markup(&case.question.prompt)
+        );
+        for choice in &case.question.choices {
+            let _ = writeln!(html, "<li>{}</li>", escape_markup(choice));
+        }
+        html.push_str("</ul>\n");
+    }
     html
 }
 
@@ -185,16 +196,18 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
             reply.truth
         });
         let answer = answer.or_else(|| Some(course.attempt.as_ref()?.answer.clone()));
+        let case = course.node_attempt.as_ref().and_then(|attempt| attempt.case.as_ref().ok());
+        let answer = answer.or_else(|| case.and_then(|case| case.question.choices.get(case.answer).cloned()));
         let answer = answer.map(|text| format!("<p><strong>Answer:</strong> {}</p>\n", escape_markup(&text)));
         let (name, [width, height]) = (format!("lesson-{id}-{number}.png"), PICTURE_SIZE);
-        let alt = match (step.exercise(), course.session().scene(playback)) {
-            (Some(_), _) => "The diagram of the exercise, with its solution.".to_owned(),
-            (None, Some(scene)) => {
+        let alt = match (step.has_exercise(), course.session().scene(playback)) {
+            (true, _) => "The diagram of the exercise, with its solution.".to_owned(),
+            (false, Some(scene)) => {
                 let marks =
                     scene.marks.iter().map(|mark| format!(" {}: {}.", mark.letter(), mark.description));
                 escape_markup(&format!("The figures after this step.{}", String::from_iter(marks)))
             }
-            (None, None) => {
+            (false, None) => {
                 escape_markup(&format!("The cluster after this step. {}", app.state().narration_line()))
             }
         };

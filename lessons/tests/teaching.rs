@@ -171,7 +171,7 @@ fn every_path_ends_with_a_review_that_leads_back_to_its_steps() {
         assert!(review.is_review_lesson() && (6..=10).contains(&review.steps.len()), "{}", review.id);
         for step in &review.steps {
             assert!(
-                (step.predict.is_some() || step.exercise().is_some())
+                (step.predict.is_some() || step.has_exercise())
                     && step.original_step_being_reviewed().is_some(),
                 "{}: {}",
                 review.id,

@@ -2,7 +2,8 @@
 
 use eframe::egui::{CentralPanel, Margin, Panel, ScrollArea, Ui};
 
-use super::{App, WIDE_COLUMN_WIDTH};
+use super::App;
+use super::scene::{MAX_TEXT_WIDTH_FRACTION, TEXT_COLUMN_WIDTH, TEXT_MARGIN};
 use crate::action::UiAction;
 use crate::panels::learning::{exercise, lesson};
 use crate::theme;
@@ -24,15 +25,16 @@ impl App {
                 .show(ui, |ui| lesson::show_lesson_in_bottom_sheet(ui, state, open, actions));
             return;
         }
-        let column = Panel::left("lesson").exact_size(WIDE_COLUMN_WIDTH).resizable(false);
+        let width = TEXT_COLUMN_WIDTH.min(ui.available_width() * MAX_TEXT_WIDTH_FRACTION).floor();
+        let column = Panel::left("scene text").exact_size(width).resizable(false);
         column
-            .frame(theme::panel_frame(ui).inner_margin(MARGIN))
+            .frame(theme::panel_frame(ui).inner_margin(TEXT_MARGIN))
             .show(ui, |ui| self.lesson_column_ui(ui, actions));
         self.exercise_stage_ui(ui);
     }
 
     pub(super) fn exercise_stage_ui(&self, ui: &mut Ui) {
-        let (Some(open), Some(attempt)) = (&self.state.lesson, self.state.shown_exercise()) else { return };
+        let (Some(open), Some(shown)) = (&self.state.lesson, self.state.shown_exercise()) else { return };
         CentralPanel::default().frame(theme::canvas_background_frame(ui).inner_margin(MARGIN)).show(
             ui,
             |ui| {
@@ -44,7 +46,7 @@ impl App {
                             ui.add_space((ui.available_width() - width) / 2.0);
                             ui.vertical(|ui| {
                                 ui.set_max_width(width);
-                                exercise::show_attempt(ui, attempt, &self.state.queued_actions);
+                                exercise::show(ui, shown, &self.state.queued_actions);
                             });
                         });
                     },

@@ -7,6 +7,7 @@ pub mod answer;
 pub mod election;
 pub mod events;
 pub mod history;
+pub mod node;
 pub mod quorums;
 pub mod schedule;
 
@@ -51,6 +52,12 @@ impl Kind {
         Kind::Byzantine,
     ];
 
+    /// The kind that an `exercise:` line's value begins with.
+    pub(crate) fn named(text: &str) -> Option<Self> {
+        let id = text.split_whitespace().next()?;
+        Kind::ALL.into_iter().find(|kind| kind.id().eq_ignore_ascii_case(id))
+    }
+
     /// The kind's name in an `exercise:` line.
     pub fn id(self) -> &'static str {
         match self {
@@ -80,8 +87,8 @@ impl FromStr for Spec {
     fn from_str(text: &str) -> Result<Self, String> {
         let mut words = text.split_whitespace();
         let id = words.next().unwrap_or_default();
-        let kind = Kind::ALL.into_iter().find(|kind| kind.id().eq_ignore_ascii_case(id));
-        let kind = kind.ok_or_else(|| unknown_word_message("exercise", id, &Kind::ALL.map(Kind::id)))?;
+        let kind =
+            Kind::named(id).ok_or_else(|| unknown_word_message("exercise", id, &Kind::ALL.map(Kind::id)))?;
         let seed = match (words.next().map(|word| word.strip_prefix("seed=")), words.next()) {
             (None, _) => 1,
             (Some(Some(seed)), None) => run::text_format::parse_seed(seed).map_err(|e| e.to_string())?,

@@ -84,6 +84,18 @@ pub fn lab(id: &str) -> Option<&'static dyn Lab> {
     labs().iter().copied().find(|lab| lab.about().id == id)
 }
 
+/// Returns every “be the node” exercise. Code that the web app uses must call this through `run::on_demand`.
+#[doc(hidden)]
+pub fn node_exercises() -> impl Iterator<Item = &'static sim::cases::NodeExercise> {
+    let by_lab = [
+        consensus::raft::NODE_EXERCISES,
+        consensus::paxos::NODE_EXERCISES,
+        transactions::two_phase::NODE_EXERCISES,
+        yours::algorithms::node_exercises(),
+    ];
+    by_lab.into_iter().flatten()
+}
+
 /// Returns the lab that an assignment defines with its `lab` and `workload` blocks. No list has such a lab.
 ///
 /// This compiles the workload, so code that the web app uses must call it through `run::on_demand`.

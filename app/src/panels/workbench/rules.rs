@@ -10,7 +10,7 @@ use sim::kit::capitalized;
 use sim::rules::{PseudocodeLine, Rule, RuleCard, RuleFiring};
 
 use super::source;
-use crate::action::{RULES_TAB_ID, Selection, UiAction};
+use crate::action::{LessonAction, RULES_TAB_ID, Selection, UiAction};
 use crate::canvas::labels::LabelCache;
 use crate::downloads::{self, LoadState};
 use crate::state::State;
@@ -75,6 +75,28 @@ pub struct RulesTab {
     enabled_potholes: Vec<&'static str>,
     /// The number of the frame in which this tab was last shown. A gap since then means that the tab has just been opened.
     last_shown_frame: u64,
+    /// The ID of the lab whose card was last shown, and the exercises on its rules.
+    exercises: (&'static str, Vec<RuleExercise>),
+}
+
+/// A “be the node” exercise on a rule, and the lesson step that has it.
+struct RuleExercise {
+    rule_id: &'static str,
+    label: String,
+    step_reference: String,
+}
+
+fn find_rule_exercises(lab_id: &str) -> Vec<RuleExercise> {
+    let steps = lessons::all().iter().flat_map(|lesson| lesson.steps.iter().map(move |step| (lesson, step)));
+    let found = steps.filter_map(|(lesson, step)| {
+        let exercise = step.node_exercise()?.exercise;
+        (exercise.lab.about().id == lab_id).then(|| RuleExercise {
+            rule_id: exercise.rule,
+            label: format!("Exercise: {}", exercise.title),
+            step_reference: lessons::step_references::format_step_reference(&lesson.id, &step.id),
+        })
+    });
+    found.collect()
 }
 
 impl RulesTab {
@@ -107,8 +129,29 @@ impl RulesTab {
         let is_new =
             self.fired_rules.refresh_if_event_changed(&state.playback, selected_event(state).or(latest));
         let target = self.rule_id_to_scroll_to(ui, state, card, is_new);
+        let lab_id = state.lab().about().id;
+        if self.exercises.0 != lab_id {
+            self.exercises = (lab_id, run::on_demand::call(|| find_rule_exercises(lab_id)));
+        }
+
+        // A learner who is in a lesson should not be led into another.
+        let mut show_exercise_link = |ui: &mut Ui, rule: &Rule| {
+            if let Some(exercise) = self.exercises.1.iter().find(|exercise| exercise.rule_id == rule.id)
+                && state.lesson.is_none()
+                && widgets::text_link(ui, &exercise.label).clicked()
+            {
+                actions.push(UiAction::Lesson(LessonAction::Begin(exercise.step_reference.clone())));
+            }
+        };
         ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(ui, |ui| {
-            show_rule_card(ui, &state.playback, card, &self.fired_rules.firings, target);
+            show_rule_card(
+                ui,
+                &state.playback,
+                card,
+                &self.fired_rules.firings,
+                target,
+                &mut show_exercise_link,
+            );
         });
     }
 
@@ -186,6 +229,7 @@ fn show_rule_card(
     card: &RuleCard,
     firings: &[RuleFiring],
     scroll_to: Option<&str>,
+    show_exercise_link: &mut dyn FnMut(&mut Ui, &Rule),
 ) {
     let count = ((ui.available_width() / MIN_CARD_COLUMN_WIDTH) as usize).max(1);
     ui.spacing_mut().item_spacing.y = 3.0;
@@ -207,7 +251,7 @@ fn show_rule_card(
         for rule in &card.rules {
             let ui = shortest_column(columns);
             let top = ui.cursor().min;
-            show_rule(ui, playback, rule, firings);
+            show_rule(ui, playback, rule, firings, show_exercise_link);
             if scroll_to == Some(rule.id.as_str()) {
                 ui.scroll_to_rect(Rect::from_min_max(top, ui.min_rect().max), Some(Align::Min));
             }
@@ -266,7 +310,7 @@ pub fn show_fired_rules(
     let Some(card) = load_rule_card_showing_status(ui, &state.playback) else { return };
     for rule in card.rules.iter().filter(|rule| fired.firings.iter().any(|firing| firing.rule_id == rule.id))
     {
-        show_rule(ui, &state.playback, rule, &fired.firings);
+        show_rule(ui, &state.playback, rule, &fired.firings, &mut |_, _| {});
     }
     if widgets::text_link(ui, "Show all the rules").clicked() {
         actions.push(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
@@ -299,7 +343,13 @@ fn show_text_without_backticks(ui: &mut Ui, text: &str) {
     ui.add(Label::new(theme::secondary_text(ui, text.replace('`', ""))).wrap());
 }
 
-fn show_rule(ui: &mut Ui, playback: &Playback, rule: &Rule, firings: &[RuleFiring]) {
+fn show_rule(
+    ui: &mut Ui,
+    playback: &Playback,
+    rule: &Rule,
+    firings: &[RuleFiring],
+    show_footer: &mut dyn FnMut(&mut Ui, &Rule),
+) {
     let own = || firings.iter().filter(|firing| firing.rule_id == rule.id);
     show_boxed_section(ui, &rule_heading(rule), own().next().is_some(), &mut |ui| {
         show_pseudocode(ui, playback, rule, TextSize::Small);
@@ -310,6 +360,7 @@ fn show_rule(ui: &mut Ui, playback: &Playback, rule: &Rule, firings: &[RuleFirin
             ui.add(Label::new(text.color(theme::palette(ui).act)).wrap()).on_hover_text(source);
         }
         source::show_rule_code_link(ui, playback, rule, firings);
+        show_footer(ui, rule);
     });
 }
 

@@ -5,6 +5,7 @@ pub mod lecture;
 pub mod lesson;
 pub(super) mod lesson_control;
 pub(super) mod lesson_pauses;
+pub(crate) mod node_exercise;
 pub mod shopping_lists;
 pub(crate) mod study;
 pub mod user_lessons;

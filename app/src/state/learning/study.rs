@@ -1,8 +1,10 @@
 //! What a learner does in a lesson besides working on its run: answering an exercise, reading a note, and opening a proof's runs.
 
-use lessons::exercise::{Exercise, Mistake, Spec};
+use lessons::exercise::{Exercise, Mistake, Spec, node};
 use lessons::notes::Note;
+use run::Playback;
 
+use super::node_exercise::NodeAttempt;
 use crate::action::{SidePanelTab, StudyAction};
 use crate::state::State;
 
@@ -57,7 +59,7 @@ impl Attempt {
                     self.exercise.mark(&self.answer).map_or_else(Status::Wrong, |()| Status::Correct)
             }
             StudyAction::ShowSolution => self.reveal(),
-            StudyAction::OpenNote(_) | StudyAction::CloseNote | StudyAction::OpenCounterexample(_) => {}
+            _ => {}
         }
     }
 }
@@ -70,18 +72,30 @@ pub(crate) struct Reading {
     pub shown_block: Option<usize>,
 }
 
+/// An exercise of either kind.
+#[derive(Clone, Copy)]
+pub(crate) enum ShownExercise<'a> {
+    Form(&'a Attempt),
+    Node(&'a NodeAttempt),
+}
+
 impl State {
     /// The exercise that takes the cluster's place, if there is one.
-    pub(crate) fn shown_exercise(&self) -> Option<&Attempt> {
-        self.lesson.as_ref().filter(|open| open.reading.is_none())?.attempt.as_ref()
+    pub(crate) fn shown_exercise(&self) -> Option<ShownExercise<'_>> {
+        let open =
+            self.lesson.as_ref().filter(|open| open.reading.is_none() && open.shown_harm().is_none())?;
+        open.attempt.as_ref().map(ShownExercise::Form).or(open.node_attempt.as_ref().map(ShownExercise::Node))
     }
 
-    /// Whether the open run belongs to a proof rather than to the lesson's step.
+    /// Whether the open run belongs to a proof or a wrong answer rather than to the lesson's step.
     pub(in crate::state) fn is_counterexample_open(&self) -> bool {
-        self.lesson.as_ref().and_then(|open| open.reading.as_ref()?.shown_block).is_some()
+        self.lesson.as_ref().is_some_and(|open| {
+            open.reading.as_ref().is_some_and(|reading| reading.shown_block.is_some())
+                || open.shown_harm().is_some()
+        })
     }
 
-    /// Returns from a proof's run to the lesson's, exactly as the learner left it.
+    /// Returns from such a run to the lesson's, exactly as the learner left it.
     pub(super) fn close_counterexample(&mut self) {
         if !self.is_counterexample_open() {
             return;
@@ -104,6 +118,17 @@ impl State {
             StudyAction::OpenNote(id) => open.open_note(&id),
             StudyAction::CloseNote => open.reading = None,
             StudyAction::OpenCounterexample(block) => self.open_counterexample(block),
+            StudyAction::OpenHarm => self.open_harm(),
+            StudyAction::Choose(choice) => {
+                let Some(attempt) = &mut open.node_attempt else { return };
+                attempt.choose(choice);
+                if attempt.is_complete() {
+                    open.complete_exercise(&mut self.saved);
+                }
+            }
+            StudyAction::AnotherExercise if open.node_attempt.is_some() => {
+                open.node_attempt.iter_mut().for_each(NodeAttempt::next_case);
+            }
             action => {
                 let Some(attempt) = &mut open.attempt else { return };
                 attempt.apply(action);
@@ -120,13 +145,38 @@ impl State {
         let Some(counterexample) = note.blocks.get(block).and_then(|it| it.counterexample.as_ref()) else {
             return;
         };
-        let mut playback = match counterexample.play(open.lesson()) {
+        let reading = Reading { note: note.clone(), shown_block: Some(block) };
+        if self.try_open_beside_lesson(counterexample.play(open.lesson()))
+            && let Some(copy) = &mut self.lesson
+        {
+            copy.reading = Some(reading);
+        }
+    }
+
+    fn open_harm(&mut self) {
+        let Some(attempt) = self.lesson.as_ref().and_then(|open| open.node_attempt.as_ref()) else { return };
+        let Some(harm) = attempt.harm() else { return };
+        let playback = run::on_demand::call(|| node::play_to_violation(attempt.spec.exercise, harm));
+        if self.try_open_beside_lesson(playback)
+            && let Some(copy) = self.lesson.as_mut().and_then(|open| open.node_attempt.as_mut())
+        {
+            copy.is_harm_shown = true;
+        }
+    }
+
+    /// Opens a run beside an idle copy of the lesson, and leaves the lesson itself on the back stack. Returns whether it did.
+    fn try_open_beside_lesson(&mut self, playback: Result<Playback, String>) -> bool {
+        let Some(open) = &self.lesson else { return false };
+        let mut playback = match playback {
             Ok(playback) => playback,
-            Err(error) => return self.toasts.show_message(format!("This run cannot be shown: {error}")),
+            Err(error) => {
+                self.toasts.show_message(format!("This run cannot be shown: {error}"));
+                return false;
+            }
         };
         playback.clear_undo_history();
-        let mut copy = open.idle_copy(&self.playback);
-        copy.reading = Some(Reading { note: note.clone(), shown_block: Some(block) });
+
+        let copy = open.idle_copy(&self.playback);
         let layout = self.saved.layout.clone();
         self.open_run(playback);
         self.reset_for_new_run();
@@ -136,5 +186,6 @@ impl State {
         }
         self.show_view(crate::action::OVERVIEW_TAB_ID);
         self.saved.layout.sheet = SidePanelTab::Lesson;
+        true
     }
 }

@@ -21,14 +21,14 @@
 //! A vote must survive a crash. `persist` writes it to the disk, it is *durable* once an fsync has finished,
 //! and `send_when_durable` holds a message back until then (`persistence.rs`).
 //!
-//! On a first reading, skip whatever is marked “Extension”, and the calls to `context.rule` and
-//! `context.report_fact`, which only tell the app what happened.
+//! On a first reading, skip whatever is marked “Extension” or “Pothole” (a planted bug, off by default), and
+//! the calls to `context.rule` and `context.report_fact`, which only tell the app what happened.
 
 use super::message::{RequestVote, RequestVoteReply};
 use super::node::{FollowerProgress, Role};
 use super::{
-    BecameFollowerReason, Context, DiskRecord, EntryId, EntryPayload, Fact, LeaderState, RaftNode, Term,
-    Timer, narrate,
+    BecameFollowerReason, Context, DiskRecord, EntryId, EntryPayload, Fact, LeaderState, MorePotholes,
+    RaftNode, Term, Timer, narrate,
 };
 use sim::prelude::*;
 
@@ -101,11 +101,14 @@ impl RaftNode {
         context: &mut Context<'_>,
     ) {
         let term = self.term();
+        let potholes = context.more_potholes::<MorePotholes>();
 
         // One vote per term, first come first served (§5.2). A second vote could give two candidates a
         // majority each. A repeated request from the same candidate is harmless.
         if let Some(voted_for) = self.voted_for()
             && voted_for != candidate
+            && !potholes.vote_twice
+        // Pothole.
         {
             context.rule("vote", narrate::already_voted(candidate, voted_for, term));
             return self.deny_vote(candidate, term, context);
@@ -116,8 +119,15 @@ impl RaftNode {
         // refuses here. Terms are compared first, because a longer log may hold only a deposed leader's
         // leftovers: a log with the terms [1, 1, 1] is behind a log with [1, 2].
         let own_last = self.last_entry_id();
-        if (last_log.term, last_log.index) < (own_last.term, own_last.index) {
+        let is_behind = (last_log.term, last_log.index) < (own_last.term, own_last.index);
+        // Pothole: `vote_ignores_log` skips this check.
+        if is_behind && !potholes.vote_ignores_log {
             context.rule("vote", narrate::log_is_behind(candidate, last_log, own_last));
+            return self.deny_vote(candidate, term, context);
+        }
+        // Pothole: an equal log is not good enough.
+        if potholes.vote_needs_newer_log && last_log == own_last {
+            context.rule("vote", narrate::log_is_only_equal(candidate, last_log));
             return self.deny_vote(candidate, term, context);
         }
 

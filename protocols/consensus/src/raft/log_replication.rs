@@ -34,8 +34,8 @@ use super::message::{AppendEntries, AppendEntriesOk};
 use super::node::{FollowerProgress, Role, WaitingClient};
 use super::progress::ConflictHint;
 use super::{
-    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex, RaftNode, Timer,
-    narrate, planted_bugs,
+    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex, MorePotholes,
+    RaftNode, Timer, narrate, planted_bugs,
 };
 use crate::store::ClientCommand;
 use sim::prelude::*;
@@ -161,10 +161,17 @@ impl RaftNode {
         // Step 2: reject unless this log has `prev_log`. Every earlier append passed the same consistency
         // check, so by induction one matching entry means that all before it match too (Log Matching, §5.3).
         // Appending anywhere else would leave a gap, or extend a history that the leader does not share.
-        if !self.log_matches_at(prev_log) {
+        // Pothole: `skip_consistency_check` lets a mismatch pass.
+        if !self.log_matches_at(prev_log) && !self.overlooks_mismatch(prev_log, context) {
             context.rule("append", narrate::rejects_entries(self, prev_log));
             let hint = ConflictHint::at(prev_log.index, self.log());
             return self.send(leader, hint.into_rejection(prev_log.index, round), context);
+        }
+
+        // Pothole: entries are accepted only at the very end of the log.
+        let overlaps = !entries.is_empty() && prev_log.index < self.last_log_index();
+        if overlaps && context.more_potholes::<MorePotholes>().reject_overlap {
+            return self.reject_overlap(leader, prev_log, round, context);
         }
 
         // Pothole: everything after `prev_log` is deleted, whether it conflicts or not.
@@ -175,7 +182,10 @@ impl RaftNode {
         // Step 3: delete the first conflicting entry and all that follow it. Without a conflict, nothing may
         // be deleted: this could be a delayed request, and the leader may already have counted the later
         // entries in this log towards a majority.
-        if let Some(conflict) = self.first_conflict(prev_log, entries) {
+        if let Some(conflict) = self.first_conflict(prev_log, entries)
+            && !planted_bugs::keeps_conflict(conflict, context)
+        // Pothole.
+        {
             // The leader has every committed entry (§5.4), so none of those can conflict.
             let is_uncommitted = conflict > self.commit_index;
             if !context.assert_or_abort(is_uncommitted, narrate::deletes_committed(self, conflict)) {
@@ -305,6 +315,11 @@ impl RaftNode {
             return context.rule("commit", narrate::cannot_commit(entry, self.term()));
         }
 
+        // Pothole: a majority is not enough.
+        if self.waits_for_every_follower(entry, context) {
+            return;
+        }
+
         // By Log Matching, that majority also has all earlier entries, so they are committed too (§5.3).
         context.rule("commit", narrate::commits(self, entry, own_index));
         self.commit_and_apply(n, context);
@@ -327,7 +342,7 @@ impl RaftNode {
     }
 
     /// The first index at which this log and the `entries` that follow `prev_log` have different terms.
-    fn first_conflict(&self, prev_log: EntryId, entries: &[Entry]) -> Option<LogIndex> {
+    pub(super) fn first_conflict(&self, prev_log: EntryId, entries: &[Entry]) -> Option<LogIndex> {
         let own_indexes = prev_log.index.next().range_through(self.last_log_index());
         own_indexes
             .zip(entries)

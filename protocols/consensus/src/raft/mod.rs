@@ -89,6 +89,7 @@ pub mod client;
 pub mod configuration;
 pub mod durable;
 mod election;
+mod exercises;
 mod extensions;
 pub mod fact;
 mod figures;
@@ -121,6 +122,9 @@ mod transfer;
 mod view;
 mod whiteboard;
 
+#[doc(hidden)]
+pub use exercises::NODE_EXERCISES;
+
 use client::RaftClient;
 use configuration::Configuration;
 use durable::{DiskRecord, Durable, Snapshot};
@@ -129,7 +133,7 @@ use invariants::Invariant;
 use log::{Entry, EntryId, EntryPayload, Log, LogIndex, Term};
 use message::{ClientResponse, Message, MessageBody};
 use node::{LeaderState, RaftNode};
-use settings::{ReadMode, Settings};
+use settings::{MorePotholes, ReadMode, Settings};
 use sim::prelude::*;
 
 /// The protocol of this lab: a key-value store replicated with Raft.

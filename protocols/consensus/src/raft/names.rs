@@ -53,6 +53,14 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     .with_alias("early_reconfiguration"),
     Name::pothole("prefix_truncates", "Truncate only on a conflict", "Always truncate the log")
         .with_alias("always_truncate"),
+    Name::pothole("vote_ignores_log", "Voters compare logs", "Voters ignore logs"),
+    Name::pothole("vote_twice", "One vote in a term", "Several votes in a term"),
+    Name::pothole("vote_needs_newer_log", "Vote for an equal log", "Vote only for a newer log"),
+    Name::pothole("obey_old_terms", "Reject old terms", "Obey old terms"),
+    Name::pothole("skip_consistency_check", "With the consistency check", "Without the consistency check"),
+    Name::pothole("keep_conflicts", "Delete conflicting entries", "Keep conflicting entries"),
+    Name::pothole("reject_overlap", "Accept overlapping entries", "Reject overlapping entries"),
+    Name::pothole("commit_needs_all", "Commit with a majority", "Wait for every follower"),
     Name::guarantee("at most one leader a term", "Election Safety", "Two leaders in one term")
         .with_alias("election-safety"),
     Name::guarantee(

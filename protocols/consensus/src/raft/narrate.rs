@@ -39,6 +39,10 @@ pub(super) fn stale_term(from: ActorId, theirs: Term, mine: Term) -> impl FnOnce
     }
 }
 
+pub(super) fn returns_to_old_term(from: ActorId, theirs: Term, mine: Term) -> impl FnOnce() -> String {
+    move || format!("goes back from term {mine} to term {theirs} to obey {from}'s outdated request")
+}
+
 pub(super) fn second_leader(from: ActorId, term: Term) -> impl FnOnce() -> String {
     move || format!("{from} also claims to be the leader of term {term}")
 }
@@ -91,6 +95,13 @@ pub(super) fn log_is_behind(from: ActorId, last: EntryId, own_last: EntryId) -> 
     move || format!("denies {from} its vote, because {}", explain_stale_log(last, own_last))
 }
 
+pub(super) fn log_is_only_equal(from: ActorId, last: EntryId) -> impl FnOnce() -> String {
+    move || {
+        let log_end = describe_log_end(last);
+        format!("denies {from} its vote, although {from}'s log, which {log_end}, is as up to date as its own")
+    }
+}
+
 pub(super) fn grants_vote<'a>(
     node: &'a RaftNode,
     from: ActorId,
@@ -100,6 +111,16 @@ pub(super) fn grants_vote<'a>(
     let forgets = context.settings().potholes.vote_not_persisted;
     move || {
         let (term, own_last) = (node.term(), node.last_entry_id());
+        // Only a pothole grants these votes.
+        if let Some(rival) = node.voted_for().filter(|rival| *rival != from) {
+            return format!(
+                "grants its vote to {from}, although it has already voted for {rival} in term {term}"
+            );
+        }
+        if last < own_last {
+            return format!("grants its vote to {from}, although {}", explain_stale_log(last, own_last));
+        }
+
         let (reason, lapse) = match forgets {
             true => ("remembers no other vote", ", but does not persist the vote"),
             false => ("has voted for no other candidate", ""),
@@ -161,6 +182,9 @@ pub(super) fn answers_pre_vote(
 ) -> impl FnOnce() -> String {
     move || {
         let (own_term, own_last) = (node.term(), node.last_entry_id());
+        if granted && last < own_last {
+            return format!("grants the pre-vote, although {}", explain_stale_log(last, own_last));
+        }
         let reason = match heard {
             _ if term < own_term => {
                 format!("{from} is in term {term} and the current term is {own_term}")
@@ -253,6 +277,28 @@ pub(super) fn deletes_committed(node: &RaftNode, index: LogIndex) -> impl FnOnce
 pub(super) fn truncates_conflict(index: LogIndex) -> impl FnOnce() -> String {
     move || {
         format!("truncates its log from index {index}, because that entry's term differs from the leader's")
+    }
+}
+
+pub(super) fn keeps_conflict(index: LogIndex) -> impl FnOnce() -> String {
+    move || format!("keeps its entry {index}, although that entry's term differs from the leader's")
+}
+
+pub(super) fn overlooks_mismatch(own: EntryId, expected: Term) -> impl FnOnce() -> String {
+    move || {
+        let EntryId { index, term } = own;
+        format!(
+            "accepts AppendEntries, although its entry {index} has term {term} instead of term {expected}"
+        )
+    }
+}
+
+pub(super) fn rejects_overlap(previous: LogIndex, last: LogIndex) -> impl FnOnce() -> String {
+    move || {
+        format!(
+            "rejects AppendEntries, although its log matches at index {previous}, because that log already \
+             reaches index {last}"
+        )
     }
 }
 
@@ -383,6 +429,15 @@ pub(super) fn cannot_commit(id: EntryId, term: Term) -> impl FnOnce() -> String 
     move || {
         let entry = describe_entry(id);
         format!("cannot commit {entry} by counting replicas, because the current term is {term}")
+    }
+}
+
+pub(super) fn waits_for_follower(id: EntryId, follower: ActorId) -> impl FnOnce() -> String {
+    move || {
+        format!(
+            "does not commit {}, although a majority has it, but waits for {follower}",
+            describe_entry(id)
+        )
     }
 }
 

@@ -11,7 +11,7 @@ use super::persistence::PendingSync;
 use super::progress::ConflictHint;
 use super::{
     BecameFollowerReason, Configuration, Context, DiskRecord, Durable, Entry, EntryId, Event, Fact, Log,
-    LogIndex, Message, MessageBody, Term, Timer, narrate, reads,
+    LogIndex, Message, MessageBody, MorePotholes, Term, Timer, narrate, reads,
 };
 use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
@@ -119,6 +119,11 @@ impl RaftNode {
         // Extension: a few messages, such as pre-votes, must not affect the term.
         if self.try_handle_without_term_check(from, &message, context) {
             return;
+        }
+
+        // Pothole: the node goes back to the term of an outdated request.
+        if message.term < self.term() && context.more_potholes::<MorePotholes>().obey_old_terms {
+            self.return_to_old_term(from, &message, context);
         }
 
         // The sender has missed an election. Obeying it would let a deposed leader overwrite its

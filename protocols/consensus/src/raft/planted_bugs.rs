@@ -1,7 +1,12 @@
-//! The wrong steps that `log_replication.rs` takes when a pothole is switched on. None of this is Raft.
+//! The wrong steps that the handlers take when a pothole is switched on. None of this is Raft.
 
+use super::message::{AppendEntries, RequestVote};
 use super::node::{Role, WaitingClient};
-use super::{ClientResponse, Context, DiskRecord, Entry, EntryId, Fact, MessageBody, RaftNode, narrate};
+use super::progress::ConflictHint;
+use super::{
+    BecameFollowerReason, ClientResponse, Context, DiskRecord, Entry, EntryId, Fact, LogIndex, Message,
+    MessageBody, MorePotholes, RaftNode, narrate,
+};
 use crate::store::{ClientCommand, Operation, Response};
 use sim::prelude::*;
 
@@ -10,7 +15,61 @@ pub(super) fn needs_no_result(command: &ClientCommand) -> bool {
     matches!(command.operation, Operation::Put { .. } | Operation::Append { .. })
 }
 
+/// `keep_conflicts`: whether the follower keeps its conflicting entry at `index`.
+pub(super) fn keeps_conflict(index: LogIndex, context: &mut Context<'_>) -> bool {
+    let keeps = context.more_potholes::<MorePotholes>().keep_conflicts;
+    if keeps {
+        context.rule("append", narrate::keeps_conflict(index));
+    }
+    keeps
+}
+
 impl RaftNode {
+    /// `obey_old_terms`: adopts the older term of a request, which also clears the vote.
+    pub(super) fn return_to_old_term(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
+        if !self.is_leader() && matches!(message.body, RequestVote { .. } | AppendEntries { .. }) {
+            context.rule("term", narrate::returns_to_old_term(from, message.term, self.term()));
+            context.concerns(&(from, message.term));
+            self.persist(DiskRecord::Term(message.term), context);
+            self.become_follower(message.term, BecameFollowerReason::NewerTerm(from), context);
+        }
+    }
+
+    /// `skip_consistency_check`: whether the follower goes on although its entry at `prev_log` has another term.
+    pub(super) fn overlooks_mismatch(&self, prev_log: EntryId, context: &mut Context<'_>) -> bool {
+        let Some(own) = self.log().id_at(prev_log.index) else { return false };
+        let overlooks = context.more_potholes::<MorePotholes>().skip_consistency_check;
+        if overlooks {
+            context.rule("append", narrate::overlooks_mismatch(own, prev_log.term));
+            context.concerns(&own);
+        }
+        overlooks
+    }
+
+    /// `reject_overlap`: rejects a request that has passed the consistency check.
+    pub(super) fn reject_overlap(
+        &self,
+        leader: ActorId,
+        prev_log: EntryId,
+        round: u64,
+        context: &mut Context<'_>,
+    ) {
+        context.rule("append", narrate::rejects_overlap(prev_log.index, self.last_log_index()));
+        self.send(leader, ConflictHint::end_of(self.log()).into_rejection(prev_log.index, round), context);
+    }
+
+    /// `commit_needs_all`: whether the leader holds back `entry`, which a majority has, because some follower lacks it.
+    pub(super) fn waits_for_every_follower(&self, entry: EntryId, context: &mut Context<'_>) -> bool {
+        let Role::Leader(leader) = &self.role else { return false };
+        if !context.more_potholes::<MorePotholes>().commit_needs_all {
+            return false;
+        }
+        let missing = leader.progress.iter().find(|(_, progress)| progress.match_index() < entry.index);
+        let Some((follower, _)) = missing else { return false };
+        context.rule("commit", narrate::waits_for_follower(entry, *follower));
+        true
+    }
+
     /// `ack_before_majority`: acknowledges a write that the next leader may never have seen.
     pub(super) fn acknowledge_without_majority(
         &mut self,

@@ -7,7 +7,9 @@
 
 use super::election::ElectionCause;
 use super::node::{Role, VoteTally};
-use super::{BecameFollowerReason, Context, EntryId, Fact, MessageBody, RaftNode, Term, narrate};
+use super::{
+    BecameFollowerReason, Context, EntryId, Fact, MessageBody, MorePotholes, RaftNode, Term, narrate,
+};
 use sim::prelude::*;
 
 impl RaftNode {
@@ -37,7 +39,9 @@ impl RaftNode {
     ) {
         let (own_term, own_last) = (self.term(), self.last_entry_id());
         let heard = self.has_recent_leader_contact(context);
-        let granted = term >= own_term && last >= own_last && !heard;
+        // Pothole: `vote_ignores_log` accepts any log.
+        let is_log_acceptable = last >= own_last || context.more_potholes::<MorePotholes>().vote_ignores_log;
+        let granted = term >= own_term && is_log_acceptable && !heard;
         context.rule("pre-vote", narrate::answers_pre_vote(self, from, term, last, heard, granted));
         // A pre-vote binds nobody, so nothing is persisted, and several nodes may be granted one.
         self.send(from, MessageBody::PreVoteReply { about: term.next(), granted }, context);

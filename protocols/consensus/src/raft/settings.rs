@@ -109,6 +109,7 @@ pub struct Settings {
 }
 
 #[derive(Clone, Copy, Debug, sim::Potholes)]
+#[more(MorePotholes)]
 pub struct Potholes {
     /// The leader acknowledges a write as soon as the entry is in its own log, without waiting for a majority.
     #[breaks("Acknowledge before replicating", "linearizable", Invariant::AcknowledgedWriteSurvives)]
@@ -176,6 +177,78 @@ pub struct Potholes {
         Invariant::AcknowledgedWriteSurvives
     )]
     pub prefix_truncates: bool,
+}
+
+/// The wrong answers of the “be the node” exercises.
+#[derive(sim::Potholes)]
+pub(super) struct MorePotholes {
+    /// A node votes for a candidate whose log is less up to date than its own.
+    #[breaks(
+        "Vote without comparing logs",
+        "linearizable",
+        "progress",
+        Invariant::LeaderCompleteness,
+        Invariant::StateMachineSafety,
+        Invariant::AcknowledgedWriteSurvives
+    )]
+    pub vote_ignores_log: bool,
+    /// A node votes for a candidate although it has already voted for another in the same term.
+    #[breaks(
+        "Vote twice in a term",
+        "linearizable",
+        "progress",
+        Invariant::OneVotePerTerm,
+        Invariant::ElectionSafety,
+        Invariant::LogMatching,
+        Invariant::LeaderCompleteness,
+        Invariant::StateMachineSafety,
+        Invariant::AcknowledgedWriteSurvives
+    )]
+    pub vote_twice: bool,
+    /// A node denies its vote unless the candidate's log is strictly more up to date than its own.
+    #[breaks("Vote only for a newer log", "progress")]
+    pub vote_needs_newer_log: bool,
+    /// A follower that receives a request from an older term returns to that term and obeys the request.
+    #[breaks(
+        "Obey requests from old terms",
+        "linearizable",
+        "progress",
+        Invariant::OneVotePerTerm,
+        Invariant::ElectionSafety,
+        Invariant::LogMatching,
+        Invariant::LeaderCompleteness,
+        Invariant::StateMachineSafety,
+        Invariant::AcknowledgedWriteSurvives
+    )]
+    pub obey_old_terms: bool,
+    /// A follower accepts entries without comparing the term of its entry at prevLogIndex.
+    #[breaks(
+        "Skip the consistency check",
+        "linearizable",
+        "progress",
+        Invariant::LogMatching,
+        Invariant::LeaderCompleteness,
+        Invariant::StateMachineSafety,
+        Invariant::AcknowledgedWriteSurvives
+    )]
+    pub skip_consistency_check: bool,
+    /// A follower keeps its own entry where the leader sends one from another term.
+    #[breaks(
+        "Keep conflicting entries",
+        "linearizable",
+        "progress",
+        Invariant::LogMatching,
+        Invariant::LeaderCompleteness,
+        Invariant::StateMachineSafety,
+        Invariant::AcknowledgedWriteSurvives
+    )]
+    pub keep_conflicts: bool,
+    /// A follower rejects entries unless they begin at the very end of its log.
+    #[breaks("Reject overlapping entries", "progress")]
+    pub reject_overlap: bool,
+    /// The leader commits an entry only when every follower has it.
+    #[breaks("Wait for every follower", "progress")]
+    pub commit_needs_all: bool,
 }
 
 impl Settings {

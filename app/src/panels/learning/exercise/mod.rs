@@ -15,7 +15,7 @@ use lessons::exercise::quorums::Quorums;
 use lessons::exercise::{Exercise, Mistake, answer, node_name};
 
 use crate::action::{ActionQueue, InternalAction, StudyAction};
-use crate::state::learning::study::{Attempt, Status};
+use crate::state::learning::study::{Attempt, ShownExercise, Status};
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 use board::{Item, Marks};
@@ -24,7 +24,16 @@ use board::{Item, Marks};
 const MAX_DRAWN_CHARS: usize = 300;
 
 /// Shows a lesson's exercise with its buttons and its feedback.
-pub(crate) fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &ActionQueue) {
+pub(crate) fn show(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &ActionQueue) {
+    match exercise {
+        ShownExercise::Form(attempt) => show_attempt(ui, attempt, actions),
+        ShownExercise::Node(attempt) => {
+            run::on_demand::call(|| super::node_exercise::show_attempt(ui, attempt, actions));
+        }
+    }
+}
+
+fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &ActionQueue) {
     let mut text = attempt.answer.clone();
     let mistake = if let Status::Wrong(mistake) = &attempt.status { Some(mistake) } else { None };
     let mut is_entered = false;

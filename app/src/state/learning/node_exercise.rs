@@ -1,0 +1,69 @@
+//! The learner's work on a “be the node” exercise.
+
+use lessons::exercise::node::NodeSpec;
+use sim::cases::{Case, Harm};
+
+/// How many seeds are tried for a case that differs from the current one.
+const MAX_SEEDS_FOR_NEW_CASE: usize = 8;
+
+#[derive(Clone, Debug)]
+pub(crate) struct NodeAttempt {
+    pub spec: NodeSpec,
+    /// The current case, or why its seed has none.
+    pub case: Result<Case, String>,
+    pub response: Response,
+    /// How many cases the learner has answered correctly.
+    pub correct_count: u32,
+    /// Whether the open run shows the harm of the learner's choice. The lesson's own run is then on top of the back stack.
+    pub is_harm_shown: bool,
+}
+
+/// How the current case was answered. There is only one try, because a second would be right by elimination.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Response {
+    Pending,
+    Chosen(usize),
+    /// The step was skipped.
+    Revealed,
+}
+
+impl NodeAttempt {
+    pub(in crate::state) fn new(spec: NodeSpec) -> Self {
+        Self { spec, case: spec.case(), response: Response::Pending, correct_count: 0, is_harm_shown: false }
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.correct_count >= self.spec.required
+    }
+
+    /// The run in which the learner's choice does harm, if that choice was wrong.
+    pub fn harm(&self) -> Option<&'static Harm> {
+        let Response::Chosen(choice) = self.response else { return None };
+        self.case.as_ref().ok()?.harm(choice)
+    }
+
+    pub(in crate::state) fn choose(&mut self, choice: usize) {
+        if let (Ok(case), Response::Pending) = (&self.case, self.response) {
+            self.correct_count += u32::from(choice == case.answer);
+            self.response = Response::Chosen(choice);
+        }
+    }
+
+    pub(in crate::state) fn reveal(&mut self) {
+        if self.response == Response::Pending {
+            self.response = Response::Revealed;
+        }
+    }
+
+    pub(in crate::state) fn next_case(&mut self) {
+        let previous = self.case.as_ref().ok().map(|case| case.question.clone());
+        self.response = Response::Pending;
+        for _ in 0..MAX_SEEDS_FOR_NEW_CASE {
+            self.spec.seed = self.spec.seed.wrapping_add(1);
+            self.case = self.spec.case();
+            if self.case.as_ref().is_ok_and(|case| Some(&case.question) != previous.as_ref()) {
+                break;
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! The exercise on RequestVote.
+
+use super::harms::{DOUBLE_VOTE, NO_LEADER, OLD_TERM_VOTE, STALE_LEADER_ELECTED};
+use super::pictures::{self, card, changing_variable, heading, variable};
+use super::runs::{self, Delivery, MAX_ENTRIES};
+use crate::raft::message::{RequestVote, RequestVoteReply};
+use crate::raft::{EntryId, Fact, LAB, Message, RaftNode};
+use sim::cases::{Call, Harm, NodeExercise, Question, Situation};
+use sim::prelude::drawing::*;
+
+const GRANT: usize = 0;
+const DENY: usize = 1;
+
+const RULE: &str = "The rule (§5.2, §5.4.1): grant one vote per term, and only to a log that is at least as up to date. \
+     Compare the last terms first, and the lengths only if those are equal.";
+
+pub(super) const EXERCISE: NodeExercise = NodeExercise {
+    id: "raft-vote",
+    title: "Be the voter",
+    lab: &LAB,
+    rule: "vote",
+    situations: &[
+        granted(|call| has_free_vote(call, |theirs, own| theirs.term > own.term && theirs.index < own.index)),
+        granted(|call| {
+            has_free_vote(call, |theirs, own| theirs.term > own.term && theirs.index == own.index)
+        }),
+        granted(|call| {
+            has_free_vote(call, |theirs, own| theirs.term == own.term && theirs.index > own.index)
+        }),
+        granted(|call| has_free_vote(call, |theirs, own| theirs == own)),
+        denied(
+            |call| has_free_vote(call, |theirs, own| theirs.term < own.term && theirs.index > own.index),
+            &[(GRANT, &STALE_LEADER_ELECTED)],
+        ),
+        denied(
+            |call| has_free_vote(call, |theirs, own| theirs.term == own.term && theirs.index < own.index),
+            &[(GRANT, &STALE_LEADER_ELECTED)],
+        ),
+        denied(has_voted_for_rival, &[(GRANT, &DOUBLE_VOTE)]),
+        Situation {
+            script: runs::missed_election,
+            matches: is_from_old_term,
+            mistakes: &[(GRANT, &OLD_TERM_VOTE)],
+        },
+    ],
+    outcome,
+    describe,
+};
+
+const fn granted(matches: fn(&Call<'_>) -> bool) -> Situation {
+    denied(matches, &[(DENY, &NO_LEADER)])
+}
+
+const fn denied(matches: fn(&Call<'_>) -> bool, mistakes: &'static [(usize, &'static Harm)]) -> Situation {
+    Situation { script: runs::turbulent_terms, matches, mistakes }
+}
+
+/// The delivery of a RequestVote, and the candidate's last entry.
+fn request<'a>(call: &Call<'a>) -> Option<(Delivery<'a>, EntryId)> {
+    let delivery = Delivery::of(call)?;
+    let RequestVote { last, .. } = delivery.message.body else { return None };
+    (1..=MAX_ENTRIES).contains(&last.index.0).then_some((delivery, last))
+}
+
+/// Whether only the logs matter, and the candidate's last entry and the voter's are related in this way.
+fn has_free_vote(call: &Call<'_>, are_related: fn(EntryId, EntryId) -> bool) -> bool {
+    request(call).is_some_and(|(Delivery { message, before, .. }, last)| {
+        message.term > before.term() && are_related(last, before.last_entry_id())
+    })
+}
+
+fn has_voted_for_rival(call: &Call<'_>) -> bool {
+    request(call).is_some_and(|(Delivery { from, message, before, .. }, last)| {
+        let has_rival = before.voted_for().is_some_and(|rival| rival != from && rival != call.actor);
+        message.term == before.term() && has_rival && last >= before.last_entry_id()
+    })
+}
+
+fn is_from_old_term(call: &Call<'_>) -> bool {
+    request(call).is_some_and(|(Delivery { message, before, .. }, last)| {
+        message.term < before.term() && last >= before.last_entry_id()
+    })
+}
+
+fn outcome(call: &Call<'_>) -> Option<usize> {
+    // A granted vote is sent only after its fsync.
+    if call.facts().any(|fact| matches!(fact, Fact::Voted { .. })) {
+        return Some(GRANT);
+    }
+    let is_denial =
+        |(_, reply): &(ActorId, &Message)| matches!(reply.body, RequestVoteReply { granted: false });
+    call.sent().iter().any(is_denial).then_some(DENY)
+}
+
+fn describe(call: &Call<'_>) -> Question {
+    let (delivery, last) = request(call).expect("every situation is such a delivery");
+    let (me, candidate) = (call.actor, delivery.from);
+    Question {
+        prompt: format!("You are {me}, and {candidate} asks for your vote. What do you do?"),
+        before: draw(&delivery, last, delivery.before),
+        choices: vec![format!("Grant {candidate} your vote"), format!("Deny {candidate} your vote")],
+        after: draw(&delivery, last, delivery.after),
+        explanation: format!("{}\n{RULE}", runs::explain(call, &["term", "vote"])),
+    }
+}
+
+/// Draws the request, and the voter in the state `shown`.
+fn draw(
+    &Delivery { from, message, before, .. }: &Delivery<'_>,
+    last: EntryId,
+    shown: &RaftNode,
+) -> Vec<Panel> {
+    let vote = |node: &RaftNode| node.voted_for().map_or_else(|| "none".to_owned(), |id| id.to_string());
+    let fields = vec![
+        variable("term", message.term),
+        variable("lastLogIndex", last.index),
+        variable("lastLogTerm", last.term),
+    ];
+    let state = vec![
+        changing_variable("currentTerm", before.term(), shown.term()),
+        changing_variable("votedFor", vote(before), vote(shown)),
+    ];
+    let cards = pictures::message_and_state(
+        card(&format!("RequestVote from {from}"), fields),
+        card(&format!("You, {}", shown.id), state),
+    );
+
+    // The request says nothing about the candidate's earlier entries.
+    let unknown = (1..last.index.0).map(|_| DiagramItem::new("?", ItemStyle::Faint));
+    let mut grid = pictures::log_grid(last.index.max(shown.last_log_index()));
+    grid.push_row(heading(&format!("{from}'s log")), unknown.chain([pictures::message_cell(last.term)]));
+    grid.push_row(heading("your log"), pictures::log_cells(shown.log()));
+    vec![cards, Panel::new("The logs", Diagram::Grid(grid))]
+}
