@@ -2,7 +2,7 @@
 //!
 //! The code thinks in two axes, *along* the lanes and *across* them, so that it serves both directions of time.
 
-use eframe::egui::{Pos2, Rect, Vec2, pos2};
+use eframe::egui::{Pos2, Rect, Vec2, pos2, vec2};
 use run::diagram::{Arrow, MessageDiagram, Period, PeriodKind};
 use sim::EventId;
 use sim::timeline_data::MessageOutcome;
@@ -22,6 +22,12 @@ const MAX_LOSS_DISTANCE: f32 = 48.0;
 const CORNER_RADIUS: f32 = 9.0;
 /// The space between two values on one lane.
 const VALUE_GAP: f32 = 5.0;
+
+/// The room along the lanes that waiting messages get after the last event, for their labels.
+const WAITING_ROOM: Vec2 = vec2(150.0, 44.0);
+/// The length of the strip for the next move, and the most that it takes of the room.
+const STRIP_LENGTH: Vec2 = vec2(240.0, 104.0);
+const MAX_STRIP_FRACTION: f32 = 0.34;
 
 /// The direction in which time runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -90,6 +96,8 @@ pub(super) struct Geometry {
     pub periods: Vec<Rect>,
     /// Each long wait, with the index of the column that ends it.
     pub breaks: Vec<(usize, Rect)>,
+    /// In move mode, the end of the drawing is kept free for the preview of a move, so that showing one moves nothing.
+    pub strip: Option<Rect>,
 }
 
 impl Geometry {
@@ -104,18 +112,26 @@ impl Geometry {
         let mut geometry = Self { flow, ..Self::default() };
         geometry.place_lanes(diagram, flow.across(room), values);
 
+        let strip_length = flow.along(STRIP_LENGTH).min(flow.along(room) * MAX_STRIP_FRACTION).round();
+        let reserved = if diagram.is_taking_moves { strip_length } else { 0.0 };
+        let available = flow.along(room) - reserved;
+
         let (widest, narrowest) = flow.pick((210.0, 24.0), (80.0, 13.0));
         geometry.spacing = spacing.unwrap_or(widest);
         let mut length = geometry.place_columns(diagram, geometry.spacing, values);
-        if length > flow.along(room) {
-            let wanted = flow.along(room) * if spacing.is_some() { GROWING_FILL } else { 1.0 };
+        if length > available {
+            let wanted = available * if spacing.is_some() { GROWING_FILL } else { 1.0 };
             while length > wanted && geometry.spacing > narrowest {
                 geometry.spacing = (geometry.spacing * SPACING_STEP).max(narrowest);
                 length = geometry.place_columns(diagram, geometry.spacing, values);
             }
         }
-        let length = length.max(flow.along(room)).ceil();
-        geometry.size = flow.pos(length, flow.across(room)).to_vec2();
+        let length = length.max(available).ceil();
+        geometry.size = flow.pos(length + reserved, flow.across(room)).to_vec2();
+        if diagram.is_taking_moves {
+            geometry.now = length - 8.0;
+            geometry.strip = Some(flow.rect([length, length + reserved], [0.0, flow.across(room)]));
+        }
 
         let top = geometry.lanes.first().copied().unwrap_or_default();
         let position = |lane: Option<usize>, column: usize| {
@@ -127,6 +143,7 @@ impl Geometry {
         let mut tracks = Vec::new();
         geometry.arrows =
             diagram.arrows.iter().map(|arrow| geometry.path(diagram, arrow, &mut tracks)).collect();
+        geometry.route_waiting_arrows(diagram);
         geometry
     }
 
@@ -209,7 +226,8 @@ impl Geometry {
 
         // There is always room for one more arrow, so that sending a message moves nothing.
         let last = self.columns.last().copied().unwrap_or_default();
-        self.now = last + arrow_length.min(flow.pick(48.0, 20.0));
+        let in_flight = arrow_length.min(flow.pick(48.0, 20.0));
+        self.now = last + if diagram.is_taking_moves { flow.along(WAITING_ROOM) } else { in_flight };
         free_from.into_iter().fold((self.now + 8.0).max(last + values.trailing), f32::max)
     }
 
@@ -252,6 +270,7 @@ impl Geometry {
             }
             // Beside the lane, it would look like a barrier.
             PeriodKind::Fault => [lane - 2.0, lane + 2.0],
+            PeriodKind::Role(_) => [lane - 3.0, lane + 3.0],
         };
         self.flow.rect([start, end.max(start + 4.0)], across)
     }
@@ -302,6 +321,41 @@ impl Geometry {
             corners.extend([flow.pos(end - turn, track), flow.pos(end, to)]);
         }
         rounded(&corners)
+    }
+
+    /// Gives each waiting message a track of its own, in the emptiest gap between its sender's lane and its receiver's.
+    fn route_waiting_arrows(&mut self, diagram: &MessageDiagram) {
+        // Gap `i` is the one before lane `i`.
+        let mut gaps: Vec<Vec<usize>> = vec![Vec::new(); self.lanes.len()];
+        for (index, arrow) in diagram.arrows.iter().enumerate().filter(|(_, arrow)| arrow.is_waiting) {
+            let crossed = arrow.from.min(arrow.to) + 1..=arrow.from.max(arrow.to);
+            let distance = |gap: usize| (2 * gap).abs_diff(2 * arrow.to + 1);
+            let gap = crossed.min_by_key(|gap| (gaps[*gap].len(), distance(*gap)));
+            gaps[gap.unwrap_or(arrow.to)].push(index);
+        }
+
+        let flow = self.flow;
+        for (gap, mut members) in gaps.into_iter().enumerate() {
+            // A later message keeps nearer to its sender, so that it need not cross an earlier one.
+            members.sort_by_key(|index| match diagram.arrows[*index].from < gap {
+                true => -1 - *index as isize,
+                false => *index as isize,
+            });
+
+            let width = if gap == 0 { self.lane_gap.min(self.lanes[0]) } else { self.lane_gap };
+            for (place, index) in members.iter().enumerate() {
+                let arrow = &diagram.arrows[*index];
+                let share = (place + 1) as f32 / (members.len() + 1) as f32;
+                let track = (self.lanes[gap] - width * (1.0 - share)).round();
+
+                let from = self.lanes[arrow.from];
+                let start = self.along_of(diagram, arrow.sent_by);
+                let turn = ((track - from).abs() * flow.pick(0.5, 0.2)).min((self.now - start) / 2.0);
+                let corners =
+                    [flow.pos(start, from), flow.pos(start + turn, track), flow.pos(self.now, track)];
+                self.arrows[*index] = rounded(&corners);
+            }
+        }
     }
 
     /// The position across of the partition that stopped a message.

@@ -145,8 +145,8 @@ impl Picture<'_> {
     fn describe_arrow(&self, arrow: &Arrow) -> String {
         let from = self.diagram.lanes[arrow.from].actor;
         let to = self.diagram.lanes[arrow.to].actor;
-        let mut text =
-            format!("“{}” from {from} to {to}\n{}", arrow.label, capitalize_first(arrow.fate.description()));
+        let fate = if arrow.is_waiting { "waiting for a move" } else { arrow.fate.description() };
+        let mut text = format!("“{}” from {from} to {to}\n{}", arrow.label, capitalize_first(fate));
         if let Some(record) = self.playback.timeline().arrow(arrow.message)
             && arrow.fate == MessageOutcome::Delivered
         {

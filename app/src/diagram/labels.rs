@@ -3,6 +3,7 @@
 use eframe::egui::{Pos2, Rect, Vec2, vec2};
 use run::diagram::{Anchor, Arrow, MessageDiagram, PeriodKind, Tint};
 use sim::time::Span;
+use sim::timeline_data::MessageOutcome;
 
 use super::geometry::{Flow, Geometry, ValueSizes, distance_to_path, point_on};
 use super::placer::{Candidate, Placer, around, beside_path, path_crosses};
@@ -153,6 +154,9 @@ impl<'a> Labeller<'a> {
         {
             placer.reserve(square(*position, 3.0));
         }
+        if let Some(strip) = geometry.strip {
+            placer.reserve(strip);
+        }
         for area in &geometry.periods {
             placer.avoid_area(*area, ARROW_COST * 0.7);
         }
@@ -235,7 +239,7 @@ impl<'a> Labeller<'a> {
         }
     }
 
-    /// The periods that still need a label. An operation's arrows or notes say what it is.
+    /// The periods that still need a label. Arrows or notes say what an operation or a role is.
     fn unlabelled_periods(&self) -> Vec<usize> {
         let periods = &self.diagram.periods;
         // A partition that takes several bands is labelled once.
@@ -245,7 +249,7 @@ impl<'a> Labeller<'a> {
             })
         };
         let needs_label = |index: &usize| match periods[*index].kind {
-            PeriodKind::Operation => false,
+            PeriodKind::Operation | PeriodKind::Role(_) => false,
             PeriodKind::Partition if is_repeat(*index) => false,
             _ => !self.described.contains(&Anchor::Period(*index)),
         };
@@ -400,6 +404,60 @@ impl<'a> Labeller<'a> {
             };
             self.place(label, &candidates, 2.0 * ARROW_COST, None)
         })
+    }
+
+    /// Says whom each waiting message is for, near its open circle, together with its label if there is room for both.
+    pub fn label_waiting_arrows(&mut self) {
+        let Self { diagram, geometry, .. } = *self;
+        let flow = geometry.flow;
+        for (index, arrow) in diagram.arrows.iter().enumerate().filter(|(_, arrow)| arrow.is_waiting) {
+            // The last two points of the path are the ends of its track.
+            let [.., start, end] = geometry.arrows[index][..] else { continue };
+            let spots = |size: Vec2| {
+                let mut spots = Vec::new();
+                for step in (0..PERIOD_SPOTS).map(|step| step as f32) {
+                    let back = 9.0 + step * flow.pick(24.0, 10.0) + flow.along(size) / 2.0;
+                    if step > 0.0 && back + flow.along(size) / 2.0 > start.distance(end) {
+                        break;
+                    }
+                    let on_track = Rect::from_center_size(end - flow.pos(back, 0.0).to_vec2(), size);
+                    let aside = flow.pos(0.0, flow.across(size) / 2.0 + 2.0).to_vec2();
+                    // On its own track, a label cannot be taken for a neighbour's. The placer will charge for hiding the line.
+                    spots.push((on_track, step * 0.4 - ARROW_COST));
+                    spots.push((on_track.translate(-aside), step * 0.4 + RIVAL_COST));
+                }
+                spots
+            };
+
+            let receiver = format!("for {}", diagram.lanes[arrow.to].actor);
+            if flow == Flow::Rightwards && !self.described.contains(&Anchor::Arrow(index)) {
+                let label = self.label(format!("{}, {receiver}", arrow.label), Style::Label, arrow.tint);
+                let candidates = spots(label.rect.size());
+                if self.place(label, &candidates, 2.6 * ARROW_COST, None) {
+                    self.described.push(Anchor::Arrow(index));
+                    continue;
+                }
+            }
+
+            let label = self.label(receiver, Style::Aside, arrow.tint);
+            let candidates = spots(label.rect.size());
+            self.place(label, &candidates, 2.6 * ARROW_COST, None);
+        }
+    }
+
+    /// In move mode, says which of the crosses are the learner's doing.
+    pub fn label_drops(&mut self) {
+        let Self { diagram, geometry, .. } = *self;
+        for (arrow, path) in diagram.arrows.iter().zip(&geometry.arrows) {
+            if diagram.is_taking_moves
+                && arrow.fate == MessageOutcome::DroppedByCommand
+                && let Some(end) = path.last()
+            {
+                let label = self.label("dropped".to_owned(), Style::Aside, Tint::Plain);
+                let candidates = around(square(*end, 6.0), label.rect.size(), Vec2::X, 1);
+                self.place(label, &candidates, ARROW_COST, None);
+            }
+        }
     }
 
     pub fn label_held_arrows(&mut self) {

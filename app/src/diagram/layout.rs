@@ -56,6 +56,7 @@ impl Layout {
         labeller.label_values(&values);
         labeller.label_inside_periods();
         let outlines = labeller.label_marks(marks, &anchors);
+        labeller.label_waiting_arrows();
         labeller.label_arrows(is_marked);
         labeller.label_beside_periods();
         labeller.label_notes();
@@ -63,6 +64,7 @@ impl Layout {
         let mut breaks = geometry.breaks.clone();
         breaks.retain(|(column, stripe)| labeller.label_break(*column, *stripe));
         labeller.label_held_arrows();
+        labeller.label_drops();
         let labels = labeller.labels;
         geometry.breaks = breaks;
 

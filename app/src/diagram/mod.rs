@@ -1,11 +1,13 @@
 //! Draws the message diagram of a run, which `run::diagram` describes.
 //!
 //! `layout` decides where everything goes, with `geometry` for the lines, and `labels`, `badges` and `placer` for the texts. Its result
-//! is kept until the diagram or its size changes. `paint` and `input` run in every frame.
+//! is kept until the diagram or its size changes. `paint` and `input` run in every frame. `forecast` adds the preview of a move,
+//! and `candidates` finds what a question lets the learner point at.
 
 mod badges;
 mod candidates;
 mod colours;
+mod forecast;
 mod geometry;
 mod input;
 mod labels;
@@ -21,6 +23,7 @@ use eframe::egui::{
 };
 use run::Playback;
 use run::diagram::{Anchor, Cone, DiagramSpec, LiveDiagram, Tally, Tint};
+use run::moves::Preview;
 use run::scene::Mark;
 use sim::EventId;
 use sim::kit::join_as_prose_list;
@@ -29,6 +32,7 @@ use crate::action::{Selection, UiAction};
 use crate::raster::is_export;
 use crate::theme::{self, FontWeight};
 use crate::widgets::{marks, pointing};
+use forecast::Ghosts;
 use geometry::Flow;
 use input::Hit;
 use labels::Style;
@@ -89,6 +93,9 @@ pub(crate) struct DiagramView {
     footer: Option<Footer>,
     /// The part of the layout that was last scrolled into view.
     followed: Option<Rect>,
+    preview: Option<Preview>,
+    /// The preview, for the present layout.
+    ghosts: Option<Ghosts>,
 }
 
 impl DiagramView {
@@ -107,6 +114,14 @@ impl DiagramView {
     pub fn preferred_height(&self, width: f32) -> f32 {
         let lanes = if self.spec.actors.is_empty() { 5 } else { self.spec.actors.len() };
         Flow::for_width(width).pick(170.0 + 70.0 * lanes as f32, 460.0)
+    }
+
+    /// Sets the move whose effect is drawn after the last event, in move mode.
+    pub fn set_preview(&mut self, preview: Option<&Preview>) {
+        if self.preview.as_ref() != preview {
+            self.preview = preview.cloned();
+            self.ghosts = None;
+        }
     }
 
     pub fn show(
@@ -130,6 +145,7 @@ impl DiagramView {
             return Vec::new();
         }
         self.lay_out(ui, flow, body.size(), marks);
+        self.lay_out_preview(ui);
 
         let mut actions = Vec::new();
         let mut ui = ui.new_child(UiBuilder::new().id_salt("message diagram").max_rect(rect));
@@ -169,13 +185,21 @@ impl DiagramView {
 
         // While the diagram merely grows, it keeps its spacing. New marks usually mean that it is complete, so it then fills its room.
         let spacing = is_same_setting.then_some(self.layout.geometry.spacing);
-        let measure =
-            |text: &str, style, wrap_width| paint::galley(ui, text, style, wrap_width).size().ceil();
-        self.layout = Layout::new(self.live.diagram(), marks, flow, room.floor(), spacing, &measure);
+        self.layout = Layout::new(self.live.diagram(), marks, flow, room.floor(), spacing, &measurer(ui));
         self.followed = self.followed.filter(|_| is_same_setting);
         self.cone = None;
+        self.ghosts = None;
         self.setting = Some(Setting { room, labels: labels().cloned().collect(), shows_all: self.shows_all });
         self.revision = self.live.revision();
+    }
+
+    fn lay_out_preview(&mut self, ui: &Ui) {
+        let geometry = &self.layout.geometry;
+        if let (None, Some(preview), Some(strip)) = (&self.ghosts, &self.preview, geometry.strip) {
+            let diagram = self.live.diagram();
+            let forecast = diagram.forecast(preview, &self.spec);
+            self.ghosts = Some(Ghosts::new(&forecast, diagram, geometry, strip, &measurer(ui)));
+        }
     }
 
     fn body(
@@ -220,6 +244,7 @@ impl DiagramView {
         if let Some((_, Some(cone))) = &self.cone {
             picture.cone(cone);
         }
+        picture.strip(self.ghosts.is_some());
         picture.lanes_and_periods();
         picture.outlines();
         let (hovered_arrow, hovered_event) = match hit {
@@ -229,6 +254,9 @@ impl DiagramView {
         };
         picture.arrows(selection, hovered_arrow);
         picture.points([self.shaded, hovered_event]);
+        if let Some(ghosts) = &self.ghosts {
+            picture.ghosts(ghosts);
+        }
         picture.labels(actions);
         picture.offer_candidates();
         let playhead = picture.playhead().filter(|_| !is_export(ui.ctx()));
@@ -395,6 +423,10 @@ impl DiagramView {
                 link(ui, area, if self.shows_all { "Show less" } else { "Show all" }, &footer.omissions);
         }
     }
+}
+
+fn measurer(ui: &Ui) -> impl Fn(&str, Style, f32) -> Vec2 {
+    |text, style, wrap_width| paint::galley(ui, text, style, wrap_width).size().ceil()
 }
 
 /// Shows a link at the right of the footer, and returns whether it was clicked. An ordinary link is too tall on a touch screen.

@@ -9,7 +9,7 @@ use run::Playback;
 use run::diagram::{Anchor, Arrow, Cone, MessageDiagram, PeriodKind, Tint};
 use run::scene::Mark;
 use sim::EventId;
-use sim::timeline_data::MessageOutcome;
+use sim::timeline_data::{MessageOutcome, RoleCategory};
 
 use super::badges::BADGE_GAP;
 use super::geometry::point_on;
@@ -38,6 +38,10 @@ pub(super) fn galley(ui: &Ui, text: &str, style: Style, wrap_width: f32) -> Arc<
     ui.painter().layout(text.to_owned(), font, Color32::PLACEHOLDER, wrap_width)
 }
 
+fn head_length(stroke: Stroke) -> f32 {
+    7.0 + stroke.width * 1.4
+}
+
 /// One frame of a diagram.
 pub(super) struct Picture<'a> {
     pub ui: &'a Ui,
@@ -59,6 +63,12 @@ impl Picture<'_> {
         self.layout.colours.get(palette, tint).unwrap_or(palette.soft)
     }
 
+    /// The colour of the bar of a leader or a candidate.
+    pub fn role_colour(&self, rank: RoleCategory) -> Color32 {
+        let palette = self.palette();
+        if rank == RoleCategory::Leader { palette.leader } else { self.wash(palette.candidate, 150) }
+    }
+
     /// An opaque wash of a colour, so that overlapping shapes leave no seams.
     fn wash(&self, colour: Color32, weight_of_256: u16) -> Color32 {
         blend_colours(self.palette().canvas, colour, weight_of_256)
@@ -74,7 +84,7 @@ impl Picture<'_> {
 
     /// How much of its path a message has covered.
     pub fn progress(&self, arrow: &Arrow) -> f32 {
-        if arrow.ended_by.is_some() || arrow.was_held {
+        if arrow.ended_by.is_some() || arrow.was_held || arrow.is_waiting {
             return 1.0;
         }
         let view = self.playback.view();
@@ -136,6 +146,7 @@ impl Picture<'_> {
                 PeriodKind::Down | PeriodKind::Paused => (5.0, self.wash(palette.down, 36), palette.down),
                 PeriodKind::Partition => (9.0, self.wash(palette.down, 50), Color32::TRANSPARENT),
                 PeriodKind::Fault => (1.5, self.wash(palette.candidate, fault_weight), Color32::TRANSPARENT),
+                PeriodKind::Role(rank) => (3.0, self.role_colour(rank), Color32::TRANSPARENT),
             };
             painter.rect(area, radius, fill, Stroke::new(1.0, edge), StrokeKind::Inside);
         }
@@ -199,25 +210,32 @@ impl Picture<'_> {
             path[..1].iter().chain(corners).map(|corner| *corner + self.offset).collect();
         let end = end + self.offset;
 
-        match arrow.fate {
+        let shortfall = match arrow.fate {
             MessageOutcome::InFlight => {
                 let ahead = [end, path[path.len() - 1] + self.offset];
-                painter.add(Shape::dashed_line(
-                    &ahead,
-                    Stroke::new(1.0, stroke.color.gamma_multiply(0.5)),
-                    3.0,
-                    5.0,
-                ));
-                line.push(end);
-                painter.line(line, stroke);
+                let faint = Stroke::new(1.0, stroke.color.gamma_multiply(0.5));
+                painter.add(Shape::dashed_line(&ahead, faint, 3.0, 5.0));
+                0.0
+            }
+            MessageOutcome::Delivered => DOT_RADIUS + head_length(stroke),
+            _ => 5.0,
+        };
+        line.push(end - direction * shortfall);
+        painter.line(line, stroke);
+        self.arrow_end(arrow.fate, end, direction, stroke, cross);
+    }
+
+    /// Paints an open circle, an arrowhead or a cross.
+    pub fn arrow_end(&self, fate: MessageOutcome, end: Pos2, direction: Vec2, stroke: Stroke, cross: Stroke) {
+        let painter = self.ui.painter();
+        match fate {
+            MessageOutcome::InFlight => {
                 painter.circle(end, 5.0, self.palette().canvas, Stroke::new(2.2, stroke.color));
             }
             MessageOutcome::Delivered => {
                 let tip = end - direction * DOT_RADIUS;
-                let base = tip - direction * (7.0 + stroke.width * 1.4);
+                let base = tip - direction * head_length(stroke);
                 let wing = direction.rot90() * (2.6 + stroke.width * 0.8);
-                line.push(base);
-                painter.line(line, stroke);
                 painter.add(Shape::convex_polygon(
                     vec![tip, base + wing, base - wing],
                     stroke.color,
@@ -225,8 +243,6 @@ impl Picture<'_> {
                 ));
             }
             _ => {
-                line.push(end - direction * 5.0);
-                painter.line(line, stroke);
                 for arm in [vec2(5.0, 5.0), vec2(5.0, -5.0)] {
                     painter.line_segment([end - arm, end + arm], cross);
                 }

@@ -7,10 +7,11 @@ use run::diagram::{DiagramSpec, MessageDiagram};
 use run::scene::{Mark, Target};
 use run::{Playback, Run};
 use sim::chaos::ChaosLevel;
-use sim::command::parse_timed_command;
+use sim::command::{parse_command, parse_timed_command};
 use sim::{ActorId, Time};
 
 use super::DiagramView;
+use super::forecast::Ghosts;
 use super::geometry::Flow;
 use super::labels::Style;
 use super::layout::Layout;
@@ -110,6 +111,40 @@ fn a_growing_diagram_is_seldom_respaced() {
         previous = columns;
     }
     assert!(moves * 3 <= growths, "{moves} moves while it grew {growths} times");
+}
+
+#[test]
+fn waiting_messages_have_their_own_tracks_and_a_preview_stays_in_its_strip() {
+    let mut run = Run::new(catalog::lab("raft").unwrap());
+    run.parameters.assign("nodes=3").unwrap();
+    let mut playback = Playback::new(run);
+    playback.advance_to(Time::millis(1));
+    for command in ["moves on", "fire n1 election", "fire n3 election", "deliver n1->n2", "deliver n3->n2"] {
+        playback.issue_command(parse_command(command).unwrap()).unwrap();
+        while playback.advance_seek_and_checks(u64::MAX) != run::PlaybackProgress::Done {}
+    }
+    let spec = DiagramSpec { actors: [1, 2, 3].map(ActorId::node).to_vec(), ..DiagramSpec::default() };
+    let diagram = MessageDiagram::of(&playback, &spec, &[]);
+    let preview = playback.preview_move(&parse_command("deliver n2->n1").unwrap()).unwrap();
+    let forecast = diagram.forecast(&preview, &spec);
+
+    for room in [DESK, PHONE] {
+        let Layout { geometry, labels, .. } = lay_out(&diagram, &[], room, None);
+        let strip = geometry.strip.unwrap();
+        let waiting = diagram.arrows.iter().zip(&geometry.arrows).filter(|(arrow, _)| arrow.is_waiting);
+        let ends = Vec::from_iter(waiting.map(|(_, path)| *path.last().unwrap()));
+        assert_eq!(ends.len(), 4);
+        for (index, end) in ends.iter().enumerate() {
+            assert!(ends[..index].iter().all(|other| other.distance(*end) > 12.0), "{ends:?}");
+        }
+        assert_eq!(labels.iter().filter(|label| label.text.contains("for n")).count(), ends.len());
+        assert!(labels.iter().all(|label| !strip.intersects(label.rect)));
+
+        let ghosts = Ghosts::new(&forecast, &diagram, &geometry, strip, &measure);
+        assert_eq!(ghosts.lines.len(), 3);
+        assert!(ghosts.lines.iter().all(|(line, _)| strip.contains(line[1])));
+        assert!(ghosts.texts.len() >= 4 && ghosts.texts.iter().all(|(rect, _)| strip.contains_rect(*rect)));
+    }
 }
 
 struct Stage {

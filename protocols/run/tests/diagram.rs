@@ -3,11 +3,12 @@
 use run::diagram::{
     BarSpec, Colouring, DetailSpec, DiagramSpec, HiddenReason, LiveDiagram, MessageDiagram, PeriodKind, Tint,
 };
+use run::moves::{ModeCommand, Move};
 use run::scene::{Mark, Target};
 use run::{Playback, Run};
 use sim::chaos::ChaosLevel;
-use sim::command::parse_timed_command;
-use sim::timeline_data::MessageOutcome;
+use sim::command::{Command, parse_command, parse_timed_command};
+use sim::timeline_data::{MessageOutcome, RoleCategory};
 use sim::trace::EventKind;
 use sim::{ActorId, EventId, MessageId, RunPosition, Time};
 
@@ -335,4 +336,99 @@ fn marks_keep_their_causes_and_an_event_has_a_past_and_a_future() {
     let cone = whole.cone(write.sent_by).unwrap();
     assert_eq!(cone.past.iter().map(Option::is_some).collect::<Vec<_>>(), [true, true, false, true]);
     assert_eq!((cone.future[2], cone.future[3]), (None, write.ended_by.map(|end| whole.column_of(end))));
+}
+
+fn issue(playback: &mut Playback, command: Command) {
+    playback.issue_command(command).unwrap();
+    while playback.advance_seek_and_checks(u64::MAX) != run::PlaybackProgress::Done {}
+}
+
+/// Asserts that the waiting arrows are exactly the messages in the board's inboxes.
+fn assert_matches_board(diagram: &MessageDiagram, playback: &Playback, context: &str) {
+    let board = playback.board().unwrap();
+    let has_lanes = |message: &&run::moves::Message| {
+        diagram.lane_of(message.from).and(diagram.lane_of(message.to)).is_some()
+    };
+    let in_inboxes = board.messages().map(|waiting| &waiting.message).filter(has_lanes);
+    let mut in_inboxes = Vec::from_iter(in_inboxes.map(|message| message.id));
+    in_inboxes.sort();
+
+    let waiting = diagram.arrows.iter().filter(|arrow| arrow.is_waiting);
+    assert_eq!(Vec::from_iter(waiting.map(|arrow| arrow.message)), in_inboxes, "{context}");
+}
+
+#[test]
+fn in_move_mode_the_diagram_shows_the_inboxes_and_a_forecast_comes_true() {
+    let mut ghosts = 0;
+    for lab in testkit::every_nth_unless_deep(catalog::labs().iter(), 3) {
+        let mut playback = Playback::new(Run::new(*lab));
+        playback.advance_to(Time::millis(30));
+        issue(&mut playback, ModeCommand::On { are_syncs_moves: false }.into());
+
+        let actors = playback.board().unwrap().actors.iter().map(|card| card.id).collect();
+        let spec = DiagramSpec { actors, ..DiagramSpec::default() };
+        let mut live = LiveDiagram::default();
+        live.update(&playback, &spec, &[], false);
+        for turn in 0..testkit::pick_by_test_depth(12_u64, 40) {
+            let moves: Vec<Move> = playback.board().unwrap().moves().cloned().collect();
+            let chosen = &moves[(sim::random::finalize_hash(turn) % moves.len() as u64) as usize];
+            let context = format!("{}, move {turn}: {}", lab.about().id, chosen.sentence);
+            let before = live.diagram().clone();
+            let forecast = before.forecast(&playback.preview_move(&chosen.command).unwrap(), &spec);
+
+            issue(&mut playback, chosen.command.clone());
+            live.update(&playback, &spec, &[], false);
+            let after = live.diagram();
+            assert_matches_trace(after, &playback, &context);
+            assert_matches_board(after, &playback, &context);
+
+            let is_new = |message: MessageId| before.arrows.iter().all(|arrow| arrow.message != message);
+            let sent = after.arrows.iter().filter(|arrow| arrow.is_waiting && is_new(arrow.message));
+            let mut sent = Vec::from_iter(sent.map(|arrow| (arrow.from, arrow.to)));
+            let mut foretold = Vec::from_iter(forecast.sent.iter().map(|ghost| (ghost.from, ghost.to)));
+            sent.sort_unstable();
+            foretold.sort_unstable();
+            assert_eq!(sent, foretold, "{context}");
+            ghosts += sent.len();
+
+            if let Some((index, fate)) = forecast.arrow {
+                let arrow = after.arrows.iter().find(|arrow| arrow.message == before.arrows[index].message);
+                assert_eq!(arrow.unwrap().fate, fate, "{context}");
+            }
+        }
+    }
+    assert!(ghosts > 0);
+}
+
+#[test]
+fn moves_are_noted_by_their_effects_and_an_undone_delivery_waits_again() {
+    let mut playback = playback("raft", "nodes=3 load=off", &[], 1);
+    let spec = lanes("n1 n2 n3");
+    let mut live = LiveDiagram::default();
+    let mut positions = Vec::new();
+    for command in ["moves on", "fire n1 election", "drop n1->n3", "deliver n1->n2", "deliver n2->n1"] {
+        issue(&mut playback, parse_command(command).unwrap());
+        live.update(&playback, &spec, &[], false);
+        positions.push(playback.shown_moment());
+    }
+
+    let diagram = live.diagram();
+    let notes = Vec::from_iter(diagram.points.iter().filter_map(|point| point.note.as_deref()));
+    assert_eq!(notes, ["election timer: candidate", "leader"]);
+    let roles = [RoleCategory::Candidate, RoleCategory::Leader].map(PeriodKind::Role);
+    assert_eq!(Vec::from_iter(diagram.periods.iter().map(|period| period.kind)), roles);
+    assert!(diagram.columns.iter().all(|column| column.wait.is_none()));
+    assert!(diagram.arrows.iter().all(|arrow| !arrow.was_held));
+
+    playback.jump_to(positions[3]);
+    while playback.advance_seek_and_checks(u64::MAX) != run::PlaybackProgress::Done {}
+    live.update(&playback, &spec, &[], false);
+    assert_matches_board(live.diagram(), &playback, "after undoing");
+
+    let preview = playback.preview_move(&parse_command("deliver n2->n1").unwrap()).unwrap();
+    let forecast = live.diagram().forecast(&preview, &spec);
+    assert_eq!((forecast.lane, forecast.note.as_deref()), (Some(0), Some("leader")));
+    let without_n3 = lanes("n1 n2");
+    let partial = MessageDiagram::of(&playback, &without_n3, &[]).forecast(&preview, &without_n3);
+    assert_eq!((partial.sent.len(), partial.hidden), (1, 1));
 }

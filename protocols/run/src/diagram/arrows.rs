@@ -40,7 +40,8 @@ impl Message<'_> {
     }
 
     fn identity(&self, source: &Source<'_>) -> Option<Identity> {
-        let contents = self.contents?;
+        // In move mode, each repeat is a move of its own.
+        let contents = self.contents.filter(|_| !source.spells.has_held(&self.record))?;
         let digest = if source.is_among(&self.record, &source.spec.folded_kinds) {
             sim::digest::hash_of(&format!("{:?}", (&contents.label, &contents.subjects, &contents.body)))
         } else {
@@ -123,12 +124,17 @@ fn reason_to_hide(source: &Source<'_>, message: &Message<'_>) -> Option<HiddenRe
     let is_loose_end =
         record.sent_by < source.window.start && !record.asks && record.ended.since(record.sent) < MIN_BREAK;
 
-    if record.routine && !is_among(&spec.only) {
+    // The learner has to deal with whatever is in an inbox, however dull.
+    let is_in_play = source.spells.has_held(record);
+
+    if record.routine && !is_among(&spec.only) && !is_in_play {
         Some(HiddenReason::Routine)
     } else if is_among(&spec.except) || !(spec.only.is_empty() || is_among(&spec.only)) {
         Some(HiddenReason::OtherKinds)
     } else if message.contents.is_some_and(|contents| !spec.admits(&contents.subjects)) {
         Some(HiddenReason::OtherSubjects)
+    } else if is_in_play {
+        None
     } else if is_loose_end {
         Some(HiddenReason::Earlier)
     } else {
@@ -285,6 +291,8 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
     let mut arrows: Vec<Arrow> = Vec::new();
     for message in messages {
         let is_held = || flights.iter().any(|flight| flight.id == message.id && flight.held);
+        let was_held =
+            source.replay.held.contains(&message.id) || (message.ended_by().is_none() && is_held());
         let mut arrow = Arrow {
             message: message.id,
             from: lane(message.record.from),
@@ -294,7 +302,8 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
             fate: message.record.end,
             label: labels::label(source, message.id, &message.record),
             tint: tint(source, actors, &message, &mut coloured_values),
-            was_held: source.replay.held.contains(&message.id) || (message.ended_by().is_none() && is_held()),
+            was_held: was_held && !source.spells.has_held(&message.record),
+            is_waiting: message.ended_by().is_none() && source.spells.is_open(),
             folded: message.folded,
             fan: arrows.len(),
         };
@@ -304,10 +313,13 @@ fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -
     arrows
 }
 
-/// A fan is a wave of like messages on different links: a broadcast, or the responses to one.
+/// A fan is a wave of like messages on different links: a broadcast, or the responses to one. Each waiting message has its own label.
 fn fan_to_join(arrows: &[Arrow], arrow: &Arrow) -> Option<usize> {
     let is_alike = |other: &&Arrow| {
-        other.label == arrow.label && other.tint == arrow.tint && other.folded.len() == arrow.folded.len()
+        other.label == arrow.label
+            && other.tint == arrow.tint
+            && other.folded.len() == arrow.folded.len()
+            && !(other.is_waiting || arrow.is_waiting)
     };
     let fan = arrows.iter().rev().find(is_alike)?.fan;
 

@@ -7,7 +7,7 @@ use sim::timeline_data::MessageArrow;
 
 use super::Source;
 
-const MAX_LABEL_CHARS: usize = 28;
+pub(super) const MAX_LABEL_CHARS: usize = 28;
 /// A program's message may take two lines, because its fields are all that tells it from the next.
 const MAX_BODY_CHARS: usize = 44;
 /// A field is left out if less of it than this would fit.

@@ -5,6 +5,7 @@ use std::ops::Range;
 use sim::ids::EventId;
 use sim::trace::Trace;
 
+use super::moves::Spells;
 use super::replay::Observer;
 use super::{DiagramSpec, HiddenReason, MessageDiagram, Source};
 use crate::Playback;
@@ -46,7 +47,8 @@ impl LiveDiagram {
         self.revision
     }
 
-    /// Extends the diagram to the moment shown. After a seek backwards on the same branch, it keeps what it had.
+    /// Extends the diagram to the moment shown. After a seek backwards on the same branch, it keeps what it had, except in
+    /// move mode, where the messages that wait again must be drawn as waiting.
     pub fn update(&mut self, playback: &Playback, spec: &DiagramSpec, marks: &[Mark], shows_all: bool) {
         let trace = playback.trace();
         let shown = playback.shown_event_count().min(EventId(trace.events.len() as u64));
@@ -65,7 +67,8 @@ impl LiveDiagram {
         }
 
         let is_before_window = shown < self.window.start && self.window.start > spec.since;
-        let reached = if is_before_window { shown } else { self.reached.max(shown) };
+        let reached =
+            if is_before_window || playback.is_taking_moves() { shown } else { self.reached.max(shown) };
         if self.replay.is_some() && reached == self.reached && !are_marks_new && shows_all == self.shows_all {
             return;
         }
@@ -79,7 +82,9 @@ impl LiveDiagram {
         replay.advance_to(playback, window.end);
         self.window = window.clone();
 
-        let source = Source { playback, trace, spec, replay: &replay, window, marks: &self.marks, shows_all };
+        let spells = Spells::before(trace, window.end);
+        let source =
+            Source { playback, trace, spec, replay: &replay, window, spells, marks: &self.marks, shows_all };
         let mut diagram = source.build();
 
         // The messages on either side of the window are only counted.

@@ -2,11 +2,12 @@
 //!
 //! A diagram says what there is to draw and in which order, but has no coordinates. `live` keeps one up to date as a run plays.
 //! `replay` collects what the trace lacks, `arrows` chooses and folds the messages, `labels` words them, `periods` finds what lasts
-//! a while, and `points` puts the events into columns.
+//! a while, and `points` puts the events into columns. `moves` adds what is particular to move mode.
 
 mod arrows;
 mod labels;
 mod live;
+mod moves;
 mod periods;
 mod points;
 mod replay;
@@ -14,13 +15,14 @@ mod spec;
 mod tally;
 
 pub use live::LiveDiagram;
+pub use moves::{Forecast, Ghost};
 pub use spec::{BarSpec, Colouring, DetailSpec, DiagramSpec};
 pub use tally::{HiddenReason, Tally};
 
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::names::NameKind;
 use sim::time::{Span, Time};
-use sim::timeline_data::{MessageArrow, MessageOutcome};
+use sim::timeline_data::{MessageArrow, MessageOutcome, RoleCategory};
 use sim::trace::{EventKind, Trace};
 
 use crate::Playback;
@@ -36,6 +38,8 @@ pub struct MessageDiagram {
     pub arrows: Vec<Arrow>,
     pub periods: Vec<Period>,
     pub tally: Tally,
+    /// Whether the run is in move mode where the diagram ends.
+    pub is_taking_moves: bool,
     unknown_names: Vec<String>,
 }
 
@@ -85,6 +89,8 @@ pub struct Arrow {
     pub tint: Tint,
     /// Whether the network held it back.
     pub was_held: bool,
+    /// Whether it is in an inbox, until a move delivers or drops it.
+    pub is_waiting: bool,
     /// The later messages with the same ends, contents and fate, which it also stands for.
     pub folded: Vec<MessageId>,
     /// The index of the first arrow of its fan, whose arrows share one label.
@@ -124,6 +130,8 @@ pub enum PeriodKind {
     Partition,
     /// Any other fault of the lane's actor or of its links.
     Fault,
+    /// A leader or a candidate, in move mode.
+    Role(RoleCategory),
 }
 
 /// An item that a mark points at, as an index into one of the diagram's lists.
@@ -256,6 +264,7 @@ impl MessageDiagram {
             && self.columns == other.columns
             && self.arrows == other.arrows
             && self.periods == other.periods
+            && self.is_taking_moves == other.is_taking_moves
     }
 }
 
@@ -274,6 +283,7 @@ struct Source<'a> {
     replay: &'a replay::Observer,
     /// The events that may be drawn.
     window: std::ops::Range<EventId>,
+    spells: moves::Spells,
     marks: &'a [Target],
     /// Whether the reader has asked to see what the spec hides.
     shows_all: bool,
@@ -318,7 +328,8 @@ impl Source<'_> {
     }
 
     fn build(&self) -> MessageDiagram {
-        let mut diagram = MessageDiagram::default();
+        let mut diagram =
+            MessageDiagram { is_taking_moves: self.spells.is_open(), ..MessageDiagram::default() };
         let annotations = points::annotations(self);
         let first_event = arrows::add(self, &annotations, &mut diagram);
 

@@ -19,6 +19,7 @@ const MAX_EARLIER_FACTS: usize = 2_000;
 /// Adds the periods that overlap `events`.
 pub(super) fn add(source: &Source<'_>, events: &Range<EventId>, diagram: &mut MessageDiagram) {
     let mut periods = operations(source, diagram);
+    periods.extend(super::moves::role_periods(source, diagram));
     for (lane, actor) in diagram.lanes.iter().map(|lane| lane.actor).enumerate() {
         periods.extend(stops(source, lane, actor));
     }

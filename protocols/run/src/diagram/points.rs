@@ -11,7 +11,7 @@ use sim::timeline_data::{MessageOutcome, OperationOutcome};
 use sim::trace::EventKind;
 
 use super::spec::ValueSpec;
-use super::{Arrow, Column, MessageDiagram, PeriodKind, Point, Source};
+use super::{Arrow, Column, MessageDiagram, PeriodKind, Point, Source, moves};
 
 /// Events on different lanes share a column if they are at most this far apart, unless one causes the other.
 const SIMULTANEOUS: Span = Span::millis(10);
@@ -66,6 +66,9 @@ pub(super) fn annotations(source: &Source<'_>) -> Annotations {
         }
     }
 
+    for (event, note) in moves::notes(source) {
+        annotations.entry(event).or_default().note.get_or_insert(note);
+    }
     for (event, value) in &source.replay.changes {
         annotations.entry(*event).or_default().values.push(value.clone());
     }
@@ -112,8 +115,9 @@ pub(super) fn add(
         let is_edge = diagram.periods.iter().any(|period| [period.start, period.end].contains(&Some(event)));
         if let EventKind::Command(index) = record.kind
             && !is_edge
+            && !(source.spells.contains(event) && arrow_ends.contains(&event))
         {
-            note = trace.story.marks.get(index as usize).map(|command| command.describe(trace.names()));
+            note = trace.story.marks.get(index as usize).map(|command| crate::moves::describe_executed(trace, command));
         }
 
         points.push(Point {
@@ -242,12 +246,15 @@ fn assign_columns(
             let delay = point.at.since(column_time);
             (delay <= SIMULTANEOUS
                 || (delay < min_break && occupant.is_some_and(|earlier| continues(point, *earlier))))
+                && !moves::is_move_between(source, column.first_event, point.event)
                 && is_command(source, point.event) == is_command(source, column.first_event)
                 && occupant.is_none_or(|occupant| continues(point, *occupant) || converges(point, *occupant))
                 && ends_here.is_none_or(|arrow| arrow.sent_by < column.first_event)
         });
         if !shares_column {
             let wait = previous_time.map(|time| point.at.since(time)).filter(|wait| *wait >= min_break);
+            // In move mode, time only jumps from one deadline to the next.
+            let wait = wait.filter(|_| !source.spells.contains(point.event));
             columns.push(Column { first_event: point.event, wait });
             occupants.clear();
             column_time = point.at;

@@ -14,6 +14,7 @@ use super::spec::{ValueSpec, values_named};
 use super::{Colouring, DiagramSpec, Source};
 use crate::Playback;
 use crate::debug::Replay;
+use crate::moves::ModeCommand;
 
 pub(super) struct Observer {
     replay: Replay,
@@ -170,6 +171,7 @@ impl Observer {
         // The trace has the crashes and pauses, and a dropped message is drawn as a loss.
         faults.retain(|fault| {
             !fault.pothole
+                && ModeCommand::of(&fault.mend).is_none()
                 && !matches!(fault.mend, Command::Restart(_) | Command::Resume(_) | Command::DropNext { .. })
         });
 
