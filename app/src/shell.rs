@@ -7,6 +7,7 @@ mod debugger;
 mod divider;
 mod editor_column;
 mod exercise;
+mod history_editor;
 mod keyboard;
 mod phone_layout;
 mod presentation;
@@ -497,6 +498,10 @@ impl App {
             && self.state.shown_scene().is_none();
         if self.panel_states.language_reference_opened_in_run.is_some() && !shows_editor {
             self.language_reference_ui(ui);
+            return self.overlays_ui(ui, 0.0, actions);
+        }
+        if self.state.shown_history_editor().is_some() {
+            run::on_demand::call(|| self.history_editor_layout_ui(ui, actions));
             return self.overlays_ui(ui, 0.0, actions);
         }
         if let Some(open) = &self.state.history {

@@ -23,6 +23,7 @@
 //!                                  `lab paxos 1 seed=3` at the start of the line begins a new run;
 //!                                  `continue LESSON~STEP` carries the learner's program over from that step ([`crate::staged_challenges`])
 //! exercise: lamport seed=7         a generated exercise, instead of the lines from `play:` to `waiting:`
+//! exercise: history c1: …          a history to edit; `do:` is then a history too, and `until:` lists consistency models
 //! play: CONDITION                  the run plays until the condition holds, and then pauses
 //! meanwhile: words                 the text shown while it plays
 //! predict: a question?
@@ -34,6 +35,9 @@
 //! button: words                    a button that performs the solution at playback speed
 //! until: CONDITION                 the condition that completes the step
 //! waiting: words                   that condition in plain words
+//! goal: A sentence.                the task of a step without a button, instead of `waiting:`
+//! controls: label | command; …     buttons for that task; `{n1..n3}` or `{a,b}` gives a word choices (`web/manual/hands-on.md`)
+//! missed: CONDITION | words        when and why the learner has to start again
 //! hint 20s: words                  shown after this long without progress
 //! hint 0s: a title                 a specification, shown from the start
 //! - an item                        any text hint may be followed by a list
@@ -44,6 +48,7 @@
 //!
 //! A step's instructions must be in this order. A line that starts with a misspelt key is reported as an error.
 
+mod history_step;
 mod parser;
 
 pub(crate) use parser::{is_indented, parse_setup_actions, starts_with_instruction};

@@ -30,6 +30,8 @@ pub mod folder;
 pub mod guessability;
 mod handle;
 mod header;
+#[doc(hidden)]
+pub mod history_editor;
 pub mod lecture;
 pub mod link_encoding;
 mod markdown;
@@ -48,6 +50,8 @@ pub mod session;
 pub mod staged_challenges;
 pub mod step_references;
 mod suggestions;
+#[doc(hidden)]
+pub mod task;
 pub mod text_decoding;
 pub mod warnings;
 

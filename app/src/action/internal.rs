@@ -4,6 +4,8 @@ use std::cell::RefCell;
 
 pub(crate) enum InternalAction {
     Debug(super::DebugAction),
+    Drag(HandleDrag),
+    HistoryEditor(super::HistoryEditorAction),
     Study(StudyAction),
     Test(TestAction),
     Work(WorkAction),
@@ -16,6 +18,23 @@ pub(crate) enum InternalAction {
     /// Shows the scene of the lesson step or story in place of the workbench.
     OpenScene,
     OpenWorkbench,
+    /// Performs the actions of one of a lesson step's controls.
+    PressControl(Vec<lessons::file::StepAction>),
+    /// Says why a control is disabled.
+    ExplainControl(String),
+}
+
+/// A request to give one of a picture's handles a new value. It is repeated in every frame while the user holds the grip.
+#[derive(Clone)]
+pub(crate) struct HandleDrag {
+    pub handle: sim::whiteboard::Handle,
+    pub value: i64,
+}
+
+impl From<HandleDrag> for InternalAction {
+    fn from(drag: HandleDrag) -> Self {
+        Self::Drag(drag)
+    }
 }
 
 /// An action on the learner's work in the open assignment or problem.
@@ -43,6 +62,12 @@ pub(crate) enum TestAction {
     Debug(usize),
 }
 
+impl From<super::HistoryEditorAction> for InternalAction {
+    fn from(action: super::HistoryEditorAction) -> Self {
+        Self::HistoryEditor(action)
+    }
+}
+
 impl From<TestAction> for InternalAction {
     fn from(action: TestAction) -> Self {
         Self::Test(action)
@@ -56,6 +81,10 @@ pub(crate) enum StudyAction {
     CheckAnswer,
     ShowSolution,
     AnotherExercise,
+    /// Answers a “be the node” case with the choice at this index.
+    Choose(usize),
+    /// Opens the run in which that choice does harm.
+    OpenHarm,
     OpenNote(String),
     CloseNote,
     /// Opens the run of the proof's block with this index.

@@ -6,8 +6,10 @@
 mod debug;
 pub(crate) mod fault_controls;
 mod focus;
+mod history_editor;
 mod internal;
 mod layout;
+pub(crate) mod moves;
 mod panel_actions;
 mod problem;
 mod selection;
@@ -18,7 +20,8 @@ use crate::command;
 
 pub(crate) use debug::*;
 pub(crate) use focus::TimelineAutoFitTarget;
-pub(crate) use internal::{ActionQueue, InternalAction, StudyAction, TestAction, WorkAction};
+pub(crate) use history_editor::HistoryEditorAction;
+pub(crate) use internal::{ActionQueue, HandleDrag, InternalAction, StudyAction, TestAction, WorkAction};
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub(crate) use layout::{MESSAGES_TAB_ID, PictureId};
 pub use panel_actions::{

@@ -8,6 +8,7 @@ pub mod command_palette;
 pub(crate) mod debugger;
 pub mod export;
 pub(crate) mod failures;
+pub(crate) mod history_editor;
 pub(crate) mod learning;
 pub mod loading;
 pub mod pages;

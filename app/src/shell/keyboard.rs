@@ -11,6 +11,12 @@ impl App {
         if self.panel_states.canvas.is_interacting() {
             return;
         }
+        // The history editor uses the arrow keys, with and without Shift.
+        let is_editing_history = self.state.shown_history_editor().is_some();
+        let arrows = [Key::ArrowLeft, Key::ArrowRight, Key::ArrowUp, Key::ArrowDown];
+        if is_editing_history && context.input(|input| arrows.iter().any(|key| input.key_pressed(*key))) {
+            return;
+        }
         let letters = self.state.saved.preferences.letter_keys;
         let at_home = self.state.home.is_some();
         // An overlay captures the keys, even a dialog whose field has lost the focus after invalid input.
@@ -19,12 +25,16 @@ impl App {
         let is_overlay_open =
             self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
         let is_run_hidden =
-            at_home || self.state.shown_exercise().is_some() || self.state.shown_problem().is_some();
+            at_home || is_editing_history || self.state.shown_exercise().is_some() || self.state.shown_problem().is_some();
         if !is_overlay_open && !is_run_hidden && self.state.history.is_none() {
             self.handle_debugger_shortcuts(context);
         }
         let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
         for command in pressed.commands {
+            if let Some(action) = self.state.history_editor_shortcut(command) {
+                self.state.queued_actions.push(action);
+                continue;
+            }
             match command {
                 command::Command::OpenCommandPalette => self.focus_page_search(&pressed.typed),
                 command::Command::CopyLink if crate::widgets::tree::has_focus(context) => {}
@@ -72,6 +82,7 @@ impl App {
     pub(super) fn focus_page_search(&mut self, typed_events: &[egui::Event]) {
         if self.state.shown_problem().is_some() && self.state.home.is_none()
             || self.state.shown_practice_section().is_some()
+            || self.state.shown_history_page().is_some()
         {
             // The palette's commands would act on a run that the learner cannot see.
             self.apply_action(UiAction::Open(Some(AppPage::Home)));

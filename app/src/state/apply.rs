@@ -28,12 +28,20 @@ impl State {
         for action in actions {
             match action {
                 InternalAction::Debug(action) => run::on_demand::call(|| self.apply_debug_action(action)),
+                InternalAction::Drag(drag) => run::on_demand::call(|| self.drag_handle(drag)),
+                InternalAction::HistoryEditor(action) => {
+                    run::on_demand::call(|| self.apply_history_editor_action(action));
+                }
                 InternalAction::Study(action) => self.apply_study_action(action),
                 InternalAction::Test(action) => run::on_demand::call(|| self.apply_test_action(action)),
                 InternalAction::Work(action) => run::on_demand::call(|| self.apply_work_action(action)),
                 InternalAction::OpenShrunkRun => self.open_shrunk_run(),
                 InternalAction::OpenScene => self.open_scene(),
                 InternalAction::OpenWorkbench => self.open_workbench(),
+                InternalAction::PressControl(actions) => {
+                    run::on_demand::call(|| self.press_control(&actions))
+                }
+                InternalAction::ExplainControl(reason) => self.toasts.show_message(reason),
                 InternalAction::NextHint => self.give_next_hint(),
                 InternalAction::OpenRerun(moment) => self.open_rerun_of_story(moment),
             }

@@ -10,6 +10,7 @@
 //! |-|-|
 //! | `apply`, `ui_commands` | dispatch actions and window commands |
 //! | `frame` | advances playback and background work |
+//! | `moves` | lets the learner be the network |
 //! | `opening` | opens labs, links and files |
 //! | `scene` | chooses between the scene of a lesson or story and the workbench |
 //!
@@ -21,6 +22,7 @@
 //! | `failures` | verdicts, stories, searches and comparisons |
 //! | `debugger` | the position in a handler, values and the questions about them |
 //! | `learning` | lessons and lectures |
+//! | `history_editor` | a small history that the learner edits, on its page or in a lesson |
 //! | `problems` | assignments and practice problems |
 //! | `programs` | the learner's program and its drafts |
 //! | `links` | what a link or the page's JSON says about the state |
@@ -31,8 +33,10 @@ mod apply;
 pub(crate) mod debugger;
 pub(crate) mod failures;
 mod frame;
+pub(crate) mod history_editor;
 pub(crate) mod learning;
 pub(crate) mod links;
+pub(crate) mod moves;
 mod opening;
 pub(crate) mod pages;
 pub mod palette_search;
@@ -125,6 +129,7 @@ pub struct State {
     pub home: Option<AppPage>,
     /// While `home` is set, the section of the Practice page that takes its place.
     practice_section: Option<pages::practice::PracticeSection>,
+    history_editor_page: history_editor::HistoryEditorPage,
     /// The page, such as the glossary or the preferences, that is open on top of the run or the home page. `None` if there is no
     /// such page.
     pub page: Option<AppPage>,
@@ -158,6 +163,8 @@ pub struct State {
     /// The text that explains the open run: the summary of a run opened from a shared link, and the captions of a presentation.
     narration: NarrationState,
     scene: scene::SceneState,
+    moves: moves::MovesState,
+    gesture: Option<workbench::dragging::Gesture>,
     /// A history of client operations imported from a file, if one is open. It is shown instead of the run.
     pub history: Option<history::ImportedHistorySession>,
     /// A backup of the state saved by an earlier visit, kept if that state could not be loaded. It is the JSON of a
@@ -206,6 +213,7 @@ impl State {
             debugger: debugger::Debugger::default(),
             home: None,
             practice_section: None,
+            history_editor_page: history_editor::HistoryEditorPage::default(),
             page: None,
             lesson: None,
             figures: FiguresPageState::default(),
@@ -215,6 +223,8 @@ impl State {
             beside: None,
             narration: NarrationState::default(),
             scene: scene::SceneState::default(),
+            moves: moves::MovesState::default(),
+            gesture: None,
             stage: WindowLayoutMode::AllPanels,
             assignment: None,
             linked_file_downloads: Vec::new(),
@@ -246,6 +256,7 @@ impl State {
     /// The title of the page or the window: the lesson or lab that is shown, then the app's name.
     pub(crate) fn window_title(&self) -> String {
         let subject = match &self.lesson {
+            _ if self.shown_history_page().is_some() => history_editor::address::TITLE,
             _ if self.is_welcome_screen() || self.home.is_some() || self.history.is_some() => {
                 return "Potholes".to_owned();
             }

@@ -48,6 +48,9 @@ impl State {
         if self.try_open_practice_link(text) {
             return Ok(());
         }
+        if super::history_editor::address::leads_to_editor(text) {
+            return self.open_history_link(text);
+        }
         if let Some(info) = DebugCommandInfo::from_address(text) {
             self.queued_actions.push(DebugAction::Run(info.command));
             return Ok(());

@@ -223,6 +223,9 @@ fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, act
         told.push_str(&format!(" Weakest consistency models violated: {}.", broken.join(", ")));
     }
     ui.label(theme::body_text(told));
+    if widgets::wrapped_link(ui, "Try the models on a small history of your own").clicked() {
+        actions.push(crate::state::history_editor::address::open_action());
+    }
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
         let scopes = [OperationGranularity::SingleObjectOperations, OperationGranularity::Transactions];

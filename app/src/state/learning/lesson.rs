@@ -1,6 +1,7 @@
 //! The open lesson: a [`LessonSession`] plus the window's own state, such as the selected answer.
 //! It also records the learner's progress.
 
+use lessons::file::StepAction;
 use lessons::session::{AnswerFeedback, LearnerAnswer};
 use lessons::{
     HintKind, Lesson, LessonFolder, LessonHandle, LessonSession, LessonStep, StepPhase, StepPhaseChange,
@@ -10,8 +11,10 @@ use run::{Playback, Run};
 use sim::{Span, Time};
 
 use super::lesson_pauses::LessonPauseScheduler;
+use super::node_exercise::NodeAttempt;
 use super::study::{Attempt, Reading};
 use crate::action;
+use crate::state::history_editor::HistoryAttempt;
 use crate::state::pages::home;
 use crate::state::storage::saved_state::SavedState;
 use crate::state::workbench::playback_speed;
@@ -37,6 +40,9 @@ pub struct ActiveLesson {
     pause_scheduler: LessonPauseScheduler,
     /// The learner's work on the current step's exercise, if it has one.
     pub(crate) attempt: Option<Attempt>,
+    /// The same for a “be the node” exercise.
+    pub(crate) node_attempt: Option<NodeAttempt>,
+    pub(in crate::state) history_attempt: Option<Box<HistoryAttempt>>,
     pub(crate) reading: Option<Reading>,
 }
 
@@ -81,6 +87,8 @@ impl ActiveLesson {
         Ok((
             ActiveLesson {
                 attempt: session.step().exercise().map(Attempt::new),
+                node_attempt: session.step().node_exercise().map(NodeAttempt::new),
+                history_attempt: HistoryAttempt::begin(session.step()),
                 reading: None,
                 session,
                 selected_answer_index: None,
@@ -114,7 +122,25 @@ impl ActiveLesson {
     /// recorded solution would issue its next command. Returns true if the run should play now, and false if that pause is
     /// already due.
     pub(super) fn schedule_pause_after_learner_command(&mut self, playback: &Playback) -> bool {
-        self.pause_scheduler.schedule_pause_after_command(self.session.step(), playback)
+        if !self.current_step().has_controls() {
+            return self.pause_scheduler.schedule_pause_after_command(self.session.step(), playback);
+        }
+
+        // A command from a card sets the same pace as one from the step's controls.
+        if let Some(timed) = playback.run().commands.last() {
+            self.session.settle_after(&timed.command, playback);
+        }
+        self.session.is_control_in_progress()
+    }
+
+    /// Performs the actions of one of the step's controls. Returns whether the run should play.
+    pub(super) fn press_control(
+        &mut self,
+        actions: &[StepAction],
+        playback: &mut Playback,
+    ) -> Result<bool, String> {
+        self.session.press_control(actions, playback).map_err(|error| error.reason)?;
+        Ok(self.session.is_control_in_progress())
     }
 
     /// Resumes a lesson at the zero-based `step`. The earlier steps are replayed from their recorded solutions, to recreate the
@@ -167,11 +193,23 @@ impl ActiveLesson {
     }
 
     fn start_exercise(&mut self) {
+        self.history_attempt = HistoryAttempt::begin(self.current_step());
         self.attempt = self.current_step().exercise().map(Attempt::new);
+        self.node_attempt = self.current_step().node_exercise().map(NodeAttempt::new);
+    }
+
+    fn reveal_exercise(&mut self) {
+        self.attempt.iter_mut().for_each(Attempt::reveal);
+        self.node_attempt.iter_mut().for_each(NodeAttempt::reveal);
+    }
+
+    /// The harm of a wrong answer, if its run is the open one.
+    pub(crate) fn shown_harm(&self) -> Option<&'static sim::cases::Harm> {
+        self.node_attempt.as_ref().filter(|attempt| attempt.is_harm_shown)?.harm()
     }
 
     /// Records that the learner has solved the step's exercise, even if they skipped the first one.
-    pub(super) fn complete_exercise(&mut self, saved: &mut SavedState) {
+    pub(in crate::state) fn complete_exercise(&mut self, saved: &mut SavedState) {
         self.session.complete_exercise();
         self.is_step_skipped = false;
         self.save_progress(saved);
@@ -229,7 +267,8 @@ impl ActiveLesson {
     pub fn perform_solution(&mut self, playback: &mut Playback) -> Result<(), String> {
         self.play_until_learner_must_act(playback)?;
         self.session.record_answer(LearnerAnswer::NotSure);
-        self.attempt.iter_mut().for_each(Attempt::reveal);
+        self.history_attempt.iter_mut().for_each(|attempt| attempt.reveal());
+        self.reveal_exercise();
         self.session.apply_recorded_step_solution(playback).map_err(|stuck| stuck.to_string())
     }
 
@@ -277,7 +316,9 @@ impl ActiveLesson {
     pub fn is_waiting_on_simulation(&self) -> bool {
         match self.phase() {
             StepPhase::AutoPlaying => true,
-            StepPhase::AwaitingLearnerAction => self.session.is_solution_playback_in_progress(),
+            StepPhase::AwaitingLearnerAction => {
+                self.session.is_solution_playback_in_progress() || self.session.is_control_in_progress()
+            }
             StepPhase::AwaitingPrediction | StepPhase::Done => false,
         }
     }
@@ -387,6 +428,11 @@ impl ActiveLesson {
         None
     }
 
+    /// Makes the next move of the solution that the learner has asked for. Returns false if there is none.
+    pub(in crate::state) fn perform_next_move(&mut self, playback: &mut Playback) -> bool {
+        self.session.perform_next_move(playback)
+    }
+
     /// Re-evaluates the current step's goal after the user has moved through or edited the run. Returns `Some` if the step has
     /// just been completed or has started waiting for the learner. A completed step is recorded in `saved`.
     pub fn check_goal(&mut self, playback: &Playback, saved: &mut SavedState) -> Option<StepPhaseChange> {
@@ -450,7 +496,8 @@ impl ActiveLesson {
                     self.submit_answer(saved);
                     // Show the skipped step's outcome before moving on.
                     self.session.skip_step(playback);
-                    self.attempt.iter_mut().for_each(Attempt::reveal);
+                    self.history_attempt.iter_mut().for_each(|attempt| attempt.reveal());
+                    self.reveal_exercise();
                     return Ok(false);
                 }
                 self.selected_answer_index = None;
@@ -474,6 +521,10 @@ impl ActiveLesson {
                     self.last_step_that_loaded_program = None;
                 }
                 return Ok(self.phase() == StepPhase::AutoPlaying);
+            }
+            action::LessonAction::PerformStepAutomatically if self.history_attempt.is_some() => {
+                self.history_attempt.iter_mut().for_each(|attempt| attempt.reveal());
+                self.complete_exercise(saved);
             }
             action::LessonAction::PerformStepAutomatically => {
                 self.submit_answer(saved);

@@ -265,6 +265,9 @@ impl State {
     /// It is empty on the welcome screen, and if it would be too long for a chat app. `None` means that the URL should stay as it
     /// is, such as during a seek.
     pub fn url_fragment(&self) -> Option<String> {
+        if let Some(address) = self.history_page_address() {
+            return Some(address);
+        }
         if let Some(section) = self.shown_practice_section() {
             return Some(section.address().to_owned());
         }

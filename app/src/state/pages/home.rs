@@ -204,6 +204,7 @@ impl State {
             Some(AppPage::Home | AppPage::Lessons | AppPage::Labs | AppPage::FailureGallery) => {
                 self.pause_playback();
                 (self.home, self.practice_section, self.page) = (page, None, None);
+                self.history_editor_page.is_open = false;
             }
             Some(AppPage::AssignmentInstructions) => self.show_assignment_task(),
             None if self.page.is_none() => self.leave_home_page(),

@@ -15,6 +15,7 @@ use crate::action::{
 use crate::command::Command as Key;
 use crate::downloads;
 use crate::state::State;
+use crate::state::history_editor::address;
 use crate::state::pages::gallery;
 use crate::state::workbench::faults;
 
@@ -60,6 +61,13 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
                 .with_description(key.entry().tooltip),
         );
     }
+    let editor = SearchEntry::new(SearchEntryKind::AppCommand, address::TITLE, vec![address::open_action()]);
+    let also = "edit a history, consistency playground, linearization points";
+    entries.push(SearchEntry { also, ..editor }.with_description(address::DESCRIPTION));
+    entries.extend(state.mode_switch().map(|switch| {
+        let entry = SearchEntry::new(SearchEntryKind::AppCommand, switch.label, vec![UiAction::Do(switch.command.into())]);
+        SearchEntry { also: "moves, manual delivery", ..entry }.with_description(switch.tooltip)
+    }));
     let is_offered = |info: &&DebugCommandInfo| match info.command {
         DebugCommand::Step(_) => state.is_debugging() && state.is_program_editable(),
         DebugCommand::ShowOutput => state.can_debug() && state.program_text().is_some(),

@@ -8,6 +8,7 @@ use super::saved_state::SavedState;
 use crate::action::UiAction;
 use crate::downloads::{self, LoadState};
 use crate::state::State;
+use crate::state::history_editor::address::leads_to_editor;
 use crate::state::learning::lesson::WELCOME_LESSON_ID;
 use crate::state::links::link_params::ParsedLinkParams;
 use crate::state::links::problem_address::ProblemAddress;
@@ -15,7 +16,7 @@ use crate::state::links::problem_address::ProblemAddress;
 /// A user action that is postponed until the web app has downloaded the lessons and labs.
 pub(in crate::state) struct ActionAwaitingDownload {
     action: UiAction,
-    /// What the action opens, for messages: "lesson" or "lab".
+    /// What the action opens, for messages: "lesson", "editor" or "lab".
     subject: &'static str,
     /// The actions that came with a request to open a lab, such as switching on one of its potholes.
     follow_ups: Vec<UiAction>,
@@ -64,6 +65,7 @@ pub(crate) fn is_link_awaiting_download(link: &str) -> bool {
         || linked.file.is_some()
         || linked.beside.is_some()
         || ProblemAddress::parse(link).is_some()
+        || leads_to_editor(link)
 }
 
 /// Whether restoring `saved` may need a lesson or a lab that the web app has not downloaded yet.
@@ -79,6 +81,7 @@ impl State {
         let subject = match &action {
             UiAction::Lesson(_) => "lesson",
             UiAction::OpenText(link) if is_linked_lesson_awaiting_download(link) => "lesson",
+            UiAction::OpenText(link) if leads_to_editor(link) => "editor",
             _ => "lab",
         };
         self.deferred_action = Some(ActionAwaitingDownload {

@@ -121,6 +121,9 @@ impl State {
         if self.try_open_practice_link(link) {
             return;
         }
+        if crate::state::history_editor::address::leads_to_editor(link) {
+            return self.open_history_link(link).unwrap_or_else(|error| self.toasts.show_message(error));
+        }
         let mut linked = ParsedLinkParams::parse(link);
         // An address without a run stands for the newest work, which another tab may have done.
         let is_outdated = linked.run.is_none() && self.has_unseen_work();

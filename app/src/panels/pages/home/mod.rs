@@ -27,6 +27,7 @@ use crate::icons::{self, Icon};
 use crate::panels::command_palette::CommandSearch;
 use crate::panels::{loading, top_bar};
 use crate::state::State;
+use crate::state::history_editor::address;
 use crate::state::pages::core_course;
 use crate::state::pages::gallery::{self, FailureSymptom, GalleryEntry};
 use crate::state::pages::home;
@@ -568,6 +569,9 @@ fn show_more_section(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction
     show_section_heading(ui, "More", "");
     ui.horizontal_wrapped(|ui| {
         ui.spacing_mut().item_spacing.x = spacing::SECTION_GAP;
+        if widgets::text_link(ui, address::TITLE).on_hover_text(address::DESCRIPTION).clicked() {
+            actions.push(address::open_action());
+        }
         for key in [
             Command::ShowCausedFailures,
             Command::ShowConsistencyModels,

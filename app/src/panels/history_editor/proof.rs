@@ -1,0 +1,74 @@
+//! The chosen model's proof in words, with a key to what the figure shows.
+
+use eframe::egui::accesskit::Live;
+use eframe::egui::{RichText, Ui};
+use lessons::history_editor::{Model, Proof, client_name};
+
+use super::{figure, models};
+use crate::action::{ActionQueue, HistoryEditorAction};
+use crate::state::history_editor::editor::HistoryEditor;
+use crate::theme::{self, FontWeight, TextSize};
+use crate::widgets;
+
+pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+    let (verdict, word) = models::verdict(editor.proof());
+    let verb = if editor.proof().holds() == Some(true) { "" } else { "is " };
+    let heading = format!("{} {verb}{word}", sim::kit::capitalized(editor.model.noun()));
+    let heading = widgets::verdict_heading(ui, verdict, &heading);
+    ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(Live::Polite));
+
+    let font = theme::text_font(TextSize::Subtitle, FontWeight::Regular);
+    ui.label(RichText::new(sentence(editor)).font(font).line_height(Some(TextSize::Subtitle.line_height())));
+
+    show_client_switch(ui, editor, queue);
+    ui.label(theme::muted_text(ui, format!("{} {}", editor.model.rule(), key(editor))));
+}
+
+fn sentence(editor: &HistoryEditor) -> String {
+    let operations = editor.history().operations();
+    let steps = figure::numbered_operations(editor).into_iter().map(|index| operations[index].describe());
+    let order = Vec::from_iter(steps).join(", ").replace(" = ", "\u{a0}=\u{a0}");
+
+    match (editor.proof(), editor.client_order()) {
+        (Proof::Refutation { reason, .. } | Proof::Undecided(reason), _) => reason.clone(),
+        _ if operations.iter().all(|operation| operation.is_write()) => {
+            "There are no reads, so nothing can contradict the model.".to_owned()
+        }
+        (Proof::NoOffendingRead, _) => "No client's reads break the rule.".to_owned(),
+        (_, Some((client, _))) => {
+            format!("This order explains what {} reads: {order}.", client_name(*client))
+        }
+        _ => format!("In this order, every read returns the latest write: {order}."),
+    }
+}
+
+/// What the numbers and arrows in the figure mean.
+fn key(editor: &HistoryEditor) -> &'static str {
+    match editor.proof() {
+        Proof::Points(_) => "The numbered dots are those instants.",
+        Proof::Order(_) => "The numbers give that order, which may ignore real time.",
+        Proof::ClientOrders(_) => "Different clients may see different orders.",
+        _ if figure::forced_pairs(editor).is_empty() => {
+            "An arrow leads from a write to each read of its value."
+        }
+        _ if editor.model == Model::Linearizable => {
+            "A dashed arrow means “ends before the other starts”, and a solid one “is read by”."
+        }
+        _ => "A dashed arrow is a client's own order, and a solid one means “is read by”.",
+    }
+}
+
+/// Chooses whose order the proof of causal consistency shows.
+fn show_client_switch(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+    let (Proof::ClientOrders(orders), Some(shown)) = (editor.proof(), editor.client_order()) else { return };
+    if orders.len() < 2 {
+        return;
+    }
+
+    let labels = Vec::from_iter(orders.iter().map(|(client, _)| format!("{}'s order", client_name(*client))));
+    let labels = Vec::from_iter(labels.iter().map(String::as_str));
+    let selected = orders.iter().position(|order| order == shown).unwrap_or(0);
+    if let Some(position) = widgets::segmented_control(ui, &labels, selected) {
+        queue.push(HistoryEditorAction::ChooseClient(orders[position].0));
+    }
+}
