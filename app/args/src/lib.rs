@@ -110,6 +110,7 @@ COMMAND takes one of these forms (n1 is a node, and c1 is a client):
   deliver n1->n3            duplicate n1->n3      reseed 17
   byzantine n1 off          byzantine n1 BEHAVIOUR [to c2]
   site east n1 n2 c1        site west n3 c2       apart east west 30ms
+  moves on [syncs]          moves sync n1         moves off
 
 `reconnect` ends partitions, and `heal` ends all faults. `fire` makes a timer
 expire immediately. In a crash, `keep 2` preserves two unsynced writes, and
@@ -117,6 +118,11 @@ expire immediately. In a crash, `keep 2` preserves two unsynced writes, and
 `deliver` or `release` them, and #2 selects the second oldest message in flight.
 `reseed` changes all later random choices. `site` names a group of nodes and
 clients, and `apart` sets the one-way latency between two sites.
+
+After `moves on`, nothing happens by itself until `moves off`. Each command is
+then a move and needs no TIME: `deliver` lets one message arrive, and `fire`
+waits for one timer (`fire c1 retry #2` for the second of its kind). With
+`syncs`, a disk sync also waits, for `moves sync`.
 
 Each lab adds commands of its own, such as `put c1 list=milk`. Run
 `potholes lab LAB` to list them.

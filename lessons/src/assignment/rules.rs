@@ -4,13 +4,15 @@ use super::{Assignment, AssignmentStartingRun};
 use run::Run;
 use sim::command::ActorSelector;
 use sim::kit::pluralize;
+use sim::moves::{self, ModeCommand};
 use sim::names::NameKind;
-use sim::{Command, Parameters, ProgramSource, Span, TimedCommand};
+use sim::{Command, Parameters, ProgramSource, Span, Time, TimedCommand};
 
 /// Counts the faults that a run's enabled commands inject, such as crashes and partitions. Reseeding the run (`redraw`), adding
-/// latency between sites (`apart`) and enabling a planted bug also count as faults.
+/// latency between sites (`apart`) and enabling a planted bug also count as faults. Moves that only choose the order of
+/// events do not.
 pub fn fault_count(run: &Run) -> u32 {
-    count_faults(run, run.commands.iter().filter(|timed| !timed.disabled), &[])
+    count_faults(run, moves::without_ordering_moves(&run.commands).filter(|timed| !timed.disabled), &[])
 }
 
 fn count_faults<'a>(
@@ -57,7 +59,8 @@ fn is_fault(run: &Run, command: &Command, allowed_changes: &[String]) -> bool {
             });
             is_pothole && !may_student_change_setting(run, parameter, allowed_changes)
         }
-        other => other.is_fault(),
+        // Like `hold all`, it stops every message.
+        other => other.is_fault() || matches!(ModeCommand::of(other), Some(ModeCommand::On { .. })),
     }
 }
 
@@ -68,6 +71,19 @@ pub(super) fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &
     let kind = if is_pothole { "mistakes" } else { "settings" };
     let is_requirement = TASK_SETTINGS.contains(&id);
     allowed_changes.iter().any(|word| word == id || word == kind && !is_requirement)
+}
+
+/// When a run with these `commands` must end. It is as long as the `starting` run, not counting the time that moves take.
+fn time_limit(starting: &Run, commands: &[TimedCommand]) -> Time {
+    let mut limit = Time(starting.end.0.saturating_sub(moves::time_in_mode(&starting.commands).0));
+    let mut previous = Time::ZERO;
+    for (timed, is_move) in moves::with_mode(commands) {
+        if is_move && previous <= limit {
+            limit += timed.at.at.since(previous);
+        }
+        previous = timed.at.at;
+    }
+    limit
 }
 
 /// The settings that say what a program must do. `change: settings` does not let students relax them.
@@ -180,7 +196,11 @@ impl Assignment {
         } = &mut checked;
         let commands: Vec<&TimedCommand> =
             student_command_indices.iter().filter_map(|at| normalized_run.commands.get(*at)).collect();
-        *fault_count = count_faults(normalized_run, commands.iter().copied(), allowed_changes);
+        let modes = Vec::from_iter(moves::with_mode(&normalized_run.commands));
+        let chargeable = student_command_indices.iter().filter_map(|at| modes.get(*at));
+        let chargeable = chargeable.filter(|(timed, is_move)| !self.is_free_move(&timed.command, *is_move));
+        let chargeable = Vec::from_iter(chargeable.map(|(timed, _)| *timed));
+        *fault_count = count_faults(normalized_run, chargeable.iter().copied(), allowed_changes);
         if let Some(limit) = self.faults.filter(|limit| *fault_count > *limit) {
             broken_rules.push(format!(
                 "the run has {fault_count}, but {at_most_n_are_allowed}",
@@ -195,7 +215,8 @@ impl Assignment {
                 at_most_n_are_allowed = describe_count_limit(limit)
             ));
         }
-        for timed in commands.iter().filter(|timed| is_fault(normalized_run, &timed.command, allowed_changes))
+        for timed in
+            chargeable.iter().filter(|timed| is_fault(normalized_run, &timed.command, allowed_changes))
         {
             let words = normalized_run.lab().names().format_with_aliases(&timed.command);
             if !self.permits_kind_of(normalized_run, &timed.command) {
@@ -212,7 +233,15 @@ impl Assignment {
     #[doc(hidden)]
     pub fn forbids(&self, run: &Run, command: &Command) -> bool {
         is_fault(run, command, self.given.as_ref().map_or(&[], |given| &given.change))
+            && !self.is_free_move(command, moves::ends_in_mode(&run.commands))
             && (self.faults == Some(0) || !self.permits_kind_of(run, command))
+    }
+
+    /// Whether `command` only chooses the order of events, in an assignment that starts in move mode. In any other, such moves
+    /// would be a way round the limits on faults.
+    fn is_free_move(&self, command: &Command, is_move: bool) -> bool {
+        self.given.as_ref().is_some_and(|given| moves::ends_in_mode(&given.run.commands))
+            && (ModeCommand::of(command).is_some() || is_move && moves::only_chooses_order(command))
     }
 
     fn permits_kind_of(&self, run: &Run, fault: &Command) -> bool {
@@ -273,9 +302,9 @@ impl SubmissionRuleReport {
             return;
         }
         let names = normalized_run.lab().names();
-        normalized_run.end = starting.run.end;
+        normalized_run.end = time_limit(&starting.run, &normalized_run.commands);
         let before = normalized_run.commands.len();
-        normalized_run.commands.retain(|timed| timed.at.at <= starting.run.end);
+        normalized_run.commands.retain(|timed| timed.at.at <= normalized_run.end);
         let late = before - normalized_run.commands.len();
         if late > 0 {
             let (late_commands, end) = (pluralize(late as u64, "command"), Span(starting.run.end.0));

@@ -142,7 +142,7 @@ fn commands(call: &FunctionCall<'_>, events: Range<EventId>) -> Vec<Occurrence> 
         .map(|command| Occurrence {
             event: command.event,
             message: None,
-            description: command.describe(trace.names()),
+            description: run::moves::describe_executed(trace, command),
         })
         .collect()
 }

@@ -152,7 +152,7 @@ impl<'a> TraceExplainer<'a> {
     fn describe_command(&self, event: EventId, record: EventRecord) -> Option<String> {
         let EventKind::Command(at) = record.kind else { return None };
         let mark = self.trace.story.marks.get(at as usize).filter(|mark| mark.event == event)?;
-        let told = mark.describe(self.trace.names());
+        let told = crate::moves::describe_executed(self.trace, mark);
         let by = if mark.by_chaos { RANDOM_FAULT_DESCRIPTION_SUFFIX } else { "" };
         let nothing = if mark.nothing_to_do { " (no effect)" } else { "" };
         Some(format!("{told}{by}{nothing}"))

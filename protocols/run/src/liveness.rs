@@ -5,6 +5,7 @@ use crate::outage::has_definite_response;
 use sim::command::{ActorSelector, Command, DiskFaultOrRepair};
 use sim::ids::{ActorId, EventId};
 use sim::lab::{FaultClass, GuaranteeClaim};
+use sim::moves::ModeCommand;
 use sim::time::{Span, Time};
 use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, Trace};
@@ -18,12 +19,34 @@ pub(crate) fn first_liveness_violation(
     now: Time,
 ) -> Option<GuaranteeViolation> {
     let max_wait = claim.within?;
-    for (heal, until) in healthy_periods(trace, claim, now) {
+    for (heal, until) in without_move_mode(trace, healthy_periods(trace, claim, now)) {
         if let Some(breach) = first_stalled_operation(trace, heal, until, max_wait) {
             return Some(breach);
         }
     }
     None
+}
+
+/// Removes the time in move mode from `periods`, because the user then decides how long a client waits.
+fn without_move_mode(trace: &Trace, mut periods: Vec<(Time, Time)>) -> Vec<(Time, Time)> {
+    let switches =
+        trace.story.marks.iter().filter(|mark| &*mark.word == sim::moves::KEYWORD && !mark.nothing_to_do);
+    let mut sessions: Vec<(Time, Time)> = Vec::new();
+    for mark in switches {
+        match (mark.command().as_ref().and_then(ModeCommand::of), sessions.last_mut()) {
+            (Some(ModeCommand::Off), Some((_, end))) => *end = mark.at,
+            (Some(ModeCommand::On { .. }), _) if sim::moves::record(trace, mark.event).is_none() => {
+                sessions.push((mark.at, Time::MAX));
+            }
+            _ => {}
+        }
+    }
+
+    for (start, end) in sessions {
+        let parts = periods.iter().flat_map(|&(from, to)| [(from, to.min(start)), (from.max(end), to)]);
+        periods = parts.filter(|(from, to)| from < to).collect();
+    }
+    periods
 }
 
 /// Whether no fault is active after the first `event_count` events. Byzantine faults are ignored, because a lab may tolerate them

@@ -19,6 +19,7 @@ mod incomplete_commands;
 mod instruments;
 mod marked_failures;
 mod measures;
+mod moves;
 mod names;
 mod panels;
 mod playback;

@@ -38,8 +38,8 @@ impl CommandListPanel {
             ));
         }
         ScrollArea::vertical().id_salt("commands").auto_shrink([false, true]).show(ui, |ui| {
-            for (index, timed) in commands.iter().enumerate() {
-                self.show_command_row(ui, &state.playback, index, timed, actions);
+            for (index, (timed, is_move)) in sim::moves::with_mode(commands).enumerate() {
+                self.show_command_row(ui, &state.playback, index, (timed, is_move), actions);
             }
             if matches!(&self.line_being_edited, Some((index, ..)) if *index == commands.len()) {
                 self.show_command_editor(ui, &state.playback, actions);
@@ -55,7 +55,7 @@ impl CommandListPanel {
         ui: &mut Ui,
         playback: &Playback,
         index: usize,
-        timed: &TimedCommand,
+        (timed, is_move): (&TimedCommand, bool),
         actions: &mut Vec<UiAction>,
     ) {
         if matches!(&self.line_being_edited, Some((place, ..)) if *place == index) {
@@ -86,7 +86,10 @@ impl CommandListPanel {
         widgets::indented_label(
             ui,
             spacing::SECTION_GAP,
-            theme::secondary_text(ui, capitalized(&names.describe_command(&timed.command))),
+            theme::secondary_text(
+                ui,
+                capitalized(&run::moves::describe_command(names, &timed.command, is_move)),
+            ),
         );
         let (when, command) = (RunPosition::at(timed.at.at).to_string(), timed.command.to_string());
         let is_this = |idle: &&IneffectiveCommand| idle.command == command && idle.at == when;

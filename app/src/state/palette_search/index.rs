@@ -162,8 +162,8 @@ fn typed_command_entry(state: &State, query: &str) -> Option<SearchEntry> {
     let mut command = sim::command::parse_command(query).ok()?;
     names.resolve_aliases(&mut command);
     state.playback.validate_command(&command).ok()?;
-    let (label, effect) =
-        (format!("Run “{}”", names.format_with_aliases(&command)), names.describe_command(&command));
+    let label = format!("Run “{}”", names.format_with_aliases(&command));
+    let effect = run::moves::describe_command(names, &command, state.playback.is_taking_moves());
     let effect = format!("{}.", sim::kit::capitalized(&effect));
     Some(
         SearchEntry::new(SearchEntryKind::TypedCommand, label, vec![UiAction::Do(command)])

@@ -35,7 +35,8 @@ fn describe_latest_event(playback: &Playback) -> String {
     let marks = &trace.story.marks;
     let mark =
         marks[..marks.partition_point(|mark| mark.event < events)].iter().rfind(|it| !it.nothing_to_do);
-    let describe = |mark: &ExecutedCommand| format!("{}: {}", mark.at, mark.describe(playback.lab().names()));
+    let describe =
+        |mark: &ExecutedCommand| format!("{}: {}", mark.at, run::moves::describe_executed(trace, mark));
     match (fact, mark) {
         (Some(fact), Some(mark)) if mark.event > fact.event => describe(mark),
         (Some(fact), _) => format!("{}: {}", fact.at, fact.sentence),
@@ -77,7 +78,7 @@ impl State {
             _ => None,
         };
         let sentence = match (command, trace.facts.iter_for_event(event).find(|fact| fact.matters)) {
-            (Some(command), _) => command.describe(self.lab().names()),
+            (Some(command), _) => run::moves::describe_executed(trace, command),
             (None, Some(fact)) => fact.sentence.to_string(),
             (None, None) => run::on_demand::call(|| run::debug::describe_event(&self.playback, event)),
         };

@@ -28,7 +28,7 @@ pub(crate) fn expand_random_faults_to_commands(run: &Run) -> Option<Run> {
     if run.chaos == ChaosLevel::None {
         return None;
     }
-    let drawn = run.lab().start(run.simulator_setup()).chaos().to_vec();
+    let drawn = crate::moves::random_faults(run);
     let mut explicit = run.clone();
     explicit.chaos = ChaosLevel::None;
     explicit.commands.extend(drawn);

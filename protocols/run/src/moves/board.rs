@@ -130,6 +130,7 @@ impl ActorState {
             status: actor.status,
             role: actor.role,
             role_title: role_title.unwrap_or_default(),
+            summary: actor.subline.clone(),
             fields: fields.collect(),
         }
     }

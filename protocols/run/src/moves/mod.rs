@@ -21,10 +21,11 @@ mod wording;
 
 pub use schedule::{parse_script_command, place_moves};
 pub use sim::moves::{ModeCommand, Obstacle};
+pub use wording::{describe_command, describe_executed};
 
 pub(crate) use board::{MoveMaker, played_moves};
 pub(crate) use preview::preview;
-pub(crate) use schedule::commands_with_move;
+pub(crate) use schedule::{commands_with_move, random_faults};
 
 use sim::command::Command;
 use sim::ids::{ActorId, EventId, MessageId, OperationId};
@@ -91,6 +92,8 @@ pub struct ActorState {
     pub role: Option<Role>,
     /// The role's title, such as `candidate`. It is empty if there is no role.
     pub role_title: String,
+    /// A phrase such as `Has 1 of 3 votes`, which may be empty.
+    pub summary: String,
     pub fields: Vec<Field>,
 }
 
@@ -206,7 +209,7 @@ pub struct Preview {
     pub message: Option<MessageId>,
     /// Why it would have no effect, if so.
     pub no_effect: Option<String>,
-    /// The actors whose status, role or fields would change.
+    /// The actors whose state would change.
     pub changes: Vec<ActorChange>,
     pub facts: Vec<ReportedFact>,
     /// The messages that would join the inboxes, including a duplicate.

@@ -2,6 +2,7 @@
 
 use crate::run::{DEFAULT_MAX_EVENTS, Run};
 use crate::text_format::{ParseRunErrorKind, parse_timed_command};
+use sim::chaos::ChaosLevel;
 use sim::command::{TimedCommand, parse_command};
 use sim::lab::{RunSetup, StopReason};
 use sim::moves::{ends_in_mode, is_on_after, with_mode};
@@ -67,6 +68,29 @@ fn placed_commands(run: &Run) -> Vec<TimedCommand> {
     }
     TimedCommand::sort(&mut commands);
     commands
+}
+
+/// The run's random faults, each at the time to which the moves postpone it. If the mode never ends, the later ones are left out.
+pub(crate) fn random_faults(run: &Run) -> Vec<TimedCommand> {
+    if run.chaos == ChaosLevel::None {
+        return Vec::new();
+    }
+    let mut faults = run.lab().start(run.simulator_setup()).chaos().to_vec();
+    let mut entered = None;
+    for timed in &run.commands {
+        match (entered, is_on_after(entered.is_some(), timed)) {
+            (None, true) => entered = Some(timed.at),
+            (Some(entry), false) => {
+                for fault in faults.iter_mut().filter(|fault| fault.at > entry) {
+                    fault.at.at += timed.at.at.since(entry.at);
+                }
+                entered = None;
+            }
+            _ => {}
+        }
+    }
+    faults.retain(|fault| entered.is_none_or(|entry| fault.at <= entry));
+    faults
 }
 
 /// Returns `commands` with `next` after the first `ran` enabled ones. It enters the mode or is a move, and replaces any later moves.

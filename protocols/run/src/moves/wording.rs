@@ -5,6 +5,8 @@ use sim::command::{ActorSelector, Command, MessageSelector};
 use sim::kit::capitalized;
 use sim::moves::{ModeCommand, split_timer};
 use sim::names::{DisplayNames, NameKind};
+use sim::timeline_data::ExecutedCommand;
+use sim::trace::Trace;
 use std::fmt;
 
 impl fmt::Display for Caveat {
@@ -57,6 +59,26 @@ pub(super) fn describe(names: DisplayNames, command: &Command) -> (String, Strin
             ("Finish sync".to_owned(), format!("Finish {node}'s disk sync"))
         }
         _ => (names.format_with_aliases(command), as_sentence(&names.describe_command(command))),
+    }
+}
+
+/// Describes a command as a clause. As a move, a delivery or a timer is not early, as it otherwise is.
+pub fn describe_command(names: DisplayNames, command: &Command, is_move: bool) -> String {
+    match command {
+        Command::Deliver(which) if is_move => format!("{} is delivered", describe_message(names, which)),
+        Command::Fire { who, timer } if is_move => {
+            let (kind, number) = split_timer(timer);
+            format!("{who}'s {} fires", timer_title(names, kind, number))
+        }
+        _ => names.describe_command(command),
+    }
+}
+
+/// Like [`describe_command`], for a command in `trace`.
+pub fn describe_executed(trace: &Trace, mark: &ExecutedCommand) -> String {
+    match sim::moves::record(trace, mark.event).and_then(|_| mark.command()) {
+        Some(command) => describe_command(trace.names(), &command, true),
+        None => mark.describe(trace.names()),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Words what surrounds a story's steps: the settings that matter, the cause, the necessary conditions and the fix.
 
-use super::conditions::{Minimal, assignment, changed_settings, is_definition, is_request};
+use super::conditions::{Minimal, assignment, changed_settings, is_request, with_givens};
 use super::failure::Failure;
 use super::fix::{Remedy, SCENARIO_SETTINGS, TIMING_SETTINGS};
 use super::harm::opening_of;
@@ -201,7 +201,9 @@ impl Conclusion<'_> {
         let (Minimal { run, untested, .. }, failure) = (self.minimal, self.failure);
         let names = run.lab().names();
         let commands = || {
-            run.commands.iter().filter(|timed| !is_definition(&timed.command) && !untested.contains(timed))
+            with_givens(run)
+                .filter(|(timed, is_given)| !is_given && !untested.contains(timed))
+                .map(|(timed, _)| timed)
         };
         let settings = Vec::from_iter(self.necessary_settings().map(|index| assignment(run, index)));
         let (requests, faults): (Vec<_>, Vec<_>) = commands().partition(|timed| is_request(&timed.command));
@@ -238,9 +240,15 @@ impl Conclusion<'_> {
         // A scripted failure always depends on its timing.
         let notable = settings.iter().filter(|set| !TIMING_SETTINGS.iter().any(|id| set.starts_with(id)));
         parts.extend(notable.map(|set| format!("`{}`", names.format_setting_with_aliases(set))));
-        let mut sentences = Vec::from_iter(
-            (faults.is_empty() && untested.is_empty()).then(|| "It needs no fault.".to_owned()),
-        );
+        let has_moves = sim::moves::with_mode(&run.commands)
+            .any(|(timed, is_move)| is_move && timed.at.at <= self.minimal.harm.at);
+        let opening = match (faults.is_empty() && untested.is_empty(), has_moves) {
+            (true, false) => Some("It needs no fault."),
+            (true, true) => Some("Given the order and timing of the moves, it needs no other fault."),
+            (false, true) => Some("Every rerun keeps the order and timing of the moves."),
+            (false, false) => None,
+        };
+        let mut sentences = Vec::from_iter(opening.map(str::to_owned));
         if !parts.is_empty() {
             let any = if commands().count() + settings.len() == 1 { "it" } else { "any one of these" };
             // In the whole run, another command may stand in for one of these.

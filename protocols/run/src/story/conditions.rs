@@ -14,6 +14,7 @@ use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::history::find_operation;
 use crate::run::Run;
 use sim::command::{ActorSelector, Command, TimedCommand};
+use sim::moves::{ModeCommand, only_chooses_order, with_mode};
 use sim::parameter::{Parameter, ParameterKind};
 use sim::time::{Span, Time};
 use std::collections::VecDeque;
@@ -71,15 +72,27 @@ pub(super) fn is_request(command: &Command) -> bool {
     matches!(command, Command::Verb { who: ActorSelector::Actor(actor), .. } if actor.is_client())
 }
 
-/// Whether `command` only names a group of nodes, which other commands may depend on.
-pub(super) fn is_definition(command: &Command) -> bool {
-    matches!(command, Command::Site { .. })
+/// Pairs each command with whether it is *given*: no fault, and kept in every rerun because other commands depend on it. The
+/// definitions of sites are given, and so are the moves that only choose the order of events.
+pub(super) fn with_givens(run: &Run) -> impl Iterator<Item = (&TimedCommand, bool)> {
+    with_mode(&run.commands).map(|(timed, is_move)| {
+        let command = &timed.command;
+        let is_ordering = ModeCommand::of(command).is_some() || is_move && only_chooses_order(command);
+        (timed, is_ordering || matches!(command, Command::Site { .. }))
+    })
+}
+
+/// The given commands of `run`, and those that `is_kept` accepts together with their index.
+fn select_commands(run: &Run, is_kept: impl Fn(usize, &TimedCommand) -> bool) -> Vec<TimedCommand> {
+    let all = with_givens(run).enumerate();
+    let kept = all.filter(|(index, (timed, is_given))| *is_given || is_kept(*index, timed));
+    kept.map(|(_, (timed, _))| timed.clone()).collect()
 }
 
 pub(super) fn without_faults(run: &Run) -> Run {
     let mut run = run.clone();
     run.chaos = sim::chaos::ChaosLevel::None;
-    run.commands.retain(|timed| is_request(&timed.command) || is_definition(&timed.command));
+    run.commands = select_commands(&run, |_, timed| is_request(&timed.command));
     run
 }
 
@@ -224,10 +237,7 @@ impl Minimizer {
 
     async fn remove(&mut self, is_removed: impl Fn(usize, &TimedCommand) -> bool) -> bool {
         let mut run = self.smallest.run.clone();
-        let commands = std::mem::take(&mut run.commands).into_iter().enumerate();
-        let kept =
-            commands.filter(|(index, timed)| is_definition(&timed.command) || !is_removed(*index, timed));
-        run.commands = kept.map(|(_, timed)| timed).collect();
+        run.commands = select_commands(&run, |index, timed| !is_removed(index, timed));
         self.adopt_if_failing(run).await
     }
 

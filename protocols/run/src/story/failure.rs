@@ -1,13 +1,12 @@
 //! A failing run with its trace, and the questions about it that all parts of a story ask.
 
-use super::conditions::{is_definition, is_request};
+use super::conditions::{is_request, with_givens};
 use super::fix::Remedy;
 use super::harm::{Harm, HarmKind, Violated};
 use super::reruns::Rerun;
 use crate::blame::guarantee_applies_only_after_healing;
 use crate::history::find_operation;
 use crate::run::Run;
-use sim::chaos::ChaosLevel;
 use sim::command::TimedCommand;
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::names::{Name, NameKind};
@@ -31,16 +30,9 @@ pub(super) struct Failure {
     chaos: Vec<TimedCommand>,
 }
 
-fn random_faults(run: &Run) -> Vec<TimedCommand> {
-    match run.chaos {
-        ChaosLevel::None => Vec::new(),
-        _ => run.lab().start(run.simulator_setup()).chaos().to_vec(),
-    }
-}
-
 impl Failure {
     pub fn new(run: Run, Rerun { trace, harm, violations }: Rerun) -> Option<Self> {
-        Some(Self { harm: harm?, chaos: random_faults(&run), run, trace, violations })
+        Some(Self { harm: harm?, chaos: crate::moves::random_faults(&run), run, trace, violations })
     }
 
     /// The earliest position at which the first `count` events have happened.
@@ -52,17 +44,12 @@ impl Failure {
         self.trace.event(event).map_or(Time::ZERO, |record| record.at)
     }
 
-    /// The run's commands up to the harm, each with its index and its record in the trace.
+    /// The run's commands up to the harm that are not [given](with_givens), each with its index and its record in the trace.
     pub fn commands(&self) -> impl Iterator<Item = (usize, &TimedCommand, &ExecutedCommand)> {
         let marks = self.trace.story.marks.iter().filter(|mark| !mark.by_chaos);
-        let all = self
-            .run
-            .commands
-            .iter()
-            .zip(marks)
-            .enumerate()
-            .map(|(index, (timed, mark))| (index, timed, mark));
-        all.filter(|(_, timed, mark)| mark.event <= self.harm.event && !is_definition(&timed.command))
+        let all = with_givens(&self.run).zip(marks).enumerate();
+        all.filter(|(_, ((_, is_given), mark))| mark.event <= self.harm.event && !is_given)
+            .map(|(index, ((timed, _), mark))| (index, timed, mark))
     }
 
     fn faults(&self) -> impl Iterator<Item = &ExecutedCommand> {

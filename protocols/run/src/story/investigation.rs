@@ -108,7 +108,9 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         conditions::minimize(reruns.share(60), &original, margin, remedy.as_ref().map(|it| it.change)).await;
 
     let total_faults = original.fault_count();
-    let faults_left = minimal.run.commands.iter().filter(|it| !is_request(&it.command)).count();
+    let faults_left = sim::moves::without_ordering_moves(&minimal.run.commands)
+        .filter(|it| !is_request(&it.command))
+        .count();
     if !minimal.is_proved && faults_left - minimal.untested.len().min(faults_left) > MAX_UNSETTLED_FAULTS {
         let (misfire, remedy) = (&Misfire::default(), remedy.as_ref());
         Conclusion {

@@ -40,7 +40,9 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, missed: Option<Qu
     let mut faults = Vec::from_iter(executed.filter(|(timed, mark)| {
         let is_fault = timed.command.is_fault()
             || matches!(timed.command, Command::Verb { .. } | Command::Restart(_) | Command::Apart { .. });
-        is_fault && mark.at <= until.at && !mark.nothing_to_do
+        let is_move = sim::moves::record(playback.trace(), mark.event).is_some();
+        let is_ordering = is_move && sim::moves::only_chooses_order(&timed.command);
+        is_fault && !is_ordering && mark.at <= until.at && !mark.nothing_to_do
     }));
     // Without a fault, the trouble comes from the scenario's requests, such as a surge.
     if missed.is_none_or(|it| it == Quantity::Messages)
