@@ -67,6 +67,7 @@
 mod deprecated;
 pub mod action;
 pub mod background;
+mod board;
 pub mod canvas;
 pub mod causal_filter;
 #[cfg(not(target_arch = "wasm32"))]

@@ -9,7 +9,7 @@ use crate::action::{AppPage, DebugAction, DebugCommandInfo, Selection, SidePanel
 use crate::command::Command as Key;
 use crate::files::web_app;
 use crate::icons::{self, Icon};
-use crate::panels::workbench::scene_bar;
+use crate::panels::workbench::{mode_switch, scene_bar};
 use crate::state::State;
 use crate::state::failures::headline::HeadlineSubject;
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
@@ -71,11 +71,14 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
             show_debug_button(ui, state);
+            if mode_switch::is_in_top_bar(ui) && !state.is_board_shown() {
+                mode_switch::show_button(ui, state, actions);
+            }
             if state.has_left_scene() {
                 scene_bar::show_return_button(
                     ui,
                     state,
-                    state.lesson.is_some() && bar_width > MIN_WIDTH_FOR_APP_NAME,
+                    (state.lesson.is_some() || state.playback.is_taking_moves()) && bar_width > MIN_WIDTH_FOR_APP_NAME,
                 );
             } else if !state.is_story_beside_picture() {
                 // Otherwise the story has a link to its diagram.
@@ -256,6 +259,9 @@ fn show_menu_entry(ui: &mut Ui, key: Key, actions: &mut Vec<UiAction>) {
             ));
         }
         ui.close();
+    }
+    if key == Key::SendRequest {
+        mode_switch::show_menu_entry(ui, actions);
     }
     if key == Key::BrowseLabs && ui.button("Practice").clicked() {
         actions.push(crate::state::pages::practice::PracticeSection::FIRST.open_action());

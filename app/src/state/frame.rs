@@ -19,6 +19,7 @@ impl State {
     pub fn tick(&mut self, frame_seconds: f64) -> bool {
         // A program that shows our panels in its own window does not know about the queue.
         self.apply_queued_actions();
+        self.end_released_gesture();
         self.poll_deferred_action();
         self.continue_seeking();
         if self.continue_looking_for_failure() {
@@ -31,7 +32,9 @@ impl State {
                 self.advance_playback(frame_seconds.within(0.0, MAX_FRAME_SECONDS));
             }
         }
-        if self.working.is_none() && !self.pace.is_playing() && !self.is_welcome_screen() {
+        // A value that a drag merely passes through does not complete a step.
+        let is_dragging = self.gesture.is_some();
+        if self.working.is_none() && !self.pace.is_playing() && !self.is_welcome_screen() && !is_dragging {
             // A violation or a seek may have stopped the run at a moment where the lesson's goal holds.
             let signal =
                 self.lesson.as_mut().and_then(|course| course.check_goal(&self.playback, &mut self.saved));
@@ -47,8 +50,10 @@ impl State {
         }
         self.open_tab_named_in_link();
         self.check_things_to_try(frame_seconds);
-        let working = self.poll_background_work(frame_seconds);
+        let working = self.poll_background_work(frame_seconds) || is_dragging;
+        self.update_move_mode();
         self.update_scene();
+        self.update_move_table();
         // Pausing at a violation seeks back to it, which takes another frame.
         self.pace.is_playing() || self.working.is_some() || self.playback.seek_target().is_some() || working
     }
@@ -85,6 +90,9 @@ impl State {
     }
 
     fn advance_playback(&mut self, frame_seconds: f64) {
+        if self.playback.is_taking_moves() && self.pace.motion == PlaybackDirection::Forwards {
+            return run::on_demand::call(|| self.play_moves(frame_seconds));
+        }
         let shown = self.playback.shown_moment().at;
         let events = self.playback.view().events;
         let next = self.playback.next_event_time();
@@ -140,7 +148,8 @@ impl State {
 
     /// Whether playback has reached the end of the run.
     pub fn is_playback_at_end(&self) -> bool {
-        self.playback.shown_moment().at >= self.playback.run().end
+        // Each move makes the run longer.
+        self.playback.shown_moment().at >= self.playback.run().end && !self.playback.is_taking_moves()
     }
 }
 

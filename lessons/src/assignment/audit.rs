@@ -51,6 +51,7 @@ pub fn solved_variant(text: &str, student: &str) -> Result<String, LineError> {
 pub fn check_solvable(assignment: &Assignment) -> Result<(), LineError> {
     assignment.check_not_already_solved().map_err(|reason| (1, reason))?;
     check_incident(assignment).map_err(|reason| (1, reason))?;
+    super::board::check_names(assignment)?;
     match assignment.solution.as_ref().zip(assignment.grade_solution()) {
         Some((solution, grade)) if grade.done != Some(true) => {
             Err((solution.line, format!("the solution does not pass: {}", grade.why.join("; "))))

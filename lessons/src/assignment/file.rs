@@ -52,7 +52,7 @@ use std::ops::Range;
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: &[&str] = &[
     "at", "solution", "vary", "partial", "exercise", "answer", "clue", "scenario", "require", "only", "trap",
-    "rival", "remedy", "debrief", "feedback", "test",
+    "rival", "remedy", "debrief", "feedback", "test", "request",
 ];
 /// The header keys whose lines students never receive.
 const TEACHER_ONLY_KEYS: [&str; 2] = ["solution", "trap"];

@@ -5,6 +5,7 @@
 
 #[doc(hidden)]
 pub mod audit;
+mod board;
 #[doc(hidden)]
 pub mod deadline;
 #[doc(hidden)]

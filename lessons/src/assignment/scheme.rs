@@ -11,6 +11,7 @@ use super::variants::{self, Variants};
 use super::{Assignment, LineError};
 use crate::condition::Condition;
 use crate::exercise::{Exercise, Spec};
+use run::scene::BoardSpec;
 use run::story::hints::HintStage;
 use serde::{Deserialize, Serialize};
 
@@ -37,6 +38,8 @@ pub struct Scheme {
     pub last_hint: Option<HintStage>,
     pub practice: Practice,
     pub feedback: Feedback,
+    /// What the board shows while the run takes moves.
+    pub board: BoardSpec,
     pub scenarios: Scenarios,
     pub incident: Incident,
     /// The named tests, whose points are those of the run.
@@ -89,6 +92,10 @@ impl Scheme {
             if let Some(given) = &assignment.given {
                 scheme.scenarios.read(&key, value, &given.run).map_err(located)?;
                 scheme.feedback.read((line, &key, value), &given.run).map_err(located)?;
+                if matches!(&*key, "board" | "request") {
+                    run::on_demand::call(|| super::board::read(&mut scheme.board, &key, value, &given.run))
+                        .map_err(located)?;
+                }
                 scheme.incident.read((line, &key, value), &given.run).map_err(located)?;
             }
             header_end = line + 1;

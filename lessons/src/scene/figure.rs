@@ -1,13 +1,13 @@
 //! Parses a `scene:` line.
 
 use run::diagram::{BarSpec, Colouring, DetailSpec, DiagramSpec};
-use run::scene::{Figure, FigureContent, PanelSpec};
+use run::scene::{BoardSpec, Figure, FigureContent, PanelSpec};
 use sim::ActorId;
 
 use crate::LessonStep;
 
 /// The first words of a `scene:` line that do not name one of the lab's panels.
-const FIGURE_KINDS: [&str; 4] = ["messages", "cluster", "code", "workbench"];
+const FIGURE_KINDS: [&str; 5] = ["messages", "cluster", "moves", "code", "workbench"];
 /// Keeps a range such as `n1..n30000` from making a huge list.
 const MAX_ACTORS_IN_RANGE: u16 = 64;
 
@@ -62,6 +62,7 @@ impl FigureLine {
             ("workbench", _) => return Err("nothing can follow “scene: workbench”".to_owned()),
             ("code", [name, ..]) if !name.contains('=') => FigureContent::Code((*name).to_owned()),
             ("code", _) => return Err("“scene: code” needs the name of a function or a rule".to_owned()),
+            ("moves", _) => FigureContent::Moves(BoardSpec::default()),
             ("cluster", _) => FigureContent::Cluster(Vec::new()),
             ("messages", _) => FigureContent::Messages(DiagramSpec::default()),
             (id, _) => FigureContent::Panel(PanelSpec { id: id.to_owned(), ..PanelSpec::default() }),
@@ -112,6 +113,7 @@ impl FigureLine {
             FigureContent::Cluster(actors) => actors,
             FigureContent::Messages(spec) => &spec.actors,
             FigureContent::Panel(spec) => &spec.actors,
+            FigureContent::Moves(spec) => &spec.actors,
             FigureContent::Code(_) => &[],
         }
     }
@@ -121,6 +123,7 @@ impl FigureLine {
             FigureContent::Cluster(actors) => actors,
             FigureContent::Messages(spec) => &mut spec.actors,
             FigureContent::Panel(spec) => &mut spec.actors,
+            FigureContent::Moves(spec) => &mut spec.actors,
             FigureContent::Code(_) => {
                 return Err(format!("“scene: code” takes one name, so remove “{word}”"));
             }
@@ -140,6 +143,7 @@ impl FigureLine {
         let subject = (name.to_owned(), value.to_owned());
         match (&mut self.figure.content, name) {
             (_, "from") => self.start = parse_start(value)?,
+            (FigureContent::Moves(spec), _) => super::board::set_option(spec, name, value)?,
             (FigureContent::Messages(spec), "only") => spec.only.extend(list()),
             (FigureContent::Messages(spec), "except") => spec.except.extend(list()),
             (FigureContent::Messages(spec), "fold") => spec.folded_kinds.extend(list()),
@@ -165,7 +169,11 @@ impl FigureLine {
                 let letter = value.parse().ok().filter(char::is_ascii_uppercase);
                 self.shade = Some(letter.ok_or("“shade=” needs a mark's letter, as in shade=A")?);
             }
+            (FigureContent::Messages(_), "drag") => {
+                return Err("only one of the lab's panels can have “drag=”".to_owned());
+            }
             (FigureContent::Messages(spec), _) => spec.subjects.push(subject),
+            (FigureContent::Panel(spec), "drag") => spec.handles.extend(list()),
             (FigureContent::Panel(spec), _) => spec.subjects.push(subject),
             (FigureContent::Cluster(_) | FigureContent::Code(_), _) => {
                 return Err(format!("only a message diagram or a panel can have “{name}=”"));
@@ -176,7 +184,7 @@ impl FigureLine {
 }
 
 /// Parses an actor, or a range such as `n1..n5`.
-pub(super) fn parse_actors(word: &str) -> Result<Vec<ActorId>, String> {
+pub(crate) fn parse_actors(word: &str) -> Result<Vec<ActorId>, String> {
     let (first, last) = word.split_once("..").unwrap_or((word, word));
     let (Ok(first), Ok(last)) = (first.parse::<ActorId>(), last.parse::<ActorId>()) else {
         return Err(format!("“{word}” is not a node or a client. Write n1, c1 or n1..n5"));

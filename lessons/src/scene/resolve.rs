@@ -256,7 +256,10 @@ fn fit_to_run(figure: &mut Figure, since: EventId, playback: &Playback) {
             spec.facts.iter_mut().chain(in_bars).for_each(|fact| to_id(NameKind::Fact, fact));
         }
         FigureContent::Panel(spec) => spec.since = since,
-        FigureContent::Moves(spec) => super::board::resolve_aliases(spec, playback.lab()),
+        FigureContent::Moves(spec) => {
+            spec.since = since;
+            super::board::resolve_aliases(spec, playback.lab());
+        }
         FigureContent::Cluster(_) | FigureContent::Code(_) => {}
     }
 }

@@ -63,9 +63,23 @@ impl LessonSession {
         matches!(self.queue.actions.front(), Some(StepAction::Search(_)))
     }
 
-    /// Performs the queued actions that are due at the current time.
+    /// Performs the next queued action in move mode, where there is nothing to wait for. Returns false if none is left, and the
+    /// solution is then over.
+    #[doc(hidden)]
+    pub fn perform_next_move(&mut self, playback: &mut Playback) -> bool {
+        let is_wait = |action: &StepAction| matches!(action, StepAction::Wait(_) | StepAction::Until(_));
+        let next = std::iter::from_fn(|| self.queue.actions.pop_front()).find(|action| !is_wait(action));
+
+        let is_made = next.is_some_and(|action| self.perform_action(&action, playback).is_ok());
+        if !is_made {
+            self.queue = SolutionQueue::default();
+        }
+        is_made
+    }
+
+    /// Performs the queued actions that are due at the current time. In move mode, [`Self::perform_next_move`] paces them instead.
     pub(super) fn perform_due_step_actions(&mut self, playback: &mut Playback) {
-        while let Some(action) = self.queue.actions.front().cloned() {
+        while let Some(action) = self.queue.actions.front().filter(|_| !playback.is_taking_moves()).cloned() {
             match &action {
                 StepAction::Wait(span) => {
                     let until = *self.queue.wait_ends_at.get_or_insert(playback.shown_moment().at + *span);

@@ -6,8 +6,8 @@ use sim::command::{ActorSelector, Command};
 use std::sync::Arc;
 
 use sim::ids::{ActorId, EventId, MessageId};
+use sim::moves::{ModeCommand, split_timer};
 use sim::time::RunPosition;
-use sim::view::InspectorField;
 use sim::whiteboard::{DiagramItem, Handle, Panel};
 
 use crate::diagram::DiagramSpec;
@@ -90,6 +90,8 @@ pub struct BoardSpec {
     pub except: Vec<String>,
     /// The requests to offer in place of those that are made from the lab's examples.
     pub requests: Vec<Command>,
+    /// Earlier moves are not listed as the learner's.
+    pub since: EventId,
 }
 
 impl BoardSpec {
@@ -118,7 +120,10 @@ impl BoardSpec {
             Command::Deliver(which) | Command::Drop(which) | Command::Duplicate(which) => {
                 which.to.iter().all(shows) && which.kind.iter().all(|kind| self.shows_message(kind))
             }
-            Command::Fire { who, timer } => shows(who) && admits(&self.timers, timer),
+            Command::Fire { who, timer } => shows(who) && admits(&self.timers, split_timer(timer).0),
+            Command::Resume(who) => return shows(who) && self.offers("restart"),
+            // Syncs wait only if the author has asked for that, and then nothing works without them.
+            Command::Verb { .. } => return matches!(ModeCommand::of(command), Some(ModeCommand::Sync(_))),
             Command::Crash { who, .. } | Command::Restart(who) => shows(who),
             _ => false,
         };
@@ -133,9 +138,9 @@ impl BoardSpec {
         })
     }
 
-    /// Whether `name` is the field's ID, or its label with underscores for spaces.
-    pub fn is_name_of(name: &str, field: &InspectorField) -> bool {
-        field.id == name || field.name.split(' ').eq(name.split('_'))
+    /// Whether `name` is a field's ID, or its label with underscores for spaces.
+    pub fn is_name_of(name: &str, id: &str, label: &str) -> bool {
+        id == name || label.split(' ').eq(name.split('_'))
     }
 }
 

@@ -341,6 +341,8 @@ impl<'a> LessonStepRenderer<'a> {
             StepPhase::Done => self.show_step_outcome(ui, actions),
         }
 
+        crate::panels::workbench::moves::show_played_moves(ui, state, actions);
+
         if active_lesson.lesson().is_review_lesson() {
             recap::show_learning_path_summary_toggle(ui, active_lesson);
         } else if !state.is_beginner_mode() {
@@ -437,6 +439,10 @@ impl<'a> LessonStepRenderer<'a> {
                 show_divider(ui);
             }
             goal.show_open(ui, self.state, self.style, &mut self.announcement);
+            // Below a long text, the controls would be out of sight.
+            if self.is_new_page {
+                ui.scroll_to_cursor_animation(None, ScrollAnimation::none());
+            }
         }
         let has_button = !active_lesson.current_step().button.is_empty();
         self.show_saved_program_links(ui, actions);
@@ -895,4 +901,3 @@ fn show_glossary_terms(ui: &mut Ui, playback: &Playback, active_lesson: &ActiveL
 }
 
 crate::deprecated::aliases!(panels::lesson);
-use lessons::task::Shim; // SHIM

@@ -45,6 +45,7 @@ pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssign
         ProblemKind::FindTheBug => {
             "Press “Test” to find a failing run. You then get an explanation of the failure, and hints if you want them."
         }
+        _ if open.takes_moves() => "Nothing happens until you make a move. You can undo any move.",
         _ if open.definition().faults == Some(0) => "Select a client or a node to see what it can do.",
         _ if state.is_forbidden_by_puzzle(&partition) => {
             "Select a node, a client, a link or a message to inject a fault or send a request."
@@ -53,7 +54,7 @@ pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssign
             "Select a node, a client, a link or a message to inject a fault or send a request, or drag across links to partition them."
         }
     };
-    let time = if state.unsolved_puzzle().is_some() {
+    let time = if state.unsolved_puzzle().is_some() && !open.takes_moves() {
         " Press Play or “Wait 1 s” to let time pass."
     } else {
         ""
@@ -191,7 +192,7 @@ pub(in crate::panels) fn show_next_stops(
     }
 }
 
-fn describe_score(open: &ActiveAssignment, score: usize) -> String {
+pub(super) fn describe_score(open: &ActiveAssignment, score: usize) -> String {
     let commands = pluralize(score as u64, "command");
     match open.scheme.practice.par {
         _ if open.is_repeat => "Solved again".to_owned(),

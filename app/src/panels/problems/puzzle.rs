@@ -3,11 +3,12 @@
 use eframe::egui::{ScrollArea, Ui};
 
 use super::{practice, submission};
-use crate::action::{Selection, SidePanelTab, UiAction};
+use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
 use crate::panels::workbench::client::ClientRequestForm;
-use crate::panels::workbench::selection_card;
+use crate::panels::workbench::{moves, selection_card};
 use crate::state::State;
-use crate::theme;
+use crate::state::problems::assignment::ActiveAssignment;
+use crate::theme::{self, Verdict};
 use crate::widgets;
 
 pub(crate) fn show_column(
@@ -40,12 +41,7 @@ pub(crate) fn show_column(
         submission::show_task_text(ui, open, &state.playback);
         submission::show_requirements(ui, open, state.playback.run());
         if open.command_count(state.playback.run()) > 0 {
-            for shortfall in open.definition().describe_shortfalls(&state.playback) {
-                ui.label(theme::muted_text(
-                    ui,
-                    crate::text_format::bind_units(&format!("So far, {shortfall}.")),
-                ));
-            }
+            show_shortfalls(ui, state, open);
             practice::show_restart_link(ui, open, &state.queued_actions);
         } else if !has_card {
             practice::show_controls_help(ui, state, open);
@@ -54,5 +50,42 @@ pub(crate) fn show_column(
             actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
         }
         practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+    });
+}
+
+fn show_shortfalls(ui: &mut Ui, state: &State, open: &ActiveAssignment) {
+    for shortfall in open.definition().describe_shortfalls(&state.playback) {
+        ui.label(theme::muted_text(ui, crate::text_format::bind_units(&format!("So far, {shortfall}."))));
+    }
+}
+
+/// Shows the task, its progress and the learner's moves beside the board.
+pub(crate) fn show_board_column(ui: &mut Ui, state: &State, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+    // A dialog with the same task may be in front.
+    if state.page == Some(AppPage::AssignmentInstructions) {
+        return;
+    }
+    theme::keep_scroll_bars_visible(ui);
+    ScrollArea::vertical().id_salt("task").auto_shrink(false).show(ui, |ui| {
+        if open.is_passed() {
+            let words = open.winning_score().map_or_else(|| "Solved".to_owned(), |score| practice::describe_score(open, score));
+            widgets::verdict_heading(ui, Verdict::Holds, &words);
+        } else if let Some(feedback) = state.puzzle_feedback() {
+            practice::show_feedback(ui, 2, feedback);
+            widgets::full_width_separator(ui);
+        }
+
+        widgets::heading(ui, 2, theme::heading_text(format!("Task: {}", open.definition().title)));
+        practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
+        submission::show_task_text(ui, open, &state.playback);
+        submission::show_requirements(ui, open, state.playback.run());
+        if !state.own_moves().is_empty() {
+            if !open.is_passed() {
+                show_shortfalls(ui, state, open);
+            }
+            practice::show_restart_link(ui, open, &state.queued_actions);
+        }
+        practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+        moves::show_played_moves(ui, state, actions);
     });
 }

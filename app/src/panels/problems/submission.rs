@@ -97,7 +97,9 @@ pub(super) fn show_requirements(ui: &mut Ui, open: &ActiveAssignment, run: &run:
     for asked in requirements {
         ui.label(theme::body_text(bind_units(&asked)));
     }
-    if let Some(par) = open.scheme.practice.par {
+    if let Some(par) = open.scheme.practice.par.filter(|_| open.takes_moves()) {
+        ui.label(theme::body_text(format!("Par is {par}. Every move counts as one command.")));
+    } else if let Some(par) = open.scheme.practice.par {
         let end = sim::Span(run.end.0).seconds();
         ui.label(theme::body_text(format!("Finish before the run ends, at {end} s")));
         ui.label(theme::body_text(format!(

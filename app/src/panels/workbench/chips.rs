@@ -6,6 +6,7 @@ use run::Playback;
 use sim::view::ActiveFault;
 
 use super::branches::BranchMenu;
+use super::mode_switch;
 use crate::action::{Selection, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
@@ -31,7 +32,7 @@ pub fn show_status_chip_row(
     ui.horizontal(|ui| {
         ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
             // The button stays after a win, or a further click would land on Undo.
-            if state.assignment.as_ref().is_some_and(|open| open.scheme.practice.par.is_some())
+            if state.assignment.as_ref().is_some_and(|open| open.scheme.practice.par.is_some() && !open.takes_moves())
                 && Button::secondary("Wait 1 s").show(ui).clicked()
             {
                 actions.extend(state.wait_a_second_actions());
@@ -44,6 +45,9 @@ pub fn show_status_chip_row(
                 if is_free_play(state) && !state.is_debugging() && ui.available_width() >= SEARCH_BUTTON_WIDTH
                 {
                     show_search_button(ui, actions);
+                }
+                if !mode_switch::is_in_top_bar(ui) && ui.available_width() >= mode_switch::WIDTH {
+                    mode_switch::show_button(ui, state, actions);
                 }
             });
         });

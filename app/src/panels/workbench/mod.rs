@@ -7,6 +7,8 @@ pub(crate) mod code_figure;
 pub mod commands;
 pub mod inspector;
 pub(crate) mod messages;
+pub(crate) mod mode_switch;
+pub(crate) mod moves;
 pub mod rules;
 pub mod run_until;
 pub(crate) mod scene_bar;

@@ -81,7 +81,11 @@ fn show_compact_playback(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
 }
 
 fn return_label(state: &State) -> &'static str {
-    if state.lesson.is_some() { "Back to the scene" } else { "Story diagram" }
+    match state.lesson {
+        Some(_) => "Back to the scene",
+        None if state.playback.is_taking_moves() => "Back to the board",
+        None => "Story diagram",
+    }
 }
 
 /// Like [`show_return_button`], as an entry in a menu.

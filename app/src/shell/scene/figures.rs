@@ -9,6 +9,7 @@ use run::diagram::MessageDiagram;
 use run::scene::{Figure, FigureContent, Mark, Scene, panel_shows};
 use sim::view::InFlightMessageView;
 
+use super::board_figure::BoardFigure;
 use super::cluster_figure::ClusterFigure;
 use super::header::{self, is_roomy};
 use crate::action::UiAction;
@@ -24,6 +25,7 @@ use crate::whiteboard::PanelView;
 use crate::widgets;
 use crate::within::Within;
 
+const BOARD_CAPTION: &str = "Nothing happens until you make a move";
 const MIN_WIDTH_FOR_COLUMNS: f32 = 800.0;
 /// The height that two stacked figures need on a stage of `[less than, at least]` the roomy width.
 const MIN_HEIGHTS_FOR_ROWS: [f32; 2] = [720.0, 480.0];
@@ -33,6 +35,8 @@ const FIRST_WIDTH_FRACTION: f32 = 0.56;
 const LOWER_HEIGHT_FRACTIONS: [f32; 2] = [0.3, 0.48];
 /// The share of the height for a lower figure that has no preferred height, such as the cluster.
 const LOWER_CLUSTER_FRACTION: f32 = 0.38;
+/// The least and the most that a figure below the board gets of the height.
+const BELOW_BOARD_FRACTIONS: [f32; 2] = [0.35, 0.55];
 
 /// What the figures remember between frames.
 #[derive(Default)]
@@ -40,6 +44,7 @@ pub(in crate::shell) struct SceneViews {
     diagrams: [DiagramView; 2],
     panels: [PanelView; 2],
     pub cluster: ClusterFigure,
+    board: BoardFigure,
     /// The area of the figures in this frame.
     pub rect: Option<Rect>,
     /// The height to which the learner has dragged the text on a phone.
@@ -89,6 +94,9 @@ impl Arrangement {
             || contents.iter().all(|content| matches!(content, FigureContent::Panel(_)));
 
         let has_height = stage.height() >= MIN_HEIGHTS_FOR_ROWS[usize::from(is_roomy(stage))];
+        if contents.iter().any(|content| matches!(content, FigureContent::Moves(_))) {
+            return if has_height && is_roomy(stage) { Self::Rows } else { Self::Single };
+        }
         match (has_height, stage.width() >= MIN_WIDTH_FOR_COLUMNS) {
             (true, true) if prefers_rows => Self::Rows,
             (_, true) => Self::Columns,
@@ -104,7 +112,14 @@ fn side_margin(stage: Rect) -> f32 {
 
 impl SceneViews {
     /// The height of the lower of two figures. It only grows, and only while the run is paused.
-    fn lower_height(&mut self, content: &FigureContent, stage: Rect, is_playing: bool) -> f32 {
+    fn lower_height(&mut self, figures: &[Figure], stage: Rect, is_playing: bool) -> f32 {
+        if matches!(figures[0].content, FigureContent::Moves(_)) {
+            let [min, max] = BELOW_BOARD_FRACTIONS.map(|fraction| fraction * stage.height());
+            let board = self.header_heights[0] + self.board.view.preferred_height();
+            return (stage.height() - board).within(min, max).round();
+        }
+
+        let content = &figures[1].content;
         let width = stage.width() - 2.0 * side_margin(stage);
         let preferred = match content {
             FigureContent::Messages(_) => self.diagrams[1].preferred_height(width),
@@ -126,14 +141,14 @@ impl SceneViews {
         lower.height.round()
     }
 
-    /// The figure to show where only one fits. While the learner must act, it is the cluster.
+    /// The figure to show where only one fits. While the learner must act, it is the cluster or the board.
     fn front_figure(&self, state: &State, scene: &Scene) -> usize {
         let chosen = self.chosen_figure.filter(|(occasion, _)| *occasion == state.occasion());
         let must_act = state.lesson.as_ref().is_some_and(|open| {
             open.phase() == StepPhase::AwaitingLearnerAction && open.current_step().button.is_empty()
         });
         let cluster =
-            scene.figures.iter().position(|figure| matches!(figure.content, FigureContent::Cluster(_)));
+            scene.figures.iter().position(|figure| matches!(figure.content, FigureContent::Cluster(_) | FigureContent::Moves(_)));
 
         let asked = scene.candidates.as_ref().filter(|_| !must_act).map(|candidates| candidates.figure);
         let index = chosen.map(|(_, index)| index).or(asked).or(cluster.filter(|_| must_act));
@@ -219,7 +234,7 @@ impl App {
                 return self.figure_ui(ui, stage, index, extras, actions);
             }
             Arrangement::Rows => {
-                let height = views.lower_height(&scene.figures[1].content, stage, is_playing);
+                let height = views.lower_height(&scene.figures, stage, is_playing);
                 stage.split_top_bottom_at_y(stage.bottom() - height)
             }
             Arrangement::Columns => {
@@ -235,9 +250,9 @@ impl App {
 
         // A figure knows its preferred height only once it has been shown.
         if arrangement == Arrangement::Rows
-            && let Some(lower) = self.state.scene().and_then(|scene| scene.figures.get(1))
+            && let Some(scene) = self.state.scene()
         {
-            let wanted = self.panel_states.scene.lower_height(&lower.content, stage, is_playing);
+            let wanted = self.panel_states.scene.lower_height(&scene.figures, stage, is_playing);
             if (wanted - second.height()).abs() > 1.0 {
                 ui.ctx().request_repaint();
             }
@@ -271,7 +286,12 @@ impl App {
                 ui.ctx().request_repaint();
             }
             let has_chips = extras.has_chips && !extras.has_switch;
-            header::title_ui(ui, state, &title, figure.caption.as_deref(), has_chips, actions);
+            let is_board = matches!(figure.content, FigureContent::Moves(_));
+            let caption = figure.caption.as_deref().or((is_board && is_roomy(stage)).then_some(BOARD_CAPTION));
+            // The switch names the board, which needs all the height that it can get.
+            if !(is_board && extras.has_switch && figure.title.is_none()) {
+                header::title_ui(ui, state, &title, caption, has_chips, actions);
+            }
             ui.cursor().top()
         });
         views.header_heights[index] = bottom - rect.top();
@@ -289,6 +309,7 @@ impl App {
                 views.cluster.show(ui, &mut panel_states.canvas, state, scene, actors, actions);
             }
             FigureContent::Messages(spec) => {
+                views.diagrams[index].set_preview(state.move_preview().map(|(preview, _)| preview));
                 actions.extend(views.diagrams[index].show(ui, body, playback, spec, &scene.marks, selection));
             }
             FigureContent::Panel(spec) => {
@@ -298,7 +319,7 @@ impl App {
                 }
             }
             FigureContent::Code(name) => code_figure::show(ui, state, name),
-            FigureContent::Moves(_) => {}
+            FigureContent::Moves(_) => views.board.show(ui, state, &scene.marks, actions),
         });
 
         // A panel knows its title only once it has been shown.

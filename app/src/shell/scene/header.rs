@@ -85,6 +85,7 @@ fn switch_labels(scene: &Scene) -> [&'static str; 2] {
         FigureContent::Messages(_) => "Messages",
         FigureContent::Panel(_) => "State",
         FigureContent::Code(_) => "Code",
+        FigureContent::Moves(_) => "Moves",
     });
     if labels[0] == labels[1] { ["Figure 1", "Figure 2"] } else { labels }
 }
@@ -98,7 +99,9 @@ pub(super) fn row_ui(ui: &mut Ui, rect: Rect, layout: Layout) -> Ui {
 }
 
 fn chips_ui(ui: &mut Ui, state: &State, rect: Rect, actions: &mut Vec<UiAction>) {
-    if state.lesson_allows_ui_element("chips") {
+    // A step's controls show their own faults and settings, and a chip's “turn off” could give the answer away.
+    let has_controls = state.lesson.as_ref().is_some_and(|open| open.current_step().has_controls());
+    if state.lesson_allows_ui_element("chips") && !has_controls {
         chips::show_fault_chips(&mut row_ui(ui, rect, Layout::right_to_left(Align::Center)), state, actions);
     }
 }

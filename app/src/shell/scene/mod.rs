@@ -1,5 +1,6 @@
 //! The layouts of a scene: its figures, the text of the lesson or the story, and a slim bar of controls.
 
+mod board_figure;
 mod cluster_figure;
 mod figures;
 mod header;
@@ -11,22 +12,27 @@ use super::{App, WidthClass, is_short_landscape, scrollable_tab_ui, with_clipped
 use crate::action::{SidePanelTab, UiAction};
 use crate::panels::failures::verdict;
 use crate::panels::learning::lesson;
+use crate::panels::problems::puzzle;
 use crate::panels::workbench::scene_bar::{self, BarContents};
-use crate::panels::workbench::selection_card;
+use crate::panels::workbench::{moves, selection_card};
 use crate::theme::{self, spacing};
 use crate::within::Within;
 pub(super) use figures::SceneViews;
 
 /// The width of the text column, in points. It gives lines of about 45 characters.
-const TEXT_COLUMN_WIDTH: f32 = 400.0;
+pub(super) const TEXT_COLUMN_WIDTH: f32 = 400.0;
+/// The width of the column beside the board in free play, which has only the list of moves.
+const MOVES_COLUMN_WIDTH: f32 = 264.0;
 /// The most that the text takes of a narrow window's width.
-const MAX_TEXT_WIDTH_FRACTION: f32 = 0.42;
-const TEXT_MARGIN: Margin = Margin { left: 24, right: 20, top: 20, bottom: 10 };
+pub(super) const MAX_TEXT_WIDTH_FRACTION: f32 = 0.42;
+pub(super) const TEXT_MARGIN: Margin = Margin { left: 24, right: 20, top: 20, bottom: 10 };
 const BAR_HEIGHT: f32 = 52.0;
 /// The height of the bar between the figure and the text on a phone.
 const PHONE_BAR_HEIGHT: f32 = spacing::TOUCH_CONTROL_HEIGHT + 4.0;
 /// The text's share of a phone's height, and the share to which it may grow to show all the choices of a question.
 const SHEET_HEIGHT_FRACTIONS: [f32; 2] = [0.36, 0.56];
+/// The height of the list of moves on a phone in free play.
+const MOVES_SHEET_HEIGHT: f32 = 76.0;
 /// Dragging the line between a phone's figure and its text leaves each this much height.
 const MIN_PANE_HEIGHT: f32 = 120.0;
 
@@ -53,7 +59,8 @@ impl App {
     fn desktop_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         self.top_bar_ui(ui, false, actions);
 
-        let width = TEXT_COLUMN_WIDTH.min(ui.available_width() * MAX_TEXT_WIDTH_FRACTION).floor();
+        let width = if self.is_free_board() { MOVES_COLUMN_WIDTH } else { TEXT_COLUMN_WIDTH };
+        let width = width.min(ui.available_width() * MAX_TEXT_WIDTH_FRACTION).floor();
         let column = Panel::left("scene text").exact_size(width).resizable(false);
         column.frame(theme::panel_frame(ui).inner_margin(TEXT_MARGIN)).show(ui, |ui| {
             if self.state.lesson.is_some() {
@@ -101,11 +108,17 @@ impl App {
         });
     }
 
-    /// The height of the text on a phone. It is the same in every step, so that the figure stays in place, except during a question.
+    /// The height of the text on a phone. It is the same in every step, so that the figure stays in place, unless a question or
+    /// controls need more.
     fn scene_sheet_height(&self, ui: &Ui, available_height: f32) -> f32 {
         let [usual, max] = SHEET_HEIGHT_FRACTIONS.map(|fraction| fraction * available_height);
-        let question = self.state.lesson.as_ref().filter(|open| open.is_prediction_pending());
-        let needed = question.and_then(|open| lesson::needed_bottom_sheet_height(ui, open));
+        let lesson = self.state.lesson.as_ref().filter(|open| {
+            // The board needs the height more, and has most of its step's controls.
+            let has_controls = open.current_step().has_controls() && !self.state.playback.is_taking_moves();
+            open.is_prediction_pending() || has_controls && open.phase() != lessons::StepPhase::Done
+        });
+        let needed = lesson.and_then(|open| lesson::needed_bottom_sheet_height(ui, open));
+        let usual = if self.is_free_board() && !self.state.is_selection_card_shown() { MOVES_SHEET_HEIGHT } else { usual };
         let automatic = needed.map_or(usual, |needed| (needed + spacing::WIDE_GAP).within(usual, max));
 
         let limit = available_height - PHONE_BAR_HEIGHT - MIN_PANE_HEIGHT;
@@ -131,10 +144,22 @@ impl App {
         });
     }
 
-    /// Shows the panel that tells the story: the verdict or the search if the learner has opened it, or else a link's summary.
+    /// Whether the board has no task or verdict beside it.
+    fn is_free_board(&self) -> bool {
+        let has_result = self.state.is_inspector_shown() && self.is_result_open();
+        self.state.is_board_shown() && self.state.assignment.is_none() && !has_result
+    }
+
+    /// Shows the text outside a lesson: the verdict or the search if the learner has opened it, or else what goes with the board,
+    /// or else a link's summary.
     fn story_text_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         if self.state.is_inspector_shown() && self.is_result_open() {
             self.side_panel_ui(ui, ui.available_width(), actions);
+        } else if self.state.is_board_shown() {
+            match &self.state.assignment {
+                Some(open) => puzzle::show_board_column(ui, &self.state, open, actions),
+                None => moves::show_column(ui, &self.state, theme::is_touch_mode(ui), actions),
+            }
         } else if self.state.visible_summary().is_some() {
             self.lesson_column_ui(ui, actions);
         } else {
@@ -147,8 +172,9 @@ impl App {
     fn scene_bar_ui(&self, ui: &mut Ui, rect: Rect, contents: BarContents, actions: &mut Vec<UiAction>) {
         ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
         let margin = if contents == BarContents::Full { spacing::WIDE_GAP } else { spacing::STANDARD_GAP };
-        with_clipped_ui(ui, rect.shrink2(vec2(margin, 0.0)), "scene bar", |ui| {
-            scene_bar::show(ui, &self.state, contents, actions)
+        with_clipped_ui(ui, rect.shrink2(vec2(margin, 0.0)), "scene bar", |ui| match self.state.move_table() {
+            Some(_) => moves::show_bar(ui, &self.state, contents, actions),
+            None => scene_bar::show(ui, &self.state, contents, actions),
         });
     }
 }

@@ -120,12 +120,15 @@ impl State {
             record_user_caused_violation(&mut self.saved, &self.playback);
             return;
         }
-        if let Some(moment) = self.playback.position_after_event(event) {
-            self.playback.seek(moment);
-        }
         self.pause_playback();
         self.saved.layout.verdict |= self.lesson_allows_ui_element("verdict");
-        self.open_story_of_failure();
+        // The board reports a violation itself, and a move is not interrupted.
+        if !self.playback.is_taking_moves() {
+            if let Some(moment) = self.playback.position_after_event(event) {
+                self.playback.seek(moment);
+            }
+            self.open_story_of_failure();
+        }
         record_user_caused_violation(&mut self.saved, &self.playback);
     }
 

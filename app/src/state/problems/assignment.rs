@@ -140,6 +140,11 @@ impl ActiveAssignment {
         )
     }
 
+    /// Whether the starting run waits for the learner's moves.
+    pub(crate) fn takes_moves(&self) -> bool {
+        self.definition.given.as_ref().is_some_and(|given| sim::moves::ends_in_mode(&given.run.commands))
+    }
+
     /// Whether its title takes the place of the lab's in the top bar.
     pub(crate) fn is_named_in_top_bar(&self) -> bool {
         self.scheme.practice.is_problem() || self.stage().is_some()
@@ -301,7 +306,10 @@ impl State {
         self.show_starting_run(&open);
         self.assignment = Some(open);
         self.resume_work();
-        self.show_assignment_task();
+        // The board has the task beside it.
+        if self.assignment.as_ref().is_none_or(|open| !open.takes_moves() || open.is_task_page_next()) {
+            self.show_assignment_task();
+        }
     }
 
     pub(super) fn show_starting_run(&mut self, open: &ActiveAssignment) {
@@ -310,7 +318,7 @@ impl State {
             let run =
                 if open.scheme.incident.is_defined() { Run::new(given.run.lab()) } else { given.run.clone() };
             // By the end of time zero the nodes have started, so they can be crashed.
-            let shown = RunPosition::end_of(open.scheme.practice.opens_at.min(run.end));
+            let shown = RunPosition::end_of(if open.takes_moves() { run.end } else { open.scheme.practice.opens_at.min(run.end) });
             self.show_opened_run(run::ParsedRun { run, shown, digest: None, warning: None });
             if open.suite.is_some() {
                 self.saved.layout.open_side_panel(SidePanelTab::ViolationSearch);

@@ -1,5 +1,6 @@
 //! Playing a "break it" puzzle: the commands that it offers, and the ways in which an attempt fails.
 
+use lessons::assignment::fault_count;
 use sim::{Command, RunPosition, Span, TimedCommand};
 
 use super::assignment::ActiveAssignment;
@@ -28,6 +29,17 @@ impl State {
         self.unsolved_puzzle().is_some_and(|open| {
             open.definition().forbids(self.playback.run(), command) || self.playback.refuses(command)
         })
+    }
+
+    /// Whether the open puzzle, if there is one, allows another fault.
+    pub(in crate::state) fn has_faults_left(&self) -> bool {
+        let Some(puzzle) = self.unsolved_puzzle().map(ActiveAssignment::definition) else { return true };
+        let given = puzzle.given.as_ref().map_or(0, |given| fault_count(&given.run));
+
+        // A move from the past discards the later ones.
+        let mut run = self.playback.run().clone();
+        run.commands.retain(|timed| timed.at <= self.playback.shown_moment());
+        puzzle.faults.is_none_or(|limit| fault_count(&run) < given + limit)
     }
 
     /// Whether the run has ended without solving the open puzzle.

@@ -1,6 +1,7 @@
 //! Changes the open run, or the position in it: commands, edits, seeking and "Run until".
 
 use run::Playback;
+use run::moves::ModeCommand;
 use sim::{Command, RunPosition, Time};
 
 use super::condition;
@@ -21,6 +22,9 @@ impl State {
     /// Runs a command at the current moment.
     pub(in crate::state) fn run_sim_command(&mut self, command: Command) {
         self.preview = None;
+        if self.playback.is_taking_moves() || ModeCommand::of(&command).is_some() {
+            return run::on_demand::call(|| self.run_move_command(command));
+        }
         if self.is_puzzle_out_of_time() {
             return self.show_assignment_task();
         }
@@ -79,6 +83,10 @@ impl State {
             // A preview could give away the answer to an open question.
             Some(_) if self.is_prediction_pending() => None,
             Some(command) if self.preview.as_ref().is_some_and(|(shown, _)| *shown == command) => return,
+            Some(command) if self.playback.is_taking_moves() => {
+                let message = run::on_demand::call(|| self.preview_move(&command));
+                Some((command, message))
+            }
             Some(command) => {
                 let mut message = self.playback.describe_command_effect(&command);
                 // “Reconnect” appears under the pointer that has just clicked “Partition”.

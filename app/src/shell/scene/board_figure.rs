@@ -1,0 +1,44 @@
+//! The board of moves as a scene's figure.
+
+use eframe::egui::Ui;
+use run::scene::Mark;
+
+use crate::action::UiAction;
+use crate::board::{BoardInputs, BoardView};
+use crate::state::State;
+use crate::theme;
+
+/// A click at least this long ago did not press the button that entered the mode.
+const RECENT_CLICK_SECONDS: f32 = 1.0;
+
+#[derive(Default)]
+pub(super) struct BoardFigure {
+    pub view: BoardView,
+    /// The run and the lesson's step that `view` is for.
+    subject: (u32, Option<usize>),
+    entries: u32,
+}
+
+impl BoardFigure {
+    pub(super) fn show(&mut self, ui: &mut Ui, state: &State, marks: &[Mark], actions: &mut Vec<UiAction>) {
+        let subject = (state.run_navigation_index(), state.lesson.as_ref().map(|open| open.step_index()));
+        if std::mem::replace(&mut self.subject, subject) != subject {
+            self.view = BoardView::default();
+        }
+        let Some(table) = state.move_table() else {
+            ui.label(theme::muted_text(ui, "The run takes no moves at this moment."));
+            return;
+        };
+
+        // The button that entered the mode has gone, and the keyboard's focus with it.
+        let is_new =
+            std::mem::replace(&mut self.entries, state.move_mode_entries()) != state.move_mode_entries();
+        if is_new && ui.input(|input| input.pointer.time_since_last_click()) > RECENT_CLICK_SECONDS {
+            self.view.request_focus();
+        }
+
+        let preview = state.move_preview().map(|(_, effects)| effects);
+        let inputs = BoardInputs { table, preview, last_move: state.last_move(), marks };
+        actions.extend(self.view.show(ui, ui.max_rect(), &inputs));
+    }
+}

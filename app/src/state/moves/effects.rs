@@ -1,0 +1,113 @@
+//! Says what a move does: the values that change on the cards, and a few sentences for the line below them and for screen readers.
+
+use run::moves::{Message, Move, Preview};
+use run::{Playback, PlaybackProgress};
+use sim::kit::{capitalized, join_as_prose_list};
+use sim::timeline_data::RoleCategory;
+
+use super::table::{describe_outcome, one_line, status_of, value_of};
+use crate::action::moves::{Card, Change, Effects, SentMessage, Status, Table};
+
+/// How many facts, and how many kinds of message, the summary names.
+const MAX_CLAUSES: usize = 3;
+/// The most events that a preview spends on checking the clients' history.
+const CHECK_BUDGET: u64 = 20_000;
+
+pub(super) fn of(made: &Move, preview: &Preview, table: &Table) -> Effects {
+    let sent = preview.sent.iter().map(|message| SentMessage {
+        from: message.from,
+        to: message.to,
+        label: message.label.clone(),
+    });
+    Effects {
+        changes: table.cards.iter().filter_map(|card| change(card, preview)).collect(),
+        sent: sent.collect(),
+        summary: summarise(made, preview),
+        violation: preview.violations.first().map(|violation| violation.sentence.clone()),
+        caveat: made.caveat.map(|caveat| caveat.to_string()),
+    }
+}
+
+fn change(card: &Card, preview: &Preview) -> Option<Change> {
+    let after = preview.change(card.actor).map(|change| &change.after);
+    let response = preview.responses.iter().find(|response| response.client == card.actor);
+    if after.is_none() && response.is_none() && preview.actor != Some(card.actor) {
+        return None;
+    }
+
+    // A running client's status is the progress of its request.
+    let status = match response {
+        Some(response) => Some(Status {
+            text: describe_outcome(response.outcome).to_owned(),
+            category: Some(RoleCategory::Client),
+        }),
+        None => after
+            .map(status_of)
+            .filter(|status| card.actor.is_node() || status.category != card.status.category),
+    };
+    let values = card.rows.iter().filter_map(|row| {
+        let value = one_line(value_of(after?, &row.id).filter(|value| !value.is_empty())?);
+        (value != row.value).then(|| (row.id.clone(), value))
+    });
+    Some(Change {
+        actor: card.actor,
+        status: status.filter(|status| *status != card.status),
+        values: values.collect(),
+    })
+}
+
+fn summarise(made: &Move, preview: &Preview) -> String {
+    let mut sentences =
+        Vec::from_iter(preview.no_effect.iter().map(|reason| format!("It has no effect: {reason}")));
+
+    // Routine facts are better than nothing.
+    let has_significant = preview.facts.iter().any(|fact| fact.matters);
+    let facts = preview.facts.iter().filter(|fact| fact.matters == has_significant);
+    sentences.extend(facts.take(MAX_CLAUSES).map(|fact| fact.sentence.clone()));
+    if sentences.is_empty() {
+        let fields = preview.changes.iter().filter(|change| change.actor.is_node()).flat_map(|change| {
+            change
+                .new_fields()
+                .map(|field| format!("{}'s {} becomes {}", change.actor, field.title, one_line(&field.value)))
+        });
+        sentences.extend(fields.take(MAX_CLAUSES));
+    }
+
+    sentences.extend(
+        preview.responses.iter().map(|response| format!("{} finishes {}", response.client, response.text)),
+    );
+    let fans = preview.sent.chunk_by(|one, other| (one.from, &one.label) == (other.from, &other.label));
+    sentences.extend(fans.take(MAX_CLAUSES).filter(|_| preview.actor.is_some()).map(describe_fan));
+    if let Some(actor) = preview.actor.filter(|_| sentences.is_empty() && preview.changes.is_empty()) {
+        sentences.push(format!("{actor} sends nothing, and its fields stay the same"));
+    }
+
+    let all = std::iter::once(&made.sentence).chain(&sentences);
+    Vec::from_iter(all.map(|sentence| format!("{}.", sentence.trim_end_matches('.')))).join(" ")
+}
+
+fn describe_fan(messages: &[Message]) -> String {
+    let Some(first) = messages.first() else { return String::new() };
+    format!(
+        "{} sends “{}” to {}",
+        first.from,
+        first.label,
+        join_as_prose_list(messages.iter().map(|message| message.to))
+    )
+}
+
+/// The anomaly that the clients' history has at the moment shown, if any.
+pub(super) fn history_violation(playback: &Playback) -> Option<String> {
+    playback.counterexample().map(|evidence| capitalized(&evidence.headline))
+}
+
+/// The anomaly that a move would add to the clients' history. Only a response can, so the run is seldom copied.
+pub(super) fn new_history_violation(playback: &Playback, preview: &Preview) -> Option<String> {
+    if preview.responses.is_empty() || history_violation(playback).is_some() {
+        return None;
+    }
+    let mut copy = playback.fork();
+    copy.issue_command(preview.command.clone()).ok()?;
+    (copy.advance_seek_and_checks(CHECK_BUDGET) == PlaybackProgress::Done)
+        .then(|| history_violation(&copy))?
+}
