@@ -217,6 +217,9 @@ pub enum DeliveryState {
     Waiting(u16),
 }
 
+/// How far from its sender a message that has just left is drawn, in scene coordinates.
+const MESSAGE_HEAD_START: f32 = 18.0;
+
 /// A message in flight, with the geometry needed to draw it.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct DrawnMessage {
@@ -648,7 +651,10 @@ impl NetworkGeometryInputs<'_> {
             } else {
                 1.0
             };
-            let at = route.point_at(part * open);
+            // At the very start of its route, a message would lie within its sender's click target.
+            let head_start =
+                MESSAGE_HEAD_START / route.ends[0].distance(route.ends[1]).max(4.0 * MESSAGE_HEAD_START);
+            let at = route.point_at((part * open).max(head_start.min(open)));
             let (heading, flown) = (route.direction_at(part * open), route.ends[0].distance(at));
             let rank = self.sender_role_category(flight);
             messages.push(DrawnMessage { flight: index, at, route, part, open, heading, flown, place, rank });

@@ -65,10 +65,20 @@ impl App {
         let picture = stage
             .with_min_x(cluster.right() + spacing::STANDARD_GAP)
             .with_max_y(stage.bottom() - CARD_HEIGHTS[0] - spacing::STANDARD_GAP);
+        // A node's messages travel along its links. Following the messages themselves would make the card jump.
+        let peers =
+            view.actors.iter().filter(|actor| actor.id.is_node() && state.selection.actors().len() == 1);
+        let links = peers.filter_map(|peer| outline(peer.id)).filter(|peer| *peer != subject).map(|peer| {
+            Rect::from_center_size(
+                subject.center().lerp(peer.center(), 0.5),
+                Vec2::splat(spacing::SECTION_GAP),
+            )
+        });
         let obstacles: Vec<Rect> = view
             .actors
             .iter()
             .filter_map(|actor| outline(actor.id))
+            .chain(links)
             .chain([chips])
             .chain(picture.is_positive().then_some(picture))
             .collect();

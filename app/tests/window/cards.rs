@@ -56,8 +56,9 @@ fn less_common_faults_are_under_more() {
     window.run();
     window.get_by_label_contains("Node n3").click();
     window.run();
-    click(&mut window, "More …");
     window.get_by_label("Fire the election timer");
+    click(&mut window, "More …");
+    window.get_by_label("Fire the heartbeat timer");
     assert!(window.query_by_label("Fill the disk").is_none());
     window.get_by_label("Pause for 300 ms").click();
     window.run();

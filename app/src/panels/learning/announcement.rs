@@ -19,6 +19,10 @@ pub(super) enum Part {
     Question,
     /// The selection of the choice with this index.
     Choice(usize),
+    Goal,
+    /// Why the goal is out of reach.
+    Miss,
+    Success,
     Hint(usize),
     /// What the step is waiting for, in the phase with this ordinal.
     Status(u8),

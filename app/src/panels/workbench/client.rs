@@ -29,6 +29,44 @@ pub struct ClientRequestForm {
     example_of: Option<(ActorId, &'static str)>,
     /// The run for which a card last showed the form. Another run starts with a fresh one.
     run_index: u32,
+    /// The lesson's request that the form was last filled in with.
+    suggested: Option<Suggestion>,
+}
+
+/// A request that the open lesson's step needs.
+#[derive(Clone, PartialEq)]
+struct Suggestion {
+    verb: &'static str,
+    client: ActorId,
+    arguments: String,
+}
+
+impl Suggestion {
+    /// The next request of the step's solution, preferably one that `actor` sends.
+    fn of(state: &State, actor: Option<ActorId>) -> Option<Self> {
+        let lesson = state.lesson.as_ref().filter(|open| open.phase() != lessons::StepPhase::Done)?;
+        let requests = lesson.session().unsent_requests(&state.playback);
+        let suggestions = requests.iter().filter_map(|(command, text)| {
+            let sim::Command::Verb { verb, who, .. } = command else { return None };
+            let spec = state.lab().verbs().iter().find(|spec| spec.client && *spec.name == **verb)?;
+            let words: Vec<&str> = text.split_whitespace().skip(2).collect();
+            Some(Self { verb: spec.name, client: who.actor()?, arguments: words.join(" ") })
+        });
+        suggestions.min_by_key(|suggestion| Some(suggestion.client) != actor)
+    }
+
+    /// The arguments on the card of `actor`. A node's card sends the request to that node.
+    fn arguments_for(&self, actor: ActorId, usage: &str) -> String {
+        let example = example_arguments(usage, Some(actor).filter(|actor| actor.is_node()));
+        let words: Vec<&str> = example.iter().flat_map(|example| example.split(' ')).collect();
+        match words[..] {
+            [.., preposition, node] if actor.is_node() => {
+                let own = self.arguments.split(' ').take_while(|word| *word != preposition);
+                Vec::from_iter(own.chain([preposition, node])).join(" ").trim().to_owned()
+            }
+            _ => self.arguments.clone(),
+        }
+    }
 }
 
 /// The arguments of the example in a request's `usage`, such as `put c1 list=milk [to n1]`, without the optional ones. If
@@ -51,7 +89,7 @@ impl ClientRequestForm {
 
     /// Shows the "Send a request" form, in which the learner picks a client and an operation to send.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let Self { client_index, operation_type_index, arguments, error, wants_focus, .. } = self;
+        let Self { client_index, operation_type_index, arguments, error, wants_focus, suggested, .. } = self;
         widgets::heading(ui, 2, theme::title_text("Send a request"));
         ui.label(theme::secondary_text(ui, "Act as a client and send a request at the current time."));
         ui.add_space(spacing::STANDARD_GAP);
@@ -63,6 +101,14 @@ impl ClientRequestForm {
             ui.label(theme::muted_text(ui, "This lab has no requests that you can send manually."));
             return;
         }
+        let suggestion = Suggestion::of(state, None);
+        if let Some(new) = suggestion.as_ref().filter(|_| suggestion != *suggested) {
+            *client_index = clients.iter().position(|client| *client == new.client).unwrap_or(0);
+            *operation_type_index = verbs.iter().position(|verb| verb.name == new.verb).unwrap_or(0);
+            (*arguments, *error) = (new.arguments.clone(), None);
+        }
+        *suggested = suggestion;
+
         let names: Vec<String> = clients.iter().map(|id| state.actor_display_name(*id)).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         *client_index = (*client_index).min(clients.len() - 1);
@@ -119,7 +165,12 @@ impl ClientRequestForm {
         let example = |usage: &str| example_arguments(usage, Some(actor).filter(|it| it.is_node()));
         let verbs: Vec<_> =
             playback.lab().verbs().iter().filter(|it| it.client && example(it.usage).is_some()).collect();
-        let known = self.example_of.and_then(|(_, name)| verbs.iter().find(|it| it.name == name));
+        let suggestion = Suggestion::of(state, Some(actor));
+        if suggestion != self.suggested {
+            (self.example_of, self.suggested) = (None, suggestion.clone());
+        }
+        let name = self.example_of.map(|(_, name)| name).or(suggestion.as_ref().map(|request| request.verb));
+        let known = name.and_then(|name| verbs.iter().find(|verb| verb.name == name));
         let Some(mut verb) = known.or(verbs.first()).copied() else { return };
         widgets::full_width_separator(ui);
         let title = |name| capitalized(&playback.lab().names().title(NameKind::LabCommand, name));
@@ -133,18 +184,20 @@ impl ClientRequestForm {
                 }
             });
         });
+        let suggestion = suggestion.filter(|request| request.verb == verb.name);
         if self.example_of.replace((actor, verb.name)) != Some((actor, verb.name)) {
             // Writes of the same value could not be told apart.
             let sent = playback.run().commands.iter().filter(
                 |it| matches!(&it.command, sim::Command::Verb { verb: own, .. } if **own == *verb.name),
             );
             let value = EXAMPLE_VALUES[sent.count() % EXAMPLE_VALUES.len()];
-            (self.arguments, self.error) = (
-                example(&with_last_written_key(verb.usage, playback))
+            self.arguments = match &suggestion {
+                Some(request) => request.arguments_for(actor, verb.usage),
+                None => example(&with_last_written_key(verb.usage, playback))
                     .unwrap_or_default()
                     .replace(EXAMPLE_VALUES[0], value),
-                None,
-            );
+            };
+            self.error = None;
         }
         ui.horizontal(|ui| {
             let field = ui.scope(|ui| {
@@ -160,7 +213,9 @@ impl ClientRequestForm {
             });
             let entered = field.inner.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter));
             if Button::secondary("Send").show(ui).clicked() || entered {
-                let sender = choose_sender(playback.view(), actor);
+                // The step's goal may name the client.
+                let sender = suggestion.filter(|_| actor.is_node()).map(|request| request.client);
+                let sender = sender.unwrap_or_else(|| choose_sender(playback.view(), actor));
                 self.error = send_request(playback, (verb.name, sender, &self.arguments), actions).err();
             }
         });

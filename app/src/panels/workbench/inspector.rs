@@ -423,13 +423,46 @@ pub(super) fn show_fault_buttons(
     if actor.id.is_client() {
         show_client_fault_buttons(ui, &state.playback, actor.id, actions);
     }
-    if keys.len().is_multiple_of(columns) {
+
+    let mut is_more_shown = !keys.len().is_multiple_of(columns);
+    if let Some(FaultMenuItem { label, command }) = main_timer(state, actor.id) {
+        let shares_row = !is_more_shown && columns == 3;
+        let timer_width = if shares_row { 2.0 * width + gap } else { ui.available_width() };
+        ui.horizontal(|ui| {
+            ui.spacing_mut().item_spacing.x = gap;
+            let button = Button::secondary(&label).tooltip("Do not wait for the timeout").full_width();
+            if ui
+                .allocate_ui(vec2(timer_width, theme::control_height(ui)), |ui| button.show(ui))
+                .inner
+                .clicked()
+            {
+                actions.push(UiAction::Do(command));
+            }
+            if shares_row {
+                show_more_faults_button(ui, state, actor.id, actions);
+            }
+        });
+        is_more_shown |= shares_row;
+    }
+    if !is_more_shown {
         show_more_faults_button(ui, state, actor.id, actions);
     }
 }
 
+/// The entry that fires the first of the lab's timers, such as Raft's election timer, if `actor` is a running node.
+fn main_timer(state: &State, actor: ActorId) -> Option<FaultMenuItem> {
+    let command = toggle_fault_command(Key::FireTimer, state.playback.view().actor(actor)?, state.lab())?;
+    let title = state.lab().names().title(NameKind::Timer, state.lab().timers().first()?);
+    state
+        .offers_command(&command)
+        .then(|| FaultMenuItem { label: format!("Fire the {title} timer"), command })
+}
+
 fn show_more_faults_button(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
-    let others = faults::advanced_actor_fault_menu(actor, state.lab());
+    let mut others = faults::advanced_actor_fault_menu(actor, state.lab());
+    if let Some(timer) = main_timer(state, actor) {
+        others.retain(|item| item.command != timer.command);
+    }
     if others.iter().any(|it| state.offers_command(&it.command)) {
         let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
         attach_fault_menu(&more, others, state, actions);

@@ -1,6 +1,7 @@
 //! How an open lesson drives the window: starting and resuming it, pausing for it, and showing the panels that it introduces.
 
 use lessons::StepPhaseChange;
+use lessons::file::StepAction;
 use sim::ActorId;
 
 use super::lesson::{self, ActiveLesson};
@@ -76,6 +77,10 @@ impl State {
         self.saved.layout.first &= action != LessonAction::PerformStepAutomatically;
         self.rearm_alerts_after_run_edit();
         self.reveal_panels_for_lesson_step();
+        // A run that played on would use up the learner's chance while they read.
+        if self.lesson.as_ref().is_some_and(|open| open.current_step().has_controls()) {
+            self.pause_playback();
+        }
         match should_play {
             Ok(true) => self.start_playing(PlaybackDirection::Forwards),
             Ok(false) => self.check_lesson_goal(),
@@ -168,6 +173,41 @@ impl State {
         }
     }
 
+    /// Performs the actions of one of the step's controls, and plays the run if they take time.
+    pub(in crate::state) fn press_control(&mut self, actions: &[StepAction]) {
+        if self.playback.is_taking_moves() {
+            // As ordinary moves, they get the board's account of what they did.
+            let commands =
+                Vec::from_iter(actions.iter().filter_map(|action| action.command_in(&self.playback)));
+            return commands.into_iter().for_each(|command| self.run_sim_command(command));
+        }
+
+        let Some(active_lesson) = &mut self.lesson else { return };
+        let should_play = active_lesson.press_control(actions, &mut self.playback);
+        self.rearm_alerts_after_run_edit();
+        self.invalidate_scene();
+
+        match should_play {
+            Ok(true) => self.start_playing(PlaybackDirection::Forwards),
+            Ok(false) => self.pause_playback(),
+            Err(error) => self.toasts.show_message(error),
+        }
+        self.check_lesson_goal();
+    }
+
+    /// Closes the panels in which the learner gives commands, so that they do not hide the outcome.
+    fn fold_forms(&mut self) {
+        let is_form = |tab| matches!(tab, SidePanelTab::ClientRequests | SidePanelTab::Settings);
+        let has_editor = self.has_editor();
+        let layout = &mut self.saved.layout;
+        if is_form(layout.tab) && !has_editor {
+            layout.drawer = false;
+        }
+        if is_form(layout.sheet) || layout.sheet == SidePanelTab::Inspector {
+            layout.sheet = SidePanelTab::Lesson;
+        }
+    }
+
     /// Reacts when the lesson's step starts waiting for the learner or is completed: pauses playback and shows the panels that
     /// the step needs. Does nothing if `phase_change` is `None`, or on the welcome screen, which keeps playing.
     pub(in crate::state) fn handle_lesson_phase_change(&mut self, phase_change: Option<StepPhaseChange>) {
@@ -178,6 +218,9 @@ impl State {
         // The step is complete, so any search that it needed can stop.
         if phase_change == Some(StepPhaseChange::StepDone) && self.passed_search().is_none() {
             self.apply_search_action(crate::action::ViolationSearchAction::StopSearch);
+        }
+        if phase_change == Some(StepPhaseChange::StepDone) {
+            self.fold_forms();
         }
         // The learner may already have selected the node that the step is about to ask for.
         let keeps_card = self.is_selected_by_user && phase_change == Some(StepPhaseChange::AwaitingLearner);

@@ -74,6 +74,7 @@ fn perform(page: &Page, action: Action) -> Result<()> {
         Action::RestartStep if page.is_element_shown("Restart this step")? => {
             page.click_on("Restart this step")
         }
+        Action::RestartStep if page.is_element_shown("Start again")? => page.click_on("Start again"),
         Action::RestartStep => Ok(()),
     }
 }

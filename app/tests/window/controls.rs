@@ -1,0 +1,203 @@
+//! Steps that the learner solves by hand: their controls, their success, and the forms of steps that have no controls.
+
+use egui_kittest::kittest::NodeT;
+use lessons::{Lesson, LessonHandle};
+
+use super::*;
+
+const LAPTOP: Vec2 = vec2(1366.0, 768.0);
+
+/// A step of the kind that was written before there were controls.
+const PLAIN_STEP: &str = "---
+title: T
+lab: paxos seed=1 nodes=3 load=off heartbeat=60s
+---
+## Buy {#buy}
+Buy the book.
+show: inspector
+first: wait 50ms
+do: put c2 list=book to n3
+until: answered(c2, book)
+waiting: the book to be bought
+";
+
+fn window_at(size: Vec2, lesson: LessonHandle, id: &str) -> Harness<'static, App> {
+    let step = lesson.step_index(id).unwrap();
+    let (open, playback) = ActiveLesson::open_at_step(lesson, step, false).unwrap();
+    let mut saved = SavedState::default();
+    saved.layout.first = false;
+    let mut state = State::new(playback, saved);
+    state.lesson = Some(open);
+    state.reveal_panels_for_lesson_step();
+
+    let mut window = harness(size, state);
+    pass(&mut window, 4);
+    window
+}
+
+fn built_in(size: Vec2, lesson: &str, step: &str) -> Harness<'static, App> {
+    window_at(size, lessons::find(lesson).unwrap().into(), step)
+}
+
+fn is_done(window: &Harness<'_, App>) -> bool {
+    window.state().state().lesson.as_ref().unwrap().phase() == StepPhase::Done
+}
+
+/// Clicks where the button is drawn, and lets the run play until it pauses by itself.
+fn tap(window: &mut Harness<'_, App>, label: &str) {
+    let is_button = |node: &egui_kittest::Node<'_>| node.accesskit_node().role() == Role::Button;
+    window.get_all_by_label_contains(label).find(is_button).expect(label).click();
+    pass(window, 4);
+    for _ in 0..2_000 {
+        if !window.state().state().pace.is_playing() {
+            return pass(window, 3);
+        }
+        pass(window, 1);
+    }
+    panic!("the run plays on after “{label}”");
+}
+
+/// Completes a step on a laptop and on a phone, by pressing the buttons with these names.
+fn assert_won(lesson: &str, step: &str, presses: &[&str]) {
+    for size in [LAPTOP, PHONE] {
+        let mut window = built_in(size, lesson, step);
+        for label in presses {
+            assert!(!is_done(&window), "done before “{label}”");
+            assert!(window.state().scene_rect().is_some_and(|figure| figure.height() > 200.0));
+            let commands = window.state().state().playback.run().commands.len();
+            tap(&mut window, label);
+
+            // On a phone, the first tap on a move previews it.
+            let is_move = window.state().state().playback.is_taking_moves();
+            if is_move && window.state().state().playback.run().commands.len() == commands {
+                tap(&mut window, label);
+            }
+        }
+
+        window.get_by_role_and_label(Role::Heading, "Goal reached");
+        assert!(window.query_by_label("Start again").is_none());
+        assert!(window.query_by_label("Wait 1 s").is_none());
+        assert!(window.state().state().scene().unwrap().marks.len() >= 2, "the explanation has its marks");
+    }
+}
+
+#[test]
+fn an_early_retry_adds_a_track_twice() {
+    let deliver = "Deliver c1's";
+    assert_won("lost-answer", "twice", &["Fire c1's retry timer", deliver, deliver]);
+}
+
+#[test]
+fn an_answer_overtakes_its_question() {
+    let presses = ["Deliver n2's batch of posts to n3", "Answer at n3", "Deliver n3's batch of posts to n4"];
+    assert_won("vector-clocks", "overtake", &presses);
+}
+
+#[test]
+fn the_book_overtakes_the_bike() {
+    let presses = [
+        "Deliver n3's Prepare to n2",
+        "Deliver n2's Promise to n3",
+        // This detour is not in the lesson's own solution.
+        "Deliver n1's Accept to n2",
+        "Deliver n3's Accept to n2",
+        "Deliver n2's Accepted to n3",
+    ];
+    assert_won("two-proposers", "overtake", &presses);
+}
+
+#[test]
+fn a_held_write_loses_an_update() {
+    assert_won("lock-expired", "delay", &["Hold back c1→n1", "c2 adds Tom", "Wait 1 s", "Release c1→n1"]);
+}
+
+#[test]
+fn four_replicas_with_large_quorums_agree() {
+    assert_won("why-three-f-plus-one", "more", &["Quorum n − f", "Replicas 4", "Test the cluster"]);
+}
+
+#[test]
+fn a_spoilt_run_says_why_and_starts_again() {
+    let mut window = built_in(LAPTOP, "why-three-f-plus-one", "more");
+    assert!(window.query_by_label("Start again").is_none());
+    tap(&mut window, "Replicas 4");
+    tap(&mut window, "Test the cluster");
+    assert!(window.query_all_by_label_contains("shared only the traitor").next().is_some());
+    assert!(window.query_by_label("Test the cluster").is_none());
+
+    tap(&mut window, "Start again");
+    let state = window.state().state();
+    assert!(state.lesson.as_ref().unwrap().session().is_run_unchanged_this_step(&state.playback));
+    window.get_by_label("Test the cluster");
+}
+
+#[test]
+fn the_run_stands_still_while_the_learner_thinks() {
+    let mut window = built_in(LAPTOP, "lock-expired", "delay");
+    tap(&mut window, "Hold back c1→n1");
+    let before = window.state().state().playback.shown_moment();
+    pass(&mut window, 40);
+    assert_eq!(window.state().state().playback.shown_moment(), before);
+}
+
+#[test]
+fn a_disabled_control_gives_its_reason_and_the_keyboard_reaches_the_others() {
+    let text = format!("{PLAIN_STEP}controls: Buy | put c2 list=book to n3; resume n1\n");
+    let mut window = window_at(LAPTOP, Lesson::parse("t.md", &text).unwrap().into(), "buy");
+    let resume = window.get_by_label("Resume n1").accesskit_node();
+    assert!(resume.is_disabled());
+    assert_eq!(resume.description().as_deref(), Some("n1 is not paused"));
+    tap(&mut window, "Resume n1");
+    assert!(window.state().state().playback.run().commands.is_empty());
+    assert!(window.query_all_by_label_contains("n1 is not paused").next().is_some());
+
+    let mut window = window_at(LAPTOP, Lesson::parse("t.md", &text).unwrap().into(), "buy");
+    for key in [Key::Tab, Key::Enter] {
+        window.key_press(key);
+        pass(&mut window, 2);
+    }
+    pass(&mut window, 150);
+    assert!(is_done(&window));
+}
+
+#[test]
+fn a_form_offers_the_steps_own_request_and_then_closes() {
+    for size in [LAPTOP, PHONE] {
+        let mut window = window_at(size, Lesson::parse("t.md", PLAIN_STEP).unwrap().into(), "buy");
+        window.get_by_label("Goal: the book to be bought");
+        let open = match size == LAPTOP {
+            true => UiAction::Select(Selection::Actor(ActorId::node(1))),
+            false => UiAction::ShowTab(SidePanelTab::ClientRequests),
+        };
+        window.state_mut().state_mut().apply_action(open);
+        pass(&mut window, 4);
+
+        press(&mut window, "Send");
+        pass(&mut window, 150);
+        window.get_by_role_and_label(Role::Heading, "Goal reached");
+        assert!(window.query_by_label("Request arguments").is_none());
+    }
+}
+
+#[test]
+fn a_message_that_has_just_left_can_be_clicked() {
+    let mut state = lab();
+    state.apply_action(UiAction::Do(sim::command::parse_command("fire n3 election").unwrap()));
+    let is_new = |state: &State| {
+        let view = state.playback.view();
+        view.flights
+            .iter()
+            .find(|flight| flight.from == ActorId::node(3) && flight.sent == view.moment.at)
+            .cloned()
+    };
+    while is_new(&state).is_none() {
+        assert!(state.playback.try_step_one_event());
+    }
+    let flight = is_new(&state).unwrap();
+
+    let mut window = harness(DESK, state);
+    pass(&mut window, 4);
+    window.get_by_label_contains(&format!("n3→{} #{}", flight.to, flight.number)).click();
+    pass(&mut window, 3);
+    assert!(matches!(window.state().state().selection, Selection::Message(_)));
+}

@@ -1,0 +1,206 @@
+//! Performs a step's controls, and plays the run just long enough to show their effect.
+//!
+//! Time passes only after a press, so thinking costs the learner nothing. `lesson check` replays solutions at the same pace.
+
+use std::collections::VecDeque;
+
+use run::Playback;
+use sim::{Command, Span, Time};
+
+use super::{LessonSession, SolutionReplayError, StepPhase, StepPhaseChange};
+use crate::condition::ConditionEventWindow;
+use crate::file::StepAction;
+use crate::task::{Control, ControlLine, Miss, Task};
+
+/// How long the network must be quiet before the run pauses. It covers a node's work between two messages.
+const QUIET_PERIOD: Span = Span::millis(120);
+/// The longest that the run plays after a command, because a network with retries or background load is never quiet.
+const MAX_SETTLING_TIME: Span = Span::secs(2);
+/// The longest that a control's `until` waits.
+const MAX_CONDITION_WAIT: Span = Span::secs(60);
+/// The control that lets time pass in a step whose author has not written one.
+const DEFAULT_WAIT: &str = "Wait 1 s | wait 1s";
+
+/// What remains to be done for the controls that the learner has pressed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct PressedControls {
+    actions: VecDeque<StepAction>,
+    /// The events since the latest press, which are those that an `until` considers.
+    events: ConditionEventWindow,
+    /// When the action at the front ends at the latest or, if there is none, when the run pauses.
+    deadline: Option<Time>,
+    /// Messages in flight postpone the pause, but not beyond this time.
+    latest_pause: Time,
+}
+
+#[doc(hidden)]
+impl LessonSession {
+    /// The current step's controls, and whether its goal has been missed.
+    pub fn task(&self, playback: &Playback) -> Task {
+        let step = self.step();
+        if !step.has_controls() && step.miss_lines().next().is_none() {
+            return Task::default();
+        }
+
+        run::on_demand::call(|| {
+            let parse = |text| ControlLine::parse_all(text).unwrap_or_default();
+            let mut lines: Vec<ControlLine> =
+                step.control_lines().flat_map(|(_, text)| parse(text)).collect();
+            let mut variants = lines.iter().flat_map(|line| &line.variants);
+            let can_wait = variants.any(|variant| matches!(variant.actions[..], [StepAction::Wait(_)]));
+            if step.has_controls() && !can_wait && !playback.is_taking_moves() {
+                lines.extend(parse(DEFAULT_WAIT));
+            }
+
+            let events = self.events_visible_to_step_conditions();
+            let mut misses = step.miss_lines().filter_map(|(_, text)| Miss::parse(text).ok());
+            Task {
+                controls: lines.into_iter().map(|line| Control::new(line, playback)).collect(),
+                miss: misses.find(|miss| miss.condition.holds(playback, events)).map(|miss| miss.reason),
+            }
+        })
+    }
+
+    /// Starts a control's `actions`. If they take time, [`Self::play_until_phase_change`] continues them, and then reports that
+    /// the step awaits the learner.
+    ///
+    /// # Errors
+    /// Returns the action that failed.
+    pub fn press_control(
+        &mut self,
+        actions: &[StepAction],
+        playback: &mut Playback,
+    ) -> Result<(), SolutionReplayError> {
+        if self.pressed.actions.is_empty() {
+            self.pressed.deadline = None;
+        }
+        self.pressed.events = ConditionEventWindow { since: playback.shown_event_count() };
+        self.pressed.actions.extend(actions.iter().cloned());
+        self.perform_due_control_actions(playback)
+    }
+
+    /// Lets the run play after `command` until the network is quiet. After a fault or a setting, there is nothing to watch yet.
+    pub fn settle_after(&mut self, command: &Command, playback: &Playback) {
+        let has_effect_to_watch = match command {
+            Command::Deliver(_) | Command::Fire { .. } | Command::Duplicate(_) => true,
+            Command::Set { .. } => false,
+            _ => !command.is_fault(),
+        };
+
+        if has_effect_to_watch && self.pressed.actions.is_empty() && !playback.is_taking_moves() {
+            let now = playback.shown_moment().at;
+            self.pressed.deadline = Some(now + QUIET_PERIOD);
+            self.pressed.latest_pause = now + MAX_SETTLING_TIME;
+            self.postpone_pause(playback);
+        }
+    }
+
+    /// Whether the run should be playing to show the effect of a control.
+    pub fn is_control_in_progress(&self) -> bool {
+        self.pressed.deadline.is_some() && self.phase == StepPhase::AwaitingLearnerAction
+    }
+
+    /// The requests of the step's solution that the learner has yet to send, each with its source text.
+    pub fn unsent_requests(&self, playback: &Playback) -> Vec<(Command, &str)> {
+        let earlier = self.run_at_step_start().map_or(0, |run| run.commands.len());
+        let mut sent: Vec<&Command> =
+            playback.run().commands.iter().skip(earlier).map(|timed| &timed.command).collect();
+
+        let mut unsent = Vec::new();
+        for action in &self.step().solution {
+            let (StepAction::Command(text), Some(command)) = (action, action.command_in(playback)) else {
+                continue;
+            };
+            match sent.iter().position(|other| is_same_request(other, &command)) {
+                Some(index) => drop(sent.remove(index)),
+                None if is_same_request(&command, &command) => unsent.push((command, text.as_str())),
+                None => {}
+            }
+        }
+        unsent
+    }
+}
+
+impl LessonSession {
+    pub(super) fn cancel_controls(&mut self) {
+        self.pressed = PressedControls::default();
+    }
+
+    /// Plays up to `until`, or until the step is done or the controls in progress have had their effect.
+    pub(super) fn play_controls(&mut self, playback: &mut Playback, until: Time) -> Option<StepPhaseChange> {
+        while let Some(deadline) = self.pressed.deadline {
+            let limit = deadline.min(until);
+            let has_stepped =
+                playback.next_event_time().is_some_and(|next| next <= limit) && playback.try_step_one_event();
+            if !has_stepped && playback.shown_moment().at < limit {
+                playback.advance_to(limit);
+            }
+            if let Some(change) = self.update_phase(playback) {
+                return Some(change);
+            }
+
+            let now = playback.shown_moment().at;
+            if !self.pressed.actions.is_empty() {
+                // A failed action has been dropped with those after it, so the run pauses.
+                self.perform_due_control_actions(playback).ok();
+            } else if has_stepped {
+                self.postpone_pause(playback);
+            } else if now >= deadline {
+                self.pressed.deadline = None;
+            }
+
+            // The run may have ended or stopped short of the limit.
+            if !has_stepped && now < limit {
+                self.cancel_controls();
+            } else if !has_stepped && now >= until && self.pressed.deadline.is_some() {
+                return None;
+            }
+        }
+        self.update_phase(playback).or(Some(StepPhaseChange::AwaitingLearner))
+    }
+
+    fn perform_due_control_actions(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
+        while let Some(action) = self.pressed.actions.front().cloned() {
+            let now = playback.shown_moment().at;
+            let longest_wait = match &action {
+                _ if playback.is_taking_moves() => Span::ZERO,
+                StepAction::Wait(span) => *span,
+                StepAction::Until(condition) if !condition.holds(playback, self.pressed.events) => {
+                    MAX_CONDITION_WAIT
+                }
+                _ => Span::ZERO,
+            };
+            if longest_wait > Span::ZERO && now < *self.pressed.deadline.get_or_insert(now + longest_wait) {
+                return Ok(());
+            }
+
+            self.pressed.deadline = None;
+            self.pressed.actions.pop_front();
+            if let Some(command) = action.command_in(playback) {
+                self.perform_action(&action, playback).inspect_err(|_| self.cancel_controls())?;
+                self.settle_after(&command, playback);
+            }
+        }
+        Ok(())
+    }
+
+    /// Moves the pause to after the arrival of the messages that are worth watching.
+    fn postpone_pause(&mut self, playback: &Playback) {
+        let flights = playback.view().flights.iter();
+        let travelling = flights.filter(|flight| !flight.routine && !flight.held && !flight.waiting);
+        let quiet_at = travelling.map(|flight| flight.arrives + QUIET_PERIOD).max();
+        self.pressed.deadline = self.pressed.deadline.max(quiet_at).min(Some(self.pressed.latest_pause));
+    }
+}
+
+/// Whether both commands are a client's request, and differ at most in who sends it and to which node.
+fn is_same_request(one: &Command, other: &Command) -> bool {
+    match (one, other) {
+        (Command::Verb { verb, who, words }, Command::Verb { verb: other_verb, words: other_words, .. }) => {
+            who.actor().is_some_and(|actor| actor.is_client())
+                && verb == other_verb
+                && words.first() == other_words.first()
+        }
+        _ => false,
+    }
+}

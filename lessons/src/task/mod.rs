@@ -1,0 +1,15 @@
+//! What a step gives the learner to work with: its `controls:` lines, and the `missed:` lines that say when to start again.
+
+mod line;
+mod offer;
+
+pub(crate) use line::{ControlLine, Miss, TASK_KEYS, check_task_line, resembles_controls};
+pub use offer::{Availability, Control, Offer};
+
+/// The current step's controls, as they apply to the moment shown.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Task {
+    pub controls: Vec<Control>,
+    /// Why the goal is out of reach, if it is.
+    pub miss: Option<String>,
+}
