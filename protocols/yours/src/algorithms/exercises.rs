@@ -73,14 +73,14 @@ fn chat_with_delays(rng: &mut KeyedRng) -> Script {
     const BROADCASTS: u64 = 12;
     const INTERVAL_MS: u64 = 30;
 
-    let nodes = rng.random_between(3, 4);
+    let nodes: u16 = rng.random_range(3..=4);
     let mut commands = Vec::new();
     for number in 1..=BROADCASTS {
         let start = number * INTERVAL_MS;
-        let sender = rng.random_between(1, nodes);
+        let sender = rng.random_range(1..=nodes);
         commands.push(format!("{start}ms broadcast c{sender} m{number}"));
 
-        let receiver = rng.random_between(1, nodes);
+        let receiver = rng.random_range(1..=nodes);
         if receiver != sender {
             let delay = rng.random_between(20, 120);
             commands.push(format!("{}ms delay n{sender}->n{receiver} data by {delay}ms", start + 15));

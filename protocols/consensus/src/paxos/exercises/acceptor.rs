@@ -14,42 +14,27 @@ const SERVE: usize = 1;
 const ACCEPT_AND_PROMISE: usize = 2;
 
 pub(super) const SITUATIONS: &[Situation] = &[
-    situation(
-        |call| Request::of(call).is_some_and(|request| request.is_prepare(Less)),
-        &[(SERVE, &PROMISES_LOWER)],
-    ),
+    situation(|call| is_case(call, |request| request.is_prepare(Less)), &[(SERVE, &PROMISES_LOWER)]),
     // Having accepted a value does not stop an acceptor from promising.
     situation(
-        |call| Request::of(call).is_some_and(|request| request.is_prepare(Greater) && request.vote.is_some()),
+        |call| is_case(call, |request| request.is_prepare(Greater) && request.vote.is_some()),
         &[(REJECT, &REJECTS_HIGHER)],
     ),
-    // The ballot is above that of the accepted value, but it is the promise that counts.
+    situation(|call| is_case(call, |request| request.is_accept(Less)), ACCEPTING_LOWER),
+    // It is the promise that counts, and not the ballot of the accepted value.
     situation(
-        |call| {
-            Request::of(call).is_some_and(|request| {
-                request.is_accept(Less) && request.vote.is_some_and(|vote| vote.ballot < request.ballot)
-            })
-        },
+        |call| is_case(call, |request| request.is_accept(Less) && request.older_vote().is_some()),
         ACCEPTING_LOWER,
     ),
-    situation(|call| Request::of(call).is_some_and(|request| request.is_accept(Less)), ACCEPTING_LOWER),
-    // The new value replaces a different one.
+    situation(|call| is_case(call, |request| request.is_accept(Equal)), &[(REJECT, &REJECTS_EQUAL)]),
+    // An acceptor does not stick to its first value.
     situation(
-        |call| {
-            Request::of(call).is_some_and(|request| {
-                request.is_accept(Equal)
-                    && request.vote.is_some_and(|vote| Some(&vote.payload) != request.value)
-            })
-        },
-        &[(REJECT, &REJECTS_EQUAL)],
-    ),
-    situation(
-        |call| Request::of(call).is_some_and(|request| request.is_accept(Equal)),
+        |call| is_case(call, |request| request.is_accept(Equal) && request.other_value().is_some()),
         &[(REJECT, &REJECTS_EQUAL)],
     ),
     // The acceptor has missed this ballot's Prepare.
     situation(
-        |call| Request::of(call).is_some_and(|request| request.is_accept(Greater)),
+        |call| is_case(call, |request| request.is_accept(Greater)),
         &[(REJECT, &REJECTS_HIGHER), (SERVE, &KEEPS_LOW_PROMISE)],
     ),
 ];
@@ -58,6 +43,10 @@ const ACCEPTING_LOWER: &[(usize, &Harm)] = &[(SERVE, &ACCEPTS_LOWER), (ACCEPT_AN
 
 const fn situation(matches: fn(&Call<'_>) -> bool, mistakes: &'static [(usize, &'static Harm)]) -> Situation {
     Situation { script: unreliable_ballots, matches, mistakes }
+}
+
+fn is_case(call: &Call<'_>, is_wanted: fn(&Request<'_>) -> bool) -> bool {
+    Request::of(call).is_some_and(|request| is_wanted(&request))
 }
 
 /// A proposer's request, with the state of the acceptor that is about to handle it.
@@ -95,6 +84,16 @@ impl<'a> Request<'a> {
         self.value.is_some() && self.ballot.cmp(&self.promised) == order
     }
 
+    /// The acceptor's vote, if it is from a lower ballot than the request.
+    fn older_vote(&self) -> Option<&'a AcceptedValue> {
+        self.vote.filter(|vote| vote.ballot < self.ballot)
+    }
+
+    /// The accepted value, if the request does not carry it.
+    fn other_value(&self) -> Option<&'a SlotValue> {
+        self.vote.map(|vote| &vote.payload).filter(|accepted| Some(*accepted) != self.value)
+    }
+
     fn choices(&self) -> Vec<String> {
         let Self { ballot, promised, .. } = self;
         let reject = format!("Reject ballot {ballot}");
@@ -125,10 +124,10 @@ impl<'a> Request<'a> {
 
     fn explanation(&self, acceptor: ActorId, choice: usize) -> String {
         let Self { ballot, promised, .. } = self;
-        let old_value = self.vote.map(|vote| vote.payload.short_label());
+        let old_value = self.other_value().map(SlotValue::short_label);
         match (choice, self.value.map(SlotValue::short_label)) {
             (REJECT, _) => {
-                let trap = self.vote.filter(|vote| vote.ballot < *ballot).map_or_else(String::new, |vote| {
+                let trap = self.older_vote().map_or_else(String::new, |vote| {
                     format!(" Being above the accepted ballot, {}, is not enough.", vote.ballot)
                 });
                 format!("Ballot {ballot} is below the promise, {promised}, so {acceptor} rejects it.{trap}")
@@ -141,10 +140,9 @@ impl<'a> Request<'a> {
                 )
             ),
             (SERVE, Some(value)) => {
-                let replaced = old_value.filter(|old| *old != value);
                 format!(
                     "A promise of {promised} rules out only lower ballots, so {acceptor} accepts the {value}{}.",
-                    replaced.map_or_else(String::new, |old| format!(" in place of the {old}"))
+                    old_value.map_or_else(String::new, |old| format!(" in place of the {old}"))
                 )
             }
             (_, Some(value)) => format!(

@@ -61,7 +61,7 @@ impl Ballots {
 
 fn shuffled<T, const N: usize>(mut items: [T; N], rng: &mut KeyedRng) -> [T; N] {
     for last in (1..N).rev() {
-        items.swap(last, usize::try_from(rng.random_between(0, last as u64)).unwrap_or_default());
+        items.swap(last, usize::try_from(rng.random_below(last as u64 + 1)).unwrap_or_default());
     }
     items
 }

@@ -171,7 +171,8 @@ impl<'a> Recovery<'a> {
         }
 
         let mut grid = Grid::with_columns("", 1..=cells.len());
-        grid.push_row(DiagramItem::new(&self.node.to_string(), ItemStyle::Plain).selecting(self.node), cells);
+        let heading = DiagramItem::new(&format!("{}'s log", self.node), ItemStyle::Plain);
+        grid.push_row(heading.selecting(self.node), cells);
         let panel = Panel::new(&format!("{}'s log on disk", self.node), Diagram::Grid(grid));
         if self.is_inquiry() { panel.with_note(&self.describe_memory(), ItemStyle::Plain) } else { panel }
     }

@@ -16,7 +16,7 @@ fn interrupted_transfer(
     max_earlier: u64,
     faults: fn(ActorId) -> Vec<(u64, String)>,
 ) -> Script {
-    let count = rng.random_between(0, max_earlier) + 1;
+    let count = rng.random_range(0..=max_earlier) + 1;
     let mut commands = Vec::new();
     for number in 1..=count {
         let start = number * TRANSFER_INTERVAL_MS;
