@@ -12,6 +12,11 @@ pub(crate) enum StepCommand<'a> {
     Simulator(sim::Command),
     /// `lab paxos 1 seed=3` starts a new run.
     Lab(LabRunSpec),
+    /// `drag timeout=2s` moves one of the handles that the step's scene offers.
+    Drag {
+        handle: &'a str,
+        value: &'a str,
+    },
     /// `replay NAME` opens a recording.
     Replay(&'a str),
     /// `continue LESSON~STEP` carries the learner's program over. `lesson` is `None` for a step of the same lesson.
@@ -25,6 +30,13 @@ impl<'a> StepCommand<'a> {
     pub fn parse(text: &'a str) -> Result<Self, String> {
         match text.split_once(char::is_whitespace).map(|(verb, rest)| (verb, rest.trim_start())) {
             Some(("lab", spec)) => LabRunSpec::parse(spec).map(Self::Lab),
+            // An outside lab may have a command called `drag`, which has an actor next.
+            Some(("drag", rest))
+                if let Some((handle, value)) = rest.split_once('=')
+                    && !handle.contains(' ') =>
+            {
+                Ok(Self::Drag { handle, value })
+            }
             Some(("replay", name)) => crate::recordings::find(name).map(|_| Self::Replay(name)),
             Some(("continue", reference)) => {
                 let (lesson, step) = parse_absolute_or_relative_reference(reference).ok_or(CONTINUE_USAGE)?;

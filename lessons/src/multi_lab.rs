@@ -26,6 +26,12 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
                 ..empty.clone()
             });
         }
+        // Going back to a step of an earlier run continues that run.
+        if let Some(StepAction::Back(id)) = step.first.first()
+            && let Some(index) = scenes.iter().position(|scene| scene.step_index(id).is_some())
+        {
+            scenes[index..].rotate_left(1);
+        }
         if let Some(scene) = scenes.last_mut() {
             scene.steps.push(step);
         }

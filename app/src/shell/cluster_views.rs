@@ -133,7 +133,11 @@ pub(crate) fn view_ui(
             hides_violation_notes: !tabs.is_empty() && state.is_story_beside_picture(),
         };
         state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);
+        widgets.overview_tab.has_grips = state.allows_free_dragging();
         actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs, &state.selection));
+        if let Some(drag) = widgets.overview_tab.take_drag() {
+            state.queued_actions.push(drag);
+        }
         widgets.timeline.picture_period = widgets.overview_tab.period;
     } else if state.active_view_id() == MESSAGES_TAB_ID {
         run::on_demand::call(|| widgets.messages_tab.show(ui, state, tabs, actions));

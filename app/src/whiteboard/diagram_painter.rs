@@ -3,6 +3,7 @@
 use eframe::egui::{Align2, Color32, Pos2, Rect, Shape, Stroke, Vec2, pos2, vec2};
 use sim::whiteboard::{DiagramItem, ItemStyle};
 
+use super::grips::{GRIP_RADIUS, Grip, Track};
 use crate::canvas::labels::LabelStyle as Font;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{FontWeight, Palette, TextSize, blend_colours};
@@ -74,6 +75,7 @@ pub(super) struct DiagramPainter<'p, 'a> {
     pub label_obstacles: Vec<Rect>,
     /// The items that can be hovered or clicked. Later ones are on top.
     pub interactive_item_rects: Vec<(Rect, &'a DiagramItem)>,
+    pub grips: Vec<Grip>,
 }
 
 impl<'p, 'a> DiagramPainter<'p, 'a> {
@@ -85,6 +87,15 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             text_rects: Vec::new(),
             label_obstacles: Vec::new(),
             interactive_item_rects: Vec::new(),
+            grips: Vec::new(),
+        }
+    }
+
+    /// Records where the item's grip goes, if it has a handle, and keeps labels away from there.
+    pub fn add_grip(&mut self, item: &DiagramItem, centre: Pos2, track: Track) {
+        if let Some(handle) = item.handle.as_deref() {
+            self.grips.push(Grip { handle: handle.clone(), centre, track });
+            self.label_obstacles.push(Rect::from_center_size(centre, Vec2::splat(2.0 * GRIP_RADIUS)));
         }
     }
 

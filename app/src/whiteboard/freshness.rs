@@ -44,6 +44,11 @@ impl Freshness {
     /// Returns whether the caller must lay out its picture now, and assumes that it does. `is_changed` says that the caller wants
     /// another picture.
     pub fn renew(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2, is_changed: bool) -> bool {
+        // Until an edited run has been replayed, its trace does not go with the state shown.
+        if playback.is_replaying_edit() && !is_changed && self.view_size() == Some(view_size) {
+            return false;
+        }
+
         let statuses = playback.guarantee_statuses();
         let conditions = Conditions {
             view_size,

@@ -6,6 +6,7 @@ use sim::whiteboard::{DiagramItem, IntervalBar, ItemStyle, Lane, Swimlanes};
 
 use super::DiagramSizeHint;
 use super::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
+use super::grips::{GRIP_RADIUS, Track};
 use crate::plot::scale::AxisScale;
 use crate::within::Within;
 
@@ -76,6 +77,8 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         AxisScale { from: lanes.start_time.seconds(), to: lanes.end_time.seconds(), log: false, across };
     let x = |time: Time| scale.value_to_x(time.seconds()).within(across.min, across.max);
     let in_view = |time: &Time| (lanes.start_time..=lanes.end_time).contains(time);
+    let nanos = lanes.end_time.since(lanes.start_time).0.max(1);
+    let track = Track::Line { points_per_unit: f64::from(across.span()) / nanos as f64 };
 
     let top = rect.top() + time_marker_labels_height(lanes);
     let mut y = top;
@@ -99,6 +102,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
                 pos2(left, upper),
                 pos2(x(bar.to).max(left + 3.0), upper + BAR_HEIGHT - 2.0),
             );
+            pen.add_grip(&bar.item, bar_rect.right_center(), track);
             if let Some(mut places) = draw_interval_bar(pen, bar_rect, &bar.item, &crossings) {
                 // In another lane, a label would seem to belong to that lane's actor. Only a violation's colour prevents that.
                 places.retain(|(at, anchor)| {
@@ -115,6 +119,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
         };
         for (time, item) in lane.points.iter().filter(|(time, _)| in_view(time)) {
             labels.push((draw_instant_marker(pen, pos2(x(*time), line), item), item));
+            pen.add_grip(item, pos2(x(*time), line), track);
         }
         anchors.push(if lane.points.is_empty() && !bars.is_empty() {
             first + BAR_HEIGHT / 2.0
@@ -193,7 +198,8 @@ fn draw_interval_bar<'a>(
     crossings: &[f32],
 ) -> Option<Vec<(Pos2, Align2)>> {
     let is_covered = pen.text_rects.iter().any(|text| text.intersects(bar_rect.shrink(1.0)));
-    let width = pen.item_width(diagram_painter::label_font(), item) + 4.0;
+    let grip_room = if item.handle.is_some() { GRIP_RADIUS } else { 0.0 };
+    let width = pen.item_width(diagram_painter::label_font(), item) + 4.0 + 2.0 * grip_room;
     let fits = !is_covered && width <= bar_rect.width();
     pen.label_obstacles.push(bar_rect);
     if fits {
@@ -210,7 +216,7 @@ fn draw_interval_bar<'a>(
         pen.draw_box(bar_rect, item.style);
     }
     pen.interactive_item_rects.push((bar_rect, item));
-    let mut places = label_positions_beside(bar_rect).to_vec();
+    let mut places = label_positions_beside(bar_rect.with_max_x(bar_rect.right() + grip_room)).to_vec();
     places.extend([
         (bar_rect.center_top(), Align2::CENTER_BOTTOM),
         (bar_rect.center_bottom(), Align2::CENTER_TOP),
@@ -218,15 +224,21 @@ fn draw_interval_bar<'a>(
     Some(places)
 }
 
-/// Draws a point in time as a dot at `centre`, and returns the candidate positions for its label.
+/// Draws a point in time as a dot, or a bare one as a tick, at `centre`, and returns the candidate positions for its label.
 fn draw_instant_marker<'a>(
     pen: &mut DiagramPainter<'_, 'a>,
     centre: Pos2,
     item: &'a DiagramItem,
 ) -> Vec<(Pos2, Align2)> {
     let radius = if item.style == ItemStyle::Violation { 4.5 } else { 3.2 };
-    pen.painter.shapes.push(Shape::circle_filled(centre, radius, pen.line_colour(item.style)));
-    let dot = Rect::from_center_size(centre, vec2(6.0, 6.0));
+    let colour = pen.line_colour(item.style);
+    pen.painter.shapes.push(match item.is_bare {
+        true => Shape::vline(centre.x, centre.y - 6.0..=centre.y + 6.0, (1.6, colour)),
+        false => Shape::circle_filled(centre, radius, colour),
+    });
+
+    let size = if item.handle.is_some() { 2.0 * GRIP_RADIUS } else { 6.0 };
+    let dot = Rect::from_center_size(centre, vec2(size, size));
     pen.interactive_item_rects.push((dot.expand(3.0), item));
     if item.style != ItemStyle::Faint {
         pen.label_obstacles.push(dot);

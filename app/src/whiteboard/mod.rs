@@ -3,11 +3,13 @@
 //! `panel_layout` arranges the panels, and each kind of diagram has a module that measures and draws it. The result is kept until
 //! the moment or the window changes. Whatever is too tall or too wide for the tab scrolls.
 
+mod brackets;
 mod chart;
 mod diagram_painter;
 mod freshness;
 mod graph;
 mod grid;
+mod grips;
 mod lanes;
 mod mark_layout;
 mod meters;
@@ -15,20 +17,23 @@ mod panel_layout;
 mod panel_view;
 mod pointer;
 mod selection;
+mod still_panel;
 mod token_ring;
 pub(crate) mod views;
 
 use eframe::egui::{Pos2, Rect, Role, ScrollArea, Sense, Ui, UiBuilder, Vec2, WidgetInfo, vec2};
 use run::Playback;
 
-use crate::action::{OVERVIEW_TAB_ID, PictureId, Selection, UiAction};
+use crate::action::{HandleDrag, OVERVIEW_TAB_ID, PictureId, Selection, UiAction};
 use crate::canvas::labels::LabelCache;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme;
 use freshness::Freshness;
+use grips::Grips;
 use panel_layout::{CachedShapeLayer, LaidOutPanel, LayoutOptions, OmittedCaptions};
 pub(crate) use panel_view::PanelView;
 use pointer::WhiteboardInteraction;
+pub(crate) use still_panel::show_still_panel;
 use views::LabViewLayout as _;
 
 /// The preferred height, in points, of the Overview tab, including its header.
@@ -81,6 +86,8 @@ pub struct OverviewTab {
     /// The items that show one of these values are outlined.
     pub(crate) highlighted_values: Vec<String>,
     pub(crate) presentation: Presentation,
+    /// Whether the items that have handles get grips.
+    pub(crate) has_grips: bool,
     /// The width that the widest diagram so far has needed to be shown whole. It never shrinks, so the panes stay in place.
     pub(crate) needed_width: f32,
     /// The index of the first panel that is shown.
@@ -89,6 +96,7 @@ pub struct OverviewTab {
     pub(crate) period: Option<(f64, f64)>,
     label_cache: LabelCache,
     interaction: WhiteboardInteraction,
+    grips: Grips,
     text_rects: Vec<Rect>,
     panels: Vec<LaidOutPanel>,
     /// The size of the whole laid-out whiteboard, in points. It may be taller than the tab.
@@ -102,6 +110,11 @@ impl OverviewTab {
     /// The rectangles of the text painted in the last frame, for tests.
     pub fn text_rects(&self) -> &[Rect] {
         &self.text_rects
+    }
+
+    /// The drag that the user asks for in this frame. Call it once after [`Self::show`].
+    pub(crate) fn take_drag(&mut self) -> Option<HandleDrag> {
+        self.grips.take_request()
     }
 
     /// Paints the lab's overview diagrams at the current playback position, below a header with the tabs whose IDs are in `tabs`.
@@ -157,7 +170,12 @@ impl OverviewTab {
 
         let all = playback.overview_diagrams().map_or(&[][..], |whiteboard| &whiteboard.panels);
         let Presentation { has_one_panel, hides_violation_notes, .. } = self.presentation;
-        let (first, mut panels) = selection::panels_to_show(all, self.presentation);
+        let (mut first, mut panels) = selection::panels_to_show(all, self.presentation);
+        if self.grips.is_held() {
+            // A new verdict must not take the picture out of the user's hand.
+            let same = self.panels.iter().filter_map(|old| all.iter().find(|panel| panel.id == old.id));
+            (first, panels) = (self.shown_panel, same.map(std::borrow::Cow::Borrowed).collect());
+        }
         // While a run plays, a picture may shrink or lose its second panel, but never the reverse, so that it does not flicker.
         let is_continued = std::mem::replace(&mut self.shown_panel, first) == first && is_same_size;
         let max_zooms: Vec<f32> = self.panels.iter().filter(|_| is_continued).map(|it| it.zoom).collect();
@@ -240,6 +258,9 @@ impl OverviewTab {
                     playback,
                     actions,
                 );
+                if self.has_grips {
+                    self.grips.show(ui, &panel.grips, place.min, panel.zoom);
+                }
             });
         }
     }

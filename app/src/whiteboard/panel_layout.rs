@@ -14,7 +14,8 @@ use sim::view::HashRingView;
 use sim::whiteboard::{Diagram, DiagramItem, GraphLayout, ItemStyle, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
-use super::{DiagramSizeHint, chart, graph, grid, lanes, meters, pointer, token_ring};
+use super::grips::Grip;
+use super::{DiagramSizeHint, brackets, chart, graph, grid, lanes, meters, pointer, token_ring};
 use crate::canvas::labels::LabelCache;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, FontWeight, TextSize};
@@ -42,6 +43,7 @@ pub(super) struct CachedShapeLayer {
 
 /// A whiteboard panel that has been laid out and drawn into cached shapes.
 pub(super) struct LaidOutPanel {
+    pub id: String,
     pub title: String,
     /// The panel's description for screen readers.
     pub accessible_description: String,
@@ -60,6 +62,8 @@ pub(super) struct LaidOutPanel {
     pub diagram_layer: CachedShapeLayer,
     /// The diagram's items that can be hovered or clicked, each with its rectangle relative to the diagram's top-left corner.
     pub interactive_item_rects: Vec<(Rect, DiagramItem)>,
+    /// The grips of the diagram's items, relative to its top-left corner.
+    pub grips: Vec<Grip>,
     /// The panel's diagram, if it is a hash ring. A ring is not cached in `diagram_layer`, but painted in every frame by
     /// [`views::ring`].
     pub hash_ring: Option<HashRingView>,
@@ -257,6 +261,8 @@ fn lay_out_panel<'a>(
     let hash_ring =
         if let Diagram::Ring(hash_ring) = &panel.diagram { Some(hash_ring.clone()) } else { None };
     LaidOutPanel {
+        id: panel.id.clone(),
+        grips: pen.grips.into_iter().map(|grip| grip.transformed(zoom, Vec2::ZERO)).collect(),
         hash_ring,
         needed_width,
         zoom,
@@ -308,6 +314,7 @@ pub(super) fn diagram_size_hint(
             preferred_width: 420.0,
         },
         Diagram::TokenRing(_) => token_ring::SIZE_HINT,
+        Diagram::Brackets(sets) => brackets::size_hint(sets),
         _ => chart::CHART_SIZE_HINT,
     }
 }
@@ -321,6 +328,7 @@ pub(super) fn draw_diagram<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, dia
         Diagram::MeterBars(meters) => meters::draw_meters(pen, rect, meters),
         // The first lesson has no ring.
         Diagram::TokenRing(ring) => run::on_demand::call(|| token_ring::draw(pen, rect, ring)),
+        Diagram::Brackets(sets) => run::on_demand::call(|| brackets::draw(pen, rect, sets)),
         _ => {}
     }
 }

@@ -40,6 +40,7 @@ const MIN_RING_SIZE: f32 = 400.0;
 const MAX_TRANSPOSED_COLUMNS: usize = 8;
 const OUTLINE_ROOM: f32 = 4.0;
 const NOTE_GAP: f32 = 6.0;
+const MIN_WIDTH_FOR_LARGE_NOTES: f32 = 640.0;
 
 #[derive(Default)]
 pub(crate) struct PanelView {
@@ -219,7 +220,9 @@ pub(super) fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec
     let diagram = turned.as_ref().unwrap_or(&panel.diagram);
 
     // A key to the diagram gives way if the diagram needs its room.
-    let mut notes = Vec::from_iter(panel.notes.iter().map(|note| (wrap_note(ui, note, view.x), note.style)));
+    let has_handles = panel.handles().next().is_some();
+    let wrap = |note: &DiagramItem| (wrap_note(ui, note, view.x, has_handles), note.style);
+    let mut notes = Vec::from_iter(panel.notes.iter().map(wrap));
     let height_of = |notes: &[(Arc<Galley>, ItemStyle)]| {
         notes.iter().map(|(text, _)| text.size().y + NOTE_GAP).sum::<f32>()
     };
@@ -243,7 +246,13 @@ pub(super) fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec
         .chain(&pen.label_obstacles)
         .map(|rect| *rect * zoom)
         .reduce(Rect::union);
-    let drawn = drawn.filter(|_| !fills_its_room(diagram)).unwrap_or(Rect::from_min_size(Pos2::ZERO, area));
+    let whole = Rect::from_min_size(Pos2::ZERO, area);
+    let drawn = match (drawn, diagram) {
+        // The verdict of a drag belongs right below the time axis.
+        (Some(drawn), Diagram::Lanes(_)) if has_handles => whole.with_max_y(drawn.bottom().min(area.y)),
+        (Some(drawn), _) if !fills_its_room(diagram) => drawn,
+        _ => whole,
+    };
     let size = vec2(area.x, view.y.max(drawn.height() + notes_height));
     let spare = (size.y - drawn.height() - notes_height).max(0.0);
     let below = spare.min(BADGE_ROOM);
@@ -334,10 +343,13 @@ fn fills_its_room(diagram: &Diagram) -> bool {
     !matches!(diagram, Diagram::Grid(_) | Diagram::Graph(_) | Diagram::MeterBars(_) | Diagram::Brackets(_))
 }
 
-fn wrap_note(ui: &Ui, note: &DiagramItem, width: f32) -> Arc<Galley> {
+/// In a panel with handles, the notes other than the key say what a drag has changed, so they are larger if there is room.
+fn wrap_note(ui: &Ui, note: &DiagramItem, width: f32, has_handles: bool) -> Arc<Galley> {
+    let is_large = has_handles && note.style != ItemStyle::Faint && width >= MIN_WIDTH_FOR_LARGE_NOTES;
+    let size = if is_large { TextSize::Subtitle } else { TextSize::Body };
     let weight = if note.style == ItemStyle::Violation { FontWeight::Semibold } else { FontWeight::Regular };
     let text = crate::text_format::bind_units(&note.text);
-    ui.painter().layout(text, theme::text_font(TextSize::Body, weight), Color32::PLACEHOLDER, width)
+    ui.painter().layout(text, theme::text_font(size, weight), Color32::PLACEHOLDER, width)
 }
 
 /// Returns the largest zoom at which a diagram fits `room`, and the least size that it then needs before zooming.

@@ -7,6 +7,7 @@ use sim::whiteboard::{DiagramItem, ItemStyle, RingKey, RingToken, TokenChange, T
 
 use super::DiagramSizeHint;
 use super::diagram_painter::{DiagramPainter, LABEL_LINE_HEIGHT, heading_font, label_font, small_font};
+use super::grips::Track;
 use crate::theme::blend_colours;
 use crate::within::nearest_point;
 
@@ -58,7 +59,7 @@ fn turn_of(position: u32) -> f32 {
 
 pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a TokenRing) {
     let has_labels = ring.tokens.len() <= MAX_LABELLED_TOKENS;
-    let margin = if has_labels { TOKEN_DISTANCE + TOKEN_RADIUS + 2.0 } else { CHANGED_ARC_WIDTH + 4.0 };
+    let margin = if has_labels { TOKEN_DISTANCE + TOKEN_RADIUS + 4.0 } else { CHANGED_ARC_WIDTH + 4.0 };
     let diameter = rect.size().min_elem();
     let mut circle = Circle { centre: rect.center(), radius: (diameter / 2.0 - margin).max(40.0) };
 
@@ -203,6 +204,7 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
         );
         pen.interactive_item_rects
             .push((Rect::from_center_size(centre, Vec2::splat(2.0 * TOKEN_RADIUS)), &token.item));
+        pen.add_grip(&token.item, centre, Track::Circle { centre: circle.centre });
     }
 }
 

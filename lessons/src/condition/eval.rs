@@ -2,6 +2,7 @@
 
 use super::{Comparison, Expression, sizes, spelling};
 use run::Playback;
+use run::scene::{PanelSpec, Target};
 use sim::debug::Root;
 use sim::groups::GroupPart;
 use sim::names::{DisplayNames, NameKind};
@@ -270,6 +271,7 @@ pub(super) const FUNCTION_NAMES: &[&str] = &[
     "disk_bytes",
     "state_bytes",
     "bytes_sent",
+    "shown",
 ];
 
 pub(super) fn collect_unknown_functions(node: &Expression, unknown: &mut Vec<String>) {
@@ -349,6 +351,7 @@ impl FunctionCall<'_> {
                 )
             }),
             "entry" => self.actor_state_cell_value(),
+            "shown" => run::on_demand::call(|| self.shown_item_value()),
             "in_log" => ConditionValue::Bool(self.has_actor_logged_text(|_| true)),
             "committed" => {
                 let known = |state| {
@@ -374,6 +377,19 @@ impl FunctionCall<'_> {
             "sent" | "received" | "lost" => self.last_matching_message_time(function_name),
             _ => self.evaluate_client_operation_function(function_name),
         }
+    }
+
+    /// The label of the first item or note of a panel that has the words in the other arguments.
+    fn shown_item_value(&self) -> ConditionValue {
+        let spec = PanelSpec { id: self.argument_text(0), ..PanelSpec::default() };
+        let Ok(panel) = self.playback.panel(&spec) else { return ConditionValue::Missing };
+        let item_words = self.evaluated_arguments.iter().skip(1).flatten().cloned().collect();
+        let target = Target { item_words, ..Target::default() };
+
+        let item = panel.diagram.items().into_iter().chain(&panel.notes).find(|item| target.selects(item));
+        item.map_or(ConditionValue::Missing, |item| {
+            item.text.parse().map_or_else(|_| ConditionValue::Text(item.text.clone()), ConditionValue::Number)
+        })
     }
 
     /// The words of the argument at index `index`. Empty if there is no such argument.

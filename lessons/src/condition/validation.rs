@@ -57,6 +57,7 @@ fn function_signature(name: &str) -> (&'static [FunctionArgumentType], usize, Fu
         "field" => (&[Actors, ActorField], 2, FunctionReturnType::AnyType),
         "entry" => (&[Actors, AnyType], 2, FunctionReturnType::AnyType),
         "in_log" | "committed" => (&[Actors, AnyType], 2, FunctionReturnType::Boolean),
+        "shown" => (&[AnyType, AnyType], 2, FunctionReturnType::AnyType),
         "param" => (&[Setting], 1, FunctionReturnType::AnyType),
         "holds" => (&[Guarantee], 1, FunctionReturnType::Boolean),
         "broken" => (&[Guarantee], 1, FunctionReturnType::EventTime),
@@ -224,6 +225,9 @@ impl<'a> ConditionValidator<'a> {
                         usage_hint(name, argument_types)
                     ));
                 }
+                if name == "shown" {
+                    run::on_demand::call(|| self.validate_panel_id(&arguments[0].to_string()))?;
+                }
                 for (at, argument) in arguments.iter().enumerate() {
                     let argument_type =
                         argument_types.get(at).copied().or(last).unwrap_or(FunctionArgumentType::AnyType);
@@ -232,6 +236,22 @@ impl<'a> ConditionValidator<'a> {
                 Ok(())
             }
         }
+    }
+
+    fn validate_panel_id(&self, id: &str) -> Result<(), String> {
+        let Some(run) = self.run else { return Ok(()) };
+        let find_in = |run: Run| {
+            let mut playback = run::Playback::new(run);
+            playback.advance_to(sim::Time::ZERO);
+            playback.panel(&run::scene::PanelSpec { id: id.to_owned(), ..Default::default() }).map(drop)
+        };
+
+        // A pothole that hides a panel may be turned off by a later step.
+        let mut repaired = run.clone();
+        for (index, _) in run.parameters.specs().iter().enumerate().filter(|(_, setting)| setting.pothole) {
+            repaired.parameters.set_value(index, sim::ParameterValue::Switch(false));
+        }
+        find_in(run.clone()).or_else(|_| find_in(repaired))
     }
 
     fn validate_argument(

@@ -39,7 +39,7 @@ impl LessonSession {
     ) -> Result<(), SolutionReplayError> {
         match action {
             StepAction::Command(text) => StepCommand::parse(text)
-                .and_then(|command| perform_command(command, playback))
+                .and_then(|command| perform_command(self, command, playback))
                 .map_err(|reason| self.solution_error(text.clone(), &reason)),
             StepAction::Program(name) => self
                 .load_program(name, playback)
@@ -141,9 +141,17 @@ impl LessonSession {
     }
 }
 
-fn perform_command(command: StepCommand<'_>, playback: &mut Playback) -> Result<(), String> {
+fn perform_command(
+    session: &LessonSession,
+    command: StepCommand<'_>,
+    playback: &mut Playback,
+) -> Result<(), String> {
     match command {
         StepCommand::Lab(spec) => *playback = Playback::new(spec.to_run()?),
+        StepCommand::Drag { handle, value } => {
+            run::on_demand::call(|| session.drag(handle, value, playback))?;
+            finish_replay(playback);
+        }
         StepCommand::Replay(name) => *playback = Playback::new(crate::recordings::open(name)?),
         // Only the UI has the learner's saved programs, so it handles `continue`.
         StepCommand::Continue { .. } => {}

@@ -2,6 +2,7 @@
 
 mod commands;
 pub mod condition;
+pub(super) mod dragging;
 pub mod faults;
 pub(super) mod focus;
 pub(super) mod isolated_leader;

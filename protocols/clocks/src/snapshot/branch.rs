@@ -43,6 +43,9 @@ impl GlobalSnapshot {
     }
 }
 
+/// Annotates the event in which a branch handles a `sample` command with its balance, for the lab's picture.
+pub(super) struct SampledBalance(pub u64);
+
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct BankBranch {
     /// The current balance, in coins.
@@ -102,6 +105,7 @@ impl BankBranch {
                     self.send_on_all_channels(&Marker(snapshot), context);
                 }
             }
+            Event::Verb { verb, .. } if &*verb == "sample" => context.annotate(SampledBalance(self.account)),
             _ => {}
         }
     }

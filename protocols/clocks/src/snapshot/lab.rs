@@ -1,6 +1,6 @@
 //! The lab's metadata: its description, commands, fault model and guarantees.
 
-use super::{Invariant, Settings};
+use super::{BankClient, Invariant, Settings};
 use sim::prelude::*;
 use sim::relation::Relation;
 
@@ -26,7 +26,21 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
         "The client asks one node to transfer money to another.",
     ),
     CommandSpec::request("snapshot", "snapshot c1 at n1", "The client asks a node to initiate a snapshot."),
+    CommandSpec::operator(
+        "sample",
+        "sample n2",
+        "Moves the node's point of the cut in the lab's picture to this moment. The snapshot itself is unaffected.",
+    ),
 ];
+
+/// Validates the arguments that follow the actor's name in a user command.
+pub(super) fn validate_command_arguments(verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {
+    match (verb, arguments) {
+        ("sample", []) => Ok(()),
+        ("sample", _) => Err("use “sample n2”".to_owned()),
+        _ => BankClient::read(verb, arguments).map(|_| ()),
+    }
+}
 
 /// The faults that the algorithm tolerates, and that chaos mode injects. Chandy and Lamport assume that processes do not crash.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {

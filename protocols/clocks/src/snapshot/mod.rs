@@ -81,7 +81,7 @@ pub enum Timer {
 }
 
 // The network delivers datagrams. FIFO order comes from the channels' sequence numbers and acknowledgements.
-#[sim::protocol(standard_layout, relations = lab::relations, without(arrangement), parse_verb = BankClient::read)]
+#[sim::protocol(standard_layout, relations = lab::relations, without(arrangement), parse_verb = lab::validate_command_arguments)]
 impl Protocol for ChandyLamport {
     fn start(_: &(), _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         if context.me().is_client() {

@@ -82,6 +82,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
         "Take a snapshot",
         "{who} requests a snapshot {rest} | {who} requests a snapshot",
     ),
+    Name::command("sample", "Move the cut here", "the cut through {who} is moved to this moment"),
     // Released wording that is hashed, is an ID or can be matched by goals
     Name::reworded("{} in all", "total {}"),
     Name::reworded("too little", "insufficient funds"),

@@ -1,7 +1,9 @@
 //! The whiteboard: the latest snapshot as a cut through a space-time diagram, beside the state that it
-//! recorded.
+//! recorded. The user can drag the cut's points to try other cuts, each of which is a `sample` command.
 
+use super::branch::SampledBalance;
 use super::{ChandyLamport, Fact, SnapshotId};
+use sim::command::{ActorSelector, Command};
 use sim::ids::{EventId, MessageId};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
@@ -35,6 +37,50 @@ struct SnapshotCut {
     /// The coins that the snapshot adds up to, or `None` until it is complete.
     recorded_total_coins: Option<u64>,
     transfers: Vec<Transfer>,
+    /// Whether the user has moved a point, so that this is no longer the snapshot's own cut.
+    is_moved: bool,
+}
+
+/// A point of the cut that the user has chosen.
+#[derive(Clone, Copy)]
+struct Sample {
+    event: EventId,
+    at: Time,
+    coins: u64,
+}
+
+/// Each branch's latest sample in `period`, by index.
+fn latest_samples(past: &TraceSoFar<'_>, (from, to): (Time, Time), branches: usize) -> Vec<Option<Sample>> {
+    let trace = past.trace();
+    let end = EventId(trace.events.partition_point(|event| event.at <= to) as u64).min(past.next_event_id());
+    let start = EventId(trace.events.partition_point(|event| event.at < from) as u64).min(end);
+
+    let mut samples = vec![None; branches];
+    for (event, &SampledBalance(coins)) in trace.annotations_in::<SampledBalance>(start..end) {
+        let Some(record) = trace.event(event) else { continue };
+        if let Some(sample) = record.actor.and_then(|branch| samples.get_mut(branch_index(branch))) {
+            *sample = Some(Sample { event, at: record.at, coins });
+        }
+    }
+    samples
+}
+
+/// The handle of a branch's point of the cut, which can be dragged through the part of `period` that has happened.
+fn point_handle(branch: ActorId, at: Time, (from, to): (Time, Time), now: Time) -> Handle {
+    // A power of ten gives round times, and between 20 and 200 of them.
+    let step = 10_u64.pow((to.since(from).0 / 20).max(1).ilog10());
+    let command =
+        Command::Verb { verb: "sample".into(), who: ActorSelector::Actor(branch), words: Vec::new() };
+    Handle {
+        id: format!("cut-{branch}"),
+        name: format!("Cut at {branch}"),
+        unit: HandleUnit::Nanoseconds,
+        value: at.0.cast_signed(),
+        // A busy branch handles a command late, so the last step is left out.
+        range: (from.0 / step * step + step).cast_signed()..=to.min(now).0.saturating_sub(step).cast_signed(),
+        step: step.cast_signed(),
+        edit: HandleEdit::TimeOf(command),
+    }
 }
 
 fn branch_index(branch: ActorId) -> usize {
@@ -60,15 +106,29 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
         shown.map_or(past.timeline_window(margin * 6).0, |(at, _)| Time(at.0.saturating_sub(margin.0)));
     let earlier = Time(start.0.saturating_sub(Span::secs(2).0));
     let id = shown.map(|(_, id)| id);
-    let cut = SnapshotCut::new(past, (earlier, focus + margin), id, settings.nodes.into());
+    let branches = usize::from(settings.nodes);
+    let cut_with =
+        |samples: &[Option<Sample>]| SnapshotCut::new(past, (earlier, focus + margin), id, samples);
+    let cut = cut_with(&vec![None; branches]);
     let last = cut.recorded_balances.iter().flatten().map(|(at, _)| *at).max();
     let period = (start, last.map_or(start + margin * 6, |at| at + margin));
     let totals = cut.recorded_state_panel(settings.total_money());
+
+    let samples = latest_samples(past, period, branches);
+    let is_moved = cut.recorded_total_coins.is_some() && samples.iter().any(Option::is_some);
+    let cut = if is_moved { cut_with(&samples) } else { cut };
     Whiteboard { panels: vec![cut.space_time_panel(past, period), totals] }
 }
 
 impl SnapshotCut {
-    fn new(past: &TraceSoFar<'_>, period: (Time, Time), id: Option<SnapshotId>, branches: usize) -> Self {
+    /// `samples` has an entry for each branch. A sample takes the place of the point at which the branch recorded its balance.
+    fn new(
+        past: &TraceSoFar<'_>,
+        period: (Time, Time),
+        id: Option<SnapshotId>,
+        samples: &[Option<Sample>],
+    ) -> Self {
+        let branches = samples.len();
         let (recorded_balances, in_flight_coins_by_receiver) = (vec![None; branches], vec![0; branches]);
         let mut cut = Self { id, recorded_balances, in_flight_coins_by_receiver, ..Self::default() };
         // The transfers before this index have all arrived.
@@ -77,7 +137,8 @@ impl SnapshotCut {
             past.facts_with_events::<Fact>(period).filter(|(_, actor, ..)| actor.is_node())
         {
             let me = branch_index(actor);
-            let has_recorded = cut.recorded_balances[me].is_some();
+            let has_recorded =
+                samples[me].map_or(cut.recorded_balances[me].is_some(), |sample| event > sample.event);
             match *fact {
                 Fact::Records { snapshot, coins, .. } if Some(snapshot) == id => {
                     cut.recorded_balances[me] = Some((at, coins))
@@ -112,7 +173,33 @@ impl SnapshotCut {
                 _ => {}
             }
         }
+
+        for (balance, sample) in cut.recorded_balances.iter_mut().zip(samples) {
+            let Some(sample) = sample else { continue };
+            *balance = Some((sample.at, sample.coins));
+            cut.is_moved = true;
+        }
         cut
+    }
+
+    /// Says whether the cut is consistent and, if not, which transfer makes it inconsistent.
+    fn verdict(&self) -> DiagramItem {
+        let crossing =
+            |ends| self.transfers.iter().filter(move |transfer| transfer.endpoints_after_cut == ends);
+        if let Some(transfer) = crossing([true, false]).next() {
+            let [sender, receiver] =
+                [transfer.sender_index, transfer.receiver_index].map(|index| ActorId::node(index as u16 + 1));
+            let coins = pluralize(transfer.coins, "coin");
+            let text =
+                format!("Inconsistent cut: {receiver} has received {coins} that {sender} has not sent yet.");
+            return DiagramItem::new(&text, Violation).with_words("verdict inconsistent");
+        }
+
+        let balances =
+            pluralize(self.recorded_balances.iter().flatten().map(|(_, coins)| coins).sum(), "coin");
+        let in_flight: u64 = crossing([false, true]).map(|transfer| transfer.coins).sum();
+        let text = format!("Consistent cut: the balances add up to {balances}, with {in_flight} in flight.");
+        DiagramItem::new(&text, Plain).with_words("verdict consistent")
     }
 
     /// Returns the label suffix and the style of a transfer's arrow. They show how the snapshot accounts for the coins: " in
@@ -121,7 +208,10 @@ impl SnapshotCut {
         match transfer.endpoints_after_cut {
             _ if self.recorded_total_coins.is_none() => ("", Plain),
             [true, false] => (" counted twice", Violation),
-            [false, true] if self.in_flight_coins_by_receiver[transfer.receiver_index] < transfer.coins => {
+            [false, true]
+                if !self.is_moved
+                    && self.in_flight_coins_by_receiver[transfer.receiver_index] < transfer.coins =>
+            {
                 (" not counted", Violation)
             }
             [false, true] => (" in flight", InTransition),
@@ -134,7 +224,13 @@ impl SnapshotCut {
         for (number, balance) in (1..).zip(&self.recorded_balances) {
             let branch = ActorId::node(number);
             let mut lane = past.lane_with_downtime(&format!("bank branch {branch}"), branch, period);
-            let point = |(at, coins)| (at, DiagramItem::new(&format!("records {coins}"), Leader));
+            let point = |(at, coins)| {
+                let mut item = DiagramItem::new(&format!("records {coins}"), Leader);
+                if self.recorded_total_coins.is_some() {
+                    item = item.with_handle(point_handle(branch, at, period, past.now()));
+                }
+                (at, item)
+            };
             lane.points.extend(balance.map(point));
             lanes.lanes.push(lane);
         }
@@ -171,11 +267,19 @@ impl SnapshotCut {
                 past.add_message(&mut lanes, id, DiagramItem::new(&label, style));
             }
         }
-        let title =
-            self.id.map_or("Transfers between branches".to_owned(), |id| format!("The cut of snapshot {id}"));
+        let title = match self.id {
+            Some(_) if self.is_moved => "Your cut".to_owned(),
+            Some(id) => format!("The cut of snapshot {id}"),
+            None => "Transfers between branches".to_owned(),
+        };
         let key =
             "The cut joins the instants at which the branches record their balances. Arrows are transfers.";
-        Panel::new(&title, Diagram::Lanes(lanes)).with_id("cut").with_note(key, Faint)
+        let mut panel = Panel::new(&title, Diagram::Lanes(lanes)).with_id("cut");
+        // Beside the recorded state, the snapshot's own cut needs no second verdict.
+        if self.is_moved || self.recorded_total_coins.is_some() && past.scene_start().is_some() {
+            panel.notes.push(self.verdict());
+        }
+        panel.with_note(key, Faint)
     }
 
     fn recorded_state_panel(&self, expected: u64) -> Panel {

@@ -1,4 +1,6 @@
-//! The lab's picture: a matrix of who believes what, beside the probes or the verdicts that led to it.
+//! The lab's picture: a matrix of who believes what, beside the heartbeats, the probes or the verdicts that led to it.
+
+mod heartbeats;
 
 use super::Invariant::{self, *};
 use super::{Actor, Fact, FailureDetector, MemberStatus, Settings, Swim};
@@ -21,7 +23,11 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
     let is_uneventful = lanes.lanes.iter().all(|lane| lane.points.is_empty() && lane.bars.is_empty());
 
     let mut panels = vec![beliefs];
-    if is_uneventful || past.is_requested("probes") {
+    let has_timeout = cluster.settings.detector == FailureDetector::FixedTimeout;
+    if has_timeout || past.is_requested("heartbeats") {
+        panels.push(heartbeats::panel(cluster, past, (lanes.start_time, lanes.end_time)));
+    }
+    if is_uneventful && !has_timeout || past.is_requested("probes") {
         panels.push(probes_panel(cluster, past));
     }
     if !is_uneventful || past.is_requested("suspicions") {

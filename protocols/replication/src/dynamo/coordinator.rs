@@ -10,7 +10,7 @@ use super::node::DeferredAction;
 use super::replica::StoreOptions;
 use super::ring::key_ring_position;
 use super::settings::{CoordinatorSelection, ReadRepair};
-use super::version::TOMBSTONE_TEXT;
+use super::version::{ConflictResolution, TOMBSTONE_TEXT, WriteTimestamp};
 use super::{
     ClientResponse, Context, DiskRecord, Dot, Fact, Key, Message, Node, Timer, Version, VersionSet, narrate,
 };
@@ -132,6 +132,9 @@ impl Node {
             past: past.clone(),
         });
         let (stamp, by) = (context.wall_clock(), (client, request.number));
+        if context.settings().conflicts == ConflictResolution::LastWriteWins {
+            context.annotate(WriteTimestamp(stamp));
+        }
         context.rule("put", narrate::creates_version(client, request, dot, read, &past, new_write_counter));
         context.concerns(&(client, &key, dot));
         let entry = Arc::new(VersionSet::from(Version { dot, past, value, stamp, by }));

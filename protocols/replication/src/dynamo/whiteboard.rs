@@ -1,4 +1,8 @@
-//! The lab's whiteboard: one key's versions on the nodes of its preference list, the requests for that key, and the hash ring.
+//! The lab's whiteboard: one key's versions on the nodes of its preference list, the requests for that key, the hash ring,
+//! and either the quorums or, under last write wins, the timestamps.
+
+mod quorums;
+mod timestamps;
 
 use super::node::ring_from_members;
 use super::ring::key_ring_position;
@@ -60,7 +64,20 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
     panels.extend(
         past.is_requested("preference-list").then(|| preference_list_panel(cluster, &ring, &focus.key)),
     );
+
+    let is_by_timestamp = cluster.settings.conflicts == ConflictResolution::LastWriteWins;
+    if !is_by_timestamp || past.is_requested("quorums") {
+        panels.push(quorums::panel(cluster, past, &owners, &focus.key));
+    }
+    if is_by_timestamp || past.is_requested("timestamps") {
+        panels.push(timestamps::panel(past, &focus.key));
+    }
     Whiteboard { panels }
+}
+
+/// The style for a stale read or a lost write. Outside a scene, red would draw the window away from the picture of a violation.
+fn alarm_style(past: &TraceSoFar<'_>) -> ItemStyle {
+    if past.scene_start().is_some() { Violation } else { InTransition }
 }
 
 /// Draws the ring with one key on it, and lists the nodes in the order in which a walk from that key meets them.

@@ -12,6 +12,7 @@
 //! - `mod`: queries about the moment shown.
 //! - `seek`: seeking and stepping, in bounded slices of work.
 //! - `edit`: issuing and editing commands, branches and undo.
+//! - `handles`: the edits that dragging an item of a picture makes.
 //! - `lesson_support`: operations that lessons need.
 //! - `explain`: the actors' roles, the lab's diagram and the rules that fired.
 //! - `moves`: move mode.
@@ -19,6 +20,7 @@
 
 mod edit;
 mod explain;
+mod handles;
 mod keyframes;
 mod lesson_support;
 mod moves;

@@ -2,6 +2,7 @@
 //!
 //! A deleted shard leaves a tombstone with its epoch, so that the server can recognise a late or duplicate handoff.
 
+use super::tokens::MovedTokens;
 use super::{ShardId, ShardMap};
 use sim::prelude::*;
 
@@ -48,6 +49,9 @@ pub struct DurableShards {
     pub shard_map: Option<Arc<ShardMap>>,
     /// The server's shards, including the tombstones of deleted ones.
     pub shards: SortedMap<ShardId, Arc<StoredShard>>,
+    /// The tokens that the shard map's plan assumes to have been moved.
+    #[serde(skip_serializing_if = "MovedTokens::is_empty")]
+    pub moved_tokens: MovedTokens,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -66,6 +70,8 @@ pub enum DiskRecord {
     SplitShard { shard: ShardId, split_position: u16, upper_shard: ShardId, new_epoch: u64 },
     /// Writes a value, and records the client's request ID.
     Put { shard: ShardId, key: u16, value: Arc<str>, client: ActorId, request_id: u64 },
+    /// Replaces the shard map and the moved tokens at once, so that a crash cannot separate a plan from its ring.
+    SetShardMapAndTokens(Arc<ShardMap>, Arc<MovedTokens>),
 }
 
 impl DurableShards {
@@ -74,6 +80,10 @@ impl DurableShards {
         use DiskRecord::*;
         match *write {
             SetShardMap(ref map) => self.shard_map = Some(Arc::clone(map)),
+            SetShardMapAndTokens(ref map, ref tokens) => {
+                self.shard_map = Some(Arc::clone(map));
+                self.moved_tokens = MovedTokens::clone(tokens);
+            }
             InstallShard { shard, ref contents } => _ = self.shards.insert(shard, Arc::clone(contents)),
             BeginHandoff { shard, new_owner, new_epoch } => self.update_shard(shard, |stored| {
                 (stored.status, stored.epoch) = (ShardStatus::HandingOff { new_owner }, new_epoch)

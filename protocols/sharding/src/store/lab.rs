@@ -1,6 +1,7 @@
 //! The lab's metadata: its description, commands, tolerated faults and guarantees.
 
 use super::client::parse_key;
+use super::tokens::Token;
 use super::{ClientState, Invariant, Settings};
 use sim::prelude::*;
 use sim::relation::Relation;
@@ -38,6 +39,11 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
         "split",
         "split n1 k2",
         "The metadata service splits a range in two, so that the second half starts at the given key.",
+    ),
+    CommandSpec::operator(
+        "token",
+        "token n3 1 90",
+        "With placement=ring, moves one of the server's tokens (here its first) to this angle on the ring.",
     ),
 ];
 
@@ -97,6 +103,7 @@ pub(super) fn validate_command_arguments(verb: &str, arguments: &[Arc<str>]) -> 
         ("join" | "leave", _) => Err(format!("use “{verb} n3”")),
         ("split", [key]) => parse_key(key).map(|_| ()),
         ("split", _) => Err("use “split n1 k2”".to_owned()),
+        ("token", _) => Token::parse_arguments(arguments).map(|_| ()),
         _ => ClientState::read(verb, arguments).map(|_| ()),
     }
 }
@@ -133,7 +140,14 @@ mod tests {
             validate_command_arguments(verb, &words)
         };
         assert_eq!((check("join", ""), check("split", "k2"), check("put", "k1=x")), (Ok(()), Ok(()), Ok(())));
-        for (verb, words) in [("join", "x"), ("split", ""), ("split", "x"), ("put", "k1")] {
+        for (verb, words) in [
+            ("join", "x"),
+            ("split", ""),
+            ("split", "x"),
+            ("token", "0 90"),
+            ("token", "1 360"),
+            ("put", "k1"),
+        ] {
             assert!(check(verb, words).is_err(), "{verb} {words}");
         }
     }

@@ -13,6 +13,7 @@ use super::map_change::MapChange;
 use super::message::ShardCommand;
 use super::settings::MAX_SHARDS;
 use super::shard_map::{Reconfiguration, Shard, ShardId, ShardMap};
+use super::tokens::{MovedTokens, Token};
 use super::{Context, DiskRecord, DurableShards, Event, Fact, Message, Settings, Timer, plan};
 use sim::prelude::*;
 
@@ -34,6 +35,8 @@ pub struct MetadataService {
     requests_by_key_position: SortedMap<u16, u32>,
     /// The number of requests that each server received in the last load reporting interval.
     request_count_by_server: SortedMap<ActorId, u32>,
+    #[serde(skip_serializing_if = "MovedTokens::is_empty")]
+    pub(super) moved_tokens: MovedTokens,
 }
 
 impl MetadataService {
@@ -47,6 +50,7 @@ impl MetadataService {
             latest_load_report_by_server: SortedMap::new(),
             requests_by_key_position: SortedMap::new(),
             request_count_by_server: SortedMap::new(),
+            moved_tokens: durable.moved_tokens.clone(),
         };
         keeper.report_shard_map_epoch(context);
         context.settle_goals(|change: &MapChange| {
@@ -98,7 +102,7 @@ impl MetadataService {
         }
     }
 
-    /// Handles a user's `join`, `leave` or `split` command.
+    /// Handles a user's `join`, `leave`, `split` or `token` command.
     fn on_user_command(&mut self, verb: &str, arguments: &[Arc<str>], context: &mut Context<'_>) {
         if let ("join" | "leave", [node, ..]) = (verb, arguments)
             && let Ok(node) = node.parse()
@@ -108,6 +112,10 @@ impl MetadataService {
             && let Ok(key) = parse_key(key)
         {
             self.on_split_command(key, context);
+        } else if let ("token", [server, rest @ ..]) = (verb, arguments)
+            && let (Ok(server), Ok((number, position))) = (server.parse(), Token::parse_arguments(rest))
+        {
+            self.on_token_command(Token { position, server, number }, context);
         }
     }
 
@@ -121,7 +129,13 @@ impl MetadataService {
     /// Makes `map` the current shard map and writes it to disk. It is sent to all servers once the write is durable.
     fn persist_and_publish_map(&mut self, map: ShardMap, context: &mut Context<'_>) {
         self.shard_map = Arc::new(map);
-        self.unsynced_writes.write_and_sync(DiskRecord::SetShardMap(Arc::clone(&self.shard_map)), context);
+        let map = Arc::clone(&self.shard_map);
+        let record = if self.moved_tokens.is_empty() {
+            DiskRecord::SetShardMap(map)
+        } else {
+            DiskRecord::SetShardMapAndTokens(map, Arc::new(self.moved_tokens.clone()))
+        };
+        self.unsynced_writes.write_and_sync(record, context);
         self.report_shard_map_epoch(context);
         self.broadcast_map(context);
     }
@@ -216,12 +230,13 @@ impl MetadataService {
             return context.report_fact(Fact::Declined { reason: format!("{node} {problem}").into() });
         }
         map.before = map.members.clone();
+        self.moved_tokens.before = self.moved_tokens.current.clone();
         match index {
             None => map.members.push(node),
             Some(index) => _ = map.members.swap_remove(index),
         }
         let before: Vec<ActorId> = map.shards.iter().map(|shard| shard.wanted).collect();
-        plan::replan_owners(&mut map, node, is_join, context.settings());
+        plan::replan_owners(&mut map, node, is_join, &self.moved_tokens.current, context.settings());
         let moved = before.iter().zip(&map.shards).filter(|(before, shard)| **before != shard.wanted);
         let moving = moved.clone().map(|(_, shard)| shard.id).collect();
         context.await_goal(
@@ -243,6 +258,26 @@ impl MetadataService {
             format!("uses {placement} placement to reassign {shards}{others}, because {node} {change}")
         });
         context.concerns(&node);
+        map.epoch += 1;
+        self.persist_and_publish_map(map, context);
+        self.advance_reconfigurations(context);
+    }
+
+    /// Moves a token on a user's command, and replans the placement.
+    fn on_token_command(&mut self, token: Token, context: &mut Context<'_>) {
+        let settings = context.settings();
+        let Token { server, number, .. } = token;
+        if !settings.can_move_tokens() || !settings.is_server(server) || number > settings.points {
+            let reason = format!("{server} has no token {number} on a consistent-hashing ring").into();
+            return context.report_fact(Fact::Declined { reason });
+        }
+
+        self.moved_tokens.insert(token);
+        let mut map = ShardMap::clone(&self.shard_map);
+        plan::place_by_hash(&mut map, &self.moved_tokens.current, settings);
+        context
+            .rule("rebalance", || format!("reassigns shards, because token {number} of {server} has moved"));
+
         map.epoch += 1;
         self.persist_and_publish_map(map, context);
         self.advance_reconfigurations(context);

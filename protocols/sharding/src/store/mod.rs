@@ -15,7 +15,7 @@
 //!
 //! # Membership                                   `plan`, [`metadata_service::MetadataService`]
 //! When a server joins or leaves, the placement scheme produces a new plan, and shards then move a few at a time. The schemes
-//! differ in how many shards they move.
+//! differ in how many shards they move. On a ring, an operator can also move a token (`tokens`).
 //!
 //! # Hot ranges                                   [`metadata_service::MetadataService`]
 //! Servers count their requests (Bigtable's tablets, section 5; Slicer, section 4.3). A range with too large a share of the load
@@ -39,6 +39,7 @@ mod plan;
 mod scan;
 pub mod server;
 pub mod shard_map;
+mod tokens;
 mod view;
 mod whiteboard;
 
@@ -135,9 +136,13 @@ impl Protocol for ShardingLab {
         servers.max_by_key(|(id, server)| (server.requests_per_second(), Reverse(*id))).map(|(id, _)| id)
     }
 
-    /// Routes join, leave and split commands to the metadata service, whichever node they name.
+    /// Routes join, leave, split and token commands to the metadata service, whichever node they name.
     fn addressee(verb: &str, actor: ActorId, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        Some(if matches!(verb, "join" | "leave" | "split") { Settings::METADATA_SERVICE } else { actor })
+        Some(if matches!(verb, "join" | "leave" | "split" | "token") {
+            Settings::METADATA_SERVICE
+        } else {
+            actor
+        })
     }
 
     fn switches_on(verb: &str) -> bool {

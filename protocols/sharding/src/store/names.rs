@@ -144,6 +144,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::command("join", "Join the cluster", "{who} is told to join the cluster"),
     Name::command("leave", "Leave the cluster", "{who} is told to leave the cluster"),
     Name::command("split", "Split a range", "the metadata service is told to split a range at key {1}"),
+    Name::command("token", "Move a token", "token {1} of {who} is moved to {2} degrees"),
     // Why a command was rejected. These are part of the trace hash.
     Name::reworded("n{} is no server", "n{} is not a storage server"),
     Name::reworded("c{} is no server", "c{} is not a storage server"),

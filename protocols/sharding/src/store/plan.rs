@@ -3,20 +3,32 @@
 //! With a hashing scheme, the whole placement is recomputed. With ranges, a new server takes shards from the servers that have
 //! the most, and a departing server's shards go to those that have the fewest.
 
+use super::tokens::Token;
 use super::{Settings, ShardMap};
 use sim::ActorId;
 
 /// Updates the planned owners after `node` joins or leaves. `map.members` must already reflect the change.
-pub(super) fn replan_owners(map: &mut ShardMap, node: ActorId, is_join: bool, settings: &Settings) {
+pub(super) fn replan_owners(
+    map: &mut ShardMap,
+    node: ActorId,
+    is_join: bool,
+    moved: &[Token],
+    settings: &Settings,
+) {
     if !settings.is_range_partitioned() {
-        let owners = settings.owners_by_scheme(map.shards.len() as u16, &map.members);
-        map.shards.iter_mut().zip(owners).for_each(|(shard, owner)| shard.wanted = owner);
+        place_by_hash(map, moved, settings);
     } else if is_join {
         let share = map.shards.len() / map.members.len().max(1);
         (0..share).for_each(|_| steal_one_shard_for(map, node));
     } else {
         reassign_shards_of(map, node);
     }
+}
+
+/// Plans every shard's owner afresh, given the tokens that have been `moved`.
+pub(super) fn place_by_hash(map: &mut ShardMap, moved: &[Token], settings: &Settings) {
+    let owners = settings.owners_with_tokens(map.shards.len() as u16, &map.members, moved);
+    map.shards.iter_mut().zip(owners).for_each(|(shard, owner)| shard.wanted = owner);
 }
 
 /// Plans to move one shard to `node`. Of the other members, it picks the one with the most planned shards, and takes that
@@ -50,14 +62,14 @@ mod tests {
         let before = map.clone();
         let new = ActorId::node(6);
         map.members.push(new);
-        replan_owners(&mut map, new, true, &settings);
+        replan_owners(&mut map, new, true, &[], &settings);
         assert_eq!(map.planned_shard_count(new), 2);
         let moved = before.shards.iter().zip(&map.shards).filter(|(old, new)| old.wanted != new.wanted);
         assert_eq!(moved.count(), 2);
         let before = map.clone();
         let gone = ActorId::node(3);
         map.members.retain(|member| *member != gone);
-        replan_owners(&mut map, gone, false, &settings);
+        replan_owners(&mut map, gone, false, &[], &settings);
         assert_eq!(map.planned_shard_count(gone), 0);
         let kept = before
             .shards

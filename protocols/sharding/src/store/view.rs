@@ -5,9 +5,9 @@
 
 use super::durable::{DurableShards, ShardStatus, StoredShard};
 use super::shard_map::{Reconfiguration, Shard, ShardMap};
+use super::tokens::{MovedTokens, Token};
 use super::{Actor, ClientState, MetadataService, Server, Settings, ShardingLab, fact};
 use crate::placement::hash::splitmix;
-use crate::placement::ring::HashRing;
 use crate::placement::{PlacementScheme, assign_shards};
 use sim::kit::inspector::*;
 use sim::view::Emphasis::{Divergent, Faint, InTransition, Leader, Plain};
@@ -80,6 +80,15 @@ pub(super) fn authoritative_map(cluster: &Cluster<'_, ShardingLab>) -> ShardMap 
     match cluster.actor_state(Settings::METADATA_SERVICE) {
         Some(Actor::Keeper(keeper)) => keeper.shard_map().clone(),
         _ => on_disk().unwrap_or_else(|| cluster.settings.initial_shard_map()),
+    }
+}
+
+/// The moved tokens that go with [`authoritative_map`].
+pub(super) fn moved_tokens(cluster: &Cluster<'_, ShardingLab>) -> MovedTokens {
+    match cluster.actors.iter().find(|(id, ..)| *id == Settings::METADATA_SERVICE) {
+        Some((_, Some(Actor::Keeper(keeper)), _)) => keeper.moved_tokens.clone(),
+        Some((.., durable)) => durable.moved_tokens.clone(),
+        None => MovedTokens::default(),
     }
 }
 
@@ -220,12 +229,12 @@ fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel
 }
 
 fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> HashRingView {
-    let members = map.members.iter().map(|node| u32::from(node.number()));
-    let ring = HashRing::new(members, cluster.settings.points);
+    let tokens = cluster.settings.ring_tokens(&map.members, &moved_tokens(cluster).current);
     let shown = |place: u64| (place >> 32) as u32;
-    let point = |(at, node): &(u64, u32)| {
-        let actor = ActorId::node(*node as u16);
-        HashRingToken { at: shown(*at), actor, up: cluster.actor_state(actor).is_some() }
+    let point = |&Token { position, server: actor, .. }: &Token| HashRingToken {
+        at: shown(position),
+        actor,
+        up: cluster.actor_state(actor).is_some(),
     };
     let key = |shard: &Shard| HashRingKey {
         at: shown(splitmix(u64::from(shard.low))),
@@ -235,5 +244,5 @@ fn hash_ring_view(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> HashRin
     };
     let mut keys: Vec<HashRingKey> = map.shards.iter().map(key).collect();
     keys.sort_by_key(|key| key.at);
-    HashRingView { points: ring.virtual_nodes().iter().map(point).collect(), keys }
+    HashRingView { points: tokens.iter().map(point).collect(), keys }
 }

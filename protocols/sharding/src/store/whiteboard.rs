@@ -2,6 +2,7 @@
 
 mod placement;
 
+use super::tokens::MovedTokens;
 use super::{Actor, DurableShards, Fact, Invariant, Settings, Shard, ShardMap, ShardStatus, ShardingLab};
 use super::{client, view};
 use placement::Placement;
@@ -22,6 +23,7 @@ struct WhiteboardInputs<'a> {
     cluster: &'a Cluster<'a, ShardingLab>,
     trace_so_far: &'a TraceSoFar<'a>,
     map: ShardMap,
+    moved_tokens: MovedTokens,
     /// The ID of the guarantee whose violation the whiteboard is showing, or an empty string if there is none.
     violated_guarantee: &'static str,
 }
@@ -29,7 +31,8 @@ struct WhiteboardInputs<'a> {
 pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
     let map = view::authoritative_map(cluster);
-    let scene = WhiteboardInputs { cluster, trace_so_far: past, map, violated_guarantee };
+    let moved_tokens = view::moved_tokens(cluster);
+    let scene = WhiteboardInputs { cluster, trace_so_far: past, map, moved_tokens, violated_guarantee };
     let named = past
         .subject("shard")
         .and_then(|name| scene.map.shards.iter().position(|shard| *scene.shard_name(shard) == *name));
@@ -38,7 +41,12 @@ pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) ->
     let shows_ring = has_ring && violated_guarantee.is_empty();
     let placement = || {
         let previous_owners = scene.owners_before_rebalance().into_iter().map(|(owner, _)| owner).collect();
-        Placement { settings: cluster.settings, map: &scene.map, previous_owners }
+        Placement {
+            settings: cluster.settings,
+            map: &scene.map,
+            moved_tokens: &scene.moved_tokens.current,
+            previous_owners,
+        }
     };
 
     let mut panels = vec![scene.draw_shards_panel(focus)];
@@ -108,15 +116,19 @@ impl WhiteboardInputs<'_> {
     }
 
     /// Returns (previous owner, moved needlessly) for each shard, comparing the placements before and after the last join or
-    /// leave. A move is needless if both servers were members before and after. The list is empty with range placement or if the
-    /// membership has not changed.
+    /// leave. A move is needless if both servers were members before and after. The list is empty with range placement, or if
+    /// neither the members nor their tokens have changed.
     fn owners_before_rebalance(&self) -> Vec<(ActorId, bool)> {
         let (map, settings) = (&self.map, self.cluster.settings);
-        if settings.is_range_partitioned() || map.before == map.members {
+        let has_same_tokens = self.moved_tokens.before == self.moved_tokens.current;
+        if settings.is_range_partitioned() || map.before == map.members && has_same_tokens {
             return Vec::new();
         }
-        let before = settings.owners_by_scheme(map.shards.len() as u16, &map.before);
-        let is_needless = |old, new| old != new && map.members.contains(&old) && map.before.contains(&new);
+        let before =
+            settings.owners_with_tokens(map.shards.len() as u16, &map.before, &self.moved_tokens.before);
+        let is_needless = |old, new| {
+            has_same_tokens && old != new && map.members.contains(&old) && map.before.contains(&new)
+        };
         before.into_iter().zip(&map.shards).map(|(old, new)| (old, is_needless(old, new.wanted))).collect()
     }
 

@@ -4,7 +4,9 @@ use super::server_colour;
 use crate::placement::PlacementScheme;
 use crate::placement::hash::splitmix;
 use crate::placement::ring::HashRing;
+use crate::store::tokens::{POSITIONS_PER_DEGREE, Token};
 use crate::store::{Settings, Shard, ShardMap};
+use sim::command::{ActorSelector, Command};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Plain};
 
@@ -14,6 +16,7 @@ const HUES: usize = 6;
 pub(super) struct Placement<'a> {
     pub settings: &'a Settings,
     pub map: &'a ShardMap,
+    pub moved_tokens: &'a [Token],
     /// Each shard's owner before the latest join or leave. Empty if there has been none.
     pub previous_owners: Vec<ActorId>,
 }
@@ -148,11 +151,9 @@ impl Placement<'_> {
     }
 
     fn tokens(&self, servers: &[ActorId]) -> Vec<RingToken> {
-        let ring =
-            HashRing::new(servers.iter().map(|server| u32::from(server.number())), self.settings.points);
         let mut counts: SortedMap<ActorId, u32> = SortedMap::new();
-        let token = |(position, number): &(u64, u32)| {
-            let server = ActorId::node(*number as u16);
+        let token = |token: Token| {
+            let server = token.server;
             let change = match (self.map.before.contains(&server), self.map.members.contains(&server)) {
                 (false, _) => TokenChange::Added,
                 (_, false) => TokenChange::Removed,
@@ -161,10 +162,34 @@ impl Placement<'_> {
             let ordinal = counts.get(&server).map_or(1, |count| count + 1);
             counts.insert(server, ordinal);
 
-            let item = server_item(server).with_words(&format!("token {ordinal}"));
-            RingToken { position: (position >> 32) as u32, item, change }
+            let mut item = server_item(server).with_words(&format!("token {ordinal}"));
+            if change != TokenChange::Removed && self.settings.can_move_tokens() {
+                item = item.with_handle(self.token_handle(token));
+            }
+            RingToken { position: (token.position >> 32) as u32, item, change }
         };
-        ring.virtual_nodes().iter().map(token).collect()
+        self.settings.ring_tokens(servers, self.moved_tokens).into_iter().map(token).collect()
+    }
+
+    fn token_handle(&self, Token { position, server, number }: Token) -> Handle {
+        let name = match self.settings.points {
+            1 => format!("Token of {server}"),
+            _ => format!("Token {number} of {server}"),
+        };
+        let words = vec![number.to_string().into()];
+        Handle {
+            id: format!("token-{server}-{number}"),
+            name,
+            unit: HandleUnit::Degrees,
+            value: (position / POSITIONS_PER_DEGREE).cast_signed(),
+            range: 0..=359,
+            step: 2,
+            edit: HandleEdit::LastWordOf(Command::Verb {
+                verb: "token".into(),
+                who: ActorSelector::Actor(server),
+                words,
+            }),
+        }
     }
 
     fn shard_counts(&self, servers: &[ActorId]) -> Grid {
