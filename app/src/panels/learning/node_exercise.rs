@@ -41,10 +41,14 @@ pub(super) fn show_attempt(ui: &mut Ui, attempt: &NodeAttempt, actions: &ActionQ
     if previous != page && is_pending {
         prompt.scroll_to_me(None);
     }
-    for (index, panel) in if is_pending { &question.before } else { &question.after }.iter().enumerate() {
+
+    ui.add_space(spacing::STANDARD_GAP);
+    let panels = if is_pending { &question.before } else { &question.after };
+    for (index, panel) in panels.iter().enumerate() {
         show_still_panel(ui, Id::unique(("node picture", index)), panel);
     }
 
+    ui.add_space(spacing::TIGHT_GAP);
     show_choices(ui, attempt, case, actions);
     ui.add_space(spacing::TIGHT_GAP);
     if is_pending {

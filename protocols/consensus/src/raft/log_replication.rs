@@ -315,8 +315,8 @@ impl RaftNode {
             return context.rule("commit", narrate::cannot_commit(entry, self.term()));
         }
 
-        // Pothole: a majority is not enough.
-        if self.waits_for_every_follower(entry, context) {
+        // Pothole: the check is applied to the earlier entries too.
+        if self.is_blocked_by_old_entry(entry, context) {
             return;
         }
 

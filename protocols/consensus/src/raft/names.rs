@@ -60,7 +60,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::pothole("skip_consistency_check", "With the consistency check", "Without the consistency check"),
     Name::pothole("keep_conflicts", "Delete conflicting entries", "Keep conflicting entries"),
     Name::pothole("reject_overlap", "Accept overlapping entries", "Reject overlapping entries"),
-    Name::pothole("commit_needs_all", "Commit with a majority", "Wait for every follower"),
+    Name::pothole("never_commit_old_terms", "Commit old entries with new ones", "Never commit old entries"),
     Name::guarantee("at most one leader a term", "Election Safety", "Two leaders in one term")
         .with_alias("election-safety"),
     Name::guarantee(

@@ -432,12 +432,10 @@ pub(super) fn cannot_commit(id: EntryId, term: Term) -> impl FnOnce() -> String 
     }
 }
 
-pub(super) fn waits_for_follower(id: EntryId, follower: ActorId) -> impl FnOnce() -> String {
+pub(super) fn blocked_by_old_entry(id: EntryId, oldest: EntryId) -> impl FnOnce() -> String {
     move || {
-        format!(
-            "does not commit {}, although a majority has it, but waits for {follower}",
-            describe_entry(id)
-        )
+        let (entry, oldest) = (describe_entry(id), describe_entry(oldest));
+        format!("does not commit {entry}, although a majority has it, because {oldest} is still uncommitted")
     }
 }
 

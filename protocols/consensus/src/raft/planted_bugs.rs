@@ -58,16 +58,15 @@ impl RaftNode {
         self.send(leader, ConflictHint::end_of(self.log()).into_rejection(prev_log.index, round), context);
     }
 
-    /// `commit_needs_all`: whether the leader holds back `entry`, which a majority has, because some follower lacks it.
-    pub(super) fn waits_for_every_follower(&self, entry: EntryId, context: &mut Context<'_>) -> bool {
-        let Role::Leader(leader) = &self.role else { return false };
-        if !context.more_potholes::<MorePotholes>().commit_needs_all {
-            return false;
+    /// `never_commit_old_terms`: whether the leader holds back `entry`, because an older term's entry is uncommitted.
+    pub(super) fn is_blocked_by_old_entry(&self, entry: EntryId, context: &mut Context<'_>) -> bool {
+        let oldest = self.log().id_at(self.commit_index.next());
+        let Some(oldest) = oldest.filter(|oldest| oldest.term < self.term()) else { return false };
+        let is_blocked = context.more_potholes::<MorePotholes>().never_commit_old_terms;
+        if is_blocked {
+            context.rule("commit", narrate::blocked_by_old_entry(entry, oldest));
         }
-        let missing = leader.progress.iter().find(|(_, progress)| progress.match_index() < entry.index);
-        let Some((follower, _)) = missing else { return false };
-        context.rule("commit", narrate::waits_for_follower(entry, *follower));
-        true
+        is_blocked
     }
 
     /// `ack_before_majority`: acknowledges a write that the next leader may never have seen.

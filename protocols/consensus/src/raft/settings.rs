@@ -246,9 +246,9 @@ pub(super) struct MorePotholes {
     /// A follower rejects entries unless they begin at the very end of its log.
     #[breaks("Reject overlapping entries", "progress")]
     pub reject_overlap: bool,
-    /// The leader commits an entry only when every follower has it.
-    #[breaks("Wait for every follower", "progress")]
-    pub commit_needs_all: bool,
+    /// The leader commits nothing while an entry from an earlier term is uncommitted, not even entries of its own term.
+    #[breaks("Never commit old entries", "progress")]
+    pub never_commit_old_terms: bool,
 }
 
 impl Settings {

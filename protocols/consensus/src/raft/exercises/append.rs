@@ -2,7 +2,7 @@
 
 use super::harms::{CONFLICT_KEPT, DEPOSED_LEADER_OBEYED, LOGS_DIVERGE, MATCH_DELETED, REPLICATION_STALLS};
 use super::pictures::{self, card, changing_variable, heading, variable};
-use super::runs::{self, Delivery, MAX_ENTRIES};
+use super::runs::{self, Candidate, Delivery, MAX_ENTRIES};
 use crate::raft::message::{AppendEntries, AppendEntriesRejected};
 use crate::raft::{Entry, EntryId, Fact, LAB, LogIndex, Message, RaftNode};
 use sim::cases::{Call, Harm, NodeExercise, Question, Situation};
@@ -18,7 +18,7 @@ const RULE: &str = "The rule (§5.1, §5.3): reject an older term, or a request 
 const SKIPPED_CHECK: &[(usize, &Harm)] = &[(KEEP, &LOGS_DIVERGE), (DELETE, &LOGS_DIVERGE)];
 const NO_CONFLICT: &[(usize, &Harm)] = &[(REJECT, &REPLICATION_STALLS), (DELETE, &MATCH_DELETED)];
 const CONFLICT: Situation = Situation {
-    script: runs::turbulent_terms,
+    script: |rng| runs::diverged_logs(rng, Candidate::Follower),
     matches: |call| is_current(call, |request| request.has_previous() && request.has_conflict()),
     mistakes: &[(REJECT, &REPLICATION_STALLS), (KEEP, &CONFLICT_KEPT)],
 };
@@ -30,14 +30,14 @@ pub(super) const EXERCISE: NodeExercise = NodeExercise {
     rule: "append",
     situations: &[
         Situation {
-            script: runs::missed_election,
+            script: runs::deposed_leader,
             matches: |call| {
                 Request::of(call).is_some_and(|request| request.is_stale() && request.has_previous())
             },
             mistakes: &[(KEEP, &DEPOSED_LEADER_OBEYED), (DELETE, &DEPOSED_LEADER_OBEYED)],
         },
         Situation {
-            script: runs::late_messages,
+            script: runs::overtaken_request,
             matches: |call| is_current(call, |request| request.previous.index > request.own_last()),
             mistakes: SKIPPED_CHECK,
         },
@@ -51,14 +51,14 @@ pub(super) const EXERCISE: NodeExercise = NodeExercise {
             mistakes: SKIPPED_CHECK,
         },
         Situation {
-            script: runs::turbulent_terms,
+            script: runs::overtaken_request,
             matches: |call| {
                 is_current(call, |request| request.previous == request.delivery.before.last_entry_id())
             },
             mistakes: NO_CONFLICT,
         },
         Situation {
-            script: runs::late_messages,
+            script: runs::overtaken_request,
             matches: |call| {
                 is_current(call, |request| {
                     request.has_previous() && !request.has_conflict() && request.last() < request.own_last()

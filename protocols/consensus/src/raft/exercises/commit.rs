@@ -1,6 +1,6 @@
 //! The exercise on advancing the leader's commit index.
 
-use super::harms::{FIGURE_8, MINORITY_TRUSTED, WAITS_FOR_ALL};
+use super::harms::{COMMITS_STALL, FIGURE_8, MINORITY_TRUSTED};
 use super::pictures::{self, card, changing_variable, heading, variable};
 use super::runs::{self, Delivery};
 use crate::raft::message::AppendEntriesOk;
@@ -11,6 +11,9 @@ use sim::prelude::drawing::*;
 
 const COMMIT: usize = 0;
 const WAIT: usize = 1;
+
+/// Otherwise most cases would be the first write of the first term.
+const MIN_ENTRIES: u64 = 3;
 
 const RULE: &str = "The rule (§5.4.2): commit an entry once a majority has it, but only if it is from your own term. \
      That commits all earlier entries too.";
@@ -35,7 +38,7 @@ pub(super) const EXERCISE: NodeExercise = NodeExercise {
                     reply.has_majority() && reply.is_from_own_term(reply.first_uncommitted())
                 })
             },
-            &[(WAIT, &WAITS_FOR_ALL)],
+            &[(WAIT, &COMMITS_STALL)],
         ),
         situation(
             |call| {
@@ -44,7 +47,7 @@ pub(super) const EXERCISE: NodeExercise = NodeExercise {
                     reply.has_majority() && reply.is_from_own_term(reply.entry.index) && has_older
                 })
             },
-            &[(WAIT, &WAITS_FOR_ALL)],
+            &[(WAIT, &COMMITS_STALL)],
         ),
     ],
     outcome,
@@ -77,7 +80,8 @@ impl<'a> Reply<'a> {
         // The picture does not show the leader's disk.
         let is_durable = before.durable_index() == before.last_log_index();
         let entry = before.log().id_at(index)?;
-        (message.term == before.term() && is_new && is_durable && index > before.commit_index())
+        let is_varied = before.log().len() >= MIN_ENTRIES;
+        (message.term == before.term() && is_varied && is_new && is_durable && index > before.commit_index())
             .then_some(Self { delivery, entry })
     }
 
@@ -123,9 +127,9 @@ fn describe(call: &Call<'_>) -> Question {
     let explanation = if reply.has_majority() {
         runs::explain(call, &["commit"])
     } else {
-        let holders = join_as_prose_list(reply.holders());
+        let holders = join_as_prose_list(SortedSet::from_iter(reply.holders()).iter());
         format!(
-            "{me} waits, because only {holders} are known to have entry {index}. That is no majority of {servers}."
+            "{me} waits, because only {holders} are known to have entry {index}. That is not a majority of {servers}."
         )
     };
     Question {

@@ -47,7 +47,7 @@ pub(super) const OLD_TERM_VOTE: Harm = Harm {
     mistake: "obey_old_terms=on",
     settings: scripted!("nodes=3 clients=0"),
     commands: "5ms partition n1 | n3; 10ms fire n1 election; 10ms fire n3 election; 20ms delay n3->n2 by 270ms; \
-         200ms partition n1 | n2; 200ms drop next 1 n2->n3; 210ms fire n2 election",
+         60ms partition n1 | n2; 200ms drop next 1 n2->n3; 210ms fire n2 election",
     seed: 1,
     end: Time::millis(800),
     violates: ELECTION_SAFETY,
@@ -119,13 +119,15 @@ pub(super) const MATCH_DELETED: Harm = Harm {
 
 pub(super) const REPLICATION_STALLS: Harm = Harm {
     mistake: "reject_overlap=on",
-    settings: "nodes=3 clients=1",
-    commands: "1s link all loss 30% for 2s",
+    settings: "nodes=3 clients=1 load=off give_up=10s",
+    commands: "10ms fire n1 election; 1s partition n1; 1.01s put c1 list=milk to n1; 1.45s fire n2 election; \
+         1.6s crash n3; 1.7s heal n1 n2",
     seed: 1,
     end: Time::millis(12_000),
     violates: "progress",
     story: "Here followers reject requests that pass the consistency check: they accept entries only at the very end of \
-         their logs. A few messages are lost, so the leader sends some entries again. The followers reject every retry.",
+         their logs. The isolated n1 gets an uncommitted entry. After n3 crashes, n2 needs n1 for a majority, but n1 \
+         rejects every attempt to replace that entry.",
 };
 
 // --- committing ---
@@ -155,13 +157,13 @@ pub(super) const FIGURE_8: Harm = Harm {
          “milk” from term 1 to a majority and commits it. But n5's log ends in term 2, so n5 wins the next election without it.",
 };
 
-pub(super) const WAITS_FOR_ALL: Harm = Harm {
-    mistake: "commit_needs_all=on",
-    settings: "nodes=3 clients=1",
-    commands: "1s crash n3; 1.1s heal n1 n2",
+pub(super) const COMMITS_STALL: Harm = Harm {
+    mistake: "never_commit_old_terms=on",
+    settings: "nodes=3 clients=1 load=off give_up=10s latency_min=20ms latency_max=20ms",
+    commands: "10ms fire n1 election; 1s put c1 list=milk to n1; 1.045s crash n1; 2s restart n1",
     seed: 1,
     end: Time::millis(10_000),
     violates: "progress",
-    story: "Here the leader is not satisfied with a majority, and waits for every follower. n3 crashes. The other two \
-         servers are healthy, but they never commit another entry.",
+    story: "Here a leader holds back entries of its own term that a majority has, if an older entry is still \
+         uncommitted. n1 replicates “milk” and crashes. Its successor commits neither “milk” nor anything after it.",
 };

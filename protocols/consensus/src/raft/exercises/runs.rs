@@ -7,9 +7,6 @@ use sim::prelude::*;
 /// A longer log would not fit on a phone.
 pub(super) const MAX_ENTRIES: u64 = 5;
 
-const ELECTIONS: u64 = 4;
-const TERM_MILLIS: u64 = 300;
-
 /// Plain figure 2, in which nothing happens unless the script causes it, so that a run has few events.
 const SETTINGS: &str = "clients=2 load=off prevote=off sticky=off check_quorum=off election_min=60s election_max=120s \
      heartbeat=60s latency_min=5ms latency_max=15ms sync_min=1ms sync_max=2ms timeout=60s give_up=50ms";
@@ -40,97 +37,126 @@ pub(super) fn explain(call: &Call<'_>, rules: &[&str]) -> String {
     Vec::from_iter(sentences).join(" ")
 }
 
-/// Three servers whose logs diverge.
-pub(super) fn turbulent_terms(rng: &mut KeyedRng) -> Script {
-    terms(rng, 3, "", "")
+// --- three servers ---
+
+/// Who starts the last election in [`diverged_logs`].
+#[derive(Clone, Copy)]
+pub(super) enum Candidate {
+    /// The leader of term 1, whose log ends in uncommitted entries.
+    OldLeader,
+    /// The leader of term 2, which may have an entry that nobody else has.
+    NewLeader,
+    Follower,
+    /// Both the leader of term 2 and its follower.
+    Rivals,
 }
 
-/// Like [`turbulent_terms`], on a network that delivers messages late or twice.
-pub(super) fn late_messages(rng: &mut KeyedRng) -> Script {
-    terms(rng, 3, "", "1ms link all duplicate 25% reorder 40%;")
-}
+/// A partition leaves the first leader with uncommitted entries while the others move on. Then there is an election.
+pub(super) fn diverged_logs(rng: &mut KeyedRng, candidate: Candidate) -> Script {
+    let [old, new, follower] = shuffled_servers(rng);
+    let mut commands = first_term(rng, old);
+    commands +=
+        &format!("200ms partition {old}; 210ms put c1 list=milk to {old}; 210ms fire {new} election;");
+    commands += &sometimes(rng, format!("220ms put c2 list=eggs to {old};"));
+    commands += &sometimes(rng, format!("300ms put c1 list=tea to {new};"));
+    commands += &sometimes(rng, format!("380ms partition {new}; 380ms put c2 list=jam to {new};"));
 
-/// Five servers that replicate one entry at a time, so that an old entry can reach a majority before a new one.
-pub(super) fn single_entries(rng: &mut KeyedRng) -> Script {
-    terms(rng, 5, "batch=1", "")
+    // A leader has no election timer, so it must restart first.
+    let restart = |server| format!("450ms crash {server}; 455ms restart {server};");
+    commands += &match candidate {
+        Candidate::OldLeader => {
+            format!("{} 460ms fire {old} election; 500ms fire {old} election;", restart(old))
+        }
+        Candidate::NewLeader => format!("{} 500ms fire {new} election;", restart(new)),
+        Candidate::Follower => format!("500ms fire {follower} election;"),
+        Candidate::Rivals => {
+            format!("{} 500ms fire {new} election; 500ms fire {follower} election;", restart(new))
+        }
+    };
+    script(rng, "nodes=3", commands + "490ms reconnect")
 }
 
 /// A server misses two terms while it holds uncommitted entries, so the next leader's first guess at its log is wrong.
 pub(super) fn missed_terms(rng: &mut KeyedRng) -> Script {
     let [old, second, third] = shuffled_servers(rng);
-    let mut commands = format!(
-        "10ms fire {old} election; 200ms partition {old}; 210ms put c1 list=milk to {old}; 210ms fire {second} election; \
+    let mut commands = first_term(rng, old);
+    commands += &format!(
+        "200ms partition {old}; 210ms put c1 list=milk to {old}; 210ms fire {second} election; \
          400ms fire {third} election; 600ms reconnect; 610ms fire {third} heartbeat;"
     );
-    for optional in [
-        format!("100ms put c1 list=rice to {old};"),
-        format!("220ms put c2 list=eggs to {old};"),
-        format!("320ms put c2 list=tea to {second};"),
-    ] {
-        if rng.random_below(2) == 0 {
-            commands.push_str(&optional);
-        }
-    }
+    commands += &sometimes(rng, format!("220ms put c2 list=eggs to {old};"));
+    commands += &sometimes(rng, format!("320ms put c2 list=tea to {second};"));
     script(rng, "nodes=3", commands)
 }
 
-/// A server misses an election, and then sends a request in its old term: a leader's entry or a candidate's RequestVote.
-pub(super) fn missed_election(rng: &mut KeyedRng) -> Script {
-    let [old, second, third] = shuffled_servers(rng);
-    let early_write =
-        if rng.random_below(2) == 0 { format!("100ms put c1 list=rice to {old};") } else { String::new() };
-    let ending = match rng.random_below(3) {
-        0 => format!(
-            "200ms partition {old}; 210ms fire {second} election; 400ms reconnect; 410ms put c1 list=milk to {old}"
-        ),
-        // The voter's own elections fail, so its log stays as old as the candidate's.
-        _ => format!(
-            "180ms put c2 list=eggs to {old}; 250ms crash {old}; 250ms partition {second}; 260ms fire {second} election; \
-             300ms fire {second} election; 400ms reconnect; 410ms fire {third} election"
-        ),
-    };
-    script(rng, "nodes=3", format!("10ms fire {old} election; {early_write} {ending}"))
+/// A leader misses its successor's election, and then replicates a write.
+pub(super) fn deposed_leader(rng: &mut KeyedRng) -> Script {
+    let [old, new, _] = shuffled_servers(rng);
+    let mut commands = first_term(rng, old);
+    commands += &format!(
+        "200ms partition {old}; 210ms fire {new} election; 400ms reconnect; 410ms put c1 list=milk to {old};"
+    );
+    commands += &sometimes(rng, format!("300ms put c2 list=tea to {new};"));
+    script(rng, "nodes=3", commands)
+}
+
+/// An isolated voter's own elections raise its term above that of the next candidate.
+pub(super) fn outdated_candidate(rng: &mut KeyedRng) -> Script {
+    let [old, voter, candidate] = shuffled_servers(rng);
+    let mut commands = first_term(rng, old);
+    commands += &format!(
+        "170ms put c2 list=eggs to {old}; 240ms partition {voter}; 260ms fire {voter} election; \
+         300ms fire {voter} election; 390ms crash {old}; 400ms reconnect; 410ms fire {candidate} election;"
+    );
+    commands += &sometimes(rng, format!("250ms put c1 list=tea to {old};"));
+    script(rng, "nodes=3", commands)
+}
+
+/// Two requests overtake an earlier one: first the leader's next entry, which leaves a gap, and then its retry.
+pub(super) fn overtaken_request(rng: &mut KeyedRng) -> Script {
+    let [old, leader, follower] = shuffled_servers(rng);
+    let link = format!("{leader}->{follower}");
+    let mut commands = first_term(rng, old);
+    commands += &format!(
+        "200ms fire {leader} election; 350ms hold {link}; 360ms put c1 list=milk to {leader}; \
+         390ms put c2 list=eggs to {leader}; 430ms deliver {link} #2; 470ms deliver {link} #2; 490ms release"
+    );
+    script(rng, "nodes=3", commands)
 }
 
 fn shuffled_servers(rng: &mut KeyedRng) -> [ActorId; 3] {
-    let (first, stride) = (rng.random_below(3) as u16, 1 + rng.random_below(2) as u16);
+    let first = rng.random_below(3) as u16;
+    let stride = 1 + rng.random_below(2) as u16;
     [0, 1, 2].map(|position| ActorId::node((first + position * stride) % 3 + 1))
 }
 
-fn script(rng: &mut KeyedRng, settings: &str, commands: String) -> Script {
-    let end = Time::millis(ELECTIONS * TERM_MILLIS);
-    Script { settings: format!("{SETTINGS} {settings}"), commands, seed: rng.random_below(1 << 32), end }
+// --- five servers ---
+
+/// Two terms in which entries travel one at a time, so that an old entry can reach a majority before a new one.
+pub(super) fn single_entries(rng: &mut KeyedRng) -> Script {
+    let first = rng.random_below(5);
+    let [old, new] =
+        [first, first + 1 + rng.random_below(4)].map(|index| ActorId::node((index % 5) as u16 + 1));
+    let mut commands = first_term(rng, old);
+    commands += &format!("170ms put c2 list=milk to {old}; 250ms fire {new} election;");
+    commands += &sometimes(rng, format!("275ms put c1 list=tea to {new};"));
+    commands += &sometimes(rng, format!("450ms put c1 list=eggs to {new}; 450ms put c2 list=jam to {new};"));
+    script(rng, "nodes=5 batch=1", commands)
 }
 
-/// A few elections, between which partitions leave some servers without entries and others with uncommitted ones.
-fn terms(rng: &mut KeyedRng, nodes: u64, settings: &str, prelude: &str) -> Script {
-    let mut commands = prelude.to_owned();
-    for start in (0..ELECTIONS).map(|election| 10 + election * TERM_MILLIS) {
-        let mut add =
-            |offset: u64, command: &str| commands.push_str(&format!("{}ms {command};", start + offset));
-        let candidate = 1 + rng.random_below(nodes);
-        let other = |rng: &mut KeyedRng| (candidate + rng.random_below(nodes - 1)) % nodes + 1;
+// --- parts of scripts ---
 
-        add(0, "reconnect");
-        if rng.random_below(2) == 0 {
-            add(0, &format!("partition n{}", other(rng)));
-        }
-        add(1, &format!("fire n{candidate} election"));
-        if rng.random_below(4) == 0 {
-            add(2, &format!("fire n{} election", other(rng)));
-        }
+/// Elects `leader`, which may then commit a write.
+fn first_term(rng: &mut KeyedRng, leader: ActorId) -> String {
+    format!("10ms fire {leader} election;") + &sometimes(rng, format!("100ms put c1 list=rice to {leader};"))
+}
 
-        // The winner's first writes may be replicated, and its last ones are not.
-        if rng.random_below(2) == 0 {
-            add(100, &format!("put c1 list=milk to n{candidate}"));
-        }
-        if rng.random_below(3) > 0 {
-            add(170, &format!("partition n{candidate}"));
-        }
-        for client in 1..=rng.random_below(3) {
-            add(180, &format!("put c{client} list=eggs to n{candidate}"));
-        }
-    }
+/// Returns `commands` half of the time.
+fn sometimes(rng: &mut KeyedRng, commands: String) -> String {
+    if rng.random_below(2) == 0 { commands } else { String::new() }
+}
 
-    script(rng, &format!("nodes={nodes} {settings}"), commands)
+fn script(rng: &mut KeyedRng, settings: &str, commands: String) -> Script {
+    let seed = rng.random_below(1 << 32);
+    Script { settings: format!("{SETTINGS} {settings}"), commands, seed, end: Time::millis(700) }
 }

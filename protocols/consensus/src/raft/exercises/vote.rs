@@ -2,7 +2,7 @@
 
 use super::harms::{DOUBLE_VOTE, NO_LEADER, OLD_TERM_VOTE, STALE_LEADER_ELECTED};
 use super::pictures::{self, card, changing_variable, heading, variable};
-use super::runs::{self, Delivery, MAX_ENTRIES};
+use super::runs::{self, Candidate, Delivery, MAX_ENTRIES, diverged_logs};
 use crate::raft::message::{RequestVote, RequestVoteReply};
 use crate::raft::{EntryId, Fact, LAB, Message, RaftNode};
 use sim::cases::{Call, Harm, NodeExercise, Question, Situation};
@@ -14,31 +14,62 @@ const DENY: usize = 1;
 const RULE: &str = "The rule (§5.2, §5.4.1): grant one vote per term, and only to a log that is at least as up to date. \
      Compare the last terms first, and the lengths only if those are equal.";
 
+const DESERVED: &[(usize, &Harm)] = &[(DENY, &NO_LEADER)];
+const BEHIND: &[(usize, &Harm)] = &[(GRANT, &STALE_LEADER_ELECTED)];
+
 pub(super) const EXERCISE: NodeExercise = NodeExercise {
     id: "raft-vote",
     title: "Be the voter",
     lab: &LAB,
     rule: "vote",
     situations: &[
-        granted(|call| has_free_vote(call, |theirs, own| theirs.term > own.term && theirs.index < own.index)),
-        granted(|call| {
-            has_free_vote(call, |theirs, own| theirs.term > own.term && theirs.index == own.index)
-        }),
-        granted(|call| {
-            has_free_vote(call, |theirs, own| theirs.term == own.term && theirs.index > own.index)
-        }),
-        granted(|call| has_free_vote(call, |theirs, own| theirs == own)),
-        denied(
-            |call| has_free_vote(call, |theirs, own| theirs.term < own.term && theirs.index > own.index),
-            &[(GRANT, &STALE_LEADER_ELECTED)],
-        ),
-        denied(
-            |call| has_free_vote(call, |theirs, own| theirs.term == own.term && theirs.index < own.index),
-            &[(GRANT, &STALE_LEADER_ELECTED)],
-        ),
-        denied(has_voted_for_rival, &[(GRANT, &DOUBLE_VOTE)]),
         Situation {
-            script: runs::missed_election,
+            script: |rng| diverged_logs(rng, Candidate::Follower),
+            matches: |call| {
+                has_free_vote(call, |theirs, own| theirs.term > own.term && theirs.index < own.index)
+            },
+            mistakes: DESERVED,
+        },
+        Situation {
+            script: |rng| diverged_logs(rng, Candidate::NewLeader),
+            matches: |call| {
+                has_free_vote(call, |theirs, own| theirs.term > own.term && theirs.index >= own.index)
+            },
+            mistakes: DESERVED,
+        },
+        Situation {
+            script: |rng| diverged_logs(rng, Candidate::NewLeader),
+            matches: |call| {
+                has_free_vote(call, |theirs, own| theirs.term == own.term && theirs.index > own.index)
+            },
+            mistakes: DESERVED,
+        },
+        Situation {
+            script: |rng| diverged_logs(rng, Candidate::Follower),
+            matches: |call| has_free_vote(call, |theirs, own| theirs == own),
+            mistakes: DESERVED,
+        },
+        Situation {
+            script: |rng| diverged_logs(rng, Candidate::OldLeader),
+            matches: |call| {
+                has_free_vote(call, |theirs, own| theirs.term < own.term && theirs.index > own.index)
+            },
+            mistakes: BEHIND,
+        },
+        Situation {
+            script: |rng| diverged_logs(rng, Candidate::Follower),
+            matches: |call| {
+                has_free_vote(call, |theirs, own| theirs.term == own.term && theirs.index < own.index)
+            },
+            mistakes: BEHIND,
+        },
+        Situation {
+            script: |rng| diverged_logs(rng, Candidate::Rivals),
+            matches: has_voted_for_rival,
+            mistakes: &[(GRANT, &DOUBLE_VOTE)],
+        },
+        Situation {
+            script: runs::outdated_candidate,
             matches: is_from_old_term,
             mistakes: &[(GRANT, &OLD_TERM_VOTE)],
         },
@@ -46,14 +77,6 @@ pub(super) const EXERCISE: NodeExercise = NodeExercise {
     outcome,
     describe,
 };
-
-const fn granted(matches: fn(&Call<'_>) -> bool) -> Situation {
-    denied(matches, &[(DENY, &NO_LEADER)])
-}
-
-const fn denied(matches: fn(&Call<'_>) -> bool, mistakes: &'static [(usize, &'static Harm)]) -> Situation {
-    Situation { script: runs::turbulent_terms, matches, mistakes }
-}
 
 /// The delivery of a RequestVote, and the candidate's last entry.
 fn request<'a>(call: &Call<'a>) -> Option<(Delivery<'a>, EntryId)> {
