@@ -1,22 +1,22 @@
 //! The strip after the last event in move mode, in which dashed ghosts show what the move that is pointed at would do.
 
-use eframe::egui::{Align2, Pos2, Rect, Shape, Stroke, Vec2, vec2};
+use eframe::egui::{Align2, Color32, Pos2, Rect, Shape, Stroke, Vec2, vec2};
 use run::diagram::{Forecast, MessageDiagram};
 use sim::kit::pluralize;
 use sim::timeline_data::{MessageOutcome, RoleCategory};
 
-use super::geometry::Geometry;
+use super::geometry::{Flow, Geometry};
 use super::labels::{ARROW_COST, Measure, Style, square};
 use super::paint::{Picture, galley};
 use super::placer::{Candidate, Placer, around, beside_path};
-use crate::theme;
+use crate::theme::{self, Palette, blend_colours};
 
 /// How far into the strip the move's event is, and the ends of the messages that it sends.
 const EVENT_SHARE: f32 = 0.24;
 const END_SHARE: f32 = 0.68;
 /// The distance between the ends of two ghosts that go to one actor.
 const END_SPACING: f32 = 13.0;
-const TEXT_MARGIN: Vec2 = vec2(12.0, 6.0);
+const TEXT_MARGIN: Vec2 = vec2(10.0, 4.0);
 
 /// A forecast that has been laid out.
 #[derive(Clone, Debug, Default)]
@@ -99,7 +99,7 @@ impl Ghosts {
         };
         let inside = strip.shrink2(TEXT_MARGIN);
         let corners = |size: Vec2| {
-            let corners = [Align2::LEFT_TOP, Align2::RIGHT_TOP, Align2::LEFT_BOTTOM, Align2::RIGHT_BOTTOM];
+            let corners = [Align2::RIGHT_TOP, Align2::RIGHT_BOTTOM, Align2::LEFT_BOTTOM, Align2::LEFT_TOP];
             let spots = corners.map(|corner| corner.align_size_within_rect(size, inside));
             Vec::from_iter(spots.into_iter().zip([0.0, 3.0, 4.0, 5.0]))
         };
@@ -110,7 +110,9 @@ impl Ghosts {
         }
         for (ghost, path) in forecast.sent.iter().zip(paths) {
             let text = format!("for {}", diagram.lanes[ghost.to].actor);
-            place(text, &|size| around(square(path[1], 6.0), size, flow.pos(1.0, 0.0).to_vec2(), 1));
+            // Anywhere but straight after its circle, it would seem to be a neighbour's.
+            let centre = |size: Vec2| path[1] + flow.pos(10.0 + flow.along(size) / 2.0, 0.0).to_vec2();
+            place(text, &|size| vec![(Rect::from_center_size(centre(size), size), 0.0)]);
         }
 
         // Messages with the same label share it.
@@ -129,6 +131,10 @@ impl Ghosts {
     }
 }
 
+fn tint(palette: &Palette) -> Color32 {
+    blend_colours(palette.canvas, palette.act, 20)
+}
+
 impl Picture<'_> {
     /// Tints the strip, or says what it is for while no move is pointed at.
     pub fn strip(&self, has_ghosts: bool) {
@@ -138,11 +144,12 @@ impl Picture<'_> {
         let palette = theme::palette(self.ui);
         let painter = self.ui.painter();
         if has_ghosts {
-            painter.rect_filled(strip, 8.0, palette.act.gamma_multiply(0.08));
-        } else {
+            painter.rect_filled(strip, 8.0, tint(palette));
+        } else if self.layout.geometry.flow == Flow::Rightwards {
             painter.rect_filled(strip, 8.0, palette.soft.gamma_multiply(0.03));
             let text = galley(self.ui, "Your next move", Style::Aside, f32::INFINITY);
-            painter.galley(strip.min + TEXT_MARGIN, text, palette.faint);
+            let place = Align2::RIGHT_TOP.align_size_within_rect(text.size(), strip.shrink2(TEXT_MARGIN));
+            painter.galley(place.min, text, palette.faint);
         }
     }
 
@@ -172,6 +179,7 @@ impl Picture<'_> {
 
         for (rect, text) in &ghosts.texts {
             let text = galley(self.ui, text, Style::Label, f32::INFINITY);
+            painter.rect_filled(rect.translate(self.offset).shrink2(vec2(0.0, 2.0)), 3.0, tint(palette));
             painter.galley(rect.min + self.offset, text, palette.act);
         }
     }

@@ -24,7 +24,7 @@ const CORNER_RADIUS: f32 = 9.0;
 const VALUE_GAP: f32 = 5.0;
 
 /// The room along the lanes that waiting messages get after the last event, for their labels.
-const WAITING_ROOM: Vec2 = vec2(150.0, 44.0);
+const WAITING_ROOM: Vec2 = vec2(180.0, 44.0);
 /// The length of the strip for the next move, and the most that it takes of the room.
 const STRIP_LENGTH: Vec2 = vec2(240.0, 104.0);
 const MAX_STRIP_FRACTION: f32 = 0.34;
@@ -170,10 +170,13 @@ impl Geometry {
                 diagram.points.iter().zip(&values.points).filter(|(point, _)| point.lane == Some(lane));
             let sizes = on_lane.map(|(_, size)| size).chain(values.lanes.get(lane));
             let widest = sizes.map(|size| flow.across(*size)).fold(0.0, f32::max);
-            least.max(widest + flow.pick(42.0, 14.0)).min(breadth * 0.32)
+            let for_values = if widest > 0.0 { widest + flow.pick(42.0, 14.0) } else { 0.0 };
+            least.max(for_values).min(breadth * 0.32)
         };
-        let near = margin(0, flow.pick(54.0, 40.0));
-        let far = margin(count.saturating_sub(1), flow.pick(54.0, 40.0));
+        // Below a board there is little room, and waiting messages need it between the lanes.
+        let least = flow.pick(if diagram.is_taking_moves { 27.0 } else { 54.0 }, 40.0);
+        let near = margin(0, least);
+        let far = margin(count.saturating_sub(1), least);
 
         let gaps = count.saturating_sub(1) as f32;
         self.lane_gap = ((breadth - near - far) / gaps.max(1.0)).min(MAX_LANE_GAP);
@@ -249,6 +252,8 @@ impl Geometry {
         // What is still in force runs off the edge, so that it does not seem to have ended.
         let open_end = match period.kind {
             PeriodKind::Operation => self.now,
+            // The next move may end it.
+            _ if diagram.is_taking_moves => self.now + 8.0,
             _ => self.flow.along(self.size) + CORNER_RADIUS,
         };
         let end = period.end.map_or(open_end, |event| self.along_of(diagram, event));

@@ -57,9 +57,15 @@ impl Layout {
         labeller.label_inside_periods();
         let outlines = labeller.label_marks(marks, &anchors);
         labeller.label_waiting_arrows();
+        // In move mode, a note is all that shows why a message was sent.
+        if diagram.is_taking_moves {
+            labeller.label_notes();
+        }
         labeller.label_arrows(is_marked);
         labeller.label_beside_periods();
-        labeller.label_notes();
+        if !diagram.is_taking_moves {
+            labeller.label_notes();
+        }
         // A stripe without its label would be a riddle.
         let mut breaks = geometry.breaks.clone();
         breaks.retain(|(column, stripe)| labeller.label_break(*column, *stripe));

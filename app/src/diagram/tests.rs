@@ -117,6 +117,7 @@ fn a_growing_diagram_is_seldom_respaced() {
 fn waiting_messages_have_their_own_tracks_and_a_preview_stays_in_its_strip() {
     let mut run = Run::new(catalog::lab("raft").unwrap());
     run.parameters.assign("nodes=3").unwrap();
+    run.parameters.assign("prevote=off").unwrap();
     let mut playback = Playback::new(run);
     playback.advance_to(Time::millis(1));
     for command in ["moves on", "fire n1 election", "fire n3 election", "deliver n1->n2", "deliver n3->n2"] {

@@ -36,6 +36,14 @@ predict: Which vote is the proposer's?
   Yes.
 - The second (@ item(n2, vote))
   No.
+## A waiting message {#waiting}
+scene: moves n1..n3 from=first
+first: moves on; put c1 list=book to n1; deliver c1->n1
+predict: Which message is for n2?
+- * The first (@ sent(n1, n2))
+  Yes.
+- The second (@ sent(n1, n3))
+  No.
 ";
 
 fn window_at(size: Vec2, step: usize) -> Harness<'static, App> {
@@ -64,7 +72,7 @@ fn press(window: &mut Harness<'_, App>, name: &str) {
 
 #[test]
 fn a_click_on_a_node_a_message_or_a_cell_answers_and_the_figure_then_marks_it() {
-    for (size, step) in [DESK, PHONE].into_iter().flat_map(|size| (0..3).map(move |step| (size, step))) {
+    for (size, step) in (0..4).map(|step| (DESK, step)).chain((0..3).map(|step| (PHONE, step))) {
         let mut window = window_at(size, step);
         assert!(is_in_figure(&window, "The first") && is_in_figure(&window, "The second"), "{size} {step}");
         assert!(window.query_by_label_contains("correct").is_none());
@@ -94,6 +102,9 @@ fn the_choices_are_listed_on_request_and_when_their_figure_is_out_of_view() {
     assert!(!is_in_figure(&window, "None of them"));
     press(&mut window, "Choose from a list");
     assert!(!is_in_figure(&window, "The first"));
+
+    // The last inbox is scrolled out of view.
+    assert!(!is_in_figure(&window_at(PHONE, 3), "The second"));
 
     let mut window = window_at(PHONE, 2);
     press(&mut window, "Messages");

@@ -402,7 +402,7 @@ fn in_move_mode_the_diagram_shows_the_inboxes_and_a_forecast_comes_true() {
 
 #[test]
 fn moves_are_noted_by_their_effects_and_an_undone_delivery_waits_again() {
-    let mut playback = playback("raft", "nodes=3 load=off", &[], 1);
+    let mut playback = playback("raft", "nodes=3 load=off prevote=off", &[], 1);
     let spec = lanes("n1 n2 n3");
     let mut live = LiveDiagram::default();
     let mut positions = Vec::new();
