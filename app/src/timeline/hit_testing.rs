@@ -2,6 +2,7 @@
 
 use eframe::egui::{self, Pos2, Rect, Role, Sense, Ui, WidgetInfo};
 use sim::kit::capitalized;
+use sim::moves::ModeCommand;
 use sim::names::DisplayNames;
 use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, TimelineActorState};
 use sim::{EventId, MessageId, OperationId, Time, TimelineData};
@@ -143,7 +144,7 @@ pub(super) fn add_accessible_names(
             actions.push(UiAction::ShowEvent(mark.event));
             actions.push(UiAction::OpenWhy(mark.event));
         }
-        response.on_hover_ui(|ui| show_command_tooltip(ui, names, mark));
+        response.on_hover_ui(|ui| show_command_tooltip(ui, names, inputs.story, mark));
     }
 }
 
@@ -151,8 +152,24 @@ fn find_operation(timeline: &TimelineData, id: OperationId) -> Option<&Operation
     timeline.operations.get(usize::try_from(id.0).ok()?).filter(|operation| operation.id == id)
 }
 
-fn show_command_tooltip(ui: &mut Ui, names: DisplayNames, executed: &ExecutedCommand) {
-    ui.label(theme::heading_text(capitalized(&executed.describe(names))));
+fn command_heading(names: DisplayNames, timeline: &TimelineData, executed: &ExecutedCommand) -> String {
+    let earlier = timeline.marks.iter().take_while(|mark| mark.event < executed.event);
+    let switch = earlier.filter(|mark| &*mark.word == sim::moves::KEYWORD && !mark.nothing_to_do).last();
+    let is_move = switch
+        .and_then(|mark| ModeCommand::of(&mark.command()?))
+        .is_some_and(|last| last != ModeCommand::Off);
+
+    let clause = executed.command().map(|command| run::moves::describe_command(names, &command, is_move));
+    capitalized(&clause.unwrap_or_else(|| executed.describe(names)))
+}
+
+fn show_command_tooltip(
+    ui: &mut Ui,
+    names: DisplayNames,
+    timeline: &TimelineData,
+    executed: &ExecutedCommand,
+) {
+    ui.label(theme::heading_text(command_heading(names, timeline, executed)));
     ui.label(theme::secondary_text(ui, command_tooltip_details(names, executed)));
 }
 
@@ -241,7 +258,7 @@ pub(super) fn tooltip_heading_and_body(
         }
         HoverTarget::CommandMarker(index) => {
             let mark = story.marks.get(index)?;
-            Some((capitalized(&mark.describe(names)), command_tooltip_details(names, mark)))
+            Some((command_heading(names, story, mark), command_tooltip_details(names, mark)))
         }
         HoverTarget::ActorStateAtTime(actor, at) => {
             let band = story.state_period_at(actor, at)?;

@@ -205,15 +205,17 @@ pub(crate) fn commands_that_took_effect(
     trace: &Trace,
     event_count: EventId,
 ) -> Vec<(Command, &ExecutedCommand)> {
-    let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count && !mark.nothing_to_do);
+    let lateness = |mark: &ExecutedCommand| moves::record(trace, mark.event)?.lateness;
+    let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count);
+    let marks = marks.filter(|mark| !mark.nothing_to_do || lateness(mark).is_some());
     let marks = marks.filter(|mark| &*mark.word != "drop" || !is_part_of_crash(trace, mark));
     let mut commands = Vec::new();
     for (command, mark) in sim::sites::expand_sites_in_recorded_commands(&trace.story.sites, marks) {
-        let as_move = moves::record(trace, mark.event);
-        if as_move.is_none() || !moves::only_chooses_order(&command) {
+        let is_ordering = moves::only_chooses_order(&command) && moves::record(trace, mark.event).is_some();
+        if !is_ordering && !mark.nothing_to_do {
             commands.push((command, mark));
         }
-        commands.extend(as_move.and_then(|record| Some((equivalent_fault(record.lateness?), mark))));
+        commands.extend(lateness(mark).map(|lateness| (equivalent_fault(lateness), mark)));
     }
     commands
 }
