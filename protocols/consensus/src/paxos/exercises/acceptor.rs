@@ -71,6 +71,11 @@ impl<'a> Request<'a> {
         let node = node_before(call)?;
         let promised = node.durable_state.promised;
         let vote = vote_of(node);
+        // No-ops belong to Multi-Paxos, and the exercise is about a single value.
+        if [value, vote.map(|vote| &vote.payload)].contains(&Some(&SlotValue::NoOp)) {
+            return None;
+        }
+
         // A first promise is no decision, and a ballot of the node's own or a chosen value would distract from the rule.
         let is_plain = matches!(node.role, ProposerRole::Acceptor) && !vote.is_some_and(|vote| vote.chosen);
         (is_plain && promised != Ballot(0)).then_some(Self { proposer, ballot, value, promised, vote })
