@@ -238,3 +238,65 @@ fn a_moved_token_survives_a_crash_and_a_later_join() {
     assert_eq!(ring.handles().find(|handle| handle.id == "token-n2-1").unwrap().value, 180);
     assert!(!playback.has_violation(), "the join moves only n6's shards");
 }
+
+#[test]
+fn a_long_run_is_replayed_over_several_frames() {
+    let mut run = Run::new(catalog::lab("swim").unwrap());
+    run.parameters.assign("detector=timeout").unwrap();
+    run.end = Time::millis(120_000);
+    let mut saved = SavedState::default();
+    saved.layout.reveal_all_panels();
+    let mut state = State::new(Playback::new(run), saved);
+    state.playback.advance_to(Time::millis(110_000));
+    let mut window = harness(vec2(1920.0, 1200.0), state);
+    pass(&mut window, 4);
+
+    window.get_by_role_and_label(Role::Slider, "Heartbeat timeout").focus();
+    pass(&mut window, 2);
+    window.key_press(Key::ArrowRight);
+    pass(&mut window, 1);
+    assert!(window.state().state().playback.is_replaying_edit());
+    assert_eq!(value(&window, "Heartbeat timeout"), "1 s", "the old picture stays meanwhile");
+
+    window.state_mut().state_mut().run_frames_until_idle();
+    pass(&mut window, 3);
+    assert_eq!(value(&window, "Heartbeat timeout"), "1.1 s");
+    assert_eq!(window.state().state().playback.shown_moment().at, Time::millis(110_000));
+}
+
+#[test]
+fn the_lesson_s_read_is_fresh_exactly_if_the_quorums_overlap() {
+    let index = lessons::find("quorum-overlap").unwrap().step_index("tune").unwrap();
+    let (_, mut playback) = ActiveLesson::open_built_in_at_step("quorum-overlap", index, false).unwrap();
+    let spec = run::scene::PanelSpec { id: "quorums".to_owned(), ..Default::default() };
+    for (r, w) in (1..=5).flat_map(|r| (1..=5).map(move |w| (r, w))) {
+        for (id, size) in [("r", r), ("w", w)] {
+            let panel = playback.panel(&spec).unwrap();
+            playback.move_handle(panel.handles().find(|handle| handle.id == id).unwrap(), size).unwrap();
+            while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
+        }
+
+        let expected = if r + w > 5 { "fresh" } else { "stale" };
+        let notes = playback.panel(&spec).unwrap().notes;
+        assert!(
+            notes.iter().any(|note| note.words.iter().any(|word| word == expected)),
+            "R={r} W={w}: {notes:?}"
+        );
+    }
+}
+
+#[test]
+fn lesson_check_names_the_line_of_an_unknown_handle_or_panel() {
+    let problems = |scene: &str, until: &str| {
+        let text = format!(
+            "---\ntitle: T\nlab: dynamo load=off\n---\n## S {{#s}}\nText.\nscene: {scene}\nfirst: wait 1s\ndo: drag r=3\nuntil: {until}\nwaiting: R\n"
+        );
+        let problems = lessons::check::check_lesson(Lesson::parse("t", &text).unwrap()).wrong;
+        Vec::from_iter(problems.into_iter().map(|problem| (problem.line, problem.reason)))
+    };
+    let has = |problems: Vec<(usize, String)>, line: usize, text: &str| {
+        assert!(problems.iter().any(|(at, reason)| *at == line && reason.contains(text)), "{problems:?}");
+    };
+    has(problems("quorums drag=r,x", "param(r) = 3"), 7, "handle “x”");
+    has(problems("quorums drag=r", "param(r) = 3 and not shown(quorum, stale)"), 10, "no panel “quorum”");
+}
