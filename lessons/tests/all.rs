@@ -11,6 +11,7 @@ mod repairs;
 
 mod aliases;
 mod assignments;
+mod board;
 mod briefs;
 mod controls;
 mod dodging;

@@ -1,6 +1,6 @@
 //! A step's `controls:`, `goal:` and `missed:` lines: what they offer, how they pace the run, and what `lesson check` rejects.
 
-use lessons::task::{Availability, Offer};
+use lessons::task::{Availability, Control, Offer};
 use lessons::{Lesson, LessonSession, StepPhase, StepPhaseChange, check};
 use run::Playback;
 
@@ -27,7 +27,7 @@ fn begin(text: &str) -> (LessonSession, Playback) {
 }
 
 fn offers(session: &LessonSession, playback: &Playback) -> Vec<Offer> {
-    session.task(playback).controls.into_iter().flat_map(|control| control.offers).collect()
+    session.task(playback).controls.into_iter().flat_map(Control::all_offers).collect()
 }
 
 fn offer(session: &LessonSession, playback: &Playback, name: &str) -> Offer {
@@ -76,7 +76,7 @@ fn an_active_fault_offers_its_repair() {
     ] {
         let (mut session, mut playback) = begin(&LESSON.replace(CONTROLS, command));
         press(&mut session, &mut playback, name);
-        assert_eq!(offer(&session, &playback, repair).availability, Availability::Repair);
+        assert_eq!(offer(&session, &playback, name).availability, Availability::InEffect);
         press(&mut session, &mut playback, repair);
         assert_eq!(offer(&session, &playback, name).availability, Availability::Ready);
     }

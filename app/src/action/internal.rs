@@ -18,6 +18,8 @@ pub(crate) enum InternalAction {
     /// Shows the scene of the lesson step or story in place of the workbench.
     OpenScene,
     OpenWorkbench,
+    /// Shows the board of moves, and closes the verdict.
+    OpenBoard,
     /// Performs the actions of one of a lesson step's controls.
     PressControl(Vec<lessons::file::StepAction>),
     /// Says why a control is disabled.

@@ -37,6 +37,7 @@ impl State {
                 InternalAction::Work(action) => run::on_demand::call(|| self.apply_work_action(action)),
                 InternalAction::OpenShrunkRun => self.open_shrunk_run(),
                 InternalAction::OpenScene => self.open_scene(),
+                InternalAction::OpenBoard => self.open_board(),
                 InternalAction::OpenWorkbench => self.open_workbench(),
                 InternalAction::PressControl(actions) => {
                     run::on_demand::call(|| self.press_control(&actions))

@@ -43,10 +43,16 @@ fn is_done(window: &Harness<'_, App>) -> bool {
     window.state().state().lesson.as_ref().unwrap().phase() == StepPhase::Done
 }
 
-/// Clicks where the button is drawn, and lets the run play until it pauses by itself.
+/// Clicks a button, and lets the run play until it pauses by itself.
 fn tap(window: &mut Harness<'_, App>, label: &str) {
     let is_button = |node: &egui_kittest::Node<'_>| node.accesskit_node().role() == Role::Button;
-    window.get_all_by_label_contains(label).find(is_button).expect(label).click();
+    let button = window.get_all_by_label_contains(label).find(is_button).expect(label);
+    // The board scrolls, so a message may be out of sight.
+    if label.starts_with("Deliver") {
+        button.click_accesskit()
+    } else {
+        button.click()
+    }
     pass(window, 4);
     for _ in 0..2_000 {
         if !window.state().state().pace.is_playing() {
@@ -122,7 +128,7 @@ fn a_spoilt_run_says_why_and_starts_again() {
     assert!(window.query_by_label("Start again").is_none());
     tap(&mut window, "Replicas 4");
     tap(&mut window, "Test the cluster");
-    assert!(window.query_all_by_label_contains("shared only the traitor").next().is_some());
+    assert!(window.query_all_by_label_contains("shared no honest replica").next().is_some());
     assert!(window.query_by_label("Test the cluster").is_none());
 
     tap(&mut window, "Start again");

@@ -9,7 +9,7 @@ use crate::command::StepCommand;
 use crate::condition::validation::ConditionValidator;
 use crate::file::{LessonStep, StepAction};
 use crate::session::{LessonSession, StepPhase};
-use crate::task::{Availability, ControlLine, Miss, Offer};
+use crate::task::{Availability, Control, ControlLine, Miss, Offer};
 
 /// How long a learner can be expected to wait for a condition, in simulated time.
 const MAX_WAIT: Span = Span::secs(60);
@@ -104,7 +104,7 @@ impl Learner {
     }
 
     fn offers(&self) -> Vec<Offer> {
-        self.session.task(&self.playback).controls.into_iter().flat_map(|control| control.offers).collect()
+        self.session.task(&self.playback).controls.into_iter().flat_map(Control::all_offers).collect()
     }
 
     /// Performs the first of `actions`, and any that the same control does. Returns how many that is.

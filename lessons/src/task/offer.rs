@@ -17,6 +17,8 @@ pub struct Control {
     pub choices: Vec<Vec<String>>,
     /// One for each combination of choices. The last word's choice varies fastest.
     pub offers: Vec<Offer>,
+    /// They end the control's faults that are active.
+    pub repairs: Vec<Offer>,
 }
 
 /// What one button does now.
@@ -31,9 +33,7 @@ pub struct Offer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Availability {
     Ready,
-    /// The control's fault is active, and the offer ends it.
-    Repair,
-    /// The control's setting or behaviour is the current one.
+    /// Its fault is active, or its setting is the current one.
     InEffect,
     /// It would do nothing, for this reason.
     Blocked(String),
@@ -41,26 +41,35 @@ pub enum Availability {
 
 impl Control {
     pub(crate) fn new(line: ControlLine, playback: &Playback) -> Self {
-        let offers = line.variants.into_iter().map(|variant| Offer::new(variant, playback)).collect();
-        Self { phrases: line.phrases, choices: line.choices, offers }
+        let mut offers = Vec::new();
+        let mut repairs: Vec<Offer> = Vec::new();
+        for Variant { name, actions } in line.variants {
+            // What a later action finds depends on the earlier ones.
+            let command = actions.first().and_then(|action| action.command_in(playback));
+            let repair = command.as_ref().and_then(|command| repair(command, playback.view()));
+            let availability = match (&command, &repair) {
+                (Some(_), Some(_)) if actions.len() == 1 => Availability::InEffect,
+                (Some(command), _) => availability(command, playback),
+                (None, _) => Availability::Ready,
+            };
+
+            offers.push(Offer { name, actions, availability });
+            let repair = repair.map(|command| Offer::of_command(&command, playback));
+            repairs.extend(repair.filter(|offer| !repairs.contains(offer)));
+        }
+        Self { phrases: line.phrases, choices: line.choices, offers, repairs }
+    }
+
+    pub fn all_offers(self) -> impl Iterator<Item = Offer> {
+        self.offers.into_iter().chain(self.repairs)
     }
 }
 
 impl Offer {
-    fn new(Variant { name, actions }: Variant, playback: &Playback) -> Self {
-        // What a later action finds depends on the earlier ones.
-        let Some(command) = actions.first().and_then(|action| action.command_in(playback)) else {
-            return Self { name, actions, availability: Availability::Ready };
-        };
-
-        match repair(&command, playback.view()).filter(|_| actions.len() == 1) {
-            Some(repair) => {
-                let text = playback.lab().names().format_with_aliases(&repair);
-                let name = sim::kit::capitalized(&text);
-                Self { name, actions: vec![StepAction::Command(text)], availability: Availability::Repair }
-            }
-            None => Self { name, actions, availability: availability(&command, playback) },
-        }
+    fn of_command(command: &Command, playback: &Playback) -> Self {
+        let text = playback.lab().names().format_with_aliases(command);
+        let name = sim::kit::capitalized(&text);
+        Self { name, actions: vec![StepAction::Command(text)], availability: Availability::Ready }
     }
 }
 

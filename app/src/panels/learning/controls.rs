@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use eframe::egui::{
-    Align, CornerRadius, CursorIcon, Galley, Layout, Response, Role, Sense, Stroke, StrokeKind, Ui, vec2,
+    Align, Color32, CornerRadius, CursorIcon, Galley, Label, Layout, Response, Role, Sense, Stroke,
+    StrokeKind, Ui, vec2,
 };
 use lessons::task::{Availability, Control, Offer};
 
@@ -34,9 +35,13 @@ pub(super) fn show(ui: &mut Ui, state: &State, controls: &[Control], takes_focus
             ui.allocate_ui_with_layout(size, layout, |ui| {
                 ui.spacing_mut().item_spacing = vec2(spacing::STANDARD_GAP, spacing::TIGHT_GAP);
                 row.iter().for_each(|control| buttons.show_control(ui, control));
+                // Repairs come last, so that the other buttons keep their places.
+                for repair in row.iter().flat_map(|control| &control.repairs) {
+                    buttons.show_button(ui, repair, &repair.name, Some(Icon::Restart));
+                }
             })
         });
-        ui.add_space(if theme::is_touch_mode(ui) { 0.0 } else { spacing::TIGHT_GAP });
+        ui.add_space(spacing::TIGHT_GAP);
     }
 }
 
@@ -49,7 +54,7 @@ impl Buttons<'_> {
     fn show_control(&mut self, ui: &mut Ui, control: &Control) {
         let Some((last, earlier)) = control.choices.split_last() else {
             for offer in &control.offers {
-                self.show_button(ui, offer, &offer.name);
+                self.show_button(ui, offer, &offer.name, None);
             }
             return;
         };
@@ -63,19 +68,19 @@ impl Buttons<'_> {
 
         // The choices stay together on one line, if any line can hold them.
         let gap = spacing::TIGHT_GAP;
-        let width: f32 = last.iter().map(|caption| button_width(ui, &lay_out(ui, caption)) + gap).sum();
+        let width: f32 = last.iter().map(|caption| button_width(lay_out(ui, caption).size().x) + gap).sum();
         if width - gap > ui.available_size_before_wrap().x {
             ui.end_row();
         }
         ui.spacing_mut().item_spacing.x = gap;
         for (caption, offer) in last.iter().zip(&control.offers[combination * last.len()..]) {
-            self.show_button(ui, offer, caption);
+            self.show_button(ui, offer, caption, None);
         }
         show_phrase(ui, &control.phrases[control.choices.len()]);
     }
 
-    fn show_button(&mut self, ui: &mut Ui, offer: &Offer, caption: &str) {
-        let response = paint_button(ui, offer, caption);
+    fn show_button(&mut self, ui: &mut Ui, offer: &Offer, caption: &str, icon: Option<Icon>) {
+        let response = paint_button(ui, offer, caption, icon);
         if std::mem::take(&mut self.takes_focus) {
             focus_on_first_tab_press(ui, &response);
         }
@@ -83,7 +88,7 @@ impl Buttons<'_> {
         let reason = match &offer.availability {
             Availability::Blocked(reason) => Some(sentence(reason)),
             Availability::InEffect => Some("This is already in effect".to_owned()),
-            Availability::Ready | Availability::Repair => None,
+            Availability::Ready => None,
         };
         if response.clicked() {
             // A finger cannot hover, so pressing a disabled button says why it is.
@@ -120,7 +125,7 @@ fn sentence(reason: &str) -> String {
 
 fn show_phrase(ui: &mut Ui, phrase: &str) {
     if !phrase.is_empty() {
-        ui.add(eframe::egui::Label::new(theme::body_text(phrase)).extend());
+        ui.add(Label::new(theme::body_text(phrase)).extend());
     }
 }
 
@@ -137,26 +142,24 @@ fn show_selector(ui: &mut Ui, position: usize, captions: &[String]) -> usize {
 fn lay_out(ui: &Ui, caption: &str) -> Arc<Galley> {
     let font = theme::text_font(TextSize::Body, FontWeight::Semibold);
     let width = ui.max_rect().width() - 2.0 * PADDING - ICON_WIDTH;
-    ui.painter().layout(caption.to_owned(), font, eframe::egui::Color32::PLACEHOLDER, width)
+    ui.painter().layout(caption.to_owned(), font, Color32::PLACEHOLDER, width)
 }
 
-fn button_width(ui: &Ui, caption: &Galley) -> f32 {
-    (caption.size().x + 2.0 * PADDING).max(spacing::TOUCH_CONTROL_HEIGHT.max(theme::control_height(ui)))
+fn button_width(content_width: f32) -> f32 {
+    (content_width + 2.0 * PADDING).max(spacing::TOUCH_CONTROL_HEIGHT)
 }
 
-fn paint_button(ui: &mut Ui, offer: &Offer, caption: &str) -> Response {
+fn paint_button(ui: &mut Ui, offer: &Offer, caption: &str, icon: Option<Icon>) -> Response {
     let palette = theme::palette(ui);
-    let (icon, ink, fill, outline) = match offer.availability {
-        Availability::Ready => (None, palette.text, palette.raised, palette.faint),
-        Availability::Repair => (Some(Icon::Restart), palette.broken, palette.broken_ground, palette.broken),
-        Availability::InEffect => (None, palette.on_act, palette.act, palette.act),
-        Availability::Blocked(_) => (None, palette.faint, palette.panel, palette.hairline),
+    let (ink, fill, outline) = match offer.availability {
+        Availability::Ready => (palette.text, palette.raised, palette.faint),
+        Availability::InEffect => (palette.on_act, palette.act, palette.act),
+        Availability::Blocked(_) => (palette.faint, palette.panel, palette.hairline),
     };
 
-    // An icon takes the place of the padding if it can, so that the neighbours stay where they are.
     let galley = lay_out(ui, caption);
     let content_width = galley.size().x + icon.map_or(0.0, |_| ICON_WIDTH);
-    let width = button_width(ui, &galley).max(content_width + spacing::STANDARD_GAP);
+    let width = button_width(content_width);
     let height = theme::control_height(ui).max(galley.size().y + spacing::STANDARD_GAP);
     let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::click());
     match offer.availability {
@@ -166,7 +169,7 @@ fn paint_button(ui: &mut Ui, offer: &Offer, caption: &str) -> Response {
         _ => widgets::set_accessible_name(ui, &response, Role::Button, &offer.name),
     }
 
-    let is_enabled = matches!(offer.availability, Availability::Ready | Availability::Repair);
+    let is_enabled = offer.availability == Availability::Ready;
     let fill = if is_enabled { widgets::hover_or_press_fill(ui, &response, fill) } else { fill };
     let corner = CornerRadius::same(spacing::CONTROL_CORNER_RADIUS);
     ui.painter().rect(rect, corner, fill, Stroke::new(spacing::HAIRLINE_WIDTH, outline), StrokeKind::Inside);

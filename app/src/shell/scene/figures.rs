@@ -7,6 +7,7 @@ use lessons::StepPhase;
 use run::Playback;
 use run::diagram::MessageDiagram;
 use run::scene::{Figure, FigureContent, Mark, Scene, panel_shows};
+use sim::ActorId;
 use sim::view::InFlightMessageView;
 
 use super::board_figure::BoardFigure;
@@ -37,6 +38,8 @@ const LOWER_HEIGHT_FRACTIONS: [f32; 2] = [0.3, 0.48];
 const LOWER_CLUSTER_FRACTION: f32 = 0.38;
 /// The least and the most that a figure below the board gets of the height.
 const BELOW_BOARD_FRACTIONS: [f32; 2] = [0.35, 0.55];
+/// With more nodes, the board and the diagram each need the whole stage.
+const MAX_NODES_ABOVE_DIAGRAM: usize = 6;
 
 /// What the figures remember between frames.
 #[derive(Default)]
@@ -95,7 +98,9 @@ impl Arrangement {
 
         let has_height = stage.height() >= MIN_HEIGHTS_FOR_ROWS[usize::from(is_roomy(stage))];
         if contents.iter().any(|content| matches!(content, FigureContent::Moves(_))) {
-            return if has_height && is_roomy(stage) { Self::Rows } else { Self::Single };
+            let nodes = lanes_of(figures).iter().filter(|actor| actor.is_node()).count();
+            let has_room = has_height && is_roomy(stage) && nodes <= MAX_NODES_ABOVE_DIAGRAM;
+            return if has_room { Self::Rows } else { Self::Single };
         }
         match (has_height, stage.width() >= MIN_WIDTH_FOR_COLUMNS) {
             (true, true) if prefers_rows => Self::Rows,
@@ -104,6 +109,15 @@ impl Arrangement {
             (false, false) => Self::Single,
         }
     }
+}
+
+/// The actors that the scene's message diagram names, if it has one.
+fn lanes_of(figures: &[Figure]) -> &[ActorId] {
+    let lanes = figures.iter().find_map(|figure| match &figure.content {
+        FigureContent::Messages(spec) => Some(&spec.actors[..]),
+        _ => None,
+    });
+    lanes.unwrap_or_default()
 }
 
 fn side_margin(stage: Rect) -> f32 {
@@ -147,11 +161,19 @@ impl SceneViews {
         let must_act = state.lesson.as_ref().is_some_and(|open| {
             open.phase() == StepPhase::AwaitingLearnerAction && open.current_step().button.is_empty()
         });
-        let cluster =
-            scene.figures.iter().position(|figure| matches!(figure.content, FigureContent::Cluster(_) | FigureContent::Moves(_)));
+        let cluster = scene
+            .figures
+            .iter()
+            .position(|figure| matches!(figure.content, FigureContent::Cluster(_) | FigureContent::Moves(_)));
 
         let asked = scene.candidates.as_ref().filter(|_| !must_act).map(|candidates| candidates.figure);
-        let index = chosen.map(|(_, index)| index).or(asked).or(cluster.filter(|_| must_act));
+        // Once the moves are made, the explanation's marks are in the other figure.
+        let is_done = state.lesson.as_ref().is_some_and(|open| open.phase() == StepPhase::Done);
+        let has_board_first =
+            matches!(scene.figures[..], [Figure { content: FigureContent::Moves(_), .. }, _]);
+        let explained = (is_done && has_board_first).then_some(1);
+
+        let index = chosen.map(|(_, index)| index).or(asked).or(cluster.filter(|_| must_act)).or(explained);
         index.filter(|index| *index < scene.figures.len().min(2)).unwrap_or(0)
     }
 
@@ -192,7 +214,8 @@ fn shows_mark(playback: &Playback, scene: &Scene, figure: &Figure, mark: &Mark) 
         }
         FigureContent::Moves(spec) => {
             let is_waiting = |flight: &InFlightMessageView| mark.target.messages.contains(&flight.id);
-            mark.target.actors.iter().any(|actor| spec.shows_actor(*actor)) || playback.view().flights.iter().any(is_waiting)
+            mark.target.actors.iter().any(|actor| spec.shows_actor(*actor))
+                || playback.view().flights.iter().any(is_waiting)
         }
         FigureContent::Code(_) => false,
     }
@@ -287,7 +310,8 @@ impl App {
             }
             let has_chips = extras.has_chips && !extras.has_switch;
             let is_board = matches!(figure.content, FigureContent::Moves(_));
-            let caption = figure.caption.as_deref().or((is_board && is_roomy(stage)).then_some(BOARD_CAPTION));
+            let caption =
+                figure.caption.as_deref().or((is_board && is_roomy(stage)).then_some(BOARD_CAPTION));
             // The switch names the board, which needs all the height that it can get.
             if !(is_board && extras.has_switch && figure.title.is_none()) {
                 header::title_ui(ui, state, &title, caption, has_chips, actions);

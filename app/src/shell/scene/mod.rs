@@ -31,6 +31,8 @@ const BAR_HEIGHT: f32 = 52.0;
 const PHONE_BAR_HEIGHT: f32 = spacing::TOUCH_CONTROL_HEIGHT + 4.0;
 /// The text's share of a phone's height, and the share to which it may grow to show all the choices of a question.
 const SHEET_HEIGHT_FRACTIONS: [f32; 2] = [0.36, 0.56];
+/// The text's share once the learner is making a lesson's moves, when it has only the goal and its controls.
+const MOVES_GOAL_HEIGHT_FRACTION: f32 = 0.27;
 /// The height of the list of moves on a phone in free play.
 const MOVES_SHEET_HEIGHT: f32 = 76.0;
 /// Dragging the line between a phone's figure and its text leaves each this much height.
@@ -118,7 +120,18 @@ impl App {
             open.is_prediction_pending() || has_controls && open.phase() != lessons::StepPhase::Done
         });
         let needed = lesson.and_then(|open| lesson::needed_bottom_sheet_height(ui, open));
-        let usual = if self.is_free_board() && !self.state.is_selection_card_shown() { MOVES_SHEET_HEIGHT } else { usual };
+        let usual = if self.is_free_board() && !self.state.is_selection_card_shown() {
+            MOVES_SHEET_HEIGHT
+        } else {
+            usual
+        };
+        let is_making_moves = self.state.lesson.as_ref().is_some_and(|open| {
+            open.phase() == lessons::StepPhase::AwaitingLearnerAction
+                && self.state.playback.is_taking_moves()
+                && open.current_step().goal().is_some()
+                && !open.session().is_run_unchanged_this_step(&self.state.playback)
+        });
+        let usual = if is_making_moves { MOVES_GOAL_HEIGHT_FRACTION * available_height } else { usual };
         let automatic = needed.map_or(usual, |needed| (needed + spacing::WIDE_GAP).within(usual, max));
 
         let limit = available_height - PHONE_BAR_HEIGHT - MIN_PANE_HEIGHT;
@@ -172,9 +185,11 @@ impl App {
     fn scene_bar_ui(&self, ui: &mut Ui, rect: Rect, contents: BarContents, actions: &mut Vec<UiAction>) {
         ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
         let margin = if contents == BarContents::Full { spacing::WIDE_GAP } else { spacing::STANDARD_GAP };
-        with_clipped_ui(ui, rect.shrink2(vec2(margin, 0.0)), "scene bar", |ui| match self.state.move_table() {
-            Some(_) => moves::show_bar(ui, &self.state, contents, actions),
-            None => scene_bar::show(ui, &self.state, contents, actions),
+        with_clipped_ui(ui, rect.shrink2(vec2(margin, 0.0)), "scene bar", |ui| {
+            match self.state.move_table() {
+                Some(_) => moves::show_bar(ui, &self.state, contents, actions),
+                None => scene_bar::show(ui, &self.state, contents, actions),
+            }
         });
     }
 }
