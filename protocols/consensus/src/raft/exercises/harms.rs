@@ -120,7 +120,7 @@ pub(super) const MATCH_DELETED: Harm = Harm {
 pub(super) const REPLICATION_STALLS: Harm = Harm {
     mistake: "reject_overlap=on",
     settings: "nodes=3 clients=1 load=off give_up=10s",
-    commands: "10ms fire n1 election; 1s partition n1; 1.01s put c1 list=milk to n1; 1.45s fire n2 election; \
+    commands: "10ms fire n1 election; 1s partition n1; 1.01s put c1 list=milk; 1.45s fire n2 election; \
          1.6s crash n3; 1.7s heal n1 n2",
     seed: 1,
     end: Time::millis(12_000),
@@ -160,7 +160,7 @@ pub(super) const FIGURE_8: Harm = Harm {
 pub(super) const COMMITS_STALL: Harm = Harm {
     mistake: "never_commit_old_terms=on",
     settings: "nodes=3 clients=1 load=off give_up=10s latency_min=20ms latency_max=20ms",
-    commands: "10ms fire n1 election; 1s put c1 list=milk to n1; 1.045s crash n1; 2s restart n1",
+    commands: "10ms fire n1 election; 1s put c1 list=milk; 1.085s crash n1; 2s restart n1",
     seed: 1,
     end: Time::millis(10_000),
     violates: "progress",
