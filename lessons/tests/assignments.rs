@@ -179,3 +179,25 @@ fn every_ready_assignment_can_be_solved_and_resists_copying() {
         assert!(passed.count() * 20 <= copies, "{id}");
     }
 }
+
+#[test]
+fn ordering_moves_are_free_only_if_the_assignment_starts_in_move_mode() {
+    let broken_rules = |start: &str, moves: &str| {
+        let header = "title: Elect\nlab: raft nodes=3 load=off\nfor: 10ms\nfaults: 1 drop\ngoal: down(n1)";
+        let assignment = Assignment::parse("x.md", &format!("---\n{header}\n{start}---\n")).unwrap();
+        let mut playback = run::Playback::new(assignment.given.clone().unwrap().run);
+        for text in moves.split("; ") {
+            playback.issue_command(sim::command::parse_command(text).unwrap()).unwrap();
+        }
+        assignment.broken_rules(playback.run())
+    };
+
+    let moves = "fire n1 election; deliver n1→n2; drop n1→n3";
+    assert_eq!(broken_rules("at: 0s moves on\n", moves), [""; 0]);
+    assert!(broken_rules("at: 0s moves on\n", &format!("{moves}; drop n2→n1"))[0].contains("2 faults"));
+    assert!(
+        broken_rules("", &format!("moves on; {moves}"))
+            .iter()
+            .any(|rule| rule.contains("“moves on” is not allowed"))
+    );
+}

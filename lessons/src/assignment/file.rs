@@ -205,7 +205,8 @@ impl Assignment {
             run.chaos = run::text_format::parse_chaos_level(value).ok_or_else(wrong)?;
         }
         for (line, _, value) in header.iter().filter(|(_, key, _)| key == "at") {
-            let timed = run::text_format::parse_timed_command(value).map_err(|e| (*line, e.to_string()))?;
+            let timed =
+                run::moves::parse_script_command(value, &run.commands).map_err(|e| (*line, e.to_string()))?;
             if timed.at.at > run.end {
                 return Err((
                     *line,
@@ -219,6 +220,7 @@ impl Assignment {
         }
         run.resolve_command_aliases();
         run.sort_commands();
+        run::moves::place_moves(&mut run);
         Ok(AssignmentStartingRun { run, change: Vec::new() })
     }
 
@@ -412,7 +414,8 @@ fn parse_solution(
             (*run, *shown) = (opened.run, Some(opened.shown));
             continue;
         }
-        let timed = run::text_format::parse_timed_command(value).map_err(|e| (*line, e.to_string()))?;
+        let timed =
+            run::moves::parse_script_command(value, &run.commands).map_err(|e| (*line, e.to_string()))?;
         run.lab()
             .check_in(&timed.command, &run.parameters, &run.commands)
             .map_err(|e| (*line, e.to_string()))?;
@@ -438,6 +441,7 @@ fn parse_solution(
         solution.line = if solution.line == 0 { line } else { solution.line };
     }
     solution.run.sort_commands();
+    run::moves::place_moves(&mut solution.run);
     Ok(solution)
 }
 
