@@ -119,6 +119,10 @@ fn instructions(course: &ActiveLesson, playback: &Playback) -> String {
         }
         html.push_str("</ul>\n");
     }
+    if let Some(task) = course.current_step().history_task() {
+        let question = format!("Start with “{}”, and make {}.", task.setup.history, task.goal.describe());
+        let _ = writeln!(html, "<p><strong>Exercise:</strong> {}</p>", escape_markup(&question));
+    }
     if let Some(attempt) = &course.attempt {
         let _ = writeln!(
             html,
@@ -198,9 +202,10 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
         let answer = answer.or_else(|| Some(course.attempt.as_ref()?.answer.clone()));
         let case = course.node_attempt.as_ref().and_then(|attempt| attempt.case.as_ref().ok());
         let answer = answer.or_else(|| case.and_then(|case| case.question.choices.get(case.answer).cloned()));
+        let answer = answer.or_else(|| Some(step.history_task()?.solution.to_string()));
         let answer = answer.map(|text| format!("<p><strong>Answer:</strong> {}</p>\n", escape_markup(&text)));
         let (name, [width, height]) = (format!("lesson-{id}-{number}.png"), PICTURE_SIZE);
-        let alt = match (step.has_exercise(), course.session().scene(playback)) {
+        let alt = match (step.has_exercise() || step.has_history_task(), course.session().scene(playback)) {
             (true, _) => "The diagram of the exercise, with its solution.".to_owned(),
             (false, Some(scene)) => {
                 let marks =

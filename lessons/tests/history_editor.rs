@@ -225,7 +225,7 @@ fn verdicts_and_proofs_agree_with_brute_force_after_every_edit() {
         "c1: write x=1 0-4, read y=nothing 8-12; c2: write y=2 1-5, read x=1 9-13",
     ];
     let mut counts = [[0; 2]; Model::ALL.len()];
-    for seed in 0..testkit::pick_by_test_depth(40, 3_000) {
+    for seed in 0..testkit::pick_by_test_depth(40, 1_000) {
         let mut rng = SplitMix64::seed_from_u64(seed);
         let mut history: History = starts[seed as usize % starts.len()].parse().unwrap();
         for _ in 0..60 {

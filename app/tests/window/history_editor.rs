@@ -181,11 +181,13 @@ fn each_example_shows_the_proof_that_it_is_named_for() {
         click(&mut window, "Examples");
         click(&mut window, example);
         window.get_by_label(heading);
+        let is_refuted = window.query_by_label_contains("a write that it misses").is_some();
+        assert!(is_refuted || heading.ends_with("holds") || example == "Readers that disagree", "{example}");
     }
 
     click(&mut window, "Causal: holds");
     click(&mut window, "c4's order");
-    window.get_by_label_contains("This order explains what c4 reads: c2 writes");
+    window.get_by_label_contains("This order explains what c4 reads: c2");
 }
 
 #[test]
@@ -242,13 +244,13 @@ fn a_step_is_completed_when_a_drop_meets_its_goal() {
                 && window.query_by_label_contains("Causal:").is_none()
         );
 
-        let read = "c2 reads menu = soup, from 4 to 8";
-        let offset = window.get_by_label("c3 reads menu = stew, from 11 to 15").rect().center()
+        let read = "c2 reads list = soup, from 4 to 8";
+        let offset = window.get_by_label("c3 reads list = stew, from 11 to 15").rect().center()
             - window.get_by_label(read).rect().center();
         drag(&mut window, size == PHONE, read, offset, |window| assert!(!is_done(window)));
 
         // The step does not let an operation change its client.
-        window.get_by_label("c2 reads menu = soup, from 11 to 15");
+        window.get_by_label("c2 reads list = soup, from 11 to 15");
         assert!(is_done(&window));
         assert!(
             window.state().state().saved.progress["consistency-hierarchy"].done.iter().any(|id| id == "edit")
@@ -259,7 +261,7 @@ fn a_step_is_completed_when_a_drop_meets_its_goal() {
 #[test]
 fn a_wrong_edit_leaves_the_step_open_and_the_offer_shows_the_solution() {
     let mut window = lesson(DESK, "concurrent");
-    click(&mut window, "c4 reads menu = stew, from 12 to 16");
+    click(&mut window, "c4 reads list = stew, from 12 to 16");
     click(&mut window, "nothing");
     window.get_by_label("Causal: violated");
     assert!(!is_done(&window));
@@ -267,6 +269,6 @@ fn a_wrong_edit_leaves_the_step_open_and_the_offer_shows_the_solution() {
     for label in ["Show a hint", "Show another hint", "Show another hint", "Do it for me"] {
         click(&mut window, label);
     }
-    window.get_by_label("c4 reads menu = soup, from 12 to 16");
+    window.get_by_label("c4 reads list = soup, from 12 to 16");
     assert!(is_done(&window));
 }

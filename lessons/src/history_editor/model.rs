@@ -76,21 +76,19 @@ impl Model {
         }
     }
 
-    /// What it requires.
+    /// What it requires, as a clause.
     pub fn rule(self) -> &'static str {
         match self {
-            Model::Linearizable => {
-                "Each operation takes effect at one instant between its start and its end."
-            }
-            Model::Sequential => "All operations fit into one order that keeps each client's own order.",
+            Model::Linearizable => "each operation takes effect at one instant between its start and its end",
+            Model::Sequential => "all operations fit into one order that keeps each client's own order",
             Model::Causal => {
-                "Each client sees the writes in an order that puts every cause before its effects."
+                "each client sees the writes in an order that puts every cause before its effects"
             }
-            Model::ReadYourWrites => "A client never reads a value older than its own latest write.",
-            Model::MonotonicReads => "A client never reads a value older than one that it has already read.",
-            Model::MonotonicWrites => "A client that sees a write also sees its writer's earlier writes.",
+            Model::ReadYourWrites => "a client never reads a value older than its own latest write",
+            Model::MonotonicReads => "a client never reads a value older than one that it has already read",
+            Model::MonotonicWrites => "a client that sees a write also sees its writer's earlier writes",
             Model::WritesFollowReads => {
-                "A client that sees a write also sees what its writer had read before."
+                "a client that sees a write also sees what its writer had read before"
             }
         }
     }

@@ -1,9 +1,12 @@
 //! Paints the lanes, the operations, and the chosen model's proof on top of them.
 
+use std::cmp::Ordering;
+
 use eframe::egui::epaint::CubicBezierShape;
 use eframe::egui::{Align2, Color32, Pos2, Rect, Shape, Stroke, StrokeKind, Ui, Vec2, vec2};
-use lessons::history_editor::{END_OF_TIME, History, Model, NOTHING, Operation, Proof};
+use lessons::history_editor::{END_OF_TIME, History, NOTHING, Operation, Proof};
 
+use super::arrows::{self, Arrow, Reason};
 use super::geometry::Geometry;
 use crate::icons::{self, Icon};
 use crate::state::history_editor::editor::HistoryEditor;
@@ -12,35 +15,10 @@ use crate::widgets;
 
 const BADGE_RADIUS: f32 = 10.0;
 const ARROWHEAD_LENGTH: f32 = 8.0;
-/// The palette's series colours, in an order that keeps the first few far apart.
-const VALUE_SERIES: [usize; 6] = [1, 4, 2, 3, 0, 5];
-
-/// The operations that the proof numbers, in order.
-pub(super) fn numbered_operations(editor: &HistoryEditor) -> Vec<usize> {
-    match editor.proof() {
-        Proof::Points(points) => points.iter().map(|(index, _)| *index).collect(),
-        Proof::Order(order) => order.clone(),
-        _ => editor.client_order().map(|(_, order)| order.clone()).unwrap_or_default(),
-    }
-}
-
-/// The pairs of a refutation's operations that the model forbids to swap, apart from those that other arrows imply.
-pub(super) fn forced_pairs(editor: &HistoryEditor) -> Vec<(usize, usize)> {
-    let Proof::Refutation { operations: members, .. } = editor.proof() else { return Vec::new() };
-    let history = editor.history();
-    let is_forced = |earlier: usize, later: usize| {
-        let (earlier, later) = (&history.operations()[earlier], &history.operations()[later]);
-        earlier.precedes(later) && (editor.model == Model::Linearizable || earlier.client == later.client)
-    };
-
-    let pairs = members.iter().flat_map(|earlier| members.iter().map(move |later| (*earlier, *later)));
-    let is_needed = |&(earlier, later): &(usize, usize)| {
-        is_forced(earlier, later)
-            && history.source(later) != Some(earlier)
-            && !members.iter().any(|middle| is_forced(earlier, *middle) && is_forced(*middle, later))
-    };
-    pairs.filter(is_needed).collect()
-}
+/// The palette's series colours, without the one that resembles the green of a verdict.
+const VALUE_SERIES: [usize; 5] = [1, 0, 2, 3, 5];
+/// A shorter box has room only for its label.
+const MIN_HEIGHT_FOR_GRIPS: f32 = 50.0;
 
 /// A write and the reads that return its value share a colour.
 fn value_colour(ui: &Ui, history: &History, index: usize) -> Color32 {
@@ -55,12 +33,11 @@ pub(super) struct Figure<'a> {
     ui: &'a Ui,
     geometry: Geometry,
     editor: &'a HistoryEditor,
-    numbered: Vec<usize>,
 }
 
 impl<'a> Figure<'a> {
     pub fn new(ui: &'a Ui, geometry: Geometry, editor: &'a HistoryEditor) -> Self {
-        Self { ui, geometry, editor, numbered: numbered_operations(editor) }
+        Self { ui, geometry, editor }
     }
 
     /// Paints everything. `active` is the operation under the pointer.
@@ -69,35 +46,25 @@ impl<'a> Figure<'a> {
         self.paint_lanes();
         self.paint_guides(active);
 
-        // Arrows pass behind the operations that are in their way.
-        for read in (0..history.operations().len()).filter(|index| self.is_in_proof(*index)) {
-            if let Some(write) = history.source(read).filter(|write| *write != read) {
-                self.paint_reads_from(write, read);
-            }
-        }
-        for (earlier, later) in forced_pairs(self.editor) {
-            let times =
-                [self.operation(earlier).end as f32 - 0.35, self.operation(later).start as f32 + 0.35];
-            self.paint_arrow([earlier, later], times, theme::palette(self.ui).broken, true);
+        // Arrows pass behind the operations that are in their way. On a phone that is confusing, so numbers and colours must do.
+        let numbered = arrows::numbered_operations(self.editor);
+        let arrows = arrows::arrows(self.editor);
+        let skips_lane =
+            |arrow: &Arrow| self.operation(arrow.from).client.abs_diff(self.operation(arrow.to).client) > 1;
+        if !self.geometry.is_vertical || numbered.is_empty() || !arrows.iter().any(skips_lane) {
+            arrows.into_iter().for_each(|arrow| self.paint_arrow(arrow));
         }
 
         for index in 0..history.operations().len() {
             self.paint_operation(index, active == Some(index));
         }
-        for (position, index) in self.numbered.iter().enumerate() {
+        for (position, index) in numbered.iter().enumerate() {
             self.paint_number(*index, position + 1);
         }
     }
 
     fn operation(&self, index: usize) -> &Operation {
         &self.editor.history().operations()[index]
-    }
-
-    fn is_in_proof(&self, index: usize) -> bool {
-        match self.editor.proof() {
-            Proof::Refutation { operations, .. } => operations.contains(&index),
-            _ => self.numbered.is_empty() || self.numbered.contains(&index),
-        }
     }
 
     /// The operation's linearization point, if the proof has one.
@@ -149,26 +116,42 @@ impl<'a> Figure<'a> {
         }
     }
 
-    fn paint_reads_from(&self, write: usize, read: usize) {
+    /// The times at which an arrow leaves and arrives. They differ by kind, so that two arrows between the same boxes stay apart.
+    fn arrow_times(&self, Arrow { from, to, reason }: Arrow) -> [f32; 2] {
         let middle = |index: usize| (self.operation(index).start + self.operation(index).end) as f32 / 2.0;
-        let times = [write, read].map(|index| self.point(index).unwrap_or(middle(index)));
-        self.paint_arrow([write, read], times, value_colour(self.ui, self.editor.history(), write), false);
+        match reason {
+            Reason::ReadsFrom => [from, to].map(|index| self.point(index).unwrap_or(middle(index))),
+            Reason::ModelOrder => {
+                [self.operation(from).end as f32 - 0.35, self.operation(to).start as f32 + 0.35]
+            }
+            Reason::MissedWrite => [middle(from) + 0.5, middle(to) + 0.3],
+        }
     }
 
-    /// Joins the facing edges of two operations at these times. Within one lane, the arrow is an arc.
-    fn paint_arrow(&self, [from, to]: [usize; 2], times: [f32; 2], colour: Color32, is_dashed: bool) {
+    /// The control points of a curve between the facing edges of two operations. Within one lane, it is an arc.
+    fn curve(&self, arrow: Arrow) -> [Pos2; 4] {
+        let Arrow { from, to, reason } = arrow;
         let geometry = &self.geometry;
+        let times = self.arrow_times(arrow);
         let lanes = [from, to].map(|index| self.operation(index).client);
-        let arc_side = if is_dashed { -1.0 } else { 1.0 };
+        let arc_side = if reason == Reason::ModelOrder { -1.0 } else { 1.0 };
         let sides = match lanes[0].cmp(&lanes[1]) {
-            std::cmp::Ordering::Less => [1.0, -1.0],
-            std::cmp::Ordering::Equal => [arc_side; 2],
-            std::cmp::Ordering::Greater => [-1.0, 1.0],
+            Ordering::Less => [1.0, -1.0],
+            Ordering::Equal => [arc_side; 2],
+            Ordering::Greater => [-1.0, 1.0],
         };
+        let start = self.on_edge(from, times[0], sides[0]);
+
+        // An arrow back to a missed write keeps clear of the others by returning along the write's lane, if that is empty.
+        let (_, idle_until) = self.editor.history().room_around(to);
+        let write_end = self.operation(to).end as f32;
+        if reason == Reason::MissedWrite && (write_end + 1.0..idle_until as f32).contains(&times[0]) {
+            let corner = geometry.at(times[0], lanes[1]);
+            return [start, corner, corner, geometry.at(write_end, lanes[1])];
+        }
 
         let outwards = sides.map(|side| geometry.across() * side);
         let is_at_badge = sides[1] < 0.0 && self.point(to).is_some();
-        let start = self.on_edge(from, times[0], sides[0]);
         let tip =
             self.on_edge(to, times[1], sides[1]) + outwards[1] * if is_at_badge { BADGE_RADIUS } else { 1.0 };
 
@@ -176,19 +159,29 @@ impl<'a> Figure<'a> {
         let gap = geometry.pitch - geometry.thickness;
         let lean = geometry.along() * ((times[0] - times[1]) * geometry.unit * 0.15);
         let reach = gap * if lanes[0] == lanes[1] { 0.45 } else { 0.55 };
-        let control = tip + outwards[1] * reach + lean;
-        let direction = (tip - control).normalized();
-        let points =
-            [start, start + outwards[0] * reach - lean, control, tip - direction * ARROWHEAD_LENGTH * 0.8];
+        [start, start + outwards[0] * reach - lean, tip + outwards[1] * reach + lean, tip]
+    }
 
+    fn paint_arrow(&self, arrow: Arrow) {
+        let colour = match arrow.reason {
+            Reason::ReadsFrom => value_colour(self.ui, self.editor.history(), arrow.from),
+            Reason::ModelOrder => theme::palette(self.ui).soft,
+            Reason::MissedWrite => theme::palette(self.ui).broken,
+        };
         let stroke = Stroke::new(spacing::LINE_WIDTH, colour);
+
+        // The line stops inside the arrowhead.
+        let [start, first, second, tip] = self.curve(arrow);
+        let direction = (tip - second).normalized();
+        let points = [start, first, second, tip - direction * ARROWHEAD_LENGTH * 0.8];
         let path = CubicBezierShape::from_points_stroke(points, false, Color32::TRANSPARENT, stroke)
             .flatten(Some(0.1));
-        if is_dashed {
-            self.ui.painter().extend(Shape::dashed_line(&path, stroke, 5.0, 3.0));
-        } else {
-            self.ui.painter().line(path, stroke);
-        }
+
+        self.ui.painter().extend(match arrow.reason {
+            Reason::ReadsFrom => vec![Shape::line(path, stroke)],
+            Reason::ModelOrder => Shape::dashed_line(&path, stroke, 6.0, 4.0),
+            Reason::MissedWrite => Shape::dotted_line(&path, colour, 5.0, 1.3),
+        });
         self.paint_arrowhead(tip, direction, colour);
     }
 
@@ -207,7 +200,7 @@ impl<'a> Figure<'a> {
         let palette = theme::palette(ui);
         let operation = self.operation(index);
         let rect = geometry.bar(operation);
-        let is_in_proof = self.is_in_proof(index);
+        let is_in_proof = arrows::is_in_proof(editor, index);
         let colour = if is_in_proof { value_colour(ui, editor.history(), index) } else { palette.faint };
 
         // A write is filled, and a read is hollow.
@@ -220,7 +213,7 @@ impl<'a> Figure<'a> {
         let fill = theme::blend_colours(palette.panel, colour, tint);
         ui.painter().rect(rect, spacing::CONTROL_CORNER_RADIUS, fill, outline, StrokeKind::Inside);
 
-        if editor.setup.freedom.times {
+        if editor.setup.freedom.times && rect.height() >= MIN_HEIGHT_FOR_GRIPS {
             let reach = geometry.along() * (rect.size().dot(geometry.along()) / 2.0 - 5.0);
             let stroke = Stroke::new(2.0, if is_active { palette.act } else { palette.link });
             for grip in [rect.center() - reach, rect.center() + reach] {
@@ -236,7 +229,7 @@ impl<'a> Figure<'a> {
         let ui = self.ui;
         let palette = theme::palette(ui);
         let room = rect.width() - if self.geometry.is_vertical { 4.0 } else { 16.0 };
-        let spread = if rect.height() < 50.0 { 7.0 } else { 9.0 };
+        let spread = 8.5;
 
         let font = theme::text_font(TextSize::Secondary, FontWeight::Medium);
         let call = format!("{} {}", operation.verb(), operation.key);

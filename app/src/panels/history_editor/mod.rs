@@ -1,5 +1,6 @@
 //! The history editor: a lane for each client, the consistency models as nested sets, and the proof of the chosen model.
 
+mod arrows;
 mod controls;
 mod figure;
 mod geometry;
@@ -31,9 +32,17 @@ pub(crate) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
             ui.add_space(((ui.available_width() - width) / 2.0).floor());
             ui.vertical(|ui| {
                 ui.set_width(width.max(1.0));
-                controls::show_toolbar(ui, editor, queue);
+
+                // Beside a lesson's text, a small screen needs its height for the proof more than for Undo.
+                let is_toolbar_first = is_wide || editor.setup.freedom.structure;
+                if is_toolbar_first {
+                    controls::show_toolbar(ui, editor, queue);
+                }
                 lanes::show(ui, editor, queue);
                 show_verdicts(ui, editor, queue);
+                if !is_toolbar_first {
+                    controls::show_toolbar(ui, editor, queue);
+                }
             });
         });
         ui.add_space(spacing::WIDE_GAP);

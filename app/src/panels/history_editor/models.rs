@@ -1,6 +1,6 @@
 //! The consistency models as nested sets, which are lit while the history is inside them.
 
-use eframe::egui::{CursorIcon, Id, Rect, Role, Sense, Stroke, StrokeKind, Ui, pos2, vec2};
+use eframe::egui::{Align2, CursorIcon, Id, Rect, Role, Sense, Stroke, StrokeKind, Ui, pos2, vec2};
 use lessons::history_editor::{Model, Proof};
 
 use crate::action::{ActionQueue, HistoryEditorAction};
@@ -12,6 +12,7 @@ use crate::widgets;
 /// The distance between a set's outline and the next one inside it.
 const PADDING: f32 = 5.0;
 const ROW_HEIGHT: f32 = spacing::TOUCH_CONTROL_HEIGHT;
+const CAPTION_HEIGHT: f32 = 22.0;
 
 pub(super) fn verdict(proof: &Proof) -> (Verdict, &'static str) {
     match proof.holds() {
@@ -26,7 +27,8 @@ pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
     let shown = Model::ALL.into_iter().filter(|model| editor.setup.models.contains(model));
     let (sessions, nested): (Vec<Model>, Vec<Model>) = shown.partition(|model| model.is_session_guarantee());
 
-    let sessions_height = sessions.len().div_ceil(2) as f32 * ROW_HEIGHT;
+    let caption_height = if sessions.is_empty() { 0.0 } else { CAPTION_HEIGHT };
+    let sessions_height = caption_height + sessions.len().div_ceil(2) as f32 * ROW_HEIGHT;
     let nested_height =
         if nested.is_empty() { 0.0 } else { ROW_HEIGHT + 2.0 * PADDING * (nested.len() - 1) as f32 };
     let margin = if sessions.is_empty() { 0.0 } else { PADDING };
@@ -36,6 +38,10 @@ pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
 
     if !sessions.is_empty() {
         paint_set(ui, whole, sessions.iter().all(holds), 0);
+
+        let corner = whole.min + vec2(2.0 * PADDING + 6.0, PADDING + nested_height + caption_height);
+        let font = theme::text_font(TextSize::Secondary, FontWeight::Regular);
+        ui.painter().text(corner, Align2::LEFT_BOTTOM, "Session guarantees", font, theme::palette(ui).soft);
     }
 
     // Each set keeps a share of the width for its label, in proportion to the label's length.
@@ -55,7 +61,8 @@ pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
 
     let size = vec2(inside.width() / 2.0, ROW_HEIGHT);
     for (position, model) in sessions.into_iter().enumerate() {
-        let offset = vec2((position % 2) as f32, (position / 2) as f32) * size + vec2(0.0, nested_height);
+        let offset = vec2((position % 2) as f32, (position / 2) as f32) * size
+            + vec2(0.0, nested_height + caption_height);
         labels.push((model, Rect::from_min_size(inside.min + offset, size)));
     }
 

@@ -4,7 +4,8 @@ use eframe::egui::accesskit::Live;
 use eframe::egui::{RichText, Ui};
 use lessons::history_editor::{Model, Proof, client_name};
 
-use super::{figure, models};
+use super::arrows::{self, Reason};
+use super::models;
 use crate::action::{ActionQueue, HistoryEditorAction};
 use crate::state::history_editor::editor::HistoryEditor;
 use crate::theme::{self, FontWeight, TextSize};
@@ -21,13 +22,18 @@ pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
     ui.label(RichText::new(sentence(editor)).font(font).line_height(Some(TextSize::Subtitle.line_height())));
 
     show_client_switch(ui, editor, queue);
-    ui.label(theme::muted_text(ui, format!("{} {}", editor.model.rule(), key(editor))));
+    ui.label(theme::muted_text(
+        ui,
+        format!("The model requires that {}. {}", editor.model.rule(), key(editor)),
+    ));
 }
 
 fn sentence(editor: &HistoryEditor) -> String {
     let operations = editor.history().operations();
-    let steps = figure::numbered_operations(editor).into_iter().map(|index| operations[index].describe());
-    let order = Vec::from_iter(steps).join(", ").replace(" = ", "\u{a0}=\u{a0}");
+    let steps = arrows::numbered_operations(editor)
+        .into_iter()
+        .map(|index| operations[index].describe().replace(' ', "\u{a0}"));
+    let order = Vec::from_iter(steps).join(", ");
 
     match (editor.proof(), editor.client_order()) {
         (Proof::Refutation { reason, .. } | Proof::Undecided(reason), _) => reason.clone(),
@@ -43,19 +49,29 @@ fn sentence(editor: &HistoryEditor) -> String {
 }
 
 /// What the numbers and arrows in the figure mean.
-fn key(editor: &HistoryEditor) -> &'static str {
-    match editor.proof() {
-        Proof::Points(_) => "The numbered dots are those instants.",
-        Proof::Order(_) => "The numbers give that order, which may ignore real time.",
-        Proof::ClientOrders(_) => "Different clients may see different orders.",
-        _ if figure::forced_pairs(editor).is_empty() => {
-            "An arrow leads from a write to each read of its value."
-        }
-        _ if editor.model == Model::Linearizable => {
-            "A dashed arrow means “ends before the other starts”, and a solid one “is read by”."
-        }
-        _ => "A dashed arrow is a client's own order, and a solid one means “is read by”.",
+fn key(editor: &HistoryEditor) -> String {
+    let numbers = match editor.proof() {
+        Proof::Points(_) => Some("The numbered dots are those instants."),
+        Proof::Order(_) => Some("The numbers give that order, which may ignore real time."),
+        Proof::ClientOrders(_) => Some("Different clients may see different orders."),
+        _ => None,
+    };
+    if let Some(numbers) = numbers {
+        return numbers.to_owned();
     }
+
+    let order = match editor.model {
+        Model::Linearizable => "A dashed arrow is the order in real time.",
+        _ => "A dashed arrow is a client's own order.",
+    };
+    let meanings = [
+        (Reason::ReadsFrom, "A solid arrow leads from a write to a read of its value."),
+        (Reason::ModelOrder, order),
+        (Reason::MissedWrite, "A dotted arrow leads from a read to a write that it misses."),
+    ];
+    let arrows = arrows::arrows(editor);
+    let shown = meanings.into_iter().filter(|(reason, _)| arrows.iter().any(|arrow| arrow.reason == *reason));
+    Vec::from_iter(shown.map(|(_, meaning)| meaning)).join(" ")
 }
 
 /// Chooses whose order the proof of causal consistency shows.

@@ -308,7 +308,7 @@ impl State {
     /// Whether the top bar shows the run's verdict, such as "Lost write". A lesson may hide the verdict until a later step, but a
     /// violation always reveals it.
     pub fn is_headline_shown(&self) -> bool {
-        if self.shown_exercise().is_some() {
+        if self.shown_exercise().is_some() || self.shown_history_task().is_some() {
             // The hidden run's verdict would seem to be about the exercise.
             return false;
         }
