@@ -6,6 +6,9 @@ use sim::{ActorId, MessageId};
 
 use crate::icons::Icon;
 
+/// A card has at most this many buttons besides the one for requests. The last may be a menu of the others.
+pub(crate) const MAX_BUTTONS: usize = 2;
+
 /// The board at one moment, with only what the lesson or the puzzle allows.
 #[derive(Default)]
 pub(crate) struct Table {
@@ -24,7 +27,7 @@ pub(crate) struct Card {
     pub requests: Vec<Request>,
     /// Routine messages come last, and otherwise the oldest comes first.
     pub inbox: Vec<Waiting>,
-    /// Whether it is a client that has nothing to wait for.
+    /// Whether it has no request in progress, which is always so for a node.
     pub is_idle: bool,
 }
 
@@ -97,6 +100,14 @@ pub(crate) struct SentMessage {
     pub from: ActorId,
     pub to: ActorId,
     pub label: String,
+}
+
+impl Card {
+    /// The buttons that the card shows, and those that it has in a menu. A busy client has few, so that its inbox stays in view.
+    pub fn split_buttons(&self) -> (&[MoveButton], &[MoveButton]) {
+        let limit = if self.is_idle { MAX_BUTTONS } else { 1 };
+        self.buttons.split_at(if self.buttons.len() > limit { limit - 1 } else { self.buttons.len() })
+    }
 }
 
 impl Waiting {

@@ -1,14 +1,14 @@
 //! Draws an actor's card: its role, a few fields, and the moves that it can make by itself.
 
 use eframe::egui::{
-    Align2, Color32, CursorIcon, Id, Popup, Rect, Response, Role, Sense, Stroke, StrokeKind, Ui, Vec2, pos2,
-    vec2,
+    Align2, Atom, Button, Color32, CursorIcon, Id, Popup, Rect, Response, Role, Sense, Stroke, StrokeKind,
+    Ui, Vec2, pos2, vec2,
 };
 use run::scene::Mark;
 use sim::timeline_data::RoleCategory;
 
 use super::input::{Input, Stop};
-use super::layout::{HEADER_HEIGHT, MAX_BUTTONS, PADDING, Place, ROW_HEIGHT, button_count};
+use super::layout::{HEADER_HEIGHT, PADDING, Place, ROW_HEIGHT, button_count};
 use super::text::{self, small, strong};
 use crate::action::moves::{Card, Change, MoveButton, Request, Row, Status};
 use crate::canvas::primitives;
@@ -18,8 +18,8 @@ use crate::widgets::{self, marks};
 
 const DISC_RADIUS: f32 = 16.0;
 const LABEL_GAP: f32 = 10.0;
-/// The width of a request's own button in the menu, which lines up the nodes' buttons beside it.
-const REQUEST_WIDTH: f32 = 140.0;
+/// In narrower rows, values are smaller.
+const MIN_WIDTH_FOR_LARGE_VALUES: f32 = 200.0;
 
 pub(super) fn status_colour(palette: &Palette, status: &Status) -> Color32 {
     status.category.map_or(palette.down, |category| primitives::role_colour(palette, category))
@@ -159,6 +159,7 @@ fn show_rows(ui: &Ui, card: &Card, area: Rect, change: Option<&Change>) {
         let label = lay_out(&row.label);
         if label.text() == row.label { label } else { lay_out(&row.id.replace('_', " ")) }
     };
+    let size = if area.width() >= MIN_WIDTH_FOR_LARGE_VALUES { TextSize::Body } else { TextSize::Secondary };
     let labels: Vec<_> = card.rows.iter().map(label_of).collect();
     let column = area.left() + labels.iter().map(|label| label.size().x).fold(0.0, f32::max) + LABEL_GAP;
 
@@ -172,7 +173,7 @@ fn show_rows(ui: &Ui, card: &Card, area: Rect, change: Option<&Change>) {
             false => (text::paint(ui, line.left(), line.center().y, label) + LABEL_GAP / 2.0, column),
         };
         let is_whole =
-            show_value(ui, row, next.map(|(_, value)| value.as_str()), line.with_min_x(start), column);
+            show_value(ui, row, next.map(|(_, value)| value.as_str()), line.with_min_x(start), column, size);
         if !is_whole {
             let response = ui.interact(line, Id::unique(("board field", card.actor, index)), Sense::hover());
             response.on_hover_text(format!("{} {}", row.label, row.value).trim_start());
@@ -181,11 +182,10 @@ fn show_rows(ui: &Ui, card: &Card, area: Rect, change: Option<&Change>) {
 }
 
 /// Paints a value and the one that would replace it. They start at `column` if they fit there. Returns whether nothing was left out.
-fn show_value(ui: &Ui, row: &Row, next: Option<&str>, line: Rect, column: f32) -> bool {
+fn show_value(ui: &Ui, row: &Row, next: Option<&str>, line: Rect, column: f32, size: TextSize) -> bool {
     let palette = theme::palette(ui);
     let colour = if next.is_some() || row.label.is_empty() { palette.soft } else { palette.text };
-    let font =
-        |weight| if line.width() > 150.0 { theme::text_font(TextSize::Body, weight) } else { small(weight) };
+    let font = |weight| theme::text_font(size, weight);
 
     let old = text::fit(ui, &row.value, font(FontWeight::Medium), colour, line.width(), 1);
     let is_whole = old.text() == row.value;
@@ -222,8 +222,7 @@ fn show_buttons<'a>(ui: &Ui, card: &'a Card, area: Rect, input: &mut Input<'a>) 
         Rect::from_x_y_ranges(area.x_range(), top..=top + height)
     });
 
-    let direct = if card.buttons.len() > MAX_BUTTONS { MAX_BUTTONS - 1 } else { card.buttons.len() };
-    let (direct, in_menu) = card.buttons.split_at(direct);
+    let (direct, in_menu) = card.split_buttons();
     for (button, rect) in direct.iter().zip(slots.by_ref()) {
         let response = input.control(
             ui,
@@ -244,7 +243,8 @@ fn show_buttons<'a>(ui: &Ui, card: &'a Card, area: Rect, input: &mut Input<'a>) 
     if !in_menu.is_empty()
         && let Some(rect) = slots.next()
     {
-        let label = format!("{} more", in_menu.len());
+        let label =
+            if direct.is_empty() { "Fire a timer".to_owned() } else { format!("{} more", in_menu.len()) };
         let button = menu_button(ui, card, rect, &label, &format!("More moves of {}", card.actor), input);
         show_menu(&button, |ui| show_button_entries(ui, in_menu, input));
     }
@@ -257,7 +257,7 @@ fn show_buttons<'a>(ui: &Ui, card: &'a Card, area: Rect, input: &mut Input<'a>) 
             &format!("Send a request from {}", card.actor),
             input,
         );
-        show_menu(&button, |ui| card.requests.iter().for_each(|request| show_request(ui, request, input)));
+        show_menu(&button, |ui| show_requests(ui, &card.requests, input));
     }
 }
 
@@ -282,16 +282,25 @@ fn show_button_entries<'a>(ui: &mut Ui, buttons: &'a [MoveButton], input: &mut I
     }
 }
 
-fn show_request<'a>(ui: &mut Ui, request: &'a Request, input: &mut Input<'a>) {
-    let height = theme::control_height(ui);
-    let width = REQUEST_WIDTH + (request.targets.len() + 1) as f32 * (height + spacing::STANDARD_GAP);
-    ui.set_max_width(
-        ui.max_rect().width().max(width).min(ui.ctx().content_rect().width() - widgets::MENU_MARGIN),
-    );
+fn show_requests<'a>(ui: &mut Ui, requests: &'a [Request], input: &mut Input<'a>) {
+    // The requests' own buttons have one width, which lines up the nodes' buttons beside them.
+    let font = theme::text_font(TextSize::Body, FontWeight::Medium);
+    let widths = requests
+        .iter()
+        .map(|request| text::whole(ui, &request.label, font.clone(), Color32::PLACEHOLDER).size().x);
+    let label_width = widths.fold(0.0, f32::max) + spacing::WIDE_GAP;
 
+    let targets = requests.iter().map(|request| request.targets.len()).max().unwrap_or_default();
+    let width = label_width + (targets + 1) as f32 * (theme::control_height(ui) + spacing::TIGHT_GAP);
+    ui.set_width(width.min(ui.ctx().content_rect().width() - widgets::MENU_MARGIN));
+    requests.iter().for_each(|request| show_request(ui, request, label_width, input));
+}
+
+fn show_request<'a>(ui: &mut Ui, request: &'a Request, label_width: f32, input: &mut Input<'a>) {
+    let height = theme::control_height(ui);
     ui.horizontal_wrapped(|ui| {
         ui.spacing_mut().item_spacing.x = 2.0;
-        let own = eframe::egui::Button::new(request.label.as_str()).min_size(vec2(REQUEST_WIDTH, height));
+        let own = Button::new((request.label.as_str(), Atom::grow())).min_size(vec2(label_width, height));
         let response = ui.add_enabled(request.offer.is_some(), own);
         if let Some(offer) = &request.offer {
             input.shortcut(ui, &response, offer);
@@ -301,7 +310,7 @@ fn show_request<'a>(ui: &mut Ui, request: &'a Request, input: &mut Input<'a>) {
             ui.label(theme::secondary_text(ui, format!("{} ", request.preposition)));
         }
         for (node, offer) in &request.targets {
-            let button = eframe::egui::Button::new(node.to_string()).min_size(Vec2::splat(height));
+            let button = Button::new(node.to_string()).min_size(Vec2::splat(height));
             let response = ui.add(button);
             input.shortcut(ui, &response, offer);
         }

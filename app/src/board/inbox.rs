@@ -19,6 +19,10 @@ const TEXT_MARGIN: f32 = 12.0;
 const SHORTCUT_SIZE: f32 = 24.0;
 /// The distance of each of a message's two lines from its middle.
 const LINE_OFFSET: f32 = 9.0;
+/// A label of more bytes may not fit a narrow card, so it gets a tooltip.
+const MAX_UNSHORTENED_LABEL: usize = 16;
+/// On a shorter line, the note of a message that would be sent leaves too little for its label.
+const MIN_WIDTH_FOR_LONG_NOTE: f32 = 250.0;
 const DROP_KEYS: [Key; 2] = [Key::Delete, Key::Backspace];
 const DUPLICATE_KEYS: [Key; 3] = [Key::Plus, Key::Equals, Key::Insert];
 
@@ -43,13 +47,13 @@ pub(super) fn show<'a>(
     }
 
     let mut arrivals = sent.iter().filter(|message| message.to == card.actor);
-    if let Some(first) = arrivals.next() {
+    if let Some(first) = arrivals.next().filter(|_| place.has_ghost) {
         paint_ghost(ui, place, first, arrivals.count());
     }
 }
 
 fn corner_radius(place: &Place<'_>) -> u8 {
-    if place.is_one_line() { 18 } else { 12 }
+    if place.is_one_line() { 15 } else { 12 }
 }
 
 fn show_message<'a>(
@@ -81,6 +85,7 @@ fn show_message<'a>(
     ui.ctx().accesskit_node_builder(response.id, |node| node.set_description(message.detail.as_str()));
     let response = match &message.obstacle {
         Some(obstacle) => response.on_hover_text(obstacle),
+        None if message.label.len() > MAX_UNSHORTENED_LABEL => response.on_hover_text(&message.label),
         None => response,
     };
     if response.has_focus() {
@@ -159,21 +164,42 @@ fn paint_words(
     let left = rect.left() + TEXT_MARGIN;
     let middle = rect.center().y;
     let sender = text::whole(ui, sender, small(FontWeight::Regular), theme::palette(ui).soft);
-    let fit = |width: f32| {
-        let large = text::whole(ui, label, strong(), ink);
+    let fit = |words: &str, width: f32| {
+        let large = text::whole(ui, words, strong(), ink);
         if large.size().x <= width {
             large
         } else {
-            text::fit(ui, label, small(FontWeight::Semibold), ink, width, 1)
+            text::fit(ui, words, small(FontWeight::Semibold), ink, width, 1)
         }
     };
 
     if place.is_one_line() {
-        let end = text::paint(ui, left, middle, fit(right - left - sender.size().x - TEXT_MARGIN));
+        let end = text::paint(ui, left, middle, fit(label, right - left - sender.size().x - TEXT_MARGIN));
         text::paint(ui, end + spacing::STANDARD_GAP, middle, sender);
-    } else {
-        text::paint(ui, left, middle - LINE_OFFSET, fit(rect.right() - left - spacing::STANDARD_GAP));
-        text::paint(ui, left, middle + LINE_OFFSET, sender);
+        return;
+    }
+
+    // The contents tell two messages of a kind apart, so they take the second line if the sender fits on the first.
+    let width = rect.right() - left - 6.0;
+    let whole = fit(label, width);
+    let parts = label.split_once(' ').filter(|_| whole.text() != label);
+    let parts =
+        parts.map(|(kind, contents)| (text::whole(ui, kind, small(FontWeight::Semibold), ink), contents));
+    match parts.filter(|(kind, _)| kind.size().x + spacing::TIGHT_GAP + sender.size().x <= width) {
+        Some((kind, contents)) => {
+            let end = text::paint(ui, left, middle - LINE_OFFSET, kind);
+            text::paint(ui, end + spacing::TIGHT_GAP, middle - LINE_OFFSET, sender);
+            text::paint(
+                ui,
+                left,
+                middle + LINE_OFFSET,
+                text::fit(ui, contents, small(FontWeight::Semibold), ink, right - left, 1),
+            );
+        }
+        None => {
+            text::paint(ui, left, middle - LINE_OFFSET, whole);
+            text::paint(ui, left, middle + LINE_OFFSET, sender);
+        }
     }
 }
 
@@ -183,11 +209,18 @@ fn paint_ghost(ui: &Ui, place: &Place<'_>, message: &SentMessage, others: usize)
     let rect = place.ghost.shrink(0.5);
 
     let mut outline = Vec::new();
-    epaint::tessellator::path::rounded_rectangle(&mut outline, epaint::RoundedRect::new(rect, f32::from(corner_radius(place))));
+    epaint::tessellator::path::rounded_rectangle(
+        &mut outline,
+        epaint::RoundedRect::new(rect, f32::from(corner_radius(place))),
+    );
     outline.extend(outline.first().copied());
     ui.painter().extend(Shape::dashed_line(&outline, Stroke::new(1.0, act), 4.0, 3.0));
 
-    let note = if others == 0 { "would be sent".to_owned() } else { format!("and {others} more") };
+    let note = match others {
+        0 if place.is_one_line() && rect.width() < MIN_WIDTH_FOR_LONG_NOTE => "new".to_owned(),
+        0 => "would be sent".to_owned(),
+        _ => format!("{others} more"),
+    };
     let note = text::whole(ui, &note, theme::text_font(theme::TextSize::Label, FontWeight::Regular), act);
     let left = rect.right() - note.size().x - if place.is_one_line() { TEXT_MARGIN } else { 6.0 };
     text::paint(ui, left, rect.center().y + if place.is_one_line() { 0.0 } else { LINE_OFFSET }, note);

@@ -8,12 +8,10 @@ use crate::action::moves::{Card, Table};
 use crate::theme::spacing::{STANDARD_GAP, TIGHT_GAP};
 
 pub(super) const PADDING: f32 = 10.0;
-pub(super) const HEADER_HEIGHT: f32 = 50.0;
+pub(super) const HEADER_HEIGHT: f32 = 46.0;
 pub(super) const ROW_HEIGHT: f32 = 20.0;
-pub(super) const INBOX_HEADING_HEIGHT: f32 = 28.0;
-pub(super) const MESSAGE_GAP: f32 = 5.0;
-/// A card has at most this many buttons besides the one for requests. The last may be a menu of the others.
-pub(super) const MAX_BUTTONS: usize = 2;
+pub(super) const INBOX_HEADING_HEIGHT: f32 = 26.0;
+pub(super) const MESSAGE_GAP: f32 = 4.0;
 /// The room above the cards, for the badges on their edges.
 const TOP_MARGIN: f32 = 12.0;
 const COLUMN_GAP: f32 = 10.0;
@@ -22,7 +20,7 @@ const MAX_COLUMN_WIDTH: f32 = 320.0;
 /// Clients get a column each only if the columns are then this wide.
 const COMFORTABLE_WIDTH: f32 = 210.0;
 /// A message has one line in a column of this width, and two in a narrower one.
-const ONE_LINE_WIDTH: f32 = 270.0;
+const ONE_LINE_WIDTH: f32 = 240.0;
 /// On a narrower board, each actor has a row, with the inbox beside the card.
 const MIN_WIDTH_FOR_COLUMNS: f32 = 488.0;
 const MESSAGES_SHOWN: usize = 4;
@@ -53,6 +51,8 @@ pub(super) struct Place<'a> {
     pub fold: Option<Rect>,
     /// The place that is kept free for the messages that a move would send.
     pub ghost: Rect,
+    /// Whether that place is in use. Clients that share a column have it only while their inbox is empty.
+    pub has_ghost: bool,
 }
 
 #[derive(Default)]
@@ -118,7 +118,7 @@ impl Planner<'_> {
         for card in cards {
             let rect = Rect::from_min_size(pos2(0.0, layout.height), vec2(half, self.card_height(card)));
             let place = self.place(card, rect, pos2(half + STANDARD_GAP, rect.top()), card.actor.is_node());
-            layout.height = rect.bottom().max(place.ghost.bottom()) + TOP_MARGIN;
+            layout.height = rect.bottom().max(place.bottom()) + TOP_MARGIN;
             layout.places.push(place);
         }
         layout.preferred_height = layout.height;
@@ -160,14 +160,14 @@ impl Planner<'_> {
                     let gap = if has_heading { 0.0 } else { MESSAGE_GAP };
                     let place = self.place(card, rect, rect.left_bottom() + vec2(0.0, gap), has_heading);
 
-                    corner.y = place.ghost.bottom() + STANDARD_GAP;
-                    layout.height = layout.height.max(place.ghost.bottom());
+                    corner.y = place.bottom() + STANDARD_GAP;
+                    layout.height = layout.height.max(place.bottom());
                     layout.places.push(place);
                 }
             }
         }
 
-        let first_band = layout.places.first().map_or(0.0, |place| place.message(MESSAGES_SHOWN - 1).top());
+        let first_band = layout.places.first().map_or(0.0, |place| place.message(MESSAGES_SHOWN).top());
         layout.preferred_height = first_band * bands as f32;
         corner
     }
@@ -178,17 +178,25 @@ impl Planner<'_> {
             false => (card.rows.len(), button_count(card)),
         };
         let buttons = buttons as f32 * (self.control_height + TIGHT_GAP);
-        HEADER_HEIGHT + rows as f32 * ROW_HEIGHT + buttons + PADDING
+        HEADER_HEIGHT + rows as f32 * ROW_HEIGHT + TIGHT_GAP + buttons + PADDING
     }
 
     fn place<'a>(&self, card: &'a Card, rect: Rect, inbox: Pos2, has_heading: bool) -> Place<'a> {
-        let height = if rect.width() >= ONE_LINE_WIDTH { self.control_height.max(36.0) } else { 44.0 };
+        let height = if rect.width() >= ONE_LINE_WIDTH { self.control_height } else { 44.0 };
         let corner = inbox + vec2(0.0, if has_heading { INBOX_HEADING_HEIGHT } else { 0.0 });
         let first_message = Rect::from_min_size(corner, vec2(rect.width(), height));
         let shown = self.shown_messages(card);
 
-        let mut place =
-            Place { card, rect, first_message, has_heading, shown, fold: None, ghost: first_message };
+        let mut place = Place {
+            card,
+            rect,
+            first_message,
+            has_heading,
+            shown,
+            fold: None,
+            ghost: first_message,
+            has_ghost: has_heading || card.inbox.is_empty(),
+        };
         place.ghost = place.message(shown);
         if shown < card.inbox.len() || self.memory.unfolded.contains(&card.actor) && shown > 2 {
             place.fold = Some(place.ghost.with_max_y(place.ghost.top() + self.control_height));
@@ -217,6 +225,10 @@ impl Place<'_> {
         self.first_message.translate(vec2(0.0, index as f32 * (self.first_message.height() + MESSAGE_GAP)))
     }
 
+    fn bottom(&self) -> f32 {
+        if self.has_ghost { self.ghost.bottom() } else { self.ghost.top() - MESSAGE_GAP }
+    }
+
     pub(super) fn is_one_line(&self) -> bool {
         self.rect.width() >= ONE_LINE_WIDTH
     }
@@ -229,5 +241,6 @@ impl Place<'_> {
 }
 
 pub(super) fn button_count(card: &Card) -> usize {
-    card.buttons.len().min(MAX_BUTTONS) + usize::from(!card.requests.is_empty())
+    let (direct, in_menu) = card.split_buttons();
+    direct.len() + usize::from(!in_menu.is_empty()) + usize::from(!card.requests.is_empty())
 }

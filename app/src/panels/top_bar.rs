@@ -78,7 +78,8 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
                 scene_bar::show_return_button(
                     ui,
                     state,
-                    (state.lesson.is_some() || state.playback.is_taking_moves()) && bar_width > MIN_WIDTH_FOR_APP_NAME,
+                    (state.lesson.is_some() || state.playback.is_taking_moves())
+                        && bar_width > MIN_WIDTH_FOR_APP_NAME,
                 );
             } else if !state.is_story_beside_picture() {
                 // Otherwise the story has a link to its diagram.

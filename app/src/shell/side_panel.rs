@@ -3,7 +3,7 @@
 use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
 
 use super::App;
-use crate::action::{SidePanelTab, UiAction, ViolationSearchAction};
+use crate::action::{InternalAction, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::command;
 use crate::icons::Icon;
 use crate::panels::failures::{run_summary, verdict, violation_search};
@@ -54,6 +54,9 @@ impl App {
 
     fn close_button_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         if widgets::icon_button(ui, Icon::Close, "Close", "").clicked() {
+            if self.state.playback.is_taking_moves() && self.state.shown_scene().is_some() {
+                return self.state.queued_actions.push(InternalAction::OpenBoard);
+            }
             actions.push(if self.state.has_editor() {
                 UiAction::ShowTab(SidePanelTab::CodeEditor)
             } else {

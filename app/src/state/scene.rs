@@ -81,7 +81,9 @@ impl State {
 
     /// Whether the learner's task is in a panel that a scene does not have, such as the editor.
     fn needs_workbench(&self) -> bool {
-        let Some(open) = &self.lesson else { return !self.is_story_presented() && self.board_scene().is_none() };
+        let Some(open) = &self.lesson else {
+            return !self.is_story_presented() && self.board_scene().is_none();
+        };
         let step = open.current_step();
         step.is_programming_exercise() && open.phase() != StepPhase::Done
             || step.show.iter().any(|part| part == "story") && !self.is_prediction_pending()
@@ -124,7 +126,8 @@ impl State {
     pub(super) fn update_scene(&mut self) {
         let Some(open) = self.lesson.as_ref().filter(|_| !self.is_counterexample_open()) else {
             // A proof's run, within a lesson, has no scene.
-            let scene = if self.lesson.is_none() { self.board_scene().or_else(|| self.story_scene()) } else { None };
+            let scene =
+                if self.lesson.is_none() { self.board_scene().or_else(|| self.story_scene()) } else { None };
             if scene != self.scene() {
                 self.scene.current = scene.cloned();
             }

@@ -142,13 +142,18 @@ impl State {
 
     fn undo(&mut self) {
         let commands = self.playback.run().commands.clone();
-        let last_move = self.own_moves().last().filter(|_| !self.playback.is_showing_past()).map(|last| last.sentence.clone());
+        let last_move = self
+            .own_moves()
+            .last()
+            .filter(|_| !self.playback.is_showing_past())
+            .map(|last| last.sentence.clone());
         match self.playback.undo() {
             Some(command_text) => {
                 self.pause_playback();
                 self.rearm_alerts_after_run_edit();
                 self.rewind_puzzle_after_undo(&commands);
-                let command_text = last_move.unwrap_or_else(|| self.lab().names().reformat_with_aliases(&command_text));
+                let command_text =
+                    last_move.unwrap_or_else(|| self.lab().names().reformat_with_aliases(&command_text));
                 self.toasts.replace_messages(format!(
                     "Undid “{command_text}”. The previous run is still available as a branch"
                 ));
@@ -193,7 +198,10 @@ impl State {
             Key::ToggleInspector if self.is_debugging() => self.show_tab(SidePanelTab::Inspector),
             Key::ToggleInspector => {
                 // A story's scene goes with the panel that tells it.
-                if self.shown_scene().is_some() && self.visible_summary().is_none() && !self.playback.is_taking_moves() {
+                if self.shown_scene().is_some()
+                    && self.visible_summary().is_none()
+                    && !self.playback.is_taking_moves()
+                {
                     self.open_workbench();
                 }
                 let (shown, wide) = (self.is_inspector_shown(), self.wide);

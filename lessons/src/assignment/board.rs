@@ -16,7 +16,7 @@ use crate::scene::{FigureLine, board};
 
 /// Reads a `board:` or `request:` line into `spec`.
 pub(super) fn read(spec: &mut BoardSpec, key: &str, value: &str, start: &Run) -> Result<(), String> {
-    if !board::takes_moves(start) {
+    if !sim::moves::ends_in_mode(&start.commands) {
         return Err(format!("“{key}:” needs a line such as “at: 0s moves on”"));
     }
 
@@ -49,7 +49,7 @@ pub(super) fn check_names(assignment: &Assignment) -> Result<(), LineError> {
 
     let scheme = assignment.scheme();
     let mut playback = Playback::new(given.run.clone());
-    playback.jump_to(RunPosition::end_of(scheme.practice.opens_at));
+    playback.jump_to(RunPosition::end_of(given.run.end));
 
     let absent = scheme.board.actors.iter().filter(|actor| playback.view().actor(**actor).is_none());
     let absent = absent.map(|actor| format!("{actor} is not a node or client of this run"));

@@ -47,9 +47,10 @@ pub(crate) fn unknown_names(spec: &BoardSpec, playback: &Playback) -> Vec<String
     }
 
     for (_, name) in spec.labelled_fields() {
-        let mut fields = playback.view().actors.iter().flat_map(|actor| &actor.fields);
+        let cards = playback.board().into_iter().flat_map(|board| &board.actors);
+        let mut fields = cards.flat_map(|card| &card.state.fields);
         if name != BoardSpec::SUMMARY
-            && !fields.any(|field| BoardSpec::is_name_of(name, field.id, field.name))
+            && !fields.any(|field| BoardSpec::is_name_of(name, field.id, &field.title.to_lowercase()))
         {
             reasons.extend(known.check_name(LabNameCategory::ActorField, name).err());
         }
@@ -66,6 +67,6 @@ pub(crate) fn unknown_names(spec: &BoardSpec, playback: &Playback) -> Vec<String
 }
 
 /// Whether the run has a `moves` command. A finished step may have left the mode again.
-pub(crate) fn takes_moves(run: &Run) -> bool {
+pub(super) fn takes_moves(run: &Run) -> bool {
     run.commands.iter().any(|timed| timed.command.keyword() == sim::moves::KEYWORD)
 }

@@ -60,15 +60,22 @@ fn show_shortfalls(ui: &mut Ui, state: &State, open: &ActiveAssignment) {
 }
 
 /// Shows the task, its progress and the learner's moves beside the board.
-pub(crate) fn show_board_column(ui: &mut Ui, state: &State, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_board_column(
+    ui: &mut Ui,
+    state: &State,
+    open: &ActiveAssignment,
+    actions: &mut Vec<UiAction>,
+) {
     // A dialog with the same task may be in front.
-    if state.page == Some(AppPage::AssignmentInstructions) {
+    if state.page == Some(AppPage::AssignmentInstructions) && !open.is_passed() {
         return;
     }
     theme::keep_scroll_bars_visible(ui);
     ScrollArea::vertical().id_salt("task").auto_shrink(false).show(ui, |ui| {
         if open.is_passed() {
-            let words = open.winning_score().map_or_else(|| "Solved".to_owned(), |score| practice::describe_score(open, score));
+            let words = open
+                .winning_score()
+                .map_or_else(|| "Solved".to_owned(), |score| practice::describe_score(open, score));
             widgets::verdict_heading(ui, Verdict::Holds, &words);
         } else if let Some(feedback) = state.puzzle_feedback() {
             practice::show_feedback(ui, 2, feedback);

@@ -32,7 +32,10 @@ pub fn show_status_chip_row(
     ui.horizontal(|ui| {
         ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
             // The button stays after a win, or a further click would land on Undo.
-            if state.assignment.as_ref().is_some_and(|open| open.scheme.practice.par.is_some() && !open.takes_moves())
+            if state
+                .assignment
+                .as_ref()
+                .is_some_and(|open| open.scheme.practice.par.is_some() && !open.takes_moves())
                 && Button::secondary("Wait 1 s").show(ui).clicked()
             {
                 actions.extend(state.wait_a_second_actions());

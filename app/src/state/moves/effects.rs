@@ -2,7 +2,7 @@
 
 use run::moves::{Message, Move, Preview};
 use run::{Playback, PlaybackProgress};
-use sim::kit::{capitalized, join_as_prose_list};
+use sim::kit::join_as_prose_list;
 use sim::timeline_data::RoleCategory;
 
 use super::table::{describe_outcome, one_line, status_of, value_of};
@@ -10,7 +10,7 @@ use crate::action::moves::{Card, Change, Effects, SentMessage, Status, Table};
 
 /// How many facts, and how many kinds of message, the summary names.
 const MAX_CLAUSES: usize = 3;
-/// The most events that a preview spends on checking the clients' history.
+/// The most events that a preview replays, or spends on checking the clients' history.
 const CHECK_BUDGET: u64 = 20_000;
 
 pub(super) fn of(made: &Move, preview: &Preview, table: &Table) -> Effects {
@@ -46,7 +46,7 @@ fn change(card: &Card, preview: &Preview) -> Option<Change> {
             .filter(|status| card.actor.is_node() || status.category != card.status.category),
     };
     let values = card.rows.iter().filter_map(|row| {
-        let value = one_line(value_of(after?, &row.id).filter(|value| !value.is_empty())?);
+        let value = one_line(value_of(after?, &row.id)?);
         (value != row.value).then(|| (row.id.clone(), value))
     });
     Some(Change {
@@ -62,13 +62,13 @@ fn summarise(made: &Move, preview: &Preview) -> String {
 
     // Routine facts are better than nothing.
     let has_significant = preview.facts.iter().any(|fact| fact.matters);
-    let facts = preview.facts.iter().filter(|fact| fact.matters == has_significant);
+    let facts = preview.facts.iter().filter(|fact| fact.matters == has_significant && fact.actor.is_node());
     sentences.extend(facts.take(MAX_CLAUSES).map(|fact| fact.sentence.clone()));
     if sentences.is_empty() {
         let fields = preview.changes.iter().filter(|change| change.actor.is_node()).flat_map(|change| {
-            change
-                .new_fields()
-                .map(|field| format!("{}'s {} becomes {}", change.actor, field.title, one_line(&field.value)))
+            change.new_fields().map(|field| {
+                format!("On {}, “{}” becomes {}", change.actor, field.title, one_line(&field.value))
+            })
         });
         sentences.extend(fields.take(MAX_CLAUSES));
     }
@@ -97,13 +97,14 @@ fn describe_fan(messages: &[Message]) -> String {
 }
 
 /// The anomaly that the clients' history has at the moment shown, if any.
-pub(super) fn history_violation(playback: &Playback) -> Option<String> {
-    playback.counterexample().map(|evidence| capitalized(&evidence.headline))
+fn history_violation(playback: &Playback) -> Option<String> {
+    playback.counterexample().map(|evidence| evidence.headline.clone())
 }
 
 /// The anomaly that a move would add to the clients' history. Only a response can, so the run is seldom copied.
 pub(super) fn new_history_violation(playback: &Playback, preview: &Preview) -> Option<String> {
-    if preview.responses.is_empty() || history_violation(playback).is_some() {
+    let is_too_long = playback.shown_event_count().0 > CHECK_BUDGET;
+    if preview.responses.is_empty() || is_too_long || history_violation(playback).is_some() {
         return None;
     }
     let mut copy = playback.fork();

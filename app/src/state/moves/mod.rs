@@ -160,7 +160,7 @@ impl State {
         }
     }
 
-    fn open_board(&mut self) {
+    pub(super) fn open_board(&mut self) {
         // An open verdict would take the place of the moves.
         let has_editor = self.has_editor();
         let layout = &mut self.saved.layout;
@@ -249,7 +249,7 @@ impl State {
 
     /// Works out what `command` would do, and returns that in words.
     pub(super) fn preview_move(&mut self, command: &Command) -> String {
-        self.moves.preview = self.effects_of(command, "It would violate a guarantee");
+        self.moves.preview = self.effects_of(command, "This would be a violation");
         self.moves.preview.as_ref().map(|(_, effects)| effects.summary.clone()).unwrap_or_default()
     }
 
@@ -261,7 +261,7 @@ impl State {
         let violation =
             effects.violation.take().or_else(|| effects::new_history_violation(&self.playback, &preview));
         effects.violation =
-            violation.map(|sentence| format!("{violation_lead}. {}.", sentence.trim_end_matches('.')));
+            violation.map(|sentence| format!("{violation_lead}: {}.", sentence.trim_end_matches('.')));
         Some((preview, effects))
     }
 
@@ -309,7 +309,7 @@ impl State {
             return false;
         }
 
-        let effects = self.effects_of(&command, "That violated a guarantee");
+        let effects = self.effects_of(&command, "Violation");
         let before = self.playback.shown_event_count();
         if let Err(error) = self.playback.issue_command(command) {
             self.toasts.show_message(error.to_string());
@@ -385,5 +385,5 @@ fn natural_move(board: &Board) -> Option<&Move> {
 
     let sync = board.moves().find(|candidate| candidate.kind == MoveKind::Sync);
     sync.or_else(|| deliverable.min_by_key(|waiting| waiting.message.id)?.deliver.as_ref())
-        .or_else(|| timers.min_by_key(|timer| (timer.is_load, timer.remaining)).map(|timer| &timer.fire))
+        .or_else(|| timers.min_by_key(|timer| timer.remaining).map(|timer| &timer.fire))
 }

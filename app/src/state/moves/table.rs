@@ -1,7 +1,7 @@
 //! Turns the run's board into the cards that the learner sees, with only what the lesson or the puzzle allows.
 
 use run::Playback;
-use run::moves::{ActorCard, ActorState, Board, InboxMessage, Move, MoveKind};
+use run::moves::{ActorCard, ActorState, Board, Field, InboxMessage, Move, MoveKind};
 use run::responses::{Response, last_response};
 use run::scene::BoardSpec;
 use sim::ActorId;
@@ -9,7 +9,7 @@ use sim::timeline_data::{OperationOutcome, RoleCategory};
 use sim::view::ActorStatus;
 
 use super::requests::{self, Example};
-use crate::action::moves::{Card, MoveButton, Request, Row, Status, Waiting};
+use crate::action::moves::{Card, MAX_BUTTONS, MoveButton, Request, Row, Status, Waiting};
 use crate::icons::Icon;
 
 /// How many of a node's fields its card shows, unless the author has chosen them.
@@ -61,9 +61,15 @@ impl Dealer<'_> {
 
     fn card(&self, card: &ActorCard, mut requests: Vec<Request>) -> Card {
         let mut buttons = self.buttons(card, !requests.is_empty());
+        // A client sends one request at a time.
+        if card.request.is_some() {
+            requests.clear();
+        }
 
         // A menu is one click too many for a request or two.
-        if requests.len() <= 2 && requests.iter().all(|request| request.targets.is_empty()) {
+        if buttons.len() + requests.len() <= MAX_BUTTONS
+            && requests.iter().all(|request| request.targets.is_empty())
+        {
             let direct = requests.drain(..).filter_map(|Request { label, offer, .. }| {
                 Some(MoveButton {
                     icon: Icon::ArrowRight,
@@ -168,7 +174,12 @@ impl Dealer<'_> {
 
         let summary = Some(row(BoardSpec::SUMMARY, "", &state.summary)).filter(|_| !state.summary.is_empty());
         let count = DEFAULT_FIELD_COUNT + usize::from(summary.is_none());
-        let fields = state.fields.iter().take(count).map(|field| row(field.id, &field.title, &field.value));
+        let fields = state
+            .fields
+            .iter()
+            .filter(|field| field.id != "role")
+            .take(count)
+            .map(|field| row(field.id, &field.title, &field.value));
         summary.into_iter().chain(fields).collect()
     }
 
@@ -180,13 +191,13 @@ impl Dealer<'_> {
         }
 
         let mut fields = self.board.actors.iter().flat_map(|other| &other.state.fields);
-        let title = match fields.find(|field| BoardSpec::is_name_of(name, field.id, &field.title)) {
+        let title = match fields.find(|field| is_named(field, name)) {
             _ if name == BoardSpec::SUMMARY => "",
             Some(field) => &field.title,
             None => name,
         };
-        let label = label.map_or_else(|| title.to_owned(), |label| label.replace('_', " "));
-        Some(row(name, &label, value.filter(|value| !value.is_empty()).unwrap_or("–")))
+        let label = label.unwrap_or(title).replace('_', " ");
+        Some(row(name, &label, value.unwrap_or("–")))
     }
 }
 
@@ -195,13 +206,23 @@ fn row(id: &str, label: &str, value: &str) -> Row {
 }
 
 pub(super) fn one_line(value: &str) -> String {
-    shorten::to_fit(value, MAX_VALUE_CHARS).replace(char::is_control, " ")
+    if value.is_empty() {
+        "empty".to_owned()
+    } else {
+        shorten::to_fit(value, MAX_VALUE_CHARS).replace(char::is_control, " ")
+    }
+}
+
+fn is_named(field: &Field, name: &str) -> bool {
+    BoardSpec::is_name_of(name, field.id, &field.title.to_lowercase())
 }
 
 /// The value of the row with this ID.
 pub(super) fn value_of<'a>(state: &'a ActorState, id: &str) -> Option<&'a str> {
-    let field = state.fields.iter().find(|field| BoardSpec::is_name_of(id, field.id, &field.title));
-    field.map(|field| field.value.as_str()).or((id == BoardSpec::SUMMARY).then_some(&state.summary))
+    let field = state.fields.iter().find(|field| is_named(field, id));
+    field
+        .map(|field| field.value.as_str())
+        .or((id == BoardSpec::SUMMARY && !state.summary.is_empty()).then_some(&state.summary))
 }
 
 pub(super) fn status_of(state: &ActorState) -> Status {

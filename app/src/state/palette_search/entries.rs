@@ -65,7 +65,11 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     let also = "edit a history, consistency playground, linearization points";
     entries.push(SearchEntry { also, ..editor }.with_description(address::DESCRIPTION));
     entries.extend(state.mode_switch().map(|switch| {
-        let entry = SearchEntry::new(SearchEntryKind::AppCommand, switch.label, vec![UiAction::Do(switch.command.into())]);
+        let entry = SearchEntry::new(
+            SearchEntryKind::AppCommand,
+            switch.label,
+            vec![UiAction::Do(switch.command.into())],
+        );
         SearchEntry { also: "moves, manual delivery", ..entry }.with_description(switch.tooltip)
     }));
     let is_offered = |info: &&DebugCommandInfo| match info.command {

@@ -318,7 +318,11 @@ impl State {
             let run =
                 if open.scheme.incident.is_defined() { Run::new(given.run.lab()) } else { given.run.clone() };
             // By the end of time zero the nodes have started, so they can be crashed.
-            let shown = RunPosition::end_of(if open.takes_moves() { run.end } else { open.scheme.practice.opens_at.min(run.end) });
+            let shown = RunPosition::end_of(if open.takes_moves() {
+                run.end
+            } else {
+                open.scheme.practice.opens_at.min(run.end)
+            });
             self.show_opened_run(run::ParsedRun { run, shown, digest: None, warning: None });
             if open.suite.is_some() {
                 self.saved.layout.open_side_panel(SidePanelTab::ViolationSearch);
