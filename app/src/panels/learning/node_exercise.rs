@@ -1,7 +1,9 @@
 //! A “be the node” exercise: its case, choices and feedback, and the text beside the run that shows a mistake's harm.
 
 use eframe::egui::accesskit::Live;
-use eframe::egui::{Align, Id, Layout, Response, Role, ScrollArea, Sense, Stroke, StrokeKind, Ui, vec2};
+use eframe::egui::{
+    Align, Id, Label, Layout, Response, Role, ScrollArea, Sense, Stroke, StrokeKind, Ui, vec2,
+};
 use sim::cases::{Case, Harm};
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
@@ -181,7 +183,7 @@ fn show_buttons(ui: &mut Ui, attempt: &NodeAttempt, actions: &ActionQueue) {
 fn show_score(ui: &mut Ui, NodeAttempt { spec, correct_count, .. }: &NodeAttempt) {
     if spec.required > 1 {
         let score = format!("{} of {} correct", correct_count.min(&spec.required), spec.required);
-        ui.label(theme::secondary_text(ui, score));
+        ui.add(Label::new(theme::secondary_text(ui, score)).extend());
     }
 }
 
