@@ -18,9 +18,9 @@ scene: messages n1..n3 only=prepare,accept
 first: wait 50ms; put c1 list=bike to n1
 play: answered(c1, bike)
 predict: Which message is sent again for the book?
-- The Prepare (@ sent(n1, n2, prepare)) | if not sent(n1, n2, accept)
+- The Prepare (@ sent(n1, n2, prepare)) | if not sent(n1, n3, accept)
   No.
-- The Accept (@ sent(n1, n2, accept)) | if sent(n1, n2, accept)
+- The Accept (@ sent(n1, n2, accept)) | if sent(n1, n3, accept)
   Yes.
 - Neither | if not answered(c1, book)
   No.
