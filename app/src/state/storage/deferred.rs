@@ -16,7 +16,7 @@ use crate::state::links::problem_address::ProblemAddress;
 /// A user action that is postponed until the web app has downloaded the lessons and labs.
 pub(in crate::state) struct ActionAwaitingDownload {
     action: UiAction,
-    /// What the action opens, for messages: "lesson", "editor" or "lab".
+    /// What the action opens, for messages: "lesson", "editor", "board" or "lab".
     subject: &'static str,
     /// The actions that came with a request to open a lab, such as switching on one of its potholes.
     follow_ups: Vec<UiAction>,
@@ -82,6 +82,7 @@ impl State {
             UiAction::Lesson(_) => "lesson",
             UiAction::OpenText(link) if is_linked_lesson_awaiting_download(link) => "lesson",
             UiAction::OpenText(link) if leads_to_editor(link) => "editor",
+            UiAction::Do(_) => "board",
             _ => "lab",
         };
         self.deferred_action = Some(ActionAwaitingDownload {

@@ -5,7 +5,8 @@ use run::moves::ModeCommand;
 use sim::{Command, RunPosition, Time};
 
 use super::condition;
-use crate::action::{RunEdit, Selection};
+use crate::action::{RunEdit, Selection, UiAction};
+use crate::downloads;
 use crate::state::State;
 
 /// The number of events that "Run until" simulates between checks of its work limit.
@@ -22,6 +23,11 @@ impl State {
     /// Runs a command at the current moment.
     pub(in crate::state) fn run_sim_command(&mut self, command: Command) {
         self.preview = None;
+        if ModeCommand::of(&command).is_some() && !downloads::are_downloaded_texts_ready() {
+            // The board opens at the moment that the learner chose.
+            self.pause_playback();
+            return self.defer_until_downloaded(UiAction::Do(command));
+        }
         if self.playback.is_taking_moves() || ModeCommand::of(&command).is_some() {
             return run::on_demand::call(|| self.run_move_command(command));
         }
