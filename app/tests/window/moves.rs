@@ -335,7 +335,34 @@ fn the_workbench_is_one_click_away_and_a_link_opens_on_the_board() {
         let mut other = harness(LAPTOP, State::from_link(&link, u64::MAX).unwrap());
         pass(&mut other, 4);
         other.get_by_label("Move 1: Crash n1");
+
+        click(&mut other, "Undo");
+        click(&mut other, "Crash n2");
+        assert_eq!(played(&other), ["Crash n2"]);
     }
+}
+
+#[test]
+fn the_menu_and_the_palette_enter_the_mode_and_the_debugger_returns_to_it() {
+    let mut phone = harness(PHONE, state_of(RAFT, 1));
+    pass(&mut phone, 3);
+    click(&mut phone, "Menu");
+    phone.query_all_by_role_and_label(Role::Button, "Be the network").last().unwrap().click_accesskit();
+    pass(&mut phone, 4);
+    assert!(has_button(&phone, FIRE_N1));
+
+    let mut window = harness(LAPTOP, state_of(RAFT, 1));
+    pass(&mut window, 3);
+    click(&mut window, "Search");
+    window.event(Event::Text("be the network".to_owned()));
+    pass(&mut window, 3);
+    key(&mut window, Key::Enter);
+    click(&mut window, FIRE_N1);
+
+    click(&mut window, "Debug");
+    assert!(window.state().scene_rect().is_none());
+    click(&mut window, "Debug");
+    assert!(has_button(&window, ASK_N2));
 }
 
 fn in_lesson(size: Vec2) -> Window {

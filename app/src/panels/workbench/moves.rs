@@ -124,12 +124,12 @@ pub(crate) fn show_bar(ui: &mut Ui, state: &State, contents: BarContents, action
             }
             mode_switch::show_button(ui, state, actions);
 
-            let can_undo = !state.own_moves().is_empty() && state.playback.next_undo_label().is_some();
-            let undo = ui.add_enabled_ui(can_undo, |ui| match is_full {
+            let action = state.undo_move_action();
+            let undo = ui.add_enabled_ui(action.is_some(), |ui| match is_full {
                 true => Button::secondary("Undo").tooltip("Take back the last move").show(ui),
                 false => widgets::icon_button(ui, Icon::Undo, "Undo", ""),
             });
-            actions.extend(undo.inner.clicked().then_some(UiAction::Window(Key::Undo)));
+            actions.extend(action.filter(|_| undo.inner.clicked()));
         });
     });
 }

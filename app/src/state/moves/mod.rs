@@ -14,7 +14,7 @@ use sim::{ActorId, Command, EventId, RunPosition};
 use super::workbench::playback_speed::PlaybackDirection;
 use super::{MAKE_PREDICTION_FIRST_MESSAGE, State};
 use crate::action::moves::{Effects, Table};
-use crate::action::{Selection, SidePanelTab};
+use crate::action::{Selection, SidePanelTab, UiAction};
 use table::Dealer;
 
 /// The time between two moves that Play makes at normal speed.
@@ -119,6 +119,16 @@ impl State {
         });
         let before_step = played.partition_point(|played| played.event < inputs.spec.since);
         played.get(given.max(before_step)..).unwrap_or_default()
+    }
+
+    /// How to take back the last move shown. One that came with a link, or that others follow, is no edit to undo, so this rewinds.
+    pub(crate) fn undo_move_action(&self) -> Option<UiAction> {
+        let last = self.own_moves().last()?;
+        if self.playback.next_undo_label().is_some() && !self.playback.is_showing_past() {
+            return Some(UiAction::Window(crate::command::Command::Undo));
+        }
+        let previous = self.playback.trace().event(EventId(last.event.0.checked_sub(1)?))?;
+        Some(UiAction::Seek(RunPosition::end_of(previous.at)))
     }
 
     /// Whether the stage shows the board outside a lesson.

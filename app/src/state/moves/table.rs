@@ -177,7 +177,7 @@ impl Dealer<'_> {
         let fields = state
             .fields
             .iter()
-            .filter(|field| field.id != "role")
+            .filter(|field| !is_named(field, "role"))
             .take(count)
             .map(|field| row(field.id, &field.title, &field.value));
         summary.into_iter().chain(fields).collect()
