@@ -59,6 +59,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::fact("recognised", "Duplicate request detected").with_alias("deduplicated"),
     Name::field("promised", "Promised ballot"),
     Name::field("last", "Last slot with a value"),
+    Name::field("accepted", "Accepted in the last slot"),
     Name::field("promises", "Promises received"),
     Name::field("open", "Slots awaiting a majority"),
     Name::field("ballot", "Current ballot"),

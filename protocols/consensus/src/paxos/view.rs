@@ -1,9 +1,9 @@
 //! Paxos's inspector fields and the strip of slots.
 //!
 //! Conditions refer to the fields by ID. A node has `promised`, `applied` (the last slot before the first gap), `last` (the
-//! highest slot with a value), `hears` (the last ballot seen), `wants` (pending requests) and `values`. A proposer also has
-//! `ballot` and `promises`, and a leader has `ballot` and `open` (slots without a majority). A client has `asks`, `waits` and
-//! `queue`.
+//! highest slot with a value), `accepted` (that value and its ballot), `hears` (the last ballot seen), `wants` (pending requests)
+//! and `values`. A proposer also has `ballot` and `promises`, and a leader has `ballot` and `open` (slots without a majority). A
+//! client has `asks`, `waits` and `queue`.
 
 use super::fact::{LEADER_LABEL, PROPOSER_LABEL, acceptor_role};
 use super::node::{LeaderState, PrepareState};
@@ -22,6 +22,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durab
         None => {
             view.add_field("promised", "promised ballot on disk", durable.promised, "");
             view.add_field("last", "last slot with a value", durable.last_slot(), "");
+            add_accepted_field(durable, view);
         }
     }
 }
@@ -70,6 +71,14 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
         view.add_field("wants", label, join_with(operations().map(|it| it.short_label()), ", "), "");
     }
     view.add_field("values", "stored values", paxos.store.describe_values(), "chosen");
+    add_accepted_field(&paxos.durable_state, view);
+}
+
+/// Adds the value in the last slot and the ballot in which it was accepted, as in `book, ballot 3`.
+fn add_accepted_field(durable: &Durable, view: &mut ActorView) {
+    let vote = durable.vote_in_slot(durable.last_slot());
+    let text = vote.map(|vote| format!("{}, ballot {}", vote.payload.short_label(), vote.ballot));
+    view.add_field("accepted", "accepted in the last slot", text.as_deref().unwrap_or("nothing"), "accepts");
 }
 
 /// Builds the “Slots” panel, which shows each node's log as a row of cells.

@@ -136,6 +136,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::field("committed", "Commit index"),
     Name::field("applied", "Last applied"),
     Name::field("last", "Last log entry"),
+    Name::field("log", "Terms in the log"),
     Name::field("durable", "Last written and last synced index"),
     Name::field("members", "Members"),
     Name::field("snapshot", "Last snapshot index"),

@@ -1,18 +1,22 @@
 //! Raft's inspector fields and the strip of logs.
 //!
 //! Conditions refer to the fields by ID. A node has `term`, `voted`, `leader`, `committed`, `applied`, `last` (the index and
-//! term of its last entry), `durable` (the last written and last synced index), `members`, `snapshot` and `values`. A leader
-//! also has `heard` (when a majority last responded), `leads` (why it has not stepped down), `matched`, `reads` and, if it has
+//! term of its last entry), `durable` (the last written and last synced index), `members`, `snapshot`, `values` and `log`. A
+//! leader also has `heard` (when a majority last responded), `leads` (why it has not stepped down), `matched`, `reads` and, if it has
 //! one, `lease`. A client has `asks`, `waits`, `queue` and `believes` (the last known leader).
 
 use super::node::Role;
-use super::{Actor, Durable, EntryId, LeaderState, Log, LogIndex, RaftClient, RaftNode, RaftStore};
+use super::{
+    Actor, Durable, EntryId, EntryPayload, LeaderState, Log, LogIndex, RaftClient, RaftNode, RaftStore,
+};
 
 use sim::kit::inspector::*;
 use sim::timeline_data::Role as ShownRole;
 
 /// The maximum number of entries shown for one node in the "Logs" panel. The newest are shown.
 const MAX_CELLS_PER_ROW: u64 = 200;
+/// The maximum number of entries in the `log` field.
+const MAX_ENTRIES_IN_FIELD: usize = 6;
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {
@@ -48,6 +52,7 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     view.add_field("members", "members", raft.configuration(), "members");
     add_snapshot_field(raft.durable_state(), view);
     view.add_field("values", "stored values", raft.store().describe_values(), "applied");
+    add_log_field(&raft.durable_state().log, view);
     if let Role::Leader(leader) = raft.role() {
         let heard = leader.majority_last_heard_at(raft.id, raft.configuration());
         let answered = heard.map_or_else(|| "not needed".to_owned(), |heard| format!("at {heard}"));
@@ -105,6 +110,26 @@ fn describe_crashed_server(durable: &Durable, view: &mut ActorView) {
     view.add_field_if_some("voted", "voted for", durable.vote, "voted");
     view.add_field("last", "last log entry", format!("index {}, term {}", last.index, last.term), "");
     add_snapshot_field(durable, view);
+    add_log_field(&durable.log, view);
+}
+
+/// Adds the terms of the newest entries, each with its content unless it is a no-op, as in `1, 1 (milk), 3`.
+fn add_log_field(log: &Log, view: &mut ActorView) {
+    let newest = log.iter().rev().take(MAX_ENTRIES_IN_FIELD);
+    let mut entries = Vec::from_iter(newest.map(|(id, entry)| match &entry.payload {
+        EntryPayload::NoOp => id.term.to_string(),
+        payload => format!("{} ({})", id.term, payload.short_label()),
+    }));
+    if (entries.len() as u64) < log.last_entry_id().index.0 {
+        entries.push("…".to_owned());
+    }
+
+    view.add_field(
+        "log",
+        "terms in the log",
+        join_or_fallback(entries.iter().rev(), ", ", "empty"),
+        "appended",
+    );
 }
 
 fn describe_client(client: &Client<RaftClient>, view: &mut ActorView) {

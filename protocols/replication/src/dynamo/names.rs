@@ -151,6 +151,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::field("members", "Ring members"),
     Name::field("suspects", "Suspected nodes"),
     Name::field("keys", "Keys stored"),
+    Name::field("values", "Stored values"),
     Name::field("siblings", "Siblings"),
     Name::field("hints", "Hints held"),
     Name::field("hint", "Hint"),

@@ -1,7 +1,7 @@
 //! The lab's views: inspector fields for each actor, a table of the keys on each node, and the hash ring.
 //!
-//! Conditions can refer to these fields: `members`, `suspects`, `keys`, `hints` and `coordinates` on a node; `asks`, `waits`,
-//! `queue` and `knows` on a client.
+//! Conditions can refer to these fields: `members`, `suspects`, `keys`, `hints`, `coordinates` and `values` on a node; `asks`,
+//! `waits`, `queue` and `knows` on a client.
 
 use super::message::format_versions;
 use super::node::ring_from_members;
@@ -52,6 +52,10 @@ fn describe_node(id: ActorId, node: &Node, view: &mut ActorView) {
         view.add_field("hint", "hint", format!("{key} = {entry}, held for {owner}"), "hinted");
     }
     view.add_field("coordinates", "coordinating", pluralize(node.in_flight_count(), "request"), "");
+
+    let entries = node.durable().entries.iter().take(MAX_SHOWN_KEYS);
+    let values = entries.map(|(key, entry)| format!("{key}={}", join_with(entry.versions(), "|")));
+    view.add_field("values", "stored values", join_or_fallback(values, ", ", "none"), "stored");
 }
 
 fn describe_client(client: &Client<ClientState>, view: &mut ActorView) {
