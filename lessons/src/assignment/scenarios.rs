@@ -184,7 +184,8 @@ impl Scenario {
                 scenario.chaos = Some(run::text_format::parse_chaos_level(level.trim()).ok_or_else(wrong)?);
                 continue;
             }
-            let timed = run::text_format::parse_timed_command(item)
+            let earlier = [&start.commands[..], &scenario.commands].concat();
+            let timed = run::moves::parse_script_command(item, &earlier)
                 .map_err(|error| format!("in “{item}”: {error}"))?;
             if timed.at.at > start.end {
                 return Err(format!("“{item}” comes after the end of the run"));
@@ -216,7 +217,9 @@ impl Scenario {
 
 /// Adds the commands in `script`, such as `5s crash n1; 9s heal`, to the run `start`.
 pub(super) fn run_with_script(start: &Run, script: &str) -> Result<Run, String> {
-    Scenario::with_script(String::new(), script, start, Vec::new())?.run(start, 0)
+    let mut run = Scenario::with_script(String::new(), script, start, Vec::new())?.run(start, 0)?;
+    run::moves::place_moves(&mut run);
+    Ok(run)
 }
 
 impl Requirement {

@@ -225,7 +225,8 @@ mod tests {
 
     #[test]
     fn every_puzzle_is_won_at_par_on_five_seeds_with_late_actions() {
-        for problem in puzzles() {
+        // Moves have no timing. The window's tests win those puzzles on the board.
+        for problem in puzzles().filter(|problem| !problem.id.starts_with("moves-")) {
             for seed in every_nth_unless_deep(0..5, 4) {
                 let mut state = State::at_welcome_screen(SavedState::default());
                 play(&mut state, problem, seed, |index| Span::millis((37 * seed + 59 * index) % 101));
