@@ -44,9 +44,12 @@ fn a_mistake_in_a_board_s_line_is_named() {
         ("first: wait 1ms; moves on", "first: wait 1ms", "moves on"),
     ] {
         // Without a goal, the check does not also ask whether the board offers the solution.
-        let text = lesson.replace("goal: Elect n1.", "button: Elect").replace(from, to);
-        let text =
-            if to == "first: wait 1ms" { text.replace("; deliver n1->n2; deliver n2->n1", "") } else { text };
+        let text = lesson.replace("goal: Elect n1.", "waiting: a leader").replace(from, to);
+        let text = if to == "first: wait 1ms" {
+            text.replace("; deliver n1->n2 RequestVote; deliver n2->n1", "")
+        } else {
+            text
+        };
         let problems = lesson_problems(&text);
         assert!(
             problems.iter().any(|(line, reason)| *line == SCENE_LINE && reason.contains(word)),
