@@ -201,3 +201,25 @@ fn ordering_moves_are_free_only_if_the_assignment_starts_in_move_mode() {
             .any(|rule| rule.contains("“moves on” is not allowed"))
     );
 }
+
+#[test]
+fn untimed_solution_lines_are_the_moves_that_a_student_would_make() {
+    let header = "title: Elect\nlab: raft nodes=3 load=off prevote=off\nfor: 100ms\nfaults: 1 drop\n\
+                  goal: down(n1)\nat: 50ms moves on\nat: fire n1 election";
+    let text = format!("---\n{header}\nsolution: deliver n1→n2\nsolution: deliver n2→n1\n---\n");
+    let assignment = Assignment::parse("x.md", &text).unwrap();
+    let starting_run = assignment.given.clone().unwrap().run;
+
+    let mut playback = run::Playback::new(starting_run.clone());
+    playback.advance_to(starting_run.end);
+    for text in ["deliver n1→n2", "deliver n2→n1"] {
+        playback.issue_command(sim::command::parse_command(text).unwrap()).unwrap();
+    }
+    assert_eq!(playback.run(), &assignment.solution.as_ref().unwrap().run);
+    assert_eq!(assignment.broken_rules(playback.run()), [""; 0]);
+
+    // Entering the mode early would change the position that the assignment sets up.
+    let mut early = playback.run().clone();
+    early.commands.insert(0, sim::command::parse_timed_command("0s moves on").unwrap());
+    assert!(assignment.broken_rules(&early)[0].contains("“moves on” is not allowed"));
+}

@@ -196,10 +196,7 @@ impl Assignment {
         } = &mut checked;
         let commands: Vec<&TimedCommand> =
             student_command_indices.iter().filter_map(|at| normalized_run.commands.get(*at)).collect();
-        let modes = Vec::from_iter(moves::with_mode(&normalized_run.commands));
-        let chargeable = student_command_indices.iter().filter_map(|at| modes.get(*at));
-        let chargeable = chargeable.filter(|(timed, is_move)| !self.is_free_move(&timed.command, *is_move));
-        let chargeable = Vec::from_iter(chargeable.map(|(timed, _)| *timed));
+        let chargeable = self.without_free_moves(normalized_run, student_command_indices);
         *fault_count = count_faults(normalized_run, chargeable.iter().copied(), allowed_changes);
         if let Some(limit) = self.faults.filter(|limit| *fault_count > *limit) {
             broken_rules.push(format!(
@@ -235,6 +232,19 @@ impl Assignment {
         is_fault(run, command, self.given.as_ref().map_or(&[], |given| &given.change))
             && !self.is_free_move(command, moves::ends_in_mode(&run.commands))
             && (self.faults == Some(0) || !self.permits_kind_of(run, command))
+    }
+
+    /// The commands of `run` at `indices`, except the free moves. No move is free until the assignment's own commands have run,
+    /// because it would change the position that they set up.
+    fn without_free_moves<'a>(&self, run: &'a Run, indices: &[usize]) -> Vec<&'a TimedCommand> {
+        let last_given = self.given.as_ref().and_then(|given| given.run.commands.last());
+        let is_free = |timed: &TimedCommand, is_move: bool| {
+            last_given.is_some_and(|given| timed.at >= given.at) && self.is_free_move(&timed.command, is_move)
+        };
+
+        let modes = Vec::from_iter(moves::with_mode(&run.commands));
+        let selected = indices.iter().filter_map(|index| modes.get(*index).copied());
+        selected.filter_map(|(timed, is_move)| (!is_free(timed, is_move)).then_some(timed)).collect()
     }
 
     /// Whether `command` only chooses the order of events, in an assignment that starts in move mode. In any other, such moves

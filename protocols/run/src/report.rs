@@ -57,7 +57,9 @@ impl ExecutionSnapshot {
 impl RunExecution {
     /// Creates an execution at time zero.
     pub fn new(run: &Run) -> Self {
-        Self::from_parts(run, run.lab().start(run.simulator_setup()), Trace::default())
+        let mut run = run.clone();
+        crate::moves::place_moves(&mut run);
+        Self::from_parts(&run, run.lab().start(run.simulator_setup()), Trace::default())
     }
 
     fn from_parts(run: &Run, simulation: Box<dyn Running>, trace: Trace) -> Self {

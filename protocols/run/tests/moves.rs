@@ -1,6 +1,7 @@
 //! Move mode: seeded random moves in every lab, and the mode's rules one by one.
 
 use crate::stories::{parse, tell};
+use run::failure_search::{SearchGoal, Shrinker, run_until_violation};
 use run::moves::{ActorState, Board, Caveat, ModeCommand, Move, MoveKind, Obstacle, Preview};
 use run::{Playback, PlaybackProgress, Run, ViolationCause, execute_run};
 use sim::chaos::ChaosLevel;
@@ -363,6 +364,35 @@ fn leaving_postpones_scripted_commands_and_the_ends_of_faults() {
 }
 
 #[test]
+fn leaving_does_not_enable_what_the_user_disabled() {
+    let enabled = |playback: &Playback| {
+        let commands = playback.run().commands.iter().filter(|timed| !timed.disabled);
+        Vec::from_iter(commands.map(|timed| timed.command.to_string()))
+    };
+    for (script, waiting) in [("off at 5s crash n3", None), ("at 5s crash n3", Some("crash n3"))] {
+        let mut playback = quiet_raft(script);
+        play(&mut playback, "moves on; fire n1 election; crash n2");
+        assert!(playback.toggle_command(2));
+        finish(&mut playback);
+
+        play(&mut playback, "deliver n1→n2; moves off");
+        let moves = ["moves on", "fire n1 election", "deliver n1→n2", "moves off"];
+        assert_eq!(enabled(&playback), Vec::from_iter(moves.into_iter().chain(waiting)));
+        assert_eq!(playback.run().commands.len(), 6, "the disabled commands are still listed");
+        assert_link_replays(&playback);
+
+        // After an undo, the script waits again.
+        playback.undo().unwrap();
+        finish(&mut playback);
+        play(&mut playback, "deliver n2→n1; moves off");
+        assert_eq!(
+            enabled(&playback)[3..],
+            Vec::from_iter(["deliver n2→n1", "moves off"].into_iter().chain(waiting))
+        );
+    }
+}
+
+#[test]
 fn leaving_postpones_random_faults() {
     let mut playback = quiet_raft("chaos high");
     let planned = playback.chaos_generated_commands().to_vec();
@@ -483,4 +513,42 @@ fn a_story_takes_the_order_of_moves_as_given() {
     assert_eq!(necessary, ["disk n2 wipe", "restart n2"]);
     assert!(conditions.sentence.starts_with("Every rerun keeps the order and timing of the moves."));
     assert!(story.cause.contains("outside the fault model"), "{}", story.cause);
+}
+
+/// A hand-written run in which n2 forgets its vote and two leaders are elected. All its moves have the same time.
+fn run_with_unplaced_moves() -> Run {
+    let moves = "moves on; fire n1 election; fire n3 election; deliver n1→n2; deliver n2→n1; drop n1→n3; \
+                 duplicate n3→n1; crash n2; restart n2; deliver n3→n2; deliver n2→n3";
+    let mut run = quiet_raft("set vote_not_persisted=on; for 100ms").run().clone();
+    let timed = |text| sim::TimedCommand::new(RunPosition::START, parse_command(text).unwrap());
+    run.commands = moves.split("; ").map(timed).collect();
+    run
+}
+
+#[test]
+fn moves_with_the_same_time_are_placed_however_the_run_is_executed() {
+    let run = run_with_unplaced_moves();
+    assert_eq!(execute_run(&run).exit_code(), 1);
+
+    let placed = Playback::new(run.clone()).run().clone();
+    let violation = |run| run_until_violation(run, SearchGoal::AnyViolation).0.unwrap();
+    assert_eq!(violation(&run), violation(&placed));
+}
+
+#[test]
+fn a_run_with_moves_shrinks_to_one_that_playback_reproduces() {
+    let run = Playback::new(run_with_unplaced_moves()).run().clone();
+    let violation = run_until_violation(&run, SearchGoal::AnyViolation).0.unwrap();
+    let mut shrinker = Shrinker::without_reseeding(&run, violation);
+    while !shrinker.advance_by_attempts(50) {}
+
+    let small = shrinker.smallest_run();
+    assert!(small.commands.len() <= run.commands.len() - 2, "the drop and the duplicate are not needed");
+    assert!(sim::moves::ends_in_mode(&small.commands), "{small:?}");
+
+    let mut playback = Playback::new(small.clone());
+    assert_eq!(playback.run(), small);
+    playback.advance_to(small.end);
+    assert!(playback.trace().violations.iter().any(|found| found.at == shrinker.violation().at));
+    assert_link_replays(&playback);
 }

@@ -21,7 +21,8 @@ pub(crate) fn preview(
     command: Command,
 ) -> Option<Preview> {
     let at = fork.position_for_move(&command)?;
-    let (before, first_message) = (fork.view(), fork.messages());
+    let before = fork.view();
+    let first_message = fork.messages();
 
     // The trace holds only the move, and the operations that it may complete.
     let mut trace = Trace::default();

@@ -5,7 +5,7 @@ use crate::text_format::{ParseRunErrorKind, parse_timed_command};
 use sim::chaos::ChaosLevel;
 use sim::command::{TimedCommand, parse_command};
 use sim::lab::{RunSetup, StopReason};
-use sim::moves::{ends_in_mode, is_on_after, with_mode};
+use sim::moves::{ModeCommand, ends_in_mode, is_on_after, with_mode};
 use sim::time::{RunPosition, Span};
 use sim::trace::TraceRecorder;
 
@@ -15,7 +15,7 @@ use sim::trace::TraceRecorder;
 /// Fails if the time or the command is malformed.
 pub fn parse_script_command(text: &str, earlier: &[TimedCommand]) -> Result<TimedCommand, ParseRunErrorKind> {
     let has_time = text.trim_start().starts_with(|first: char| !first.is_alphabetic());
-    match earlier.last() {
+    match earlier.iter().rfind(|timed| !timed.disabled) {
         Some(previous) if !has_time && ends_in_mode(earlier) => {
             Ok(TimedCommand::new(previous.at, parse_command(text)?))
         }
@@ -41,7 +41,10 @@ fn has_simultaneous_moves(commands: &[TimedCommand]) -> bool {
 fn placed_commands(run: &Run) -> Vec<TimedCommand> {
     let mut simulation = run.lab().start(RunSetup { commands: [].into(), ..run.simulator_setup() });
     let mut commands = run.commands.clone();
-    let (mut postponement, mut is_on, mut is_stuck) = (Span::ZERO, false, false);
+    let mut postponement = Span::ZERO;
+    let mut is_on = false;
+    let mut is_stuck = false;
+
     for timed in &mut commands {
         timed.at.at += postponement;
         if timed.disabled || is_stuck {
@@ -96,7 +99,7 @@ pub(crate) fn random_faults(run: &Run) -> Vec<TimedCommand> {
 /// Returns `commands` with `next` after the first `ran` enabled ones. It enters the mode or is a move, and replaces any later moves.
 ///
 /// The scripted commands that have not run keep their distance from the last move. They are disabled while the mode is on, since
-/// they would otherwise be moves.
+/// they would otherwise be moves. A disabled `moves off` goes before them, to tell them from commands that the user disabled.
 pub(crate) fn commands_with_move(
     commands: &[TimedCommand],
     ran: usize,
@@ -104,27 +107,40 @@ pub(crate) fn commands_with_move(
 ) -> Vec<TimedCommand> {
     let enabled_indices = (0..commands.len()).filter(|index| !commands[*index].disabled);
     let (past, future) = commands.split_at(enabled_indices.take(ran).last().map_or(0, |index| index + 1));
+    let now = next.at;
     let was_on = ends_in_mode(past);
     let is_on = is_on_after(was_on, &next);
 
-    let last_move_or_exit = || {
-        let exit = future.iter().position(|timed| !is_on_after(true, timed));
-        exit.or_else(|| future.iter().rposition(|timed| !timed.disabled))
+    // The waiting commands follow the end of the mode, and an enabled end takes precedence over a disabled one.
+    let real_exit = future.iter().position(|timed| !is_on_after(true, timed));
+    let exit = real_exit.or_else(|| future.iter().rposition(is_exit)).filter(|_| was_on);
+    let (skipped, scripted, waiting_since) = match exit {
+        Some(index) => (&future[..index], &future[index + 1..], future[index].at.at),
+        None if was_on => (future, &[][..], now.at),
+        None => (future, future, now.at),
     };
-    let (replaced, scripted) =
-        future.split_at(last_move_or_exit().filter(|_| was_on).map_or(0, |index| index + 1));
-    let last_move = replaced.last().or(past.last()).filter(|_| was_on);
-    let waiting_since = last_move.map_or(next.at.at, |timed| timed.at.at);
-    let are_set_aside = was_on && ends_in_mode(past.iter().chain(replaced));
+    let are_set_aside = was_on && real_exit.is_none();
+    let postpone = |timed: &TimedCommand| {
+        let at = RunPosition { at: now.at + timed.at.at.since(waiting_since), ..timed.at };
+        TimedCommand { at: at.max(now), command: timed.command.clone(), disabled: is_on }
+    };
+    let scripted = scripted.iter().take_while(|timed| !is_on_after(false, timed));
+    let waiting = Vec::from_iter(scripted.filter(|timed| timed.disabled == are_set_aside).map(postpone));
 
+    // What the user disabled stays disabled, and before the marker.
     let mut edited = past.to_vec();
-    let now = next.at;
+    let switched_off = skipped.iter().filter(|timed| timed.disabled && !is_exit(timed));
+    edited.extend(switched_off.filter(|timed| waiting.is_empty() || timed.at <= now).cloned());
     edited.push(next);
-    for timed in scripted.iter().take_while(|timed| !is_on_after(false, timed)) {
-        if timed.disabled == are_set_aside {
-            let at = RunPosition { at: now.at + timed.at.at.since(waiting_since), ..timed.at };
-            edited.push(TimedCommand { at: at.max(now), command: timed.command.clone(), disabled: is_on });
-        }
+    if is_on && !waiting.is_empty() {
+        edited.push(TimedCommand { at: now, command: ModeCommand::Off.into(), disabled: true });
     }
+    edited.extend(waiting);
+    TimedCommand::sort(&mut edited);
     edited
+}
+
+/// Whether `timed` is `moves off`, enabled or not.
+fn is_exit(timed: &TimedCommand) -> bool {
+    ModeCommand::of(&timed.command) == Some(ModeCommand::Off)
 }

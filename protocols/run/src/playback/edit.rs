@@ -132,9 +132,13 @@ impl Playback {
         if !self.run.has_room_for_command(format!("at {at} {command}\n").len()) {
             return Err(RunEditError::RunTooLong);
         }
+
         let ran = self.executed_command_count();
-        let later = ran < self.enabled_commands.len();
-        let branched = later || self.is_showing_past();
+        let has_later_commands = match move_position {
+            Some(_) => ran < self.enabled_commands.len(),
+            None => self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment),
+        };
+        let branched = has_later_commands || self.is_showing_past();
         let branch_run_before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         if branched {
             self.save_branch_position();

@@ -109,7 +109,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
 
     let total_faults = original.fault_count();
     let faults_left = sim::moves::without_ordering_moves(&minimal.run.commands)
-        .filter(|it| !is_request(&it.command))
+        .filter(|timed| !is_request(&timed.command))
         .count();
     if !minimal.is_proved && faults_left - minimal.untested.len().min(faults_left) > MAX_UNSETTLED_FAULTS {
         let (misfire, remedy) = (&Misfire::default(), remedy.as_ref());
