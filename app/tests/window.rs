@@ -9,6 +9,7 @@ mod handles;
 mod instruments;
 mod labels;
 mod layout;
+mod move_puzzles;
 mod moves;
 mod node_exercises;
 mod pointing;

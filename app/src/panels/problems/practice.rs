@@ -240,7 +240,8 @@ pub(super) fn show_debrief(
     }
     ui.add_space(spacing::STANDARD_GAP);
     ui.horizontal_wrapped(|ui| {
-        if let Some(next) = saved.next_problem(Some(open.kind()))
+        let in_series = open.takes_moves().then(|| saved.next_move_puzzle()).flatten();
+        if let Some(next) = in_series.or_else(|| saved.next_problem(Some(open.kind())))
             && Button::primary("Next problem").tooltip(&next.assignment.title).show(ui).clicked()
         {
             actions.push(next.open_action());

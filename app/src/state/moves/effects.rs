@@ -1,11 +1,12 @@
 //! Says what a move does: the values that change on the cards, and a few sentences for the line below them and for screen readers.
 
-use run::moves::{Message, Move, Preview};
+use run::moves::{Field, Message, Move, Preview};
+use run::scene::BoardSpec;
 use run::{Playback, PlaybackProgress};
 use sim::kit::join_as_prose_list;
 use sim::timeline_data::RoleCategory;
 
-use super::table::{describe_outcome, one_line, status_of, value_of};
+use super::table::{describe_outcome, is_named, one_line, status_of, value_of};
 use crate::action::moves::{Card, Change, Effects, SentMessage, Status, Table};
 
 /// How many facts, and how many kinds of message, the summary names.
@@ -13,7 +14,7 @@ const MAX_CLAUSES: usize = 3;
 /// The most events that a preview replays, or spends on checking the clients' history.
 const CHECK_BUDGET: u64 = 20_000;
 
-pub(super) fn of(made: &Move, preview: &Preview, table: &Table) -> Effects {
+pub(super) fn of(made: &Move, preview: &Preview, table: &Table, spec: Option<&BoardSpec>) -> Effects {
     let sent = preview.sent.iter().map(|message| SentMessage {
         from: message.from,
         to: message.to,
@@ -22,7 +23,7 @@ pub(super) fn of(made: &Move, preview: &Preview, table: &Table) -> Effects {
     Effects {
         changes: table.cards.iter().filter_map(|card| change(card, preview)).collect(),
         sent: sent.collect(),
-        summary: summarise(made, preview),
+        summary: summarise(made, preview, spec),
         violation: preview.violations.first().map(|violation| violation.sentence.clone()),
         caveat: made.caveat.map(|caveat| caveat.to_string()),
     }
@@ -56,7 +57,7 @@ fn change(card: &Card, preview: &Preview) -> Option<Change> {
     })
 }
 
-fn summarise(made: &Move, preview: &Preview) -> String {
+fn summarise(made: &Move, preview: &Preview, spec: Option<&BoardSpec>) -> String {
     let mut sentences =
         Vec::from_iter(preview.no_effect.iter().map(|reason| format!("It has no effect: {reason}")));
 
@@ -65,8 +66,13 @@ fn summarise(made: &Move, preview: &Preview) -> String {
     let facts = preview.facts.iter().filter(|fact| fact.matters == has_significant && fact.actor.is_node());
     sentences.extend(facts.take(MAX_CLAUSES).map(|fact| fact.sentence.clone()));
     if sentences.is_empty() {
+        // If the author has chosen the cards' fields, the others would only distract.
+        let chosen = spec.filter(|spec| !spec.fields.is_empty());
+        let is_relevant = |field: &&Field| {
+            chosen.is_none_or(|spec| spec.labelled_fields().any(|(_, name)| is_named(field, name)))
+        };
         let fields = preview.changes.iter().filter(|change| change.actor.is_node()).flat_map(|change| {
-            change.new_fields().map(|field| {
+            change.new_fields().filter(is_relevant).map(|field| {
                 format!("On {}, “{}” becomes {}", change.actor, field.title, one_line(&field.value))
             })
         });

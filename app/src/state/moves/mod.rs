@@ -266,7 +266,9 @@ impl State {
     fn effects_of(&mut self, command: &Command, violation_lead: &str) -> Option<(Preview, Effects)> {
         self.moves.computations += 1;
         let preview = self.playback.preview_move(command)?;
-        let mut effects = effects::of(&self.playback.move_for(command.clone()), &preview, &self.moves.table);
+        let made = self.playback.move_for(command.clone());
+        let spec = self.moves.table_inputs.as_ref().map(|inputs| &inputs.spec);
+        let mut effects = effects::of(&made, &preview, &self.moves.table, spec);
 
         let violation =
             effects.violation.take().or_else(|| effects::new_history_violation(&self.playback, &preview));

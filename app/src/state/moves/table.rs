@@ -213,7 +213,7 @@ pub(super) fn one_line(value: &str) -> String {
     }
 }
 
-fn is_named(field: &Field, name: &str) -> bool {
+pub(super) fn is_named(field: &Field, name: &str) -> bool {
     BoardSpec::is_name_of(name, field.id, &field.title.to_lowercase())
 }
 

@@ -74,6 +74,10 @@ impl Problem {
         }
     }
 
+    fn takes_moves(&self) -> bool {
+        self.assignment.given.as_ref().is_some_and(|given| sim::moves::ends_in_mode(&given.run.commands))
+    }
+
     pub fn open_action(&self) -> UiAction {
         start_action(&self.assignment)
     }
@@ -147,6 +151,12 @@ impl SavedState {
         let progress = self.progress.entry(progress_key(problem)).or_default();
         progress.finished = true;
         progress.done.insert(score.to_string());
+    }
+
+    /// The easiest puzzle on the board that the learner has not won. These puzzles form a series.
+    pub(crate) fn next_move_puzzle(&self) -> Option<&'static Problem> {
+        let unsolved = |problem: &&Problem| self.best_score(&problem.assignment).is_none();
+        problems().iter().filter(|problem| problem.takes_moves()).find(unsolved)
     }
 
     /// The easiest built-in problem that the learner has not won, preferably one of `kind`.
@@ -226,7 +236,7 @@ mod tests {
     #[test]
     fn every_puzzle_is_won_at_par_on_five_seeds_with_late_actions() {
         // Moves have no timing. The window's tests win those puzzles on the board.
-        for problem in puzzles().filter(|problem| !problem.id.starts_with("moves-")) {
+        for problem in puzzles().filter(|problem| !problem.takes_moves()) {
             for seed in every_nth_unless_deep(0..5, 4) {
                 let mut state = State::at_welcome_screen(SavedState::default());
                 play(&mut state, problem, seed, |index| Span::millis((37 * seed + 59 * index) % 101));
