@@ -124,6 +124,16 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
             sentence: format!("Not guaranteed after an unsupported request: {reason}."),
         })
     };
+    // Liveness assumes that a client may look for a node that can serve it, such as the leader.
+    let pinned = || {
+        let claim = claim.filter(|_| guarantee == "progress")?;
+        let (client, node) = crate::liveness::pinned_stall(trace, claim, event)?;
+        Some(ViolationCause::NotPromised {
+            sentence: format!(
+                "Not guaranteed for a request that is pinned to {node}, because {client} cannot try another node."
+            ),
+        })
+    };
     // If a textbook algorithm's assumptions are not enforced, its program may fail in any way.
     let unassumed = || {
         let is_unenforced =
@@ -143,6 +153,7 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
         None => commands
             .iter()
             .find_map(unsupported)
+            .or_else(pinned)
             .or(on.first().map(|found| pothole(found)))
             .or_else(unassumed)
             .unwrap_or(ViolationCause::SimulatorBug),

@@ -141,6 +141,10 @@ pub(crate) fn guarantee_statuses(
                 Some(ViolationCause::Outside { sentence, .. }) => {
                     GuaranteeOfferStatus::Outside(sim::kit::capitalized(&sentence) + ".")
                 }
+                // A request can forfeit liveness, such as by being pinned to one node.
+                Some(ViolationCause::NotPromised { sentence }) if claimed_by_lab.guarantee == "progress" => {
+                    GuaranteeOfferStatus::No(sentence)
+                }
                 _ => GuaranteeOfferStatus::Offered,
             },
         };

@@ -27,6 +27,37 @@ pub(crate) fn first_liveness_violation(
     None
 }
 
+/// If the stall that violates `claim` at `event` is that of a request pinned to one node, returns the client and that node.
+pub(crate) fn pinned_stall(
+    trace: &Trace,
+    claim: &GuaranteeClaim,
+    event: EventId,
+) -> Option<(ActorId, ActorId)> {
+    let stall = first_liveness_violation(trace, claim, Time::MAX).filter(|stall| stall.event == event)?;
+    let operations = &trace.story.operations;
+    let stalled = operations.iter().find(|operation| stall.operations.contains(&operation.id))?;
+
+    let request_to_client = |mark: &ExecutedCommand| match mark.command()? {
+        Command::Verb { who: ActorSelector::Actor(who), words, .. } if who == stalled.client => {
+            Some((mark.event, words))
+        }
+        _ => None,
+    };
+    let marks = trace.story.marks.iter().filter(|mark| !mark.nothing_to_do);
+    let mut queue = marks.filter_map(request_to_client).peekable();
+
+    // An operation does not record its command. But a client starts the user's requests in order, ahead of generated ones.
+    for operation in operations.iter().filter(|operation| operation.client == stalled.client) {
+        let request = queue.next_if(|(issued, _)| *issued <= operation.invoked_by);
+        if operation.id == stalled.id {
+            let (_, words) = request?;
+            let (_, node) = sim::client::strip_target_node_argument(&words).ok()?;
+            return Some((stalled.client, node?));
+        }
+    }
+    None
+}
+
 /// Removes the time in move mode from `periods`, because the user then decides how long a client waits.
 fn without_move_mode(trace: &Trace, mut periods: Vec<(Time, Time)>) -> Vec<(Time, Time)> {
     let switches =

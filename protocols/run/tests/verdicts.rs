@@ -28,6 +28,17 @@ fn promise<'a>(playback: &'a Playback, name: &str) -> &'a GuaranteeStatus {
 }
 
 #[test]
+fn liveness_is_not_guaranteed_for_a_request_that_is_pinned_to_a_follower() {
+    let mut run = raft(10_000, &["10ms fire n1 election", "1s put c1 x=1", "2s put c1 x=2 to n2"]);
+    for setting in ["nodes=3", "load=off", "give_up=10s"] {
+        run.parameters.assign(setting).unwrap();
+    }
+    let reason = "Not guaranteed for a request that is pinned to n2, because c1 cannot try another node.";
+    assert_eq!(promise(&at(&run, 10_000), "progress").promised, GuaranteeOfferStatus::No(reason.to_owned()));
+    assert_eq!(execute_run(&run).exit_code(), 0);
+}
+
+#[test]
 fn a_reelected_raft_leader_confirms_no_read_with_a_heartbeat_from_its_earlier_term() {
     let mut run = raft(
         20_000,
