@@ -10,7 +10,7 @@ use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboa
 use super::prose::ProseStyle;
 use crate::action::{ActionQueue, InternalAction, StudyAction};
 use crate::icons::{self, Icon};
-use crate::state::learning::node_exercise::{NodeAttempt, Response as Answer};
+use crate::state::learning::node_exercise::{Answer, NodeAttempt};
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::whiteboard::show_still_panel;
 use crate::widgets::{self, Button};
@@ -31,10 +31,10 @@ pub(super) fn show_attempt(ui: &mut Ui, attempt: &NodeAttempt, actions: &ActionQ
         }
     };
     let question = &case.question;
-    let is_pending = attempt.response == Answer::Pending;
+    let is_pending = attempt.answer == Answer::Pending;
 
     // In a short window, a new case or its feedback would be out of sight.
-    let page = (attempt.spec.seed, attempt.response);
+    let page = (attempt.spec.seed, attempt.answer);
     let previous =
         ui.data_mut(|data| std::mem::replace(data.get_temp_mut_or(Id::unique("node case"), page), page));
 
@@ -96,10 +96,10 @@ fn show_choices(ui: &mut Ui, attempt: &NodeAttempt, case: &Case, actions: &Actio
     ui.allocate_ui_with_layout(vec2(ui.available_width(), height), layout, |ui| {
         ui.spacing_mut().item_spacing = vec2(spacing::STANDARD_GAP, spacing::STANDARD_GAP);
         for (index, text) in texts.into_iter().enumerate() {
-            let is_pending = attempt.response == Answer::Pending;
+            let is_pending = attempt.answer == Answer::Pending;
             let sense = if is_pending { Sense::click() } else { Sense::hover() };
             let (rect, response) = ui.allocate_exact_size(vec2(width, height), sense);
-            let (verdict, remark) = match attempt.response {
+            let (verdict, remark) = match attempt.answer {
                 Answer::Pending => (None, ""),
                 _ if index == case.answer => (Some((Verdict::Holds, Icon::Check)), " (right)"),
                 answer if answer == Answer::Chosen(index) => {
@@ -142,7 +142,7 @@ fn show_choices(ui: &mut Ui, attempt: &NodeAttempt, case: &Case, actions: &Actio
 }
 
 fn show_feedback(ui: &mut Ui, attempt: &NodeAttempt, case: &Case) {
-    let (verdict, judgement) = match attempt.response {
+    let (verdict, judgement) = match attempt.answer {
         Answer::Chosen(choice) if choice == case.answer => (Verdict::Holds, "Correct. "),
         Answer::Chosen(_) => (Verdict::Violated, "Not this time. "),
         Answer::Pending | Answer::Revealed => (Verdict::Undecided, ""),
@@ -166,7 +166,7 @@ fn show_buttons(ui: &mut Ui, attempt: &NodeAttempt, actions: &ActionQueue) {
     ui.horizontal_wrapped(|ui| {
         for (position, (label, action)) in buttons.enumerate() {
             // Once the step is complete, the lesson's own button is the primary one.
-            let is_primary = position == 0 && !attempt.is_complete() && attempt.response != Answer::Revealed;
+            let is_primary = position == 0 && !attempt.is_complete() && attempt.answer != Answer::Revealed;
             let button = if is_primary { Button::primary(label) } else { Button::secondary(label) }.show(ui);
             if is_primary {
                 focus_on_first_tab_press(ui, &button);
@@ -193,6 +193,9 @@ pub(super) fn show_harm(ui: &mut Ui, harm: &Harm, actions: &ActionQueue) {
     let area = ScrollArea::vertical().id_salt("harm").max_height(height.max(40.0));
     area.auto_shrink([false, true]).show(ui, |ui| {
         widgets::heading(ui, 2, theme::title_text("What goes wrong"));
+        // One run serves several wrong choices, so it must not pass for the sequel of the learner's case.
+        ui.label(theme::muted_text(ui, "This is a separate run, with a mistake of the same kind as yours."));
+
         let style = ProseStyle::reading(ui, false);
         let story = ui.label(style.text(ui, harm.story, FontWeight::Regular));
         announce(ui, &story);

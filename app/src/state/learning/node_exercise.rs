@@ -11,7 +11,7 @@ pub(crate) struct NodeAttempt {
     pub spec: NodeSpec,
     /// The current case, or why its seed has none.
     pub case: Result<Case, String>,
-    pub response: Response,
+    pub answer: Answer,
     /// How many cases the learner has answered correctly.
     pub correct_count: u32,
     /// Whether the open run shows the harm of the learner's choice. The lesson's own run is then on top of the back stack.
@@ -20,7 +20,7 @@ pub(crate) struct NodeAttempt {
 
 /// How the current case was answered. There is only one try, because a second would be right by elimination.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Response {
+pub(crate) enum Answer {
     Pending,
     Chosen(usize),
     /// The step was skipped.
@@ -29,7 +29,7 @@ pub(crate) enum Response {
 
 impl NodeAttempt {
     pub(in crate::state) fn new(spec: NodeSpec) -> Self {
-        Self { spec, case: spec.case(), response: Response::Pending, correct_count: 0, is_harm_shown: false }
+        Self { spec, case: spec.case(), answer: Answer::Pending, correct_count: 0, is_harm_shown: false }
     }
 
     pub fn is_complete(&self) -> bool {
@@ -38,26 +38,26 @@ impl NodeAttempt {
 
     /// The run in which the learner's choice does harm, if that choice was wrong.
     pub fn harm(&self) -> Option<&'static Harm> {
-        let Response::Chosen(choice) = self.response else { return None };
+        let Answer::Chosen(choice) = self.answer else { return None };
         self.case.as_ref().ok()?.harm(choice)
     }
 
     pub(in crate::state) fn choose(&mut self, choice: usize) {
-        if let (Ok(case), Response::Pending) = (&self.case, self.response) {
+        if let (Ok(case), Answer::Pending) = (&self.case, self.answer) {
             self.correct_count += u32::from(choice == case.answer);
-            self.response = Response::Chosen(choice);
+            self.answer = Answer::Chosen(choice);
         }
     }
 
     pub(in crate::state) fn reveal(&mut self) {
-        if self.response == Response::Pending {
-            self.response = Response::Revealed;
+        if self.answer == Answer::Pending {
+            self.answer = Answer::Revealed;
         }
     }
 
     pub(in crate::state) fn next_case(&mut self) {
         let previous = self.case.as_ref().ok().map(|case| case.question.clone());
-        self.response = Response::Pending;
+        self.answer = Answer::Pending;
         for _ in 0..MAX_SEEDS_FOR_NEW_CASE {
             self.spec.seed = self.spec.seed.wrapping_add(1);
             self.case = self.spec.case();

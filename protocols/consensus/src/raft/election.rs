@@ -105,10 +105,10 @@ impl RaftNode {
 
         // One vote per term, first come first served (§5.2). A second vote could give two candidates a
         // majority each. A repeated request from the same candidate is harmless.
+        // Pothole: `vote_twice` skips this check.
         if let Some(voted_for) = self.voted_for()
             && voted_for != candidate
             && !potholes.vote_twice
-        // Pothole.
         {
             context.rule("vote", narrate::already_voted(candidate, voted_for, term));
             return self.deny_vote(candidate, term, context);

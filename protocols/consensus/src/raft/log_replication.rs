@@ -182,9 +182,9 @@ impl RaftNode {
         // Step 3: delete the first conflicting entry and all that follow it. Without a conflict, nothing may
         // be deleted: this could be a delayed request, and the leader may already have counted the later
         // entries in this log towards a majority.
+        // Pothole: `keep_conflicts` skips this step.
         if let Some(conflict) = self.first_conflict(prev_log, entries)
             && !planted_bugs::keeps_conflict(conflict, context)
-        // Pothole.
         {
             // The leader has every committed entry (§5.4), so none of those can conflict.
             let is_uncommitted = conflict > self.commit_index;

@@ -167,9 +167,9 @@ impl Arrival {
             let lacking = self.entries.iter().filter(|entry| self.missing(entry) > 0);
             let lacking = lacking
                 .map(|entry| format!("{} from {}", pluralize(self.missing(entry), "message"), entry.node));
-            let cause = if self.gap() > 0 { "sent" } else { "delivered" };
+            let cause = if self.gap() > 0 { "sent before" } else { "delivered before sending" };
             return format!(
-                "{receiver} has yet to deliver {} that {sender} had {cause} before this one, so it holds this one back.",
+                "{receiver} has yet to deliver {} that {sender} had {cause} this one, so it holds this one back.",
                 join_as_prose_list(lacking)
             );
         }
@@ -177,7 +177,7 @@ impl Arrival {
         let concurrent =
             self.others().find(|entry| entry.stamp < entry.vector).map_or_else(String::new, |entry| {
                 format!(
-                    " {receiver} is ahead in the entry for {}, but those messages are only concurrent.",
+                    " {receiver} is ahead in the entry for {}, but its extra messages are concurrent with this one.",
                     entry.node
                 )
             });
@@ -212,7 +212,7 @@ fn describe(call: &Call<'_>) -> Option<Question> {
     Some(Question {
         prompt: format!(
             "You are {receiver}, and your vector counts the messages that you have delivered. A message from {sender} \
-             arrives with this stamp. What do you do?"
+             arrives, and its stamp counts that message too. What do you do?"
         ),
         before: vec![arrival.panel(|_| false)],
         choices: vec!["Deliver it now".to_owned(), "Hold it back".to_owned()],

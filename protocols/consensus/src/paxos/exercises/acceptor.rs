@@ -107,8 +107,8 @@ impl<'a> Request<'a> {
             Some(value) if ballot == promised => vec![reject, format!("Accept the {value}")],
             Some(_) => vec![
                 reject,
-                format!("Accept, with the promise still {promised}"),
-                format!("Accept, with the promise now {ballot}"),
+                format!("Accept, and leave the promise at {promised}"),
+                format!("Accept, and set the promise to {ballot}"),
             ],
         }
     }
@@ -152,7 +152,8 @@ impl<'a> Request<'a> {
             }
             (_, Some(value)) => format!(
                 "Ballot {ballot} is above the promise, {promised}, so {acceptor} accepts the {value}, even though it \
-                 missed the Prepare. Accepting also counts as promising, so that no lower ballot can replace it."
+                 missed the Prepare. It stores only the last value that it accepted, so it must raise its promise too. \
+                 Otherwise a lower ballot could replace the {value}."
             ),
         }
     }

@@ -12,7 +12,7 @@ use sim::prelude::drawing::*;
 const COMMIT: usize = 0;
 const WAIT: usize = 1;
 
-/// Otherwise most cases would be the first write of the first term.
+/// The shortest log to ask about. Without a minimum, most cases would be the first write of the first term.
 const MIN_ENTRIES: u64 = 3;
 
 const RULE: &str = "The rule (§5.4.2): commit an entry once a majority has it, but only if it is from your own term. \

@@ -62,7 +62,7 @@ pub(super) const NO_LEADER: Harm = Harm {
     seed: 1,
     end: Time::millis(8_000),
     violates: "progress",
-    story: "Here servers deny candidates that deserve their vote: they insist on a log that is ahead of their own. All \
+    story: "Here servers deny some candidates that deserve their vote: those whose log only equals their own. All \
          three logs are equal, so every election fails. No data is lost, but no request is ever served.",
 };
 

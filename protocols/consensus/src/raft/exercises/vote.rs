@@ -11,8 +11,8 @@ use sim::prelude::drawing::*;
 const GRANT: usize = 0;
 const DENY: usize = 1;
 
-const RULE: &str = "The rule (§5.2, §5.4.1): grant one vote per term, and only to a log that is at least as up to date. \
-     Compare the last terms first, and the lengths only if those are equal.";
+const RULE: &str = "The rule (§5.1, §5.2, §5.4.1): deny a request from an older term. Grant one vote per term, and only \
+     to a candidate whose log is at least as up to date as yours. Compare the last terms, and the lengths only in a tie.";
 
 const DESERVED: &[(usize, &Harm)] = &[(DENY, &NO_LEADER)];
 const BEHIND: &[(usize, &Harm)] = &[(GRANT, &STALE_LEADER_ELECTED)];

@@ -179,14 +179,14 @@ impl<'a> Recovery<'a> {
 
     fn describe_memory(&self) -> String {
         let Some(votes) = &self.votes else {
-            return "In memory: no transaction is collecting votes.".to_owned();
+            return "In memory: no votes are being collected.".to_owned();
         };
         let describe_vote = |(node, vote): &(ActorId, Option<Vote>)| match vote {
             Some(vote) => format!("{node} has voted {vote}"),
             None => format!("{node}'s vote has not arrived"),
         };
         format!(
-            "In memory: {} is collecting votes. {}.",
+            "In memory: votes on {} are being collected. {}.",
             self.id,
             join_as_prose_list(votes.iter().map(describe_vote))
         )
@@ -201,7 +201,7 @@ impl<'a> Recovery<'a> {
             ),
             (true, ABORT) => format!(
                 "The log has no commit record for {id}, so no node was told to commit. {node} is not collecting votes \
-                 for it either, so it never will commit. {node} answers ABORT (presumed abort)."
+                 on it either, so {id} can never commit. {node} answers ABORT (presumed abort)."
             ),
             (true, _) => format!(
                 "{id} has no record because it is not decided yet. The missing vote may be yes or no, so either answer \
