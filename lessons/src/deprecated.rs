@@ -52,7 +52,7 @@ macro_rules! aliases {
             fn check_value(&self, run: Option<&Run>) -> Result<(), String> => validate_as_value_expression;
         }
     } };
-    (condition::eval) => { sim::renamed! { impl ConditionValue { Nothing => Missing; fn truth(&self) -> bool => is_truthy; } } };
+    (condition::value) => { sim::renamed! { impl ConditionValue { Nothing => Missing; fn truth(&self) -> bool => is_truthy; } } };
     (crate) => { sim::renamed! {
         fn of_path(path: &str) -> Vec<&'static Lesson> => lessons_on_learning_path;
         use packed => link_encoding;

@@ -1,6 +1,7 @@
 //! Says in words why a condition is false, and where in the run to look.
 
-use super::eval::{self, ConditionEventWindow, ConditionValue, FunctionCall};
+use super::eval::{self, ConditionEventWindow, FunctionCall};
+use super::value::ConditionValue;
 use super::{Comparison, Expression, requests, sizes};
 use run::Playback;
 use sim::debug::Root;

@@ -32,11 +32,13 @@ pub(crate) mod requests;
 mod sizes;
 mod spelling;
 pub(crate) mod validation;
+mod value;
 pub(crate) mod vocabulary;
 
-pub use eval::{ConditionEventWindow, ConditionValue};
+pub use eval::ConditionEventWindow;
 pub use parse::ConditionSyntaxError;
 pub use validation::{ObservedProtocolNames, collect_names_from_sample_runs};
+pub use value::ConditionValue;
 
 use run::{Playback, Run};
 use sim::Span;

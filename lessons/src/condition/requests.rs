@@ -1,8 +1,9 @@
 //! Describes a condition's functions on requests, and finds the requests that account for their values.
 
 use super::Expression;
-use super::eval::{self, ConditionEventWindow, ConditionValue};
+use super::eval::{self, ConditionEventWindow};
 use super::explanation::{Explanation, Mismatch, name_actors};
+use super::value::ConditionValue;
 use run::Playback;
 use sim::kit::pluralize;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
