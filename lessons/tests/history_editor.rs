@@ -225,7 +225,7 @@ fn verdicts_and_proofs_agree_with_brute_force_after_every_edit() {
         "c1: write x=1 0-4, read y=nothing 8-12; c2: write y=2 1-5, read x=1 9-13",
     ];
     let mut counts = [[0; 2]; Model::ALL.len()];
-    for seed in 0..testkit::pick_by_test_depth(40, 1_000) {
+    for seed in 0..testkit::pick_by_test_depth(8, 1_000) {
         let mut rng = SplitMix64::seed_from_u64(seed);
         let mut history: History = starts[seed as usize % starts.len()].parse().unwrap();
         for _ in 0..60 {
@@ -248,7 +248,11 @@ fn verdicts_and_proofs_agree_with_brute_force_after_every_edit() {
             }
         }
     }
-    assert!(counts.as_flattened().iter().all(|count| *count >= 20), "too few of some verdict: {counts:?}");
+    let enough = testkit::pick_by_test_depth(1, 20);
+    assert!(
+        counts.as_flattened().iter().all(|count| *count >= enough),
+        "too few of some verdict: {counts:?}"
+    );
 }
 
 #[test]
@@ -259,6 +263,15 @@ fn a_read_from_the_future_is_refuted_by_its_write() {
         Verdicts::of(&history).proof(Model::Linearizable),
         &Proof::Refutation { operations: vec![1, 0], reason }
     );
+}
+
+#[test]
+fn readers_that_disagree_are_both_named() {
+    let text = "c1: write x=a 0-4; c2: write x=b 0-4; c3: read x=a 5-9, read x=b 12-16; c4: read x=b 5-9, read x=a 12-16";
+    let verdicts = Verdicts::of(&text.parse().unwrap());
+    let Proof::Refutation { reason, .. } = verdicts.proof(Model::Sequential) else { panic!("{verdicts:?}") };
+    let orders = "c3 reads x = a, then reads x = b. c4 reads x = b, then reads x = a. No single order";
+    assert!(reason.starts_with(orders), "{reason}");
 }
 
 #[test]

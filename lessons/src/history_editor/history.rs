@@ -57,8 +57,12 @@ impl Operation {
 
     /// Such as `c1 writes x = soup`.
     pub fn describe(&self) -> String {
-        let value = self.value().unwrap_or(NOTHING);
-        format!("{} {}s {} = {value}", client_name(self.client), self.verb(), self.key)
+        format!("{} {}", client_name(self.client), self.describe_call())
+    }
+
+    /// Such as `writes x = soup`.
+    pub(super) fn describe_call(&self) -> String {
+        format!("{}s {} = {}", self.verb(), self.key, self.value().unwrap_or(NOTHING))
     }
 }
 

@@ -9,7 +9,7 @@ use ::check::{
 use run::sorting::SharedSort;
 
 use super::client_order::client_order;
-use super::history::{History, client_name};
+use super::history::{History, Operation, client_name};
 use super::model::Model;
 
 /// Far more than the largest history needs.
@@ -144,19 +144,40 @@ fn weaker_proof(history: &History, model: Model, result: ConsistencyResult) -> O
             Proof::ClientOrders(orders.collect::<Option<_>>()?)
         }
         (ConsistencyResult::Holds(_), _) => Proof::NoOffendingRead,
+        (ConsistencyResult::Broken(violation), Model::Sequential) => {
+            let operations = counterexample(history, &violation?);
+            Proof::Refutation { reason: conflicting_orders(history, &operations), operations }
+        }
         (ConsistencyResult::Broken(violation), _) => refutation(history, &violation?),
         (ConsistencyResult::Undecided(reason), _) => Proof::Undecided(sim::kit::capitalized(&reason) + "."),
     })
 }
 
-/// The checker's counterexample, with the write that each of its reads returns.
-fn refutation(history: &History, violation: &ViolationProof) -> Proof {
+/// The operations that the checker names, with the write that each of its reads returns.
+fn counterexample(history: &History, violation: &ViolationProof) -> Vec<usize> {
     let named = || violation.operations.iter().map(|operation| operation.id as usize);
     let mut operations = history.chronological_order();
     operations.retain(|index| named().any(|other| other == *index || history.source(other) == Some(*index)));
+    operations
+}
 
+fn refutation(history: &History, violation: &ViolationProof) -> Proof {
     let reason = violation.explain_with_client_names(&|lane| client_name(lane as usize)).headline;
-    Proof::Refutation { operations, reason }
+    Proof::Refutation { operations: counterexample(history, violation), reason }
+}
+
+/// Spells out the clients' own orders that cannot be merged. The checker's headline names only one read, which is rarely to blame alone.
+fn conflicting_orders(history: &History, counterexample: &[usize]) -> String {
+    let mut reason = String::new();
+    for client in 0..history.clients() {
+        let operations = counterexample.iter().map(|index| &history.operations()[*index]);
+        let own = operations.filter(|operation| operation.client == client);
+        let steps = Vec::from_iter(own.map(Operation::describe_call));
+        if steps.len() > 1 {
+            reason += &format!("{} {}. ", client_name(client), steps.join(", then "));
+        }
+    }
+    reason + "No single order of the operations explains every read."
 }
 
 /// Gives each operation of a linearization a time within its interval, as far from the others as is easily done.

@@ -61,8 +61,8 @@ fn key(editor: &HistoryEditor) -> String {
     }
 
     let order = match editor.model {
-        Model::Linearizable => "A dashed arrow is the order in real time.",
-        _ => "A dashed arrow is a client's own order.",
+        Model::Linearizable => "A dashed arrow shows the order in real time.",
+        _ => "A dashed arrow shows a client's own order.",
     };
     let meanings = [
         (Reason::ReadsFrom, "A solid arrow leads from a write to a read of its value."),
