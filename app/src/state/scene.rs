@@ -1,7 +1,7 @@
 //! The scene of the open lesson step or story, and the choice between it and the workbench.
 
 use lessons::StepPhase;
-use run::scene::Scene;
+use run::scene::{FigureContent, Scene};
 use sim::EventId;
 
 use super::State;
@@ -57,6 +57,13 @@ impl State {
             _ => !self.needs_workbench(),
         };
         is_chosen.then_some(scene)
+    }
+
+    /// Whether the scene on screen offers handles.
+    pub(super) fn is_scene_draggable(&self) -> bool {
+        let mut figures = self.shown_scene().into_iter().flat_map(|scene| &scene.figures);
+        figures
+            .any(|figure| matches!(&figure.content, FigureContent::Panel(spec) if !spec.handles.is_empty()))
     }
 
     /// Whether a scene is available, but the workbench or the debugger is shown instead.

@@ -69,6 +69,8 @@ pub(super) struct DiagramPainter<'p, 'a> {
     pub zoom: f32,
     /// Whether the diagram is a scene's figure, in which a mark may point at any one item.
     pub is_figure: bool,
+    /// Whether the scene asks the learner to drag something in the diagram.
+    pub invites_drag: bool,
     /// The rectangles of the text drawn so far.
     pub text_rects: Vec<Rect>,
     /// The areas that labels must not overlap in addition to `text_rects`, such as bars, dots and graph cards.
@@ -84,6 +86,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             painter,
             zoom: 1.0,
             is_figure: false,
+            invites_drag: false,
             text_rects: Vec::new(),
             label_obstacles: Vec::new(),
             interactive_item_rects: Vec::new(),

@@ -18,6 +18,9 @@ use crate::within::Within;
 pub(super) const GRIP_RADIUS: f32 = 10.0;
 /// The radius of the outline round a token, before the picture is enlarged.
 const TOKEN_OUTLINE_RADIUS: f32 = 13.5;
+/// The radius of the knob on each side of a token, and its distance from the token's centre, before the picture is enlarged.
+const KNOB_RADIUS: f32 = 8.0;
+const KNOB_DISTANCE: f32 = 20.0;
 /// The least and the greatest width of the area that takes a drag. It is smaller only where grips are crowded.
 const TARGET_SIZES: [f32; 2] = [24.0, 44.0];
 /// The keys that move a focused grip, each with its number of steps.
@@ -119,7 +122,10 @@ impl Grips {
         let others = grips.iter().enumerate().filter(|(other, _)| *other != index);
         let room =
             others.map(|(_, other)| (other.centre - grip.centre).abs().max_elem()).fold(f32::MAX, f32::min);
-        let size = Vec2::splat(room.within(TARGET_SIZES[0], TARGET_SIZES[1]));
+        let width_with_knobs = 2.0 * (KNOB_DISTANCE + KNOB_RADIUS) * zoom;
+        let has_knobs = matches!(grip.track, Track::Circle { .. }) && room >= 2.0 * KNOB_DISTANCE * zoom;
+        let largest = if has_knobs { width_with_knobs.max(TARGET_SIZES[1]) } else { TARGET_SIZES[1] };
+        let size = Vec2::splat(room.within(TARGET_SIZES[0], largest));
         let target = Rect::from_center_size(grip.centre + origin.to_vec2(), size);
 
         let response = ui.interact(target, Id::unique(("grip", &grip.handle.id)), Sense::drag());
@@ -132,7 +138,13 @@ impl Grips {
         }
 
         let centre = grip.centre_at(value.unwrap_or(grip.handle.value));
-        paint(ui, &response, grip.track, centre, origin, zoom);
+        let look = match grip.track {
+            Track::Line { .. } => Look::Disc,
+            Track::Circle { centre: middle } => {
+                Look::Outline { tangent: (centre - middle).normalized().rot90(), has_knobs }
+            }
+        };
+        paint(ui, &response, look, centre + origin.to_vec2(), zoom);
         if response.dragged() {
             ui.ctx().set_cursor_icon(CursorIcon::Grabbing);
         } else if response.hovered() {
@@ -216,12 +228,19 @@ fn format_value(handle: &Handle) -> String {
     }
 }
 
-/// Paints a disc with two arrowheads or, so that a token's name stays visible, an outline with the arrowheads outside it.
-fn paint(ui: &Ui, response: &Response, track: Track, centre: Pos2, origin: Pos2, zoom: f32) {
+/// How a grip is painted.
+#[derive(Clone, Copy)]
+enum Look {
+    /// A disc with two arrowheads.
+    Disc,
+    /// An outline that leaves a token's name visible. Its arrowheads are on knobs, unless another token is too close.
+    Outline { tangent: Vec2, has_knobs: bool },
+}
+
+fn paint(ui: &Ui, response: &Response, look: Look, at: Pos2, zoom: f32) {
     let palette = theme::palette(ui);
     let painter = ui.painter();
-    let at = centre + origin.to_vec2();
-    let radius = zoom * if matches!(track, Track::Line { .. }) { GRIP_RADIUS } else { TOKEN_OUTLINE_RADIUS };
+    let radius = zoom * if matches!(look, Look::Disc) { GRIP_RADIUS } else { TOKEN_OUTLINE_RADIUS };
 
     if response.hovered() || response.dragged() {
         painter.circle_stroke(at, radius + 3.0, (6.0, palette.act.gamma_multiply(0.25)));
@@ -229,14 +248,27 @@ fn paint(ui: &Ui, response: &Response, track: Track, centre: Pos2, origin: Pos2,
         painter.circle_stroke(at, radius + 3.5, theme::focus_ring_stroke(ui));
     }
 
-    let (direction, base, ink) = match track {
-        Track::Line { .. } => {
+    let (direction, base, ink) = match look {
+        Look::Disc => {
             painter.circle(at, radius, palette.act, (1.5, palette.canvas));
             (Vec2::X, 1.6 * zoom, palette.on_act)
         }
-        Track::Circle { centre: middle } => {
+        Look::Outline { tangent, has_knobs: true } => {
+            painter.circle_stroke(at, radius - 1.5 * zoom, (2.5 * zoom, palette.act));
+            for outwards in [tangent, -tangent] {
+                let knob = at + outwards * KNOB_DISTANCE * zoom;
+                painter.circle_filled(knob, KNOB_RADIUS * zoom, palette.act);
+
+                // At a slant, a triangle could point in any of three directions.
+                let chevron = [(-1.5, -3.8), (2.5, 0.0), (-1.5, 3.8)]
+                    .map(|(ahead, aside)| knob + (outwards * ahead + outwards.rot90() * aside) * zoom);
+                painter.line(chevron.to_vec(), Stroke::new(1.8 * zoom, palette.on_act));
+            }
+            return;
+        }
+        Look::Outline { tangent, has_knobs: false } => {
             painter.circle_stroke(at, radius, (2.0, palette.act));
-            ((centre - middle).normalized().rot90(), radius + 2.5, palette.act)
+            (tangent, radius + 2.5, palette.act)
         }
     };
     for outwards in [direction, -direction] {

@@ -149,7 +149,9 @@ impl PanelView {
             // A text with marks explains the violation in its own words, but it cannot follow a drag.
             let keeps_verdict = marks.is_empty() || !spec.handles.is_empty();
             panel.notes.retain(|note| keeps_verdict || note.style != ItemStyle::Violation);
-            let old = std::mem::replace(&mut self.figure, lay_out(ui, &mut self.label_cache, &panel, size));
+            let invites_drag = panel.handles().any(|handle| spec.offers(handle));
+            let figure = lay_out(ui, &mut self.label_cache, &panel, size, invites_drag);
+            let old = std::mem::replace(&mut self.figure, figure);
             self.figure.grips.retain(|grip| spec.offers(&grip.handle));
             // The window has already used the old title and height in this frame.
             if (&old.title, old.natural_height) != (&self.figure.title, self.figure.natural_height) {
@@ -206,10 +208,17 @@ impl Figure {
 }
 
 /// Draws a panel's diagram in the middle of a view of this size, with its notes below it.
-pub(super) fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec2) -> Figure {
+pub(super) fn lay_out(
+    ui: &Ui,
+    labels: &mut LabelCache,
+    panel: &Panel,
+    view: Vec2,
+    invites_drag: bool,
+) -> Figure {
     let palette = theme::palette(ui);
     let mut pen = DiagramPainter::new(ChartPainter::new(ui.painter().clone(), palette, labels));
     pen.is_figure = true;
+    pen.invites_drag = invites_drag;
 
     let turned = match &panel.diagram {
         Diagram::Grid(table) if super::grid::size_hint(&mut pen, table, view.x).preferred_width > view.x => {
@@ -220,8 +229,7 @@ pub(super) fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec
     let diagram = turned.as_ref().unwrap_or(&panel.diagram);
 
     // A key to the diagram gives way if the diagram needs its room.
-    let has_handles = panel.handles().next().is_some();
-    let wrap = |note: &DiagramItem| (wrap_note(ui, note, view.x, has_handles), note.style);
+    let wrap = |note: &DiagramItem| (wrap_note(ui, note, view.x, invites_drag), note.style);
     let mut notes = Vec::from_iter(panel.notes.iter().map(wrap));
     let height_of = |notes: &[(Arc<Galley>, ItemStyle)]| {
         notes.iter().map(|(text, _)| text.size().y + NOTE_GAP).sum::<f32>()
@@ -249,7 +257,7 @@ pub(super) fn lay_out(ui: &Ui, labels: &mut LabelCache, panel: &Panel, view: Vec
     let whole = Rect::from_min_size(Pos2::ZERO, area);
     let drawn = match (drawn, diagram) {
         // The verdict of a drag belongs right below the time axis.
-        (Some(drawn), Diagram::Lanes(_)) if has_handles => whole.with_max_y(drawn.bottom().min(area.y)),
+        (Some(drawn), Diagram::Lanes(_)) if invites_drag => whole.with_max_y(drawn.bottom().min(area.y)),
         (Some(drawn), _) if !fills_its_room(diagram) => drawn,
         _ => whole,
     };
@@ -343,9 +351,9 @@ fn fills_its_room(diagram: &Diagram) -> bool {
     !matches!(diagram, Diagram::Grid(_) | Diagram::Graph(_) | Diagram::MeterBars(_) | Diagram::Brackets(_))
 }
 
-/// In a panel with handles, the notes other than the key say what a drag has changed, so they are larger if there is room.
-fn wrap_note(ui: &Ui, note: &DiagramItem, width: f32, has_handles: bool) -> Arc<Galley> {
-    let is_large = has_handles && note.style != ItemStyle::Faint && width >= MIN_WIDTH_FOR_LARGE_NOTES;
+/// In a figure with grips, the notes other than the key say what a drag has changed, so they are larger if there is room.
+fn wrap_note(ui: &Ui, note: &DiagramItem, width: f32, invites_drag: bool) -> Arc<Galley> {
+    let is_large = invites_drag && note.style != ItemStyle::Faint && width >= MIN_WIDTH_FOR_LARGE_NOTES;
     let size = if is_large { TextSize::Subtitle } else { TextSize::Body };
     let weight = if note.style == ItemStyle::Violation { FontWeight::Semibold } else { FontWeight::Regular };
     let text = crate::text_format::bind_units(&note.text);

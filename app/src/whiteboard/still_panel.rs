@@ -34,9 +34,9 @@ pub(crate) fn show_still_panel(ui: &mut Ui, id: Id, panel: &Panel) {
     if is_atlas_new || cache.inputs.as_ref().is_none_or(|(shown, old)| shown != panel || *old != conditions) {
         let mut labels = LabelCache::default();
         labels.begin_frame(ui.ctx());
-        let trial = panel_view::lay_out(ui, &mut labels, panel, vec2(width, DEFAULT_HEIGHT));
+        let trial = panel_view::lay_out(ui, &mut labels, panel, vec2(width, DEFAULT_HEIGHT), false);
         cache.figure = match trial.natural_height {
-            Some(height) => panel_view::lay_out(ui, &mut labels, panel, vec2(width, height)),
+            Some(height) => panel_view::lay_out(ui, &mut labels, panel, vec2(width, height), false),
             None => trial,
         };
         cache.inputs = Some((panel.clone(), conditions));

@@ -81,7 +81,8 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a T
     }
     match &ring.keys[..] {
         [key] => draw_walk(pen, circle, key, &ring.tokens),
-        _ if has_labels => draw_direction(pen, circle, &ring.tokens),
+        // Beside a grip, the arrow would seem to say which way to drag.
+        _ if has_labels && !pen.invites_drag => draw_direction(pen, circle, &ring.tokens),
         _ => {}
     }
 

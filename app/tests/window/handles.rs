@@ -152,6 +152,7 @@ fn a_slow_clock_loses_the_later_write_and_the_lesson_goes_on() {
 fn a_cut_names_the_message_that_breaks_it() {
     let mut window = lesson_window(PHONE, "moving-picture", "drag");
     assert!(shows(&window, "n2 has received 20 coins that n3 has not sent"));
+    assert!(!window.state().state().is_headline_shown(), "“Guarantees hold” would contradict the figure");
     assert!(
         window.query_by_role_and_label(Role::Slider, "Cut at n2").is_none(),
         "the step does not offer it"
@@ -299,4 +300,18 @@ fn lesson_check_names_the_line_of_an_unknown_handle_or_panel() {
     };
     has(problems("quorums drag=r,x", "param(r) = 3"), 7, "handle “x”");
     has(problems("quorums drag=r", "param(r) = 3 and not shown(quorum, stale)"), 10, "no panel “quorum”");
+}
+
+#[test]
+fn only_strict_quorums_are_said_to_overlap() {
+    for (mode, expected) in [("strict", "share at least 1 replica"), ("sloppy", "fail to overlap")] {
+        let mut run = Run::new(catalog::lab("dynamo").unwrap());
+        run.parameters.set("quorum", mode).unwrap();
+        let mut playback = Playback::new(run);
+        playback.advance_to(Time::millis(500));
+
+        let spec = run::scene::PanelSpec { id: "quorums".to_owned(), ..Default::default() };
+        let note = playback.panel(&spec).unwrap().notes.remove(0).text;
+        assert!(note.contains(expected), "{mode}: {note}");
+    }
 }

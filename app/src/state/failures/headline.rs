@@ -312,6 +312,10 @@ impl State {
             // The hidden run's verdict would seem to be about the exercise.
             return false;
         }
+        if self.is_scene_draggable() {
+            // The figure has a verdict of its own, which the run's may seem to contradict.
+            return false;
+        }
         // An earlier step's violation would distract, and good news would be false.
         if self
             .start_of_scene_after_harm()

@@ -195,10 +195,10 @@ impl SnapshotCut {
             return DiagramItem::new(&text, Violation).with_words("verdict inconsistent");
         }
 
-        let balances =
-            pluralize(self.recorded_balances.iter().flatten().map(|(_, coins)| coins).sum(), "coin");
+        let balances: u64 = self.recorded_balances.iter().flatten().map(|(_, coins)| coins).sum();
         let in_flight: u64 = crossing([false, true]).map(|transfer| transfer.coins).sum();
-        let text = format!("Consistent cut: the balances add up to {balances}, with {in_flight} in flight.");
+        let total = pluralize(balances + in_flight, "coin");
+        let text = format!("Consistent cut: {balances} recorded + {in_flight} in flight = {total}.");
         DiagramItem::new(&text, Plain).with_words("verdict consistent")
     }
 

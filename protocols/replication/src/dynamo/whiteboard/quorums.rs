@@ -112,6 +112,11 @@ pub(super) fn panel(
     }
     let overlap = match sum.saturating_sub(count) {
         0 => format!("R + W = {sum} ≤ N = {count}, so quorums need not overlap."),
+        _ if settings.counts_fallbacks_in_quorum() => {
+            format!(
+                "R + W = {sum} > N = {count}, but sloppy quorums may use other nodes and fail to overlap."
+            )
+        }
         shared => {
             let shared = pluralize(shared as u64, "replica");
             format!("R + W = {sum} > N = {count}, so quorums share at least {shared}.")
