@@ -54,7 +54,7 @@ impl App {
                 return self.side_by_side_ui(ui, whole, actions);
             }
             if self.state.shown_scene().is_some() {
-                return self.scene_ui(ui, whole, actions);
+                return run::on_demand::call(|| self.scene_ui(ui, whole, actions));
             }
 
             let [has_strip, has_time] = self.state.lower_panel_visibility();
