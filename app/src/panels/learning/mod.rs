@@ -13,3 +13,4 @@ pub(crate) mod pointing;
 pub(super) mod prose;
 pub(super) mod recap;
 pub mod shopping_lists;
+mod terms;

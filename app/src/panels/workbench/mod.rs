@@ -5,6 +5,7 @@ pub mod chips;
 pub mod client;
 pub(crate) mod code_figure;
 pub mod commands;
+mod fault_buttons;
 pub mod inspector;
 pub(crate) mod messages;
 pub(crate) mod mode_switch;

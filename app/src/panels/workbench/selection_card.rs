@@ -4,7 +4,7 @@ use eframe::egui::{Align, Label, Layout, Ui};
 use sim::kit::capitalized;
 
 use super::client::ClientRequestForm;
-use super::inspector;
+use super::{fault_buttons, inspector};
 use crate::action::{Answer, DebugAction, Selection, SidePanelTab, UiAction};
 use crate::icons::Icon;
 use crate::state::State;
@@ -44,7 +44,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
                 .unwrap_or_else(status);
             ui.add(Label::new(theme::secondary_text(ui, summary)).truncate());
             // The available faults depend on the actor's true state, even when viewing from another node's point of view.
-            inspector::show_fault_buttons(
+            fault_buttons::show_fault_buttons(
                 ui,
                 state,
                 state.playback.view().actor(actor.id).unwrap_or(actor),
