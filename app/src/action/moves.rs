@@ -18,6 +18,13 @@ pub(crate) struct Table {
     pub revision: u64,
 }
 
+impl Table {
+    /// The number of messages in all the inboxes.
+    pub(crate) fn waiting_count(&self) -> usize {
+        self.cards.iter().map(|card| card.inbox.len()).sum()
+    }
+}
+
 pub(crate) struct Card {
     pub actor: ActorId,
     pub status: Status,

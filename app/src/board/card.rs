@@ -13,6 +13,7 @@ use super::text::{self, small, strong};
 use crate::action::moves::{Card, Change, MoveButton, Request, Row, Status};
 use crate::canvas::primitives;
 use crate::icons::{self, Icon};
+use crate::text_format::{capitalize_first, format_count_with_noun};
 use crate::theme::{self, FontWeight, Palette, TextSize, spacing};
 use crate::widgets::{self, marks};
 
@@ -157,7 +158,13 @@ fn show_rows(ui: &Ui, card: &Card, area: Rect, change: Option<&Change>) {
             text::fit(ui, words, small(FontWeight::Regular), palette.faint, 0.62 * area.width(), 1)
         };
         let label = lay_out(&row.label);
-        if label.text() == row.label { label } else { lay_out(&row.id.replace('_', " ")) }
+        if label.text() == row.label {
+            return label;
+        }
+
+        // The ID is shorter. It takes the label's case, so that the card's rows match.
+        let id = row.id.replace('_', " ");
+        lay_out(&if row.label.starts_with(char::is_uppercase) { capitalize_first(&id) } else { id })
     };
     let size = if area.width() >= MIN_WIDTH_FOR_LARGE_VALUES { TextSize::Body } else { TextSize::Secondary };
     let labels: Vec<_> = card.rows.iter().map(label_of).collect();
@@ -243,8 +250,11 @@ fn show_buttons<'a>(ui: &Ui, card: &'a Card, area: Rect, input: &mut Input<'a>) 
     if !in_menu.is_empty()
         && let Some(rect) = slots.next()
     {
-        let label =
-            if direct.is_empty() { "Fire a timer".to_owned() } else { format!("{} more", in_menu.len()) };
+        let label = if direct.is_empty() {
+            "Fire a timer".to_owned()
+        } else {
+            format_count_with_noun(in_menu.len() as u64, "more timer")
+        };
         let button = menu_button(ui, card, rect, &label, &format!("More moves of {}", card.actor), input);
         show_menu(&button, |ui| show_button_entries(ui, in_menu, input));
     }

@@ -16,6 +16,7 @@ use crate::widgets::{self, Button};
 /// The height with a mouse, which is fixed because a growing strip could cover the move under the pointer.
 pub(super) const HEIGHT: f32 = 40.0;
 const HINT: &str = "Click a message to deliver it, or point at any move to see what it would do.";
+const IDLE_HINT: &str = "Fire a timer or send a request to begin. Point at any move to see what it would do.";
 const KEYS_HINT: &str = "Enter delivers it, Delete drops it, and + duplicates it.";
 
 pub(super) struct Footer {
@@ -43,7 +44,8 @@ impl Footer {
         let summary = match effects {
             _ if is_touch && !is_preview => None,
             Some(effects) => Some(effects.summary.as_str()),
-            None => Some(HINT),
+            None if state.has_messages => Some(HINT),
+            None => Some(IDLE_HINT),
         };
         let keys = Some(KEYS_HINT).filter(|_| state.is_message_focused && violation.or(caveat).is_none());
 
@@ -121,6 +123,7 @@ impl Footer {
 #[derive(Clone, Copy)]
 pub(super) struct FooterState {
     pub has_buttons: bool,
+    pub has_messages: bool,
     pub is_message_focused: bool,
 }
 

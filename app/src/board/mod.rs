@@ -74,6 +74,7 @@ impl BoardView {
         let preview = inputs.preview;
         let state = FooterState {
             has_buttons: self.choice.is_some(),
+            has_messages: inputs.table.waiting_count() > 0,
             is_message_focused: self.focus.is_some_and(|stop| stop.is_message),
         };
         let footer = Footer::new(ui, rect.width(), preview.or(inputs.last_move), preview.is_some(), state);

@@ -1,6 +1,6 @@
 //! What goes with the board of moves: the list of moves made, the column beside it and the bar below it.
 
-use eframe::egui::{Align, CursorIcon, Layout, RichText, Role, ScrollArea, Sense, Ui, vec2};
+use eframe::egui::{Align, Color32, CursorIcon, Layout, RichText, Role, ScrollArea, Sense, Ui, vec2};
 
 use super::mode_switch;
 use super::scene_bar::BarContents;
@@ -17,6 +17,9 @@ use crate::widgets::{self, Button};
 /// How many of the latest moves are listed.
 const MAX_LISTED_MOVES: usize = 40;
 const NUMBER_WIDTH: f32 = 28.0;
+const TAP_HINT: &str = "Nothing happens until you make a move. Tap a message or a timer to see what it would do, and tap again to do it.";
+/// In many labs only a client can make the first move, and a phone shows the clients last.
+const IDLE_TAP_HINT: &str = "Fire a timer, or scroll down to a client and send a request. Tap a move to see what it would do, and tap again to make it.";
 
 /// Shows “Your moves”, once there are any. A click on one goes back to it.
 pub(crate) fn show_played_moves(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
@@ -51,7 +54,7 @@ fn show_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
 }
 
 /// Returns whether it was clicked.
-fn show_move(ui: &mut Ui, number: usize, sentence: &str, colour: eframe::egui::Color32) -> bool {
+fn show_move(ui: &mut Ui, number: usize, sentence: &str, colour: Color32) -> bool {
     let palette = theme::palette(ui);
     let width = ui.available_width();
     let font = theme::text_font(TextSize::Body, FontWeight::Regular);
@@ -89,7 +92,8 @@ pub(crate) fn show_column(ui: &mut Ui, state: &State, is_compact: bool, actions:
             "You decide which message arrives next, which timer fires and which node crashes.",
         ));
     } else if state.own_moves().is_empty() {
-        ui.label(theme::muted_text(ui, "Nothing happens until you make a move. Tap a message or a timer to see what it would do, and tap again to do it."));
+        let hint = if waiting_count(state) > 0 { TAP_HINT } else { IDLE_TAP_HINT };
+        ui.label(theme::muted_text(ui, hint));
     }
     if let Some(summary) = state.visible_summary().filter(|summary| !summary.link_caption().is_empty()) {
         ui.label(theme::body_text(summary.link_caption()));
@@ -143,11 +147,14 @@ fn show_counts(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let latest = widgets::text_link(ui, "Go to the last move");
         return actions.extend(latest.clicked().then_some(UiAction::Window(Key::GoToEnd)));
     }
-    let cards = state.move_table().into_iter().flat_map(|table| &table.cards);
-    let waiting = match cards.map(|card| card.inbox.len()).sum() {
-        0_usize => "No message is waiting".to_owned(),
+    let waiting = match waiting_count(state) {
+        0 => "No messages are waiting".to_owned(),
         1 => "1 message is waiting".to_owned(),
         count => format!("{count} messages are waiting"),
     };
     ui.label(theme::secondary_text(ui, waiting));
+}
+
+fn waiting_count(state: &State) -> usize {
+    state.move_table().map_or(0, |table| table.waiting_count())
 }

@@ -26,7 +26,7 @@ impl BoardFigure {
             self.view = BoardView::default();
         }
         let Some(table) = state.move_table() else {
-            ui.label(theme::muted_text(ui, "The run takes no moves at this moment."));
+            ui.label(theme::muted_text(ui, "You cannot make a move at this point in the run."));
             return;
         };
 

@@ -151,9 +151,11 @@ impl State {
     pub(super) fn update_move_mode(&mut self) {
         let moment = self.moment();
         if self.lesson.is_some() {
-            (self.moves.moment, self.moves.scene) = (None, None);
+            self.moves.moment = None;
+            self.moves.scene = None;
+            return;
         }
-        if self.lesson.is_some() || self.working.is_some() || self.moves.moment == Some(moment) {
+        if self.working.is_some() || self.moves.moment == Some(moment) {
             return;
         }
 
@@ -284,20 +286,21 @@ impl State {
         let is_switch = matches!(mode, Some(ModeCommand::On { .. } | ModeCommand::Off));
         let is_step_about_moves = self.lesson.is_some() && self.scene().and_then(board_spec).is_some();
         if is_switch && (self.assignment.is_some() || self.lesson.is_some() && !is_step_about_moves) {
-            return self
-                .toasts
-                .show_message("The task decides when you are the network. Leave it to do so freely");
+            return self.toasts.show_message(
+                "Close this lesson or problem first, because it decides when you are the network",
+            );
         }
 
         match mode {
             Some(ModeCommand::On { .. }) if self.playback.is_taking_moves() => self.open_board(),
-            Some(ModeCommand::On { .. }) if self.make_move(command.clone()) => {
-                self.moves.entries += 1;
-                self.moves.last_move = None;
-                self.select(Selection::None);
-                self.open_board();
+            Some(ModeCommand::On { .. }) => {
+                if self.make_move(command) {
+                    self.moves.entries += 1;
+                    self.moves.last_move = None;
+                    self.select(Selection::None);
+                    self.open_board();
+                }
             }
-            Some(ModeCommand::On { .. }) => {}
             Some(ModeCommand::Off) => {
                 if self.make_move(command) {
                     self.open_workbench();
