@@ -206,3 +206,15 @@ fn prose_that_begins_with_a_new_keyword_is_still_prose() {
         assert_eq!(lesson.steps[0].prose[0].plain_text(), prose);
     }
 }
+
+#[test]
+fn a_sentence_that_parses_as_a_lab_s_command_stays_prose() {
+    for sentence in ["controls: only n1 can write", "controls: the leader has {1} vote"] {
+        let text = format!(
+            "---\ntitle: T\nlab: raft\n---\n## One {{#one}}\n{sentence}\ndo: crash n1\nbutton: Crash n1\nuntil: down(n1)\nthen: Done.\n"
+        );
+        let lesson = lessons::Lesson::parse("t.md", &text).unwrap();
+        assert!(!lesson.steps[0].has_controls(), "{sentence}");
+        assert_eq!(lesson.steps[0].prose.len(), 1, "{sentence}");
+    }
+}

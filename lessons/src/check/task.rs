@@ -156,10 +156,7 @@ impl Learner {
     fn is_offered_by_figure(&self, command: &Command) -> bool {
         let figures = self.session.scene(&self.playback).map(|scene| scene.figures).unwrap_or_default();
         figures.iter().any(|figure| match &figure.content {
-            FigureContent::Moves(spec) => {
-                let is_request = spec.offers("request") && spec.requests.contains(command);
-                self.playback.is_taking_moves() && (spec.allows(command) || is_request)
-            }
+            FigureContent::Moves(spec) => self.playback.is_taking_moves() && spec.allows(command),
             _ => false,
         })
     }

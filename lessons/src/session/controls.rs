@@ -113,7 +113,7 @@ impl LessonSession {
             };
             match sent.iter().position(|other| is_same_request(other, &command)) {
                 Some(index) => drop(sent.remove(index)),
-                None if is_same_request(&command, &command) => unsent.push((command, text.as_str())),
+                None if is_request(&command) => unsent.push((command, text.as_str())),
                 None => {}
             }
         }
@@ -193,13 +193,15 @@ impl LessonSession {
     }
 }
 
+fn is_request(command: &Command) -> bool {
+    matches!(command, Command::Verb { who, .. } if who.actor().is_some_and(|actor| actor.is_client()))
+}
+
 /// Whether both commands are a client's request, and differ at most in who sends it and to which node.
 fn is_same_request(one: &Command, other: &Command) -> bool {
     match (one, other) {
-        (Command::Verb { verb, who, words }, Command::Verb { verb: other_verb, words: other_words, .. }) => {
-            who.actor().is_some_and(|actor| actor.is_client())
-                && verb == other_verb
-                && words.first() == other_words.first()
+        (Command::Verb { verb, words, .. }, Command::Verb { verb: other_verb, words: other_words, .. }) => {
+            is_request(one) && verb == other_verb && words.first() == other_words.first()
         }
         _ => false,
     }

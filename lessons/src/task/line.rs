@@ -1,6 +1,6 @@
 //! Parses `goal:`, `controls:` and `missed:` lines.
 
-use sim::ActorId;
+use sim::{ActorId, Command};
 
 use crate::command::StepCommand;
 use crate::condition::Condition;
@@ -53,8 +53,16 @@ pub(crate) fn check_task_line(key: &str, value: &str, step: &LessonStep) -> Resu
 
 /// Whether the text after `controls:` is meant as controls. A lesson written before there were any may have prose there.
 pub(crate) fn resembles_controls(value: &str) -> bool {
+    let Ok(controls) = ControlLine::parse_all(value) else { return false };
     let names_actor = value.split_whitespace().any(|word| word.parse::<ActorId>().is_ok());
-    (names_actor || value.contains('{')) && ControlLine::parse_all(value).is_ok()
+    let has_choices = controls.iter().any(|control| control.variants.len() > 1);
+
+    // Any sentence such as “only n1 can write” parses as a lab's command, so that alone is no evidence.
+    let mut actions =
+        controls.iter().flat_map(|control| &control.variants).flat_map(|variant| &variant.actions);
+    let is_built_in =
+        actions.any(|action| !matches!(action.command(), Some(StepCommand::Simulator(Command::Verb { .. }))));
+    has_choices || names_actor && (is_built_in || value.contains('|'))
 }
 
 impl ControlLine {
@@ -95,7 +103,8 @@ impl ControlLine {
 
         let mut texts = vec![(phrases[0].clone(), fragments[0].to_owned())];
         for (index, choices) in words.iter().enumerate() {
-            let (phrase, fragment) = (&phrases[index + 1], fragments[index + 1]);
+            let phrase = &phrases[index + 1];
+            let fragment = fragments[index + 1];
             let extend = |(name, commands): &(String, String), Choice { caption, word }: &Choice| {
                 (format!("{name}{caption}{phrase}"), format!("{commands}{word}{fragment}"))
             };

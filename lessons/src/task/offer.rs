@@ -90,8 +90,8 @@ fn actor<'a>(who: &ActorSelector, view: &'a ClusterView) -> Option<&'a ActorView
 /// The command that ends the fault that `command` injects, if that fault is active.
 fn repair(command: &Command, view: &ClusterView) -> Option<Command> {
     let has_status = |who, status| actor(who, view).is_some_and(|actor| actor.status == status);
-    let mend_of = |is_it: &dyn Fn(&ActiveFault) -> bool| {
-        view.broken.iter().find(|fault| is_it(fault)).map(|fault| fault.mend.clone())
+    let mend_of = |is_wanted: &dyn Fn(&ActiveFault) -> bool| {
+        view.broken.iter().find(|fault| is_wanted(fault)).map(|fault| fault.mend.clone())
     };
 
     match command {
@@ -147,8 +147,8 @@ fn availability(command: &Command, playback: &Playback) -> Availability {
 /// Why a valid command would do nothing now.
 fn obstacle(command: &Command, view: &ClusterView) -> Option<String> {
     let unless = |is_possible: bool, reason: &str| (!is_possible).then(|| reason.to_owned());
-    let has_fault = |is_it: &dyn Fn(&Command) -> bool| {
-        view.broken.iter().any(|fault| !fault.pothole && is_it(&fault.mend))
+    let has_fault = |is_wanted: &dyn Fn(&Command) -> bool| {
+        view.broken.iter().any(|fault| !fault.pothole && is_wanted(&fault.mend))
     };
     let is_running = |actor: &ActorView| matches!(actor.status, ActorStatus::Up | ActorStatus::Paused);
 
