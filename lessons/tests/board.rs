@@ -60,14 +60,13 @@ fn a_mistake_in_a_board_s_line_is_named() {
 
 #[test]
 fn a_mistake_in_a_puzzle_s_board_is_named() {
-    let puzzle = example("Crown n2");
+    let puzzle = example("Elect n2");
     assert_eq!(puzzle_problem(puzzle), None);
 
     for (from, to, line, word) in [
         ("fields=term", "fields=tern", 6, "did you mean “term”"),
         ("board: n1..n3", "board: n1..n8", 6, "n4 is not a node"),
         ("fields=term", "offer=explode", 6, "explode"),
-        ("at: 1ms moves on", "at: 1ms crash n3", 6, "moves on"),
         ("request: put c1 list=tea to n2", "request: crash n1", 7, "not one of the lab's requests"),
         ("request: put c1", "request: put c99", 7, "c99"),
     ] {
@@ -77,4 +76,10 @@ fn a_mistake_in_a_puzzle_s_board_is_named() {
             "{to}: {problem:?}"
         );
     }
+
+    // Outside the mode, a solution needs times.
+    let timed =
+        puzzle.replace("at: 1ms moves on", "at: 1ms crash n3").replace("solution: ", "solution: 1ms ");
+    let (line, reason) = puzzle_problem(&timed).unwrap();
+    assert!(line == 6 && reason.contains("moves on"), "{line}: {reason}");
 }
