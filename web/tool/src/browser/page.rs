@@ -523,6 +523,15 @@ impl Page {
         self.wait_two_frames()
     }
 
+    /// Drags the element with this name from its centre by `(dx, dy)` CSS pixels.
+    ///
+    /// # Errors
+    /// Fails if there is no such element.
+    pub fn drag_element(&self, name: &str, (dx, dy): (f64, f64)) -> Result<()> {
+        let (x, y) = self.wait_for_stationary_element(name)?.center();
+        self.drag(&[(x, y), (x + dx, y + dy)])
+    }
+
     /// Taps a point with one finger.
     ///
     /// # Errors

@@ -47,12 +47,12 @@ const SAMPLE_LESSON_URL_FRAGMENT: &str = "lesson=leader-nobody-hears.2";
 const JS_IS_SAMPLE_STEP_OPEN: &str = "s.lesson?.name === 'leader-nobody-hears' && s.lesson.step === 1";
 const SAMPLE_LESSON_TITLE: &str = "Raft: a partitioned leader";
 
-fn follow_link(page: &Page, link: &str) -> Result<()> {
+pub(super) fn follow_link(page: &Page, link: &str) -> Result<()> {
     page.eval_js(&format!("location.hash = {}; true", json!(link))).map(drop)
 }
 
 /// Waits until the name or description of something on the screen contains `text`.
-fn wait_for_text_on_screen(page: &Page, text: &str) -> Result<()> {
+pub(super) fn wait_for_text_on_screen(page: &Page, text: &str) -> Result<()> {
     let found = format!("document.getElementById('mirror').innerHTML.includes({})", json!(text));
     page.wait_until(&found, UI_RESPONSE_TIMEOUT, &format!("the text {text:?}")).map(drop)
 }

@@ -13,6 +13,7 @@ mod debugger;
 mod deferred_labs;
 mod deferred_text;
 mod faulty_host;
+mod hands_on;
 mod headless_runs;
 pub mod journey;
 mod lessons;
@@ -54,7 +55,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 22] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 23] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -63,6 +64,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 22] = [
     &analysis_tools::SCENARIOS,
     &workers::SCENARIOS,
     &lessons::SCENARIOS,
+    &hands_on::SCENARIOS,
     &accessibility::SCENARIOS,
     &manual::SCENARIOS,
     &classroom::SCENARIOS,
