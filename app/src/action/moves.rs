@@ -12,6 +12,8 @@ pub(crate) const MAX_BUTTONS: usize = 2;
 /// The board at one moment, with only what the lesson or the puzzle allows.
 #[derive(Default)]
 pub(crate) struct Table {
+    /// Whether the author has named timers, whose buttons get their room from the start.
+    pub expects_timers: bool,
     /// The nodes come before the clients.
     pub cards: Vec<Card>,
     /// Changes whenever the table is computed again.

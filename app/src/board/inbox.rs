@@ -37,7 +37,7 @@ pub(super) fn show<'a>(
     if place.has_heading {
         let (heading, colour) = match card.inbox.is_empty() {
             true => (format!("No messages for {}", card.actor), theme::palette(ui).faint),
-            false => (format!("Waiting for {}", card.actor), theme::palette(ui).soft),
+            false => (format!("{}'s inbox ({})", card.actor, card.inbox.len()), theme::palette(ui).soft),
         };
         let corner = place.first_message.min + vec2(2.0, 2.0 - INBOX_HEADING_HEIGHT / 2.0);
         text::paint(ui, corner.x, corner.y, text::whole(ui, &heading, small(FontWeight::Semibold), colour));

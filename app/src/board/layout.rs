@@ -76,6 +76,7 @@ impl Planner<'_> {
     pub(super) fn lay_out<'a>(&mut self, table: &'a Table, width: f32) -> Layout<'a> {
         let (nodes, all_clients) =
             table.cards.split_at(table.cards.partition_point(|card| card.actor.is_node()));
+        self.memory.buttons = self.memory.buttons.max(usize::from(table.expects_timers));
         for card in nodes {
             self.memory.rows = self.memory.rows.max(card.rows.len());
             self.memory.buttons = self.memory.buttons.max(button_count(card));

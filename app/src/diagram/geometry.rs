@@ -120,7 +120,9 @@ impl Geometry {
         geometry.spacing = spacing.unwrap_or(widest);
         let mut length = geometry.place_columns(diagram, geometry.spacing, values);
         if length > available {
-            let wanted = available * if spacing.is_some() { GROWING_FILL } else { 1.0 };
+            // Moves come one at a time, so their diagram need not stay still.
+            let is_growing = spacing.is_some() && !diagram.is_taking_moves;
+            let wanted = available * if is_growing { GROWING_FILL } else { 1.0 };
             while length > wanted && geometry.spacing > narrowest {
                 geometry.spacing = (geometry.spacing * SPACING_STEP).max(narrowest);
                 length = geometry.place_columns(diagram, geometry.spacing, values);

@@ -67,11 +67,12 @@ struct Footer {
 }
 
 impl Footer {
-    fn new(tally: &Tally, key: &str) -> Self {
+    fn new(tally: &Tally, key: &str, gives_reasons: bool) -> Self {
         let omissions = tally.describe(true);
         let in_brief = tally.describe(false);
         let count = format!("{} not drawn.", tally.total - tally.drawn);
-        let texts = [format!("{key} {omissions}"), format!("{key} {in_brief}"), in_brief, count];
+        let in_full = tally.describe(gives_reasons);
+        let texts = [format!("{key} {in_full}"), format!("{key} {in_brief}"), in_brief, count];
         Self { tally: tally.clone(), key: key.to_owned(), omissions, texts }
     }
 }
@@ -407,7 +408,8 @@ impl DiagramView {
             None => flow.pick("Time runs to the right, not to scale.", "Time runs down."),
         };
         self.footer.take_if(|footer| footer.tally != diagram.tally || footer.key != key);
-        let footer = self.footer.get_or_insert_with(|| Footer::new(&diagram.tally, key));
+        let footer =
+            self.footer.get_or_insert_with(|| Footer::new(&diagram.tally, key, !diagram.is_taking_moves));
 
         let has_link = !is_export(ui.ctx());
         let room = area.width() - if has_link { LINK_WIDTH } else { 0.0 } - 4.0;

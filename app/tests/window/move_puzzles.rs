@@ -111,6 +111,36 @@ fn every_puzzle_is_won_at_par_by_clicking_its_board() {
 }
 
 #[test]
+fn only_the_violation_that_wins_is_announced_as_one() {
+    let puzzle = puzzles().into_iter().find(|puzzle| puzzle.id == "moves-early-inquiry").unwrap();
+    let mut state = lab();
+    state.open_assignment(puzzle.assignment.clone());
+    let mut window = harness(LAPTOP, state);
+    pass(&mut window, 4);
+
+    let play = |window: &mut Harness<'_, App>, command: &sim::Command| {
+        let name = move_on_board(&window.state().state().playback, command).sentence;
+        click_move(window, &name, 1);
+        window.state_mut().state_mut().run_frames_until_idle();
+        pass(window, 3);
+        window.state().state().verdict_headline().words
+    };
+    let mentions =
+        |window: &Harness<'_, App>, text| window.query_all_by_label_contains(text).next().is_some();
+
+    // An abort before the other participant has committed violates only another guarantee.
+    let solution = Vec::from_iter(puzzle.solution());
+    let [opening @ .., commit, abort] = &solution[..] else { panic!("the solution is too short") };
+    for command in opening.iter().chain([abort]) {
+        assert_eq!(play(&mut window, command), "Goal not met yet");
+    }
+    assert!(mentions(&window, "not yet your goal") && !mentions(&window, "Violation: "));
+
+    assert_eq!(play(&mut window, commit), "Goal met");
+    assert!(mentions(&window, "Violation: "));
+}
+
+#[test]
 fn no_puzzle_is_won_by_a_network_that_keeps_messages_in_order() {
     let all = puzzles();
     assert_eq!(all.len(), 8);

@@ -179,7 +179,11 @@ impl Assignment {
         if self.has_named_tests() {
             asks.push("Your program passes every test".to_owned());
         }
+        let takes_moves =
+            self.given.as_ref().is_some_and(|given| sim::moves::ends_in_mode(&given.run.commands));
         match (self.faults, self.allowed_faults_text()) {
+            // The board then offers none.
+            (Some(0), _) if takes_moves => {}
             (Some(0), _) => asks.push("Use no faults".to_owned()),
             (Some(limit), kinds) if kinds.is_empty() => {
                 asks.push(format!("Use at most {}", pluralize(limit.into(), "fault")));

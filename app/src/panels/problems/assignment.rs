@@ -43,9 +43,12 @@ pub fn show_assignment_bar(
             if active_assignment.can_submit() && submit.show(ui).clicked() {
                 actions.push(UiAction::Open(Some(Over::SubmitAssignment)));
             }
-            if (!active_assignment.handout.is_empty()
-                || active_assignment.scheme.is_personal()
-                || active_assignment.attempt.is_some())
+            // Beside a board, the task is always in view.
+            let is_task_shown = state.is_board_shown() && !done && !theme::is_touch_mode(ui);
+            if !is_task_shown
+                && (!active_assignment.handout.is_empty()
+                    || active_assignment.scheme.is_personal()
+                    || active_assignment.attempt.is_some())
                 && Button::secondary(task_label).show(ui).clicked()
             {
                 actions.push(UiAction::Open(Some(Over::AssignmentInstructions)));

@@ -209,13 +209,18 @@ pub(super) fn show_debrief(
     ui: &mut Ui,
     saved: &SavedState,
     open: &ActiveAssignment,
-    score: usize,
+    (score, violation): (usize, Option<&str>),
     queue: &ActionQueue,
     actions: &mut Vec<UiAction>,
 ) {
     let practice = &open.scheme.practice;
     let heading = widgets::verdict_heading(ui, Verdict::Holds, &describe_score(open, score));
     ui.ctx().accesskit_node_builder(heading.id, |node| node.set_live(accesskit::Live::Polite));
+    // The dialog covers the board, which also says this.
+    if let Some(violation) = violation {
+        ui.label(theme::muted_text(ui, violation));
+        ui.add_space(spacing::TIGHT_GAP);
+    }
     for paragraph in practice.debrief.lines() {
         ui.label(theme::body_text(crate::text_format::bind_units(paragraph)));
         ui.add_space(spacing::TIGHT_GAP);

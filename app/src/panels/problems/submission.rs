@@ -22,7 +22,15 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     }
     super::practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
     if let Some(score) = open.winning_score() {
-        super::practice::show_debrief(ui, &state.saved, open, score, &state.queued_actions, actions);
+        let violation = state.last_move().and_then(|effects| effects.violation.as_deref());
+        super::practice::show_debrief(
+            ui,
+            &state.saved,
+            open,
+            (score, violation),
+            &state.queued_actions,
+            actions,
+        );
         return crate::panels::code::coverage::show_report(ui, state, actions);
     }
     if let Some(student) = &open.scheme.student {

@@ -46,19 +46,19 @@ fn show_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         ui.spacing_mut().item_spacing.y = 0.0;
         for (index, played) in moves.iter().enumerate().skip(skipped) {
             let colour = if index + 1 == moves.len() { palette.text } else { palette.soft };
-            if show_move(ui, index + 1, &played.sentence, colour) {
+            if show_move(ui, index + 1, &played.sentence, state.describe_played_move(played), colour) {
                 actions.push(UiAction::Seek(played.position));
             }
         }
     });
 }
 
-/// Returns whether it was clicked.
-fn show_move(ui: &mut Ui, number: usize, sentence: &str, colour: Color32) -> bool {
+/// Shows `text`, with `sentence` as its accessible name. Returns whether it was clicked.
+fn show_move(ui: &mut Ui, number: usize, sentence: &str, text: String, colour: Color32) -> bool {
     let palette = theme::palette(ui);
     let width = ui.available_width();
     let font = theme::text_font(TextSize::Body, FontWeight::Regular);
-    let words = ui.painter().layout(sentence.to_owned(), font, colour, width - NUMBER_WIDTH);
+    let words = ui.painter().layout(text, font, colour, width - NUMBER_WIDTH);
 
     let height = (words.size().y + spacing::STANDARD_GAP).max(if theme::is_touch_mode(ui) {
         spacing::TOUCH_CONTROL_HEIGHT

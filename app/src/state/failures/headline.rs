@@ -215,8 +215,12 @@ impl State {
                 // Not every goal is a violation.
                 let is_won =
                     open.is_passed() && open.definition().describe_shortfalls(&self.playback).is_empty();
-                if is_won && headline.verdict != Verdict::Violated {
+                if is_won && (headline.verdict != Verdict::Violated || open.takes_moves()) {
                     return VerdictHeadline::new(Verdict::Holds, "Goal met", "", headline.about);
+                }
+                // The board explains any violation, so its badge is only about the goal.
+                if open.takes_moves() {
+                    return VerdictHeadline::new(Verdict::Undecided, "Goal not met yet", "", headline.about);
                 }
                 if let Some((number, target)) =
                     self.unsolved_puzzle().and_then(|it| it.definition().goal_progress(&self.playback))

@@ -3,7 +3,7 @@
 use run::moves::{Field, Message, Move, Preview};
 use run::scene::BoardSpec;
 use run::{Playback, PlaybackProgress};
-use sim::kit::join_as_prose_list;
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::timeline_data::RoleCategory;
 
 use super::table::{describe_outcome, is_named, one_line, status_of, value_of};
@@ -11,11 +11,13 @@ use crate::action::moves::{Card, Change, Effects, SentMessage, Status, Table};
 
 /// How many facts, and how many kinds of message, the summary names.
 const MAX_CLAUSES: usize = 3;
+/// A further fact is left out if the facts would then have more bytes than this, because the summary has only two lines.
+const MAX_FACTS_LENGTH: usize = 150;
 /// The most events that a preview replays, or spends on checking the clients' history.
 const CHECK_BUDGET: u64 = 20_000;
 
 pub(super) fn of(made: &Move, preview: &Preview, table: &Table, spec: Option<&BoardSpec>) -> Effects {
-    let sent = preview.sent.iter().map(|message| SentMessage {
+    let sent = shown_messages(preview, spec).map(|message| SentMessage {
         from: message.from,
         to: message.to,
         label: message.label.clone(),
@@ -27,6 +29,16 @@ pub(super) fn of(made: &Move, preview: &Preview, table: &Table, spec: Option<&Bo
         violation: preview.violations.first().map(|violation| violation.sentence.clone()),
         caveat: made.caveat.map(|caveat| caveat.to_string()),
     }
+}
+
+/// The messages that the move sends, without those that the board hides.
+fn shown_messages<'a>(
+    preview: &'a Preview,
+    spec: Option<&'a BoardSpec>,
+) -> impl Iterator<Item = &'a Message> {
+    preview.sent.iter().filter(move |message| {
+        spec.is_none_or(|spec| spec.shows_actor(message.to) && spec.shows_message(message.kind))
+    })
 }
 
 fn change(card: &Card, preview: &Preview) -> Option<Change> {
@@ -64,7 +76,15 @@ fn summarise(made: &Move, preview: &Preview, spec: Option<&BoardSpec>) -> String
     // Routine facts are better than nothing.
     let has_significant = preview.facts.iter().any(|fact| fact.matters);
     let facts = preview.facts.iter().filter(|fact| fact.matters == has_significant && fact.actor.is_node());
-    sentences.extend(facts.take(MAX_CLAUSES).map(|fact| fact.sentence.clone()));
+    // A violation takes one of the lines.
+    let fact_count = if preview.violations.is_empty() { MAX_CLAUSES } else { 1 };
+    let mut length = 0;
+    for (index, fact) in facts.take(fact_count).enumerate() {
+        length += fact.sentence.len();
+        if index == 0 || length <= MAX_FACTS_LENGTH {
+            sentences.push(as_sentence(&fact.sentence));
+        }
+    }
     if sentences.is_empty() {
         // If the author has chosen the cards' fields, the others would only distract.
         let chosen = spec.filter(|spec| !spec.fields.is_empty());
@@ -82,9 +102,11 @@ fn summarise(made: &Move, preview: &Preview, spec: Option<&BoardSpec>) -> String
     sentences.extend(
         preview.responses.iter().map(|response| format!("{} finishes {}", response.client, response.text)),
     );
-    let fans = preview.sent.chunk_by(|one, other| (one.from, &one.label) == (other.from, &other.label));
+    let sent = Vec::from_iter(shown_messages(preview, spec));
+    let fans = sent.chunk_by(|one, other| (one.from, &one.label) == (other.from, &other.label));
     sentences.extend(fans.take(MAX_CLAUSES).filter(|_| preview.actor.is_some()).map(describe_fan));
-    if let Some(actor) = preview.actor.filter(|_| sentences.is_empty() && preview.changes.is_empty()) {
+    let is_uneventful = sentences.is_empty() && preview.changes.is_empty() && preview.sent.is_empty();
+    if let Some(actor) = preview.actor.filter(|_| is_uneventful) {
         sentences.push(format!("{actor} sends nothing, and its fields stay the same"));
     }
 
@@ -92,7 +114,13 @@ fn summarise(made: &Move, preview: &Preview, spec: Option<&BoardSpec>) -> String
     Vec::from_iter(all.map(|sentence| format!("{}.", sentence.trim_end_matches('.')))).join(" ")
 }
 
-fn describe_fan(messages: &[Message]) -> String {
+/// Capitalises a clause, unless it starts with an ID such as `n1`.
+fn as_sentence(clause: &str) -> String {
+    let starts_with_id = clause.as_bytes().get(1).is_some_and(u8::is_ascii_digit);
+    if starts_with_id { clause.to_owned() } else { capitalized(clause) }
+}
+
+fn describe_fan(messages: &[&Message]) -> String {
     let Some(first) = messages.first() else { return String::new() };
     format!(
         "{} sends “{}” to {}",

@@ -7,7 +7,7 @@ mod table;
 use run::diagram::DiagramSpec;
 use run::moves::{Board, ModeCommand, Move, MoveKind, PlayedMove, Preview};
 use run::scene::{BoardSpec, Figure, FigureContent, Scene};
-use sim::ordered::SortedSet;
+use sim::ordered::{SortedMap, SortedSet};
 use sim::view::ActorStatus;
 use sim::{ActorId, Command, EventId, RunPosition};
 
@@ -32,6 +32,8 @@ pub(super) struct MovesState {
     preview: Option<(Preview, Effects)>,
     /// What the last move did, and the moment after it.
     last_move: Option<(Moment, Effects)>,
+    /// The label of the message in each of the learner's moves in this run. The trace has only its kind.
+    message_labels: SortedMap<(EventId, String), String>,
     /// The time since Play made a move.
     idle_seconds: f64,
     /// How often the learner has entered the mode.
@@ -121,6 +123,16 @@ impl State {
         played.get(given.max(before_step)..).unwrap_or_default()
     }
 
+    /// A move's sentence, with its message's label if that says more.
+    pub(crate) fn describe_played_move(&self, played: &PlayedMove) -> String {
+        match self.moves.message_labels.get(&(played.event, played.sentence.clone())) {
+            Some(label) if !played.sentence.contains(label.as_str()) => {
+                format!("{}: “{label}”", played.sentence)
+            }
+            _ => played.sentence.clone(),
+        }
+    }
+
     /// How to take back the last move shown. One that came with a link, or that others follow, is no edit to undo, so this rewinds.
     pub(crate) fn undo_move_action(&self) -> Option<UiAction> {
         let last = self.own_moves().last()?;
@@ -161,6 +173,9 @@ impl State {
 
         let previous = self.moves.moment.replace(moment);
         let is_new_run = previous.is_none_or(|previous| previous.run != moment.run);
+        if is_new_run {
+            self.moves.message_labels = SortedMap::new();
+        }
         if is_new_run || previous.is_some_and(|previous| previous.trace_version != moment.trace_version) {
             self.moves.can_enter = self.playback.validate_command(&ModeSwitch::ENTER.command.into()).is_ok();
         }
@@ -254,7 +269,8 @@ impl State {
         let cards = Dealer { playback: &self.playback, board, spec, has_requests, permits: &permits }.cards();
 
         self.moves.computations += 1;
-        self.moves.table = Table { cards, revision: self.moves.computations };
+        let expects_timers = spec.offers("fire") && !spec.timers.is_empty();
+        self.moves.table = Table { cards, expects_timers, revision: self.moves.computations };
         self.moves.table_inputs = Some(inputs);
         self.preview = None;
     }
@@ -271,6 +287,17 @@ impl State {
         let made = self.playback.move_for(command.clone());
         let spec = self.moves.table_inputs.as_ref().map(|inputs| &inputs.spec);
         let mut effects = effects::of(&made, &preview, &self.moves.table, spec);
+
+        // In a puzzle, another guarantee's violation is neither a win nor a failure, so it is only a note.
+        let targets = self.assignment.as_ref().map_or(&[][..], |open| &open.definition().breaks);
+        if let Some(first) = preview.violations.first().filter(|_| !targets.is_empty()) {
+            let wanted = preview.violations.iter().find(|violation| targets.contains(&violation.invariant));
+            effects.violation = wanted.map(|violation| violation.sentence.clone());
+            if wanted.is_none() {
+                let sentence = first.sentence.trim_end_matches('.');
+                effects.caveat = Some(format!("A violation, but not yet your goal: {sentence}."));
+            }
+        }
 
         let violation =
             effects.violation.take().or_else(|| effects::new_history_violation(&self.playback, &preview));
@@ -325,12 +352,18 @@ impl State {
         }
 
         let effects = self.effects_of(&command, "Violation");
+        let message = effects.as_ref().and_then(|(preview, _)| preview.message);
+        let flight = self.playback.view().flights.iter().find(|flight| Some(flight.id) == message);
+        let label = flight.map(|flight| flight.label.clone());
         let before = self.playback.shown_event_count();
         if let Err(error) = self.playback.issue_command(command) {
             self.toasts.show_message(error.to_string());
             return false;
         }
 
+        if let Some((played, label)) = self.playback.played_moves().last().zip(label) {
+            self.moves.message_labels.insert((played.event, played.sentence.clone()), label);
+        }
         self.moves.last_move = effects.map(|(_, effects)| (self.moment(), effects));
         self.saved.layout.first = false;
         self.rearm_alerts_after_run_edit();

@@ -118,7 +118,13 @@ pub(super) fn listed(commands: &[Command], client: ActorId, playback: &Playback)
         }
 
         let title = capitalized(&playback.lab().names().title(NameKind::LabCommand, verb));
-        let label = words.iter().fold(title, |label, word| format!("{label} {word}"));
+        // “Read list to n2” would be a riddle.
+        let is_addressed =
+            words.last().is_some_and(|word| word.parse::<ActorId>().is_ok_and(ActorId::is_node));
+        let label = words.iter().fold(title, |label, word| match &**word {
+            "to" if is_addressed => format!("{label} via"),
+            _ => format!("{label} {word}"),
+        });
         let offer = Some(playback.move_for(command.clone()));
         requests.push(Request { label, offer, preposition: "", targets: Vec::new() });
     }

@@ -47,7 +47,9 @@ impl ProblemKind {
 
     pub fn description(self) -> &'static str {
         match self {
-            Self::Puzzle => "Cause a failure with as few commands as you can.",
+            Self::Puzzle => {
+                "Cause a failure with as few commands as you can. Under “Be the network”, you deliver each message yourself."
+            }
             Self::FindTheBug => "Repair a Python program until it passes every trial.",
             Self::Incident => {
                 "Diagnose an outage from its charts and logs, and keep it from happening again."

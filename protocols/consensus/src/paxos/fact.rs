@@ -32,7 +32,7 @@ pub enum Fact {
     #[values(payload, slot, ballot)]
     Proposes { payload: SlotValue, slot: Slot, ballot: Ballot },
     /// A new leader adopts a value that an acceptor accepted in the lower ballot `before`.
-    #[says("{me} must propose {} for slot {slot}, because an acceptor accepted it in ballot {before}", payload.quoted_label())]
+    #[says("{me} adopts {} for slot {slot}, a value that was accepted in ballot {before}", payload.quoted_label())]
     #[values(payload, slot, before)]
     #[matters]
     Keeps { payload: SlotValue, slot: Slot, before: Ballot },

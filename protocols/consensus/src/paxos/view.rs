@@ -30,6 +30,11 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durab
 fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
     let promised = paxos.durable_state.promised;
 
+    // A card on the board shows only the first few fields.
+    view.add_field("promised", "promised ballot", promised, "promised");
+    add_accepted_field(&paxos.durable_state, view);
+    view.add_field("values", "stored values", paxos.store.describe_values(), "chosen");
+
     match &paxos.role {
         ProposerRole::Acceptor => {
             view.set_heading(acceptor_role(promised), &format!("Acceptor, promised ballot {promised}"));
@@ -54,7 +59,6 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
         }
     }
     view.add_field_if_some("ballot", "current ballot", paxos.own_ballot(), "begins");
-    view.add_field("promised", "promised ballot", promised, "promised");
     view.add_field("applied", "last applied slot", paxos.last_applied_slot, "chosen");
     view.add_field("last", "last slot with a value", paxos.durable_state.last_slot(), "accepts");
     if let Some((ballot, at)) = paxos.highest_peer_ballot_seen {
@@ -70,8 +74,6 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
         };
         view.add_field("wants", label, join_with(operations().map(|it| it.short_label()), ", "), "");
     }
-    view.add_field("values", "stored values", paxos.store.describe_values(), "chosen");
-    add_accepted_field(&paxos.durable_state, view);
 }
 
 /// Adds the value in the last slot and the ballot in which it was accepted, as in `book, ballot 3`.

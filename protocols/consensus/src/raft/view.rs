@@ -40,6 +40,7 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     view.subline = status_subtitle(raft, view.reaches);
     view.add_field("term", "current term", term, "follower");
     view.add_field("voted", "voted for", join_or_fallback(raft.durable_state().vote, "", "nobody"), "voted");
+    add_log_field(&raft.durable_state().log, view);
     if !raft.is_leader() {
         view.add_field("leader", "leader", join_or_fallback(raft.known_leader(), "", "nobody"), "follows");
     }
@@ -52,7 +53,6 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     view.add_field("members", "members", raft.configuration(), "members");
     add_snapshot_field(raft.durable_state(), view);
     view.add_field("values", "stored values", raft.store().describe_values(), "applied");
-    add_log_field(&raft.durable_state().log, view);
     if let Role::Leader(leader) = raft.role() {
         let heard = leader.majority_last_heard_at(raft.id, raft.configuration());
         let answered = heard.map_or_else(|| "not needed".to_owned(), |heard| format!("at {heard}"));

@@ -106,6 +106,7 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::field("in_doubt", "Transactions in doubt"),
     Name::field("waiting", "Waiting for a lock"),
     Name::field("held", "Locked accounts").with_alias("locks"),
+    Name::field("latest", "Latest logged state"),
     Name::field("prepared", "Prepared transaction"),
     Name::message("transfer", "transfer request"),
     Name::message("work", "execution request").with_alias("execute"),

@@ -1,11 +1,12 @@
 //! The inspector fields and strips of this lab.
 //!
 //! Conditions can refer to these fields. A coordinator has `life`, `open`, `undecided` and `untold` (commits
-//! that are not fully acknowledged). A participant has one field per account, plus `in_doubt`, `waiting` and
-//! `held` (the locked accounts). A client has `asks`, `waits` and `queue`.
+//! that are not fully acknowledged). A participant has one field per account, plus `in_doubt`, `waiting`,
+//! `held` (the locked accounts) and `latest` (its last log record, in words). A client has `asks`, `waits` and `queue`.
 
 use super::fact::{COORDINATOR_ROLE, PARTICIPANT_ROLE, format_changes};
 use super::locks::{Lock, LockMode, LockRequest};
+use super::log::LogRecord;
 use super::scan::money_totals;
 use super::shard::ParticipantStage;
 use super::{Actor, Coordinator, Shard, TransactionId, TransactionLog, TransactionPhase, TwoPhaseCommit};
@@ -72,6 +73,14 @@ fn describe_participant(shard: &Shard, view: &mut ActorView) {
         view.add_field(account.name(), account.name(), coins, "committed");
     }
     add_transaction_log_fields(shard.log(), view);
+
+    let latest = match shard.log().records().last() {
+        Some(LogRecord::Prepare { .. }) => "prepared",
+        Some(LogRecord::Committed(_)) => "committed",
+        Some(LogRecord::Aborted(_)) => "aborted",
+        _ => "none",
+    };
+    view.add_field("latest", "latest logged state", latest, "");
 }
 
 /// Fills in the fields of a node that is down, from its disk.

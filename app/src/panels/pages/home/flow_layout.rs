@@ -13,7 +13,7 @@ pub struct GroupTilesInRow {
 }
 
 /// Packs groups of the given sizes into rows of `column_count` tiles. A group that does not fit in the current row starts a new one,
-/// and wraps if it is wider than a row.
+/// and wraps if it is wider than a row. A group that wraps shares no row, because its last row has no heading.
 pub fn pack_into_rows(group_sizes: &[usize], column_count: usize) -> Vec<Vec<GroupTilesInRow>> {
     let column_count = column_count.max(1);
     let mut rows: Vec<Vec<GroupTilesInRow>> = Vec::new();
@@ -35,6 +35,9 @@ pub fn pack_into_rows(group_sizes: &[usize], column_count: usize) -> Vec<Vec<Gro
                 row.push(GroupTilesInRow { group_index, tile_indices, first_column });
             }
         }
+        if size > column_count {
+            free = 0;
+        }
     }
     rows
 }
@@ -53,7 +56,7 @@ mod tests {
             pack_into_rows(groups, columns).iter().map(row).collect::<Vec<_>>().join(" / ")
         };
         assert_eq!(told(&[1, 1, 3, 1, 3], 6), "0:0..1@0 1:0..1@1 2:0..3@2 3:0..1@5 / 4:0..3@0");
-        assert_eq!(told(&[1, 5, 0, 1], 2), "0:0..1@0 / 1:0..2@0 / 1:2..4@0 / 1:4..5@0 3:0..1@1");
+        assert_eq!(told(&[1, 5, 0, 1], 2), "0:0..1@0 / 1:0..2@0 / 1:2..4@0 / 1:4..5@0 / 3:0..1@0");
         assert_eq!(told(&[2], 0), "0:0..1@0 / 0:1..2@0");
         assert_eq!(told(&[], 3), "");
     }

@@ -362,7 +362,7 @@ fn show_header(
 fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>) {
     let ProblemInputs { open, attempt, saved, .. } = inputs;
     match open.winning_score() {
-        Some(score) => practice::show_debrief(ui, saved, open, score, inputs.queue, requests.window),
+        Some(score) => practice::show_debrief(ui, saved, open, (score, None), inputs.queue, requests.window),
         None => {
             announce(ui, Verdict::Holds, "Every requirement is met", "Submit your work when you are ready.");
             if Button::primary("Submit").show(ui).clicked() {
