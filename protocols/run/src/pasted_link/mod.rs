@@ -31,6 +31,7 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "lesson=",
     "say=",
     "show=",
+    "step=",
     "stop=",
     "task=",
     "text=",
