@@ -166,6 +166,20 @@ fn a_cut_names_the_message_that_breaks_it() {
 }
 
 #[test]
+fn a_link_opens_the_step_that_its_id_names() {
+    // In older links, the third step is the one that is now the fourth.
+    let run = lesson_window(LAPTOP, "the-ring", "balance").state().state().playback.shareable_link();
+    for link in [
+        format!("#{run}&step=balance&lesson=the-ring.3"),
+        "#lesson=the-ring.3&step=balance".to_owned(),
+        "#step=balance&lesson=the-ring.3".to_owned(),
+    ] {
+        let state = State::from_link(&link, u64::MAX).unwrap();
+        assert_eq!(state.lesson.unwrap().current_step().id, "balance", "{link}");
+    }
+}
+
+#[test]
 fn a_moved_token_takes_shards_from_its_neighbour() {
     let mut window = lesson_window(LAPTOP, "the-ring", "balance");
     assert!(shows(&window, "24 shards on 4 servers"));
@@ -181,6 +195,7 @@ fn a_moved_token_takes_shards_from_its_neighbour() {
 
     assert_ne!(value(&window, name), before);
     assert!(shows(&window, "must move") && shows(&window, "moves from"));
+    assert!(window.query_by_label_contains("press Play").is_none(), "a drag needs no playback");
     let tokens = run_of(&window).commands.into_iter().filter(|timed| timed.command.keyword() == "token");
     assert_eq!(tokens.count(), 1);
 }

@@ -17,7 +17,7 @@ use super::keyboard_focus::{
 };
 use super::prose::{self, Link, ProseStyle};
 use super::task::Goal;
-use super::{exercise, node_exercise, notes, pointing, recap, shopping_lists, terms};
+use super::{exercise, node_exercise, notes, pointing, recap, shopping_lists, step_dots, terms};
 use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command;
 use crate::icons::{self, Icon};
@@ -202,7 +202,7 @@ impl<'a> LessonStepRenderer<'a> {
         let scrolled =
             area.max_height((available_height - row).max(40.0)).auto_shrink([false, true]).show(ui, |ui| {
                 if shows_header {
-                    self.show_header(ui);
+                    self.show_header(ui, actions);
                 }
                 // Only a column, which has the header, has the exercise beside it.
                 self.show_step_text(ui, !shows_header, actions);
@@ -245,7 +245,7 @@ impl<'a> LessonStepRenderer<'a> {
         });
     }
 
-    fn show_header(&self, ui: &mut Ui) {
+    fn show_header(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let (lesson, active_lesson) = (self.active_lesson.lesson(), self.active_lesson);
         if !self.is_compact {
             let place = learning_path_position_text(active_lesson);
@@ -253,13 +253,7 @@ impl<'a> LessonStepRenderer<'a> {
                 ui.label(theme::uppercase_label_text(ui, &place));
             }
             widgets::heading(ui, 2, theme::subtitle_text(lesson.title.as_str()));
-            let progress = self.state.saved.progress.get(&lesson.id);
-            let is_done = |step: &lessons::LessonStep| {
-                progress.is_some_and(|progress| progress.done.contains(&step.id))
-            };
-            let skipped: Vec<usize> =
-                (0..active_lesson.step_index()).filter(|index| !is_done(&lesson.steps[*index])).collect();
-            widgets::progress_dots_with_skips(ui, active_lesson.step_index(), lesson.steps.len(), &skipped);
+            step_dots::show(ui, self.state, active_lesson, actions);
             ui.add_space(spacing::WIDE_GAP);
             return;
         }
@@ -315,7 +309,9 @@ impl<'a> LessonStepRenderer<'a> {
         // A finished step opens at its outcome, which begins with the question that it answers.
         if phase == StepPhase::Done && (shows_intro || !is_compact) {
             show_divider(ui);
-            if self.is_new_page && shows_intro {
+            // An outcome that begins high up is in view already, and a short scroll would only cut the lesson's title.
+            let is_high_up = !is_compact && ui.cursor().top() < ui.clip_rect().center().y;
+            if self.is_new_page && shows_intro && !is_high_up {
                 ui.scroll_to_cursor_animation(Some(Align::TOP), ScrollAnimation::none());
             }
         }
@@ -488,7 +484,9 @@ impl<'a> LessonStepRenderer<'a> {
         if !has_button
             && !is_challenge
             && !active_lesson.current_step().has_controls()
+            && !active_lesson.current_step().offers_handles()
             && !self.state.playback.is_taking_moves()
+            && !self.state.is_scene_draggable()
             && has_begun
             && !self.state.pace.is_playing()
             && !self.state.is_playback_at_end()
