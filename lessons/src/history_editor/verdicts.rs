@@ -126,7 +126,7 @@ fn linearizability_proof(history: &History, monitor: &LinearizabilityMonitor) ->
             return Some(Proof::Refutation { operations: vec![read, write], reason });
         }
     }
-    Some(refutation(history, &violation))
+    Some(refutation(history, violation))
 }
 
 fn weaker_proof(history: &History, model: Model, result: ConsistencyResult) -> Option<Proof> {

@@ -43,7 +43,6 @@ pub struct Figure {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::large_enum_variant, reason = "a scene has at most two figures")]
 pub enum FigureContent {
     /// The moving cluster with these actors, or with all of them if the list is empty.
     Cluster(Vec<ActorId>),
