@@ -60,7 +60,7 @@ impl State {
     }
 
     /// Whether the scene on screen offers handles.
-    pub(super) fn is_scene_draggable(&self) -> bool {
+    pub(crate) fn is_scene_draggable(&self) -> bool {
         let mut figures = self.shown_scene().into_iter().flat_map(|scene| &scene.figures);
         figures
             .any(|figure| matches!(&figure.content, FigureContent::Panel(spec) if !spec.handles.is_empty()))

@@ -148,9 +148,8 @@ impl Grips {
         if response.dragged() {
             ui.ctx().set_cursor_icon(CursorIcon::Grabbing);
         } else if response.hovered() {
-            response
-                .on_hover_cursor(CursorIcon::Grab)
-                .on_hover_text(format!("Drag to change: {}", grip.handle.name));
+            // A tooltip would cover the labels that the drag has just changed.
+            ui.ctx().set_cursor_icon(CursorIcon::Grab);
         }
     }
 

@@ -29,20 +29,29 @@ pub(super) fn show(ui: &mut Ui, state: &State, controls: &[Control], takes_focus
     // Plain buttons share a row with their neighbours.
     let rows = controls.chunk_by(|one, next| one.choices.is_empty() && next.choices.is_empty());
     for (index, row) in rows.enumerate() {
-        let layout = Layout::left_to_right(Align::Center).with_main_wrap(true);
-        let size = vec2(ui.available_width(), theme::control_height(ui));
-        ui.push_id(("control", index), |ui| {
-            ui.allocate_ui_with_layout(size, layout, |ui| {
-                ui.spacing_mut().item_spacing = vec2(spacing::STANDARD_GAP, spacing::TIGHT_GAP);
-                row.iter().for_each(|control| buttons.show_control(ui, control));
-                // Repairs come last, so that the other buttons keep their places.
-                for repair in row.iter().flat_map(|control| &control.repairs) {
-                    buttons.show_button(ui, repair, &repair.name, Some(Icon::Restart));
-                }
-            })
-        });
-        ui.add_space(spacing::TIGHT_GAP);
+        show_row(ui, index, |ui| row.iter().for_each(|control| buttons.show_control(ui, control)));
     }
+
+    // Repairs come below all the controls, so that no button moves when one appears.
+    if controls.iter().any(|control| !control.repairs.is_empty()) {
+        show_row(ui, controls.len(), |ui| {
+            for repair in controls.iter().flat_map(|control| &control.repairs) {
+                buttons.show_button(ui, repair, &repair.name, Some(Icon::Restart));
+            }
+        });
+    }
+}
+
+fn show_row(ui: &mut Ui, index: usize, contents: impl FnOnce(&mut Ui)) {
+    let layout = Layout::left_to_right(Align::Center).with_main_wrap(true);
+    let size = vec2(ui.available_width(), theme::control_height(ui));
+    ui.push_id(("control", index), |ui| {
+        ui.allocate_ui_with_layout(size, layout, |ui| {
+            ui.spacing_mut().item_spacing = vec2(spacing::STANDARD_GAP, spacing::TIGHT_GAP);
+            contents(ui);
+        })
+    });
+    ui.add_space(spacing::TIGHT_GAP);
 }
 
 struct Buttons<'a> {

@@ -13,4 +13,5 @@ pub(crate) mod pointing;
 pub(super) mod prose;
 pub(super) mod recap;
 pub mod shopping_lists;
+mod step_dots;
 mod terms;
