@@ -107,34 +107,55 @@ fn the_book_overtakes_the_bike() {
         // This detour is not in the lesson's own solution.
         "Deliver n1's Accept to n2",
         "Deliver n3's Accept to n2",
-        "Deliver n2's Accepted to n3",
     ];
     assert_won("two-proposers", "overtake", &presses);
 }
 
 #[test]
 fn a_held_write_loses_an_update() {
-    assert_won("lock-expired", "delay", &["Hold back c1→n1", "c2 adds Tom", "Wait 1 s", "Release c1→n1"]);
+    assert_won("lock-expired", "delay", &["Hold back c1→n1", "c2 adds Tom", "Wait 2 s", "Release c1→n1"]);
 }
 
 #[test]
 fn four_replicas_with_large_quorums_agree() {
-    assert_won("why-three-f-plus-one", "more", &["Quorum n − f", "Replicas 4", "Test the cluster"]);
+    assert_won("why-three-f-plus-one", "more", &["4 replicas, quorums of 3"]);
 }
 
 #[test]
 fn a_spoilt_run_says_why_and_starts_again() {
     let mut window = built_in(LAPTOP, "why-three-f-plus-one", "more");
     assert!(window.query_by_label("Start again").is_none());
-    tap(&mut window, "Replicas 4");
-    tap(&mut window, "Test the cluster");
-    assert!(window.query_all_by_label_contains("shared no honest replica").next().is_some());
-    assert!(window.query_by_label("Test the cluster").is_none());
 
-    tap(&mut window, "Start again");
-    let state = window.state().state();
-    assert!(state.lesson.as_ref().unwrap().session().is_run_unchanged_this_step(&state.playback));
-    window.get_by_label("Test the cluster");
+    for (replicas, quorum) in [(3, 2), (4, 2), (6, 3), (6, 4), (7, 3), (7, 5)] {
+        let button = format!("{replicas} replicas, quorums of {quorum}");
+        tap(&mut window, &button);
+        let reason = format!("Among {replicas} replicas, two quorums of {quorum}");
+        assert!(window.query_all_by_label_contains(&reason).next().is_some(), "{button}");
+        assert!(window.query_by_label(&button).is_none());
+
+        tap(&mut window, "Start again");
+        let state = window.state().state();
+        assert!(state.lesson.as_ref().unwrap().session().is_run_unchanged_this_step(&state.playback));
+    }
+}
+
+#[test]
+fn a_dot_opens_its_step() {
+    let mut window = built_in(LAPTOP, "lock-expired", "pause");
+    for step in [5, 1] {
+        window.get_by_label(&format!("Go to step {step}")).click();
+        pass(&mut window, 4);
+        assert_eq!(window.state().state().lesson.as_ref().unwrap().step_index() + 1, step);
+    }
+}
+
+#[test]
+fn a_repair_leaves_the_other_controls_in_place() {
+    let mut window = built_in(LAPTOP, "lock-expired", "delay");
+    let before = window.get_by_label("c2 adds Tom").rect();
+    tap(&mut window, "Hold back c1→n1");
+    window.get_by_label("Release c1→n1");
+    assert_eq!(window.get_by_label("c2 adds Tom").rect(), before);
 }
 
 #[test]
