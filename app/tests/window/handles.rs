@@ -194,7 +194,7 @@ fn a_moved_token_takes_shards_from_its_neighbour() {
     release(&mut window, from.lerp(towards, 0.9));
 
     assert_ne!(value(&window, name), before);
-    assert!(shows(&window, "must move") && shows(&window, "moves from"));
+    assert!(shows(&window, "change owner") && shows(&window, "moves from"));
     assert!(window.query_by_label_contains("press Play").is_none(), "a drag needs no playback");
     let tokens = run_of(&window).commands.into_iter().filter(|timed| timed.command.keyword() == "token");
     assert_eq!(tokens.count(), 1);

@@ -77,7 +77,7 @@ const DRAG_TASKS: [DragTask; 5] = [
         step: "balance",
         before: "24 shards on 4 servers",
         drags: &[("Token of n4", (100.0, 100.0))],
-        after: "must move",
+        after: "change owner",
     },
     DragTask {
         lesson: "quorum-overlap",

@@ -71,7 +71,7 @@ impl Placement<'_> {
 
         let moved = self.moves().filter(|(_, old)| old.is_some()).count();
         let is_done = self.map.shards.iter().all(Shard::is_settled_on_planned_owner);
-        format!("{moved} of {shards} {}", if is_done { "moved" } else { "must move" })
+        format!("{moved} of {shards} {}", if is_done { "moved" } else { "change owner" })
     }
 
     /// A column for each shard, with its owner before and after.
