@@ -3,13 +3,14 @@
 use lessons::assignment::audit::check_solvable;
 use lessons::{Assignment, Lesson, check};
 
-const MANUAL: &str = include_str!("../../web/manual/hands-on.md");
+const MANUAL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../web/manual/hands-on.md");
 const SCENE_LINE: usize = 7;
 
 /// The manual's example with this title.
-fn example(title: &str) -> &'static str {
-    let start = MANUAL.find(&format!("---\ntitle: {title}")).unwrap();
-    MANUAL[start..].split("~~~").next().unwrap()
+fn example(title: &str) -> String {
+    let page = std::fs::read_to_string(MANUAL).unwrap();
+    let start = page.find(&format!("---\ntitle: {title}")).unwrap();
+    page[start..].split("~~~").next().unwrap().to_owned()
 }
 
 fn lesson_problems(text: &str) -> Vec<(usize, String)> {
@@ -32,7 +33,7 @@ fn puzzle_problem(text: &str) -> Option<(usize, String)> {
 #[test]
 fn a_mistake_in_a_board_s_line_is_named() {
     let lesson = example("Raft elections");
-    assert_eq!(lesson_problems(lesson), []);
+    assert_eq!(lesson_problems(&lesson), []);
 
     for (from, to, word) in [
         ("fields=", "feilds=", "did you mean “fields”"),
@@ -40,6 +41,7 @@ fn a_mistake_in_a_board_s_line_is_named() {
         ("voted_for", "vetoed", "vetoed"),
         ("timers=election", "timers=election,alarm", "alarm"),
         ("timers=election", "except=letter", "letter"),
+        ("timers=election", "facts=leader", "facts=none"),
         ("moves n1..n3", "moves n1..n9", "n9 is not a node"),
         ("first: wait 1ms; moves on", "first: wait 1ms", "moves on"),
     ] {
@@ -61,7 +63,7 @@ fn a_mistake_in_a_board_s_line_is_named() {
 #[test]
 fn a_mistake_in_a_puzzle_s_board_is_named() {
     let puzzle = example("Elect n2");
-    assert_eq!(puzzle_problem(puzzle), None);
+    assert_eq!(puzzle_problem(&puzzle), None);
 
     for (from, to, line, word) in [
         ("fields=term", "fields=tern", 6, "did you mean “term”"),

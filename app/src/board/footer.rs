@@ -16,7 +16,8 @@ use crate::widgets::{self, Button};
 /// The height with a mouse, which is fixed because a growing strip could cover the move under the pointer.
 pub(super) const HEIGHT: f32 = 40.0;
 const HINT: &str = "Click a message to deliver it, or point at any move to see what it would do.";
-const IDLE_HINT: &str = "Fire a timer or send a request to begin. Point at any move to see what it would do.";
+const IDLE_HINT: &str =
+    "No message is waiting, so press a button on a card. Point at any move to see what it would do.";
 const KEYS_HINT: &str = "Enter delivers it, Delete drops it, and + duplicates it.";
 
 pub(super) struct Footer {

@@ -237,6 +237,14 @@ pub fn step_progress_dots(ui: &mut Ui, current: usize, total: usize) -> Response
     progress_dots_with_skips(ui, current, total, &[])
 }
 
+const PROGRESS_DOT_SPACING: f32 = 18.0;
+
+/// The part of a `row` of progress dots that belongs to the dot with this index.
+pub(crate) fn progress_dot_rect(row: Rect, index: usize) -> Rect {
+    let centre = pos2(row.left() + 6.0 + index as f32 * PROGRESS_DOT_SPACING, row.center().y);
+    Rect::from_center_size(centre, vec2(PROGRESS_DOT_SPACING, row.height()))
+}
+
 /// Like [`step_progress_dots`], but the steps at the indices `skipped` are hollow.
 pub(crate) fn progress_dots_with_skips(
     ui: &mut Ui,
@@ -244,7 +252,6 @@ pub(crate) fn progress_dots_with_skips(
     total: usize,
     skipped: &[usize],
 ) -> Response {
-    const PROGRESS_DOT_SPACING: f32 = 18.0;
     let palette = theme::palette(ui);
     let progress_text = format!("Step {} of {total}", (current + 1).min(total));
     let words = layout_single_line(
@@ -263,7 +270,7 @@ pub(crate) fn progress_dots_with_skips(
     let enabled = ui.is_enabled();
     response.widget_info(|| WidgetInfo::labeled(Role::ProgressIndicator, enabled, &progress_text));
     for index in 0..dots {
-        let centre = pos2(rect.left() + 6.0 + index as f32 * PROGRESS_DOT_SPACING, rect.center().y);
+        let centre = progress_dot_rect(rect, index).center();
         let colour = match index.cmp(&current) {
             std::cmp::Ordering::Less => palette.soft,
             std::cmp::Ordering::Equal => palette.act,

@@ -8,7 +8,7 @@ use sim::{ActorId, Command, Lab};
 use crate::condition::vocabulary::{KnownLabNames, LabNameCategory};
 use crate::suggestions::unknown_word_message;
 
-const OPTIONS: [&str; 5] = ["fields", "offer", "timers", "only", "except"];
+const OPTIONS: [&str; 6] = ["fields", "offer", "timers", "only", "except", "facts"];
 
 pub(super) fn set_option(spec: &mut BoardSpec, name: &str, value: &str) -> Result<(), String> {
     let list = match name {
@@ -17,6 +17,11 @@ pub(super) fn set_option(spec: &mut BoardSpec, name: &str, value: &str) -> Resul
         "timers" => &mut spec.timers,
         "only" => &mut spec.only,
         "except" => &mut spec.except,
+        "facts" if value == "none" => {
+            spec.hides_facts = true;
+            return Ok(());
+        }
+        "facts" => return Err("on the board, “facts=” can only be “facts=none”".to_owned()),
         _ => return Err(unknown_word_message("option", name, &OPTIONS)),
     };
 

@@ -87,6 +87,8 @@ pub struct BoardSpec {
     /// The IDs of the kinds of message in the inboxes.
     pub only: Vec<String>,
     pub except: Vec<String>,
+    /// Whether the line that describes a move leaves out what the nodes report, which may use terms that have not been taught.
+    pub hides_facts: bool,
     /// The requests to offer in place of those that are made from the lab's examples.
     pub requests: Vec<Command>,
     /// Earlier moves are not listed as the learner's.

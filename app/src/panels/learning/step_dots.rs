@@ -1,16 +1,13 @@
 //! The row of dots that shows a lesson's progress. Clicking a dot opens its step.
 
-use eframe::egui::{CursorIcon, Rect, Role, Sense, Ui, pos2, vec2};
+use eframe::egui::{CursorIcon, Role, Sense, Ui};
 use lessons::step_references::format_step_reference;
 
 use crate::action::{LessonAction, UiAction};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
-use crate::{theme, widgets};
-
-/// Where [`widgets::progress_dots_with_skips`] puts the first dot's centre, and how far apart it puts the dots, in points.
-const FIRST_DOT_OFFSET: f32 = 6.0;
-const DOT_SPACING: f32 = 18.0;
+use crate::theme;
+use crate::widgets;
 
 pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
     let lesson = active_lesson.lesson();
@@ -22,20 +19,19 @@ pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
     let row = widgets::progress_dots_with_skips(ui, current, lesson.steps.len(), &skipped);
 
     // A narrow row has no dots, and only the steps of a known lesson can be opened by name.
-    if row.rect.width() < lesson.steps.len() as f32 * DOT_SPACING || !lessons::lesson_exists(&lesson.id) {
+    let has_dots = row.rect.contains(widgets::progress_dot_rect(row.rect, lesson.steps.len()).center());
+    if !has_dots || !lessons::lesson_exists(&lesson.id) {
         return;
     }
 
     for (index, step) in lesson.steps.iter().enumerate().filter(|(index, _)| *index != current) {
-        let centre =
-            pos2(row.rect.left() + FIRST_DOT_OFFSET + index as f32 * DOT_SPACING, row.rect.center().y);
-        let target = Rect::from_center_size(centre, vec2(DOT_SPACING, row.rect.height()));
+        let target = widgets::progress_dot_rect(row.rect, index);
         // The keyboard has Back and Skip, so the dots add no tab stops.
         let dot = ui.interact(target, row.id.with(index), Sense::CLICK);
         widgets::set_accessible_name(ui, &dot, Role::Link, &format!("Go to step {}", index + 1));
 
         if dot.hovered() {
-            ui.painter().circle_filled(centre, 5.0, theme::palette(ui).text);
+            ui.painter().circle_filled(target.center(), 5.0, theme::palette(ui).text);
         }
         if dot.clicked() {
             actions.push(UiAction::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));

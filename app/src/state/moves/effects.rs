@@ -77,7 +77,11 @@ fn summarise(made: &Move, preview: &Preview, spec: Option<&BoardSpec>) -> String
     let has_significant = preview.facts.iter().any(|fact| fact.matters);
     let facts = preview.facts.iter().filter(|fact| fact.matters == has_significant && fact.actor.is_node());
     // A violation takes one of the lines.
-    let fact_count = if preview.violations.is_empty() { MAX_CLAUSES } else { 1 };
+    let fact_count = match spec {
+        Some(spec) if spec.hides_facts => 0,
+        _ if preview.violations.is_empty() => MAX_CLAUSES,
+        _ => 1,
+    };
     let mut length = 0;
     for (index, fact) in facts.take(fact_count).enumerate() {
         length += fact.sentence.len();
