@@ -17,7 +17,8 @@ fn exactly_one_choice_is_right_and_none_wins_too_often() {
     for exercise in catalog::node_exercises() {
         let cases = cases(exercise, testkit::pick_by_test_depth(12, 200));
         for (seed, case) in cases.iter().enumerate() {
-            let (id, question) = (exercise.id, &case.question);
+            let id = exercise.id;
+            let question = &case.question;
             // The handler gives the answer, and the situation lists the mistakes, so this compares two sources.
             let harmless =
                 Vec::from_iter((0..question.choices.len()).filter(|choice| case.harm(*choice).is_none()));

@@ -186,7 +186,8 @@ fn a_moved_token_takes_shards_from_its_neighbour() {
 
     let name = "Token of n2";
     let before = value(&window, name);
-    let (from, towards) = (grip(&window, name), grip(&window, "Token of n3"));
+    let from = grip(&window, name);
+    let towards = grip(&window, "Token of n3");
     touch(&mut window, TouchPhase::Start, from);
     for share in [0.2, 0.4, 0.9] {
         touch(&mut window, TouchPhase::Move, from.lerp(towards, share));

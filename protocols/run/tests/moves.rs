@@ -79,7 +79,8 @@ fn choose_move(playback: &Playback, rng: &mut KeyedRng) -> Option<Move> {
 }
 
 fn assert_preview_came_true(preview: &Preview, before: &Board, first_event: EventId, playback: &Playback) {
-    let (after, trace) = (playback.board().unwrap(), playback.trace());
+    let after = playback.board().unwrap();
+    let trace = playback.trace();
     assert_eq!(preview.digest, playback.trace_digest());
     assert_eq!(preview.position.at, playback.shown_moment().at);
 
@@ -134,7 +135,8 @@ fn assert_nothing_else_happened(
 
 fn make_random_move(playback: &mut Playback, rng: &mut KeyedRng) {
     let Some(chosen) = choose_move(playback, rng) else { return };
-    let (before, first_event) = (playback.board().unwrap().clone(), playback.shown_event_count());
+    let before = playback.board().unwrap().clone();
+    let first_event = playback.shown_event_count();
     let preview = playback.preview_move(&chosen.command).unwrap();
     assert_eq!(preview.no_effect, None, "{}", chosen.command);
 

@@ -168,8 +168,8 @@ fn show_fault_button(
     };
     if let (Some(command), false) = (command, opens_menu) {
         // A click turns the button into its opposite, whose preview would seem to describe what has just happened.
-        let has_moved =
-            ui.input(|it| it.pointer.time_since_last_movement() < it.pointer.time_since_last_click());
+        let has_moved = ui
+            .input(|input| input.pointer.time_since_last_movement() < input.pointer.time_since_last_click());
         if response.clicked() {
             actions.push(UiAction::Do(command));
         } else if response.hovered() && has_moved || response.has_focus() {

@@ -149,7 +149,8 @@ pub(super) fn ignores_report(
     vote: &AcceptedValue,
 ) -> impl FnOnce() -> String {
     move || {
-        let (kept, newer) = (describe_vote(first), describe_vote(vote));
+        let kept = describe_vote(first);
+        let newer = describe_vote(vote);
         format!("keeps {kept} for slot {slot}, although {from}'s promise reports {newer}")
     }
 }

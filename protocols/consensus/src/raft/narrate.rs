@@ -434,7 +434,8 @@ pub(super) fn cannot_commit(id: EntryId, term: Term) -> impl FnOnce() -> String 
 
 pub(super) fn blocked_by_old_entry(id: EntryId, oldest: EntryId) -> impl FnOnce() -> String {
     move || {
-        let (entry, oldest) = (describe_entry(id), describe_entry(oldest));
+        let entry = describe_entry(id);
+        let oldest = describe_entry(oldest);
         format!("does not commit {entry}, although a majority has it, because {oldest} is still uncommitted")
     }
 }

@@ -120,7 +120,8 @@ fn outcome(call: &Call<'_>) -> Option<usize> {
 fn describe(call: &Call<'_>) -> Question {
     let reply = Reply::of(call).expect("every situation is such a delivery");
     let Delivery { from, before, after, .. } = reply.delivery;
-    let (me, index) = (call.actor, reply.entry.index);
+    let me = call.actor;
+    let index = reply.entry.index;
     let servers = before.configuration().voters().len();
 
     // No rule fires while the leader is still counting.

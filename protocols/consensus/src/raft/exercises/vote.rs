@@ -117,7 +117,8 @@ fn outcome(call: &Call<'_>) -> Option<usize> {
 
 fn describe(call: &Call<'_>) -> Question {
     let (delivery, last) = request(call).expect("every situation is such a delivery");
-    let (me, candidate) = (call.actor, delivery.from);
+    let me = call.actor;
+    let candidate = delivery.from;
     Question {
         prompt: format!("You are {me}, and {candidate} asks for your vote. What do you do?"),
         before: draw(&delivery, last, delivery.before),
