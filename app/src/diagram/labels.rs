@@ -18,6 +18,8 @@ pub(super) const ARROW_COST: f32 = 8.0;
 pub(super) const RIVAL_COST: f32 = 4.0;
 /// How many of the other arrows nearby are considered when an arrow is labelled.
 const MAX_RIVALS: usize = 24;
+/// The width at which a label wraps where time runs to the right.
+const LABEL_WIDTH: f32 = 210.0;
 /// How many spots along a period are tried for its label.
 const PERIOD_SPOTS: usize = 12;
 
@@ -175,7 +177,12 @@ impl<'a> Labeller<'a> {
     /// A label that has its size, but no position yet.
     pub fn label(&self, text: String, style: Style, tint: Tint) -> Label {
         let flow = self.geometry.flow;
-        let wrap_width = if style == Style::Value { value_width(flow) } else { flow.pick(210.0, 130.0) };
+        let wrap_width =
+            if style == Style::Value { value_width(flow) } else { flow.pick(LABEL_WIDTH, 130.0) };
+        self.wrapped_label(text, style, tint, wrap_width)
+    }
+
+    fn wrapped_label(&self, text: String, style: Style, tint: Tint, wrap_width: f32) -> Label {
         let size = measure_label(self.measure, &text, style, wrap_width);
         let rect = Rect::from_min_size(Pos2::ZERO, size);
         Label {
@@ -431,7 +438,10 @@ impl<'a> Labeller<'a> {
 
             let receiver = format!("for {}", diagram.lanes[arrow.to].actor);
             if flow == Flow::Rightwards && !self.described.contains(&Anchor::Arrow(index)) {
-                let label = self.label(format!("{}, {receiver}", arrow.label), Style::Label, arrow.tint);
+                // Tracks are close together, so a second line would cover a neighbour.
+                let text = format!("{}, {receiver}", arrow.label);
+                let label =
+                    self.wrapped_label(text, Style::Label, arrow.tint, start.distance(end).max(LABEL_WIDTH));
                 let candidates = spots(label.rect.size());
                 if self.place(label, &candidates, 2.6 * ARROW_COST, None) {
                     self.described.push(Anchor::Arrow(index));
