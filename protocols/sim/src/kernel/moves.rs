@@ -111,7 +111,8 @@ impl Kernel {
     }
 
     fn reschedule_syncs(&mut self, actor_index: ActorIndex) {
-        let (now, latency) = (self.now, self.disk_sync_latency_range.0);
+        let now = self.now;
+        let latency = self.disk_sync_latency_range.0;
         let actor = self.actor_mut(actor_index);
         let done = now + latency * u64::from(actor.faults.disk_slowdown_factor());
         actor.disk.last_sync_completes_at = done;

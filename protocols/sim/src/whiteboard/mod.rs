@@ -106,6 +106,7 @@ pub enum Diagram {
     TokenRing(TokenRing),
     /// A row of cells with two brackets, which shows whether two quorums overlap.
     #[doc(hidden)]
+    #[doc(hidden)]
     Brackets(Box<Brackets>),
 }
 
