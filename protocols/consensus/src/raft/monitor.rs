@@ -81,6 +81,8 @@ pub struct Monitor {
     client_acked_index_by_term: Arc<SortedMap<Term, LogIndex>>,
     /// For each client, the retry that a leader last answered from its session table.
     deduplicated_retries: SortedMap<ActorId, DeduplicatedRetry>,
+    /// Whether Log Matching has been violated, so that holding an entry no longer implies holding those before it.
+    has_mismatched_logs: bool,
 }
 
 /// A client's retry that a leader recognised as a duplicate of a committed request. The original log entry counts as acknowledged
@@ -238,13 +240,20 @@ impl Monitor {
     }
 
     /// Leader Completeness: the leader must hold the last entry committed in an earlier term. By Log Matching, it then holds
-    /// all earlier entries.
+    /// all earlier entries, so they are checked only if that property has been violated.
     fn check_leader_completeness(&mut self, node: ActorId, term: Term, report: &mut MonitorReport) {
         let committed = self.commit_index_by_term.range(..term).map(|(_, index)| *index);
-        let Some(index) = committed.max() else { return };
-        let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
-        let mut earlier = versions.iter().filter(|it| it.committed_in_term.is_some_and(|at| at < term));
-        if let Some(version) = earlier.find(|version| !version.is_held_by(node)) {
+        let Some(last) = committed.max() else { return };
+
+        let first = if self.has_mismatched_logs { 1 } else { last.0 };
+        let missing = (first..=last.0).rev().find_map(|index| {
+            let versions = self.entries_by_index.get(index - 1)?.iter();
+            let mut earlier =
+                versions.filter(|version| version.committed_in_term.is_some_and(|at| at < term));
+            Some((LogIndex(index), earlier.find(|version| !version.is_held_by(node))?))
+        });
+
+        if let Some((index, version)) = missing {
             let id = version.describe(index);
             let sentence = format!(
                 "{node} is the leader of term {term} but lacks {id}, which was committed in an earlier term"
@@ -292,6 +301,7 @@ impl Monitor {
                 format!("{id} is “{here}” in {node}'s log, but “{there}” in another log")
             };
             report.violation(LogMatching, sentence);
+            self.has_mismatched_logs = true;
             let other_node = other.find_holder(|it| it != node);
             report.concerns(&(node, other_node, other.id(index), entry, &other.entry));
         }
