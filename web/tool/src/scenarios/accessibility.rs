@@ -134,7 +134,7 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     page.press_key("a", 0)?;
     press(&page, &["c2", "Read"])?;
     tab_to(&page, "Request arguments")?;
-    page.type_text("list to n1")?;
+    // The form has the step's request already.
     page.press_key("Enter", 0)?;
     press(&page, &["Continue", "Hold the read", "Confirm my prediction"])?;
     wait_for_takeaway(&page)?;

@@ -57,8 +57,6 @@ enum LearnerAction {
     PressKey(&'static str),
     /// Clicks the element on the canvas that has this accessible name.
     ClickCanvasElement(&'static str),
-    /// Types into the focused field and presses Enter.
-    TypeAndEnter(&'static str),
 }
 
 impl LearnerAction {
@@ -78,10 +76,6 @@ impl LearnerAction {
             }
             Self::PressKey(key) => page.press_key(key, 0),
             Self::ClickCanvasElement(thing) => page.click_on(thing),
-            Self::TypeAndEnter(text) => {
-                page.type_text(text)?;
-                page.press_key("Enter", 0)
-            }
         }
     }
 }
@@ -173,10 +167,8 @@ fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> 
             &[
                 LearnerAction::PressButton("turn off pothole: Reads without a leadership check"),
                 LearnerAction::PressKey("a"),
-                LearnerAction::PressButton("c2"),
-                LearnerAction::PressButton("Read"),
-                LearnerAction::PressButton("Request arguments"),
-                LearnerAction::TypeAndEnter("list to n1"),
+                // The form has the step's request already.
+                LearnerAction::PressButton("Send"),
             ],
             &[LearnerAction::ChooseAnswer("Hold the read, because it lacks a majority")],
         ],
