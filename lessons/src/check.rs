@@ -279,7 +279,9 @@ fn check_step(
         reason: format!("step “{}”: {reason}", step.id),
     };
     if step.has_history_task() {
-        let mistakes = run::on_demand::call(|| step.history_task().map(|task| task.problems(step.lines.until, step.lines.solution)));
+        let mistakes = run::on_demand::call(|| {
+            step.history_task().map(|task| task.problems(step.lines.until, step.lines.solution))
+        });
         problems.extend(mistakes.iter().flatten().map(|(line, reason)| problem(*line, reason)));
     }
     session.play_until_learner_must_act(playback)?;

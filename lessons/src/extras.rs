@@ -35,7 +35,8 @@ impl LessonStep {
 
     /// Parses the step's `exercise: history` line, with its `do:` and `until:` lines.
     pub fn history_task(&self) -> Option<Task> {
-        let line = |key: &str| self.show.iter().find_map(|entry| entry.strip_prefix("history ")?.strip_prefix(key));
+        let line =
+            |key: &str| self.show.iter().find_map(|entry| entry.strip_prefix("history ")?.strip_prefix(key));
         Some(Task {
             setup: line("exercise ")?.parse().ok()?,
             goal: line("until ")?.parse().ok()?,

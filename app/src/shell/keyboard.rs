@@ -24,8 +24,10 @@ impl App {
         let is_covered = is_covered || self.panel_states.language_reference_opened_in_run.is_some();
         let is_overlay_open =
             self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
-        let is_run_hidden =
-            at_home || is_editing_history || self.state.shown_exercise().is_some() || self.state.shown_problem().is_some();
+        let is_run_hidden = at_home
+            || is_editing_history
+            || self.state.shown_exercise().is_some()
+            || self.state.shown_problem().is_some();
         if !is_overlay_open && !is_run_hidden && self.state.history.is_none() {
             self.handle_debugger_shortcuts(context);
         }

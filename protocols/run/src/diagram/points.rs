@@ -117,7 +117,11 @@ pub(super) fn add(
             && !is_edge
             && !(source.spells.contains(event) && arrow_ends.contains(&event))
         {
-            note = trace.story.marks.get(index as usize).map(|command| crate::moves::describe_executed(trace, command));
+            note = trace
+                .story
+                .marks
+                .get(index as usize)
+                .map(|command| crate::moves::describe_executed(trace, command));
         }
 
         points.push(Point {
