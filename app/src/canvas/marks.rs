@@ -66,7 +66,7 @@ impl MarkPainter<'_> {
         });
     }
 
-    /// Outlines the messages and actors that `mark` points at. Returns the areas that its badges belong beside.
+    /// Outlines the messages and actors that `mark` points at. Returns their bounds, so that a badge can be placed beside each.
     fn outline_items(&mut self, mark: &Mark) -> Vec<Rect> {
         let stroke = Stroke::new(2.0, marks::colour(self.ui, mark.index));
         let target = &mark.target;

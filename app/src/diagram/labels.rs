@@ -50,7 +50,7 @@ pub(super) struct Label {
     pub is_violation: bool,
     /// The position in the list of marks of the mark whose badge it begins with.
     pub badge: Option<usize>,
-    /// Whether the badge follows the text instead, because its item is on that side.
+    /// Whether the badge comes after the text, which keeps it next to the marked item.
     pub is_badge_last: bool,
     /// For a value, the position of its event.
     pub owner: Option<Pos2>,

@@ -2,7 +2,8 @@
 
 use eframe::egui::text::LayoutJob;
 use eframe::egui::{
-    Align, Layout, OpenUrl, Popup, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText, vec2,
+    Align, Frame, Layout, Margin, OpenUrl, Panel, Popup, Response, RichText, TextStyle, TextWrapMode, Ui,
+    WidgetText, vec2,
 };
 
 use crate::action::{AppPage, DebugAction, DebugCommandInfo, Selection, SidePanelTab, UiAction};
@@ -310,6 +311,17 @@ const MENU_COMMANDS: &[Key] = &[
     Key::ShowPreferences,
     Key::ShowWelcomeScreen,
 ];
+
+/// The empty bar at the top of a page that covers the run, such as the home page.
+pub(crate) fn page_bar(ui: &Ui, is_phone: bool) -> Panel {
+    let height = if is_phone {
+        spacing::TOUCH_CONTROL_HEIGHT + spacing::STANDARD_GAP
+    } else {
+        spacing::TOP_BAR_HEIGHT
+    };
+    let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
+    Panel::top("top").exact_size(height).frame(frame)
+}
 
 /// Shows the logo, which opens the home page. `shows_app_name` adds the app's name.
 pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>) {

@@ -1,6 +1,6 @@
 //! Lets a figure say where it has drawn the candidates of a question that is answered by pointing.
 //!
-//! A figure only offers outlines. Whoever [`collect`]s them paints them and handles the input, so all figures behave alike.
+//! A figure reports only the outlines of its items. The caller of [`collect`] paints them and handles input, so all figures behave alike.
 
 use eframe::egui::{Context, Id, Pos2, Rect, Ui, Vec2};
 use run::scene::{Candidates, Target};

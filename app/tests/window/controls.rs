@@ -23,14 +23,7 @@ waiting: the book to be bought
 
 fn window_at(size: Vec2, lesson: LessonHandle, id: &str) -> Harness<'static, App> {
     let step = lesson.step_index(id).unwrap();
-    let (open, playback) = ActiveLesson::open_at_step(lesson, step, false).unwrap();
-    let mut saved = SavedState::default();
-    saved.layout.first = false;
-    let mut state = State::new(playback, saved);
-    state.lesson = Some(open);
-    state.reveal_panels_for_lesson_step();
-
-    let mut window = harness(size, state);
+    let mut window = harness(size, scenes::at_step(lesson, step, false));
     pass(&mut window, 4);
     window
 }

@@ -11,14 +11,8 @@ const LAPTOP: Vec2 = vec2(1366.0, 768.0);
 type Window = Harness<'static, App>;
 
 fn lesson_window(size: Vec2, lesson: &str, step: &str) -> Window {
-    let index = lessons::find(lesson).unwrap().step_index(step).unwrap();
-    let (open, playback) = ActiveLesson::open_built_in_at_step(lesson, index, false).unwrap();
-    let mut saved = SavedState::default();
-    saved.layout.first = false;
-    let mut state = State::new(playback, saved);
-    state.lesson = Some(open);
-    state.reveal_panels_for_lesson_step();
-    state.run_frames_until_idle();
+    let lesson = lessons::find(lesson).unwrap();
+    let state = scenes::at_step(lesson.into(), lesson.step_index(step).unwrap(), false);
 
     let mut window = harness(size, state);
     pass(&mut window, 4);

@@ -1,6 +1,6 @@
 //! The bar above the history editor on its own page.
 
-use eframe::egui::{Align, Frame, Layout, Margin, Panel, Popup, Ui};
+use eframe::egui::{Align, Layout, Popup, Ui};
 
 use crate::action::{ActionQueue, HistoryEditorAction, UiAction};
 use crate::icons::Icon;
@@ -11,14 +11,7 @@ use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
 pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, queue: &ActionQueue, actions: &mut Vec<UiAction>) {
-    let height = if is_phone {
-        spacing::TOUCH_CONTROL_HEIGHT + spacing::STANDARD_GAP
-    } else {
-        spacing::TOP_BAR_HEIGHT
-    };
-    let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
-
-    Panel::top("top").exact_size(height).frame(frame).show(ui, |ui| {
+    top_bar::page_bar(ui, is_phone).show(ui, |ui| {
         ui.horizontal_centered(|ui| {
             if is_phone {
                 ui.spacing_mut().item_spacing.x = spacing::TIGHT_GAP;

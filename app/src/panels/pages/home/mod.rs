@@ -14,8 +14,8 @@ mod thumbnail;
 mod tile;
 
 use eframe::egui::{
-    Align, CentralPanel, CornerRadius, CursorIcon, Event, Frame, Id, Key, Layout, Margin, Panel, Rect, Role,
-    ScrollArea, Sense, Stroke, StrokeKind, Ui, UiBuilder, pos2, style::ScrollAnimation, vec2,
+    Align, CentralPanel, CornerRadius, CursorIcon, Event, Id, Key, Layout, Rect, Role, ScrollArea, Sense,
+    Stroke, StrokeKind, Ui, UiBuilder, pos2, style::ScrollAnimation, vec2,
 };
 
 use self::thumbnail::{ThumbnailCache, ThumbnailSubject};
@@ -133,13 +133,7 @@ impl HomePage {
 
     /// Shows the header: the logo, links to the sections, and the settings and theme buttons.
     fn show_header(&mut self, ui: &mut Ui, state: &State, is_phone: bool, actions: &mut Vec<UiAction>) {
-        let height = if is_phone {
-            spacing::TOUCH_CONTROL_HEIGHT + spacing::STANDARD_GAP
-        } else {
-            spacing::TOP_BAR_HEIGHT
-        };
-        let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
-        Panel::top("top").exact_size(height).frame(frame).show(ui, |ui| {
+        top_bar::page_bar(ui, is_phone).show(ui, |ui| {
             ui.horizontal_centered(|ui| {
                 let room = ui.available_width();
                 top_bar::show_logo(ui, room > 520.0, actions);
