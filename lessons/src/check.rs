@@ -56,7 +56,12 @@ impl LessonCheckReport {
 /// Replays a lesson's recorded solution and reports every problem found, such as an unknown name, a step that cannot be
 /// completed, an unnecessary action or a wrong value in the text.
 pub fn check_lesson(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
-    check_steps(lesson.into(), RedundantActionDetection::Enabled)
+    let lesson = lesson.into();
+    let redundancy = match lesson {
+        LessonHandle::Ours(_) => RedundantActionDetection::Enabled,
+        LessonHandle::Own(_) => RedundantActionDetection::ExceptWaitsBetweenRequests,
+    };
+    check_steps(lesson, redundancy)
 }
 
 /// Like [`check_lesson`], but skips the slow check that every action of a step's solution is necessary, so the lesson is replayed
@@ -70,6 +75,9 @@ pub fn check_lesson_allowing_redundant_actions(lesson: impl Into<LessonHandle>) 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum RedundantActionDetection {
     Enabled,
+    /// A wait between one client's requests is optional if the client queues them. Released lesson files have such waits, and
+    /// must keep passing.
+    ExceptWaitsBetweenRequests,
     Disabled,
 }
 
@@ -299,9 +307,7 @@ fn check_step(
         if step.has_task_lines() {
             problems.extend(run::on_demand::call(|| task::check_task(session, playback)));
         }
-        if redundancy == RedundantActionDetection::Enabled {
-            check_no_redundant_solution_action(session, playback, step, problems);
-        }
+        check_no_redundant_solution_action(session, playback, step, redundancy, problems);
     } else if !step.solution.is_empty() {
         // Without a condition, the step would pass even if the learner skipped the actions.
         problems.push(problem(step.lines.solution, "the step has a “do:” line but no “until:” condition"));
@@ -336,8 +342,7 @@ fn check_step(
     Ok(())
 }
 
-/// Whether the action at `index` is an `until` between two requests of one client. A client that queues its requests makes such
-/// a wait optional, but that depends on the lab, and released lessons have them.
+/// Whether the action at `index` is an `until` between two requests of one client.
 fn separates_requests(solution: &[StepAction], index: usize, playback: &Playback) -> bool {
     let client = |action: &StepAction| match action.command_in(playback)? {
         sim::Command::Verb { who, .. } => who.actor().filter(|actor| actor.is_client()),
@@ -357,9 +362,17 @@ fn check_no_redundant_solution_action(
     session: &LessonSession,
     playback: &Playback,
     step: &LessonStep,
+    redundancy: RedundantActionDetection,
     problems: &mut Vec<LessonProblem>,
 ) {
-    for left_out in (0..step.solution.len()).filter(|at| !separates_requests(&step.solution, *at, playback)) {
+    let must_be_necessary = |index: &usize| match redundancy {
+        RedundantActionDetection::Enabled => true,
+        RedundantActionDetection::ExceptWaitsBetweenRequests => {
+            !separates_requests(&step.solution, *index, playback)
+        }
+        RedundantActionDetection::Disabled => false,
+    };
+    for left_out in (0..step.solution.len()).filter(must_be_necessary) {
         let others: Vec<&StepAction> = step
             .solution
             .iter()

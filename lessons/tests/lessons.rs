@@ -162,19 +162,22 @@ fn the_check_finds_unneeded_actions_and_false_statements() {
 }
 
 #[test]
-fn a_wait_may_separate_two_requests_only_if_one_client_sends_both() {
-    let problems = |second: &str| {
+fn only_a_lesson_file_may_have_an_optional_wait_between_one_clients_requests() {
+    let lesson = |second: &str| {
         let text = format!(
             "---\ntitle: T\nlab: cops 1 load=off\n---\n## Two puts {{#two}}\nPut both.\nfirst: wait 100ms\n\
              do: put c1 photo sunset; until answered(c1); put {second} album holiday\nbutton: Put\n\
              until: answered(c1, photo) and answered({second}, album)\nwaiting: both responses\n"
         );
-        let checked = check::check_lesson(keep(Lesson::parse("puts", &text).unwrap()));
-        checked.wrong.iter().map(ToString::to_string).collect::<String>()
+        Lesson::parse("puts", &text).unwrap()
+    };
+    let rejects_wait = |report: check::LessonCheckReport| {
+        report.wrong.iter().any(|problem| problem.reason.contains("without the action “until answered(c1)”"))
     };
 
-    assert_eq!(problems("c1"), "");
-    assert!(problems("c2").contains("can be completed without the action “until answered(c1)”"));
+    assert!(check::check_lesson(lesson("c1")).has_passed());
+    assert!(rejects_wait(check::check_lesson(lesson("c2"))));
+    assert!(rejects_wait(check::check_lesson(keep(lesson("c1")))));
 }
 
 /// Every lesson has a question about its run, a fault that the learner injects, and a transfer question about another system.
