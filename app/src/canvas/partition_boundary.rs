@@ -101,14 +101,14 @@ impl PartitionBoundary {
     }
 
     pub(super) fn style(&self, links: &[DrawnLink]) -> PartitionStyle {
-        let cut_count = links.iter().filter(|it| self.blocks_messages(it.pair.0, it.pair.1)).count();
-        let mut actors = links.iter().flat_map(|it| [it.pair.0, it.pair.1]);
+        let cut_count = links.iter().filter(|link| self.blocks_messages(link.pair.0, link.pair.1)).count();
+        let mut actors = links.iter().flat_map(|link| [link.pair.0, link.pair.1]);
         if self.one_way || cut_count > MAX_CUT_LINKS_MARKED {
             PartitionStyle::Line
-        } else if cut_count > 1 && actors.any(|it| it.is_node() && !self.side.contains_key(&it)) {
+        } else if cut_count > 1 && actors.any(|actor| actor.is_node() && !self.side.contains_key(&actor)) {
             // The line would run among the nodes that the partition leaves out, and look like a link between them.
             PartitionStyle::Crosses
-        } else if links.iter().any(|it| it.cut == [false, false] && self.crossing(it).is_some()) {
+        } else if links.iter().any(|link| link.cut == [false, false] && self.crossing(link).is_some()) {
             PartitionStyle::LineAndCrosses
         } else {
             PartitionStyle::Line
@@ -123,14 +123,16 @@ impl PartitionBoundary {
         }
         let is_blocked = |(a, b): ActorPair| self.blocks_messages(a, b) || self.blocks_messages(b, a);
         let cuts = |segment: &[Pos2]| {
-            links.iter().any(|it| is_blocked(it.pair) && it.route.first_crossing_fraction(segment).is_some())
+            links
+                .iter()
+                .any(|link| is_blocked(link.pair) && link.route.first_crossing_fraction(segment).is_some())
         };
         let Some((first, last)) = line.windows(2).position(cuts).zip(line.windows(2).rposition(cuts)) else {
             return line;
         };
         let touches = |at: &Pos2| {
-            let mut healthy = links.iter().filter(|it| it.cut == [false, false] && it.pair.1.is_node());
-            healthy.any(|it| it.route.distance_to(*at) <= HEALTHY_LINK_CLEARANCE)
+            let mut healthy = links.iter().filter(|link| link.cut == [false, false] && link.pair.1.is_node());
+            healthy.any(|link| link.route.distance_to(*at) <= HEALTHY_LINK_CLEARANCE)
         };
         let start = line[..first].iter().rposition(touches).map_or(0, |index| index + 1);
         let end = (last + 2..line.len()).find(|index| touches(&line[*index])).unwrap_or(line.len());
