@@ -88,14 +88,8 @@ pub fn write_lesson_pages(
     ids: &[&str],
 ) -> Result<()> {
     let mut cargo = workspace::cargo_command();
-    cargo.current_dir(&workspace.root).args([
-        "run",
-        "--quiet",
-        "--package",
-        "potholes",
-        "--example",
-        "lesson_pages",
-    ]);
+    // `--package` would select other features than `cargo test --workspace` does, so Cargo would build the app again.
+    cargo.current_dir(&workspace.root).args(["run", "--quiet", "--example", "lesson_pages"]);
     let failed =
         |how: String| Error::SubprocessFailed { program: "the renderer of lesson pages".to_owned(), how };
     let status = cargo.args(["--profile", profile, "--"]).arg(folder).arg(base_url).args(ids).status();
