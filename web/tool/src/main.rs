@@ -25,6 +25,7 @@ mod screenshot;
 mod sources;
 mod split;
 mod toolchain;
+mod wide_calls;
 mod workspace;
 
 use std::path::{Path, PathBuf};
