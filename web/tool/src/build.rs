@@ -12,7 +12,7 @@ use crate::optimise::{self, WasmOpt};
 use crate::split::{self, Modules};
 use crate::toolchain::{self, HostMachine, Toolchain, WASM_TARGET};
 use crate::workspace::{self, Workspace};
-use crate::{deferred_text, function_order, manual, sources, wide_calls};
+use crate::{deferred_text, function_order, manual, sources};
 
 /// Selects between an optimised build for publishing and a fast build for development.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,12 +46,7 @@ pub fn build_web_app(
     let linked = fs::read(&compiled).map_err(Error::for_file_operation("reading", &compiled))?;
     let (wasm, script) = generate_module_with_js_bindings(workspace, &linked)?;
     let modules = match build_profile {
-        BuildProfile::Release => {
-            // The optimiser would remove the marks, so they come after it.
-            let optimised = optimise_wasm(workspace, wasm)?;
-            let marked = wide_calls::mark_callers_as_simd(&optimised).map_err(bindgen_error)?;
-            split::split(&linked, &marked)?
-        }
+        BuildProfile::Release => split::split(&linked, &optimise_wasm(workspace, wasm)?)?,
         BuildProfile::Development => {
             Modules::unsplit(optimise::strip_name_section(&wasm).map_err(Error::WasmBindgenFailed)?)
         }

@@ -25,7 +25,6 @@ mod screenshot;
 mod sources;
 mod split;
 mod toolchain;
-mod wide_calls;
 mod workspace;
 
 use std::path::{Path, PathBuf};
