@@ -147,7 +147,12 @@ impl<'a> TestEnvironment<'a> {
             // A failed screenshot must not hide the scenario's own error.
             let _ = self.save_screenshot(page, &(number + 1).to_string());
         }
-        let result = outcome?;
+
+        // A crash usually ends the scenario with a timeout, and only the page knows why.
+        let result = outcome.map_err(|error| match self.page_errors().unwrap_or_default().as_slice() {
+            [] => error,
+            errors => Error::BrowserTestFailed(format!("{error}. The page reported: {}", errors.join("; "))),
+        })?;
         let complaints = self.page_errors()?;
         ensure(complaints.is_empty(), || format!("the page complains: {}", complaints.join("; ")))?;
         Ok(result)
