@@ -76,7 +76,7 @@ impl SearchIndex {
     fn ranked_entries(&self, query: &str) -> Vec<&SearchEntry> {
         let matcher = self.matcher.get_or_init(|| build_matcher(&self.entries, self.open_lab.0));
         let query_letters: String = words::split_lowercase_words(query).collect();
-        // "CAP" names a topic, so it is no abbreviation of a command.
+        // "CAP" names a topic, so it must not match as an abbreviation of a command.
         let abbreviation = if matcher.is_in_a_name(&query_letters) { "" } else { &query_letters };
         let difficulty = words::split_lowercase_words(query).find_map(|word| words::difficulty(&word));
         let has_difficulty = |entry: &SearchEntry| {

@@ -79,7 +79,7 @@ pub(super) fn draw(spec: &Spec, nodes: &[DrawnNode], past: &TraceSoFar<'_>) -> (
     let route = circle.latest_route(past);
     let has_routes = !spec.text("route").is_empty();
 
-    // Every node's links would bury a route, so only its first node keeps them.
+    // Drawing every node's links would obscure a route, so only the route's first node shows its links.
     let shows_links = |index: usize| match past.subject("links") {
         Some(name) => name == circle.nodes[index].id.to_string(),
         None => !has_routes || route.first() == Some(&index),
