@@ -20,8 +20,8 @@ jobs:
           # The comparison with the newest release needs its commit.
           fetch-depth: 0
       - uses: ./.github/actions/rust
-      - run: sudo apt-get update && sudo apt-get install -y build-essential default-jdk-headless golang-go nodejs parallel perl python3 strace
-      - run: cargo install --locked cargo-semver-checks@0.51.0
+      - run: sudo apt-get update && sudo apt-get install -y build-essential default-jdk-headless golang-go parallel perl python3 strace
+      - run: cargo install --locked cargo-semver-checks@0.52.0
       - name: cargo deep, with no test ignored for lack of a program
         shell: bash
         run: |

@@ -68,7 +68,7 @@ jobs:
         with:
           name: page
           path: web/dist
-      - run: python -m pip install maturin==1.12.6
+      - run: python -m pip install maturin==1.17.3
       - run: cargo web package --no-build
       - name: Try the packages, and compare their trace hashes and marks with Linux's
         run: python .ci/try_packages.py target/packages

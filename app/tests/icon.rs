@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::{Options, Tree};
+use resvg::usvg::{Options, Resolvers, Tree};
 
 /// The icon's width and height, in pixels.
 const SIZE: u32 = 256;
@@ -12,7 +12,7 @@ const SIZE: u32 = 256;
 fn the_desktop_icon_matches_the_web_icon() {
     let here = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let drawing = std::fs::read(here.join("web/page/icon.svg")).unwrap();
-    let drawing = Tree::from_data(&drawing, &Options::default()).unwrap();
+    let drawing = Tree::from_data(&drawing, &Options::default(), &Resolvers::default()).unwrap();
     let mut painted = Pixmap::new(SIZE, SIZE).unwrap();
     let scale = 256.0 / drawing.size().width();
     resvg::render(&drawing, Transform::from_scale(scale, scale), &mut painted.as_mut());

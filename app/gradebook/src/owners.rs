@@ -136,7 +136,7 @@ fn find_in_download(roster: &Roster, upload: &Upload) -> Result<Option<(Found, L
             if is_name_of(&roster.students[index], &name.student_name) {
                 return Ok(Some(((index, false), name.lateness)));
             }
-            doubtful_owner = Some(&roster.students[index]).filter(|_| component == upload.file_name());
+            doubtful_owner = (component == upload.file_name()).then_some(&roster.students[index]);
         }
     }
     doubtful_owner.map_or(Ok(None), |student| {

@@ -46,9 +46,9 @@ impl Footer {
             _ if is_touch && !is_preview => None,
             Some(effects) => Some(effects.summary.as_str()),
             None if state.has_messages => Some(HINT),
-            None => Some(IDLE_HINT).filter(|_| state.has_card_buttons),
+            None => state.has_card_buttons.then_some(IDLE_HINT),
         };
-        let keys = Some(KEYS_HINT).filter(|_| state.is_message_focused && violation.or(caveat).is_none());
+        let keys = (state.is_message_focused && violation.or(caveat).is_none()).then_some(KEYS_HINT);
 
         // The warnings take their lines first.
         let mut rows = if is_touch { 5 } else { 2 };

@@ -273,7 +273,7 @@ pub(super) fn curves_around_links(
                     ends.push(place(a.0, a.1).lerp(place(b.0, b.1), va / (va - vb)));
                 }
             }
-            segments.extend(ends.chunks_exact(2).map(|pair| [pair[0], pair[1]]));
+            segments.extend(ends.as_chunks::<2>().0);
         }
     }
     let near = |at: &Pos2| {

@@ -120,8 +120,8 @@ impl<'a> IconPen<'a> {
     /// Draws a polyline with sharp joins through points given as x, y, x, y and so on. It is closed if it ends where it
     /// starts.
     pub fn draw_sharp_cornered_polyline(&self, coordinates: &[u8]) {
-        let place = |point: &[u8]| self.grid_to_screen([point[0].into(), point[1].into()]);
-        let mut points: Vec<Pos2> = coordinates.chunks_exact(2).map(place).collect();
+        let place = |point: &[u8; 2]| self.grid_to_screen(point.map(Into::into));
+        let mut points: Vec<Pos2> = coordinates.as_chunks::<2>().0.iter().map(place).collect();
         self.sink.add(if points.first() == points.last() {
             points.pop();
             Shape::closed_line(points, self.stroke())

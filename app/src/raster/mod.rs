@@ -146,7 +146,7 @@ fn draw_mesh(
 ) {
     let vertices: Vec<Vertex> =
         mesh.vertices.iter().map(|vertex| Vertex::new(vertex, pixels_per_point, texture)).collect();
-    for corners in mesh.indices.chunks_exact(3) {
+    for corners in mesh.indices.as_chunks::<3>().0 {
         let corner = |at: usize| vertices.get(corners[at] as usize);
         if let (Some(a), Some(b), Some(c)) = (corner(0), corner(1), corner(2)) {
             triangle::draw_triangle(target, texture, clip, [a, b, c]);

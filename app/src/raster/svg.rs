@@ -173,7 +173,7 @@ impl Svg {
     /// SVG cannot blend between a triangle's corners, so each triangle gets their mean colour.
     fn mesh(&mut self, mesh: &Mesh) {
         let mut paths: Vec<(Color32, String)> = Vec::new();
-        for indices in mesh.indices.chunks_exact(3) {
+        for indices in mesh.indices.as_chunks::<3>().0 {
             let corners = [0, 1, 2].map(|corner| mesh.vertices.get(indices[corner] as usize));
             let [Some(a), Some(b), Some(c)] = corners else { continue };
             if a.uv != WHITE_UV {
@@ -332,9 +332,13 @@ mod tests {
     }
 
     fn parse(svg: &str) -> usvg::Tree {
-        let mut options = usvg::Options::default();
-        options.fontdb_mut().load_font_data(assets::INTER.to_vec());
-        usvg::Tree::from_str(svg, &options).unwrap()
+        let fonts = usvg::FontdbResolver::new(|| {
+            let mut database = usvg::fontdb::Database::new();
+            database.load_font_data(assets::INTER.to_vec());
+            database
+        });
+        let resolvers = usvg::Resolvers { font: &fonts, ..Default::default() };
+        usvg::Tree::from_str(svg, &usvg::Options::default(), &resolvers).unwrap()
     }
 
     fn paint_shapes(ui: &mut Ui) {

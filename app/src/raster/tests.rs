@@ -161,7 +161,7 @@ fn a_png_holds_the_picture() {
     let info = reader.next_frame(&mut bytes).unwrap();
     assert_eq!((info.width, info.height), (120, 60));
     let pixels: Vec<Color32> =
-        bytes.chunks_exact(3).map(|rgb| Color32::from_rgb(rgb[0], rgb[1], rgb[2])).collect();
+        bytes.as_chunks::<3>().0.iter().map(|rgb| Color32::from_rgb(rgb[0], rgb[1], rgb[2])).collect();
     assert_eq!(pixels, image.pixels);
 }
 

@@ -57,9 +57,13 @@ fn a_storys_scene_is_saved_without_the_window() {
     assert!(!scene.contains(">Show all<") && !scene.contains(">Share<") && !scene.contains(">Workbench<"));
     assert!(save("window.svg", &[]).contains(">Share</text>"));
 
-    let mut options = resvg::usvg::Options::default();
-    options.fontdb_mut().load_font_data(assets::INTER.to_vec());
-    let tree = resvg::usvg::Tree::from_str(&scene, &options).unwrap();
+    let fonts = resvg::usvg::FontdbResolver::new(|| {
+        let mut database = resvg::usvg::fontdb::Database::new();
+        database.load_font_data(assets::INTER.to_vec());
+        database
+    });
+    let resolvers = resvg::usvg::Resolvers { font: &fonts, ..Default::default() };
+    let tree = resvg::usvg::Tree::from_str(&scene, &Default::default(), &resolvers).unwrap();
     assert!(tree.has_text_nodes(), "the font is found");
     let mut pixmap = resvg::tiny_skia::Pixmap::new(1024, 576).unwrap();
     resvg::render(&tree, resvg::tiny_skia::Transform::default(), &mut pixmap.as_mut());

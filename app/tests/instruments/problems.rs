@@ -117,7 +117,7 @@ fn outside_the_page(state: &State) -> String {
     let run = readable.first().filter(|link| !link.is_empty());
     let lab = Run::new(state.lab());
     assert!(run.is_none_or(|link| Run::from_link(link, catalog::labs()).unwrap().run == lab), "{url}");
-    format!("{entries:?} {} {:?}", state.state_json(), &readable[run.iter().count()..].concat())
+    format!("{entries:?} {} {:?}", state.state_json(), readable[run.iter().count()..].concat())
 }
 
 #[test]

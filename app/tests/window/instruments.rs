@@ -271,21 +271,24 @@ fn the_exported_svg_renders() {
     let playback = &state.playback;
     let title = potholes::export::title_for_export(playback.run());
     let source = ExportSource::new(playback.trace(), &title);
-    let mut options = resvg::usvg::Options::default();
+    let mut database = resvg::usvg::fontdb::Database::new();
     let fonts =
         std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/fonts")).expect("the fonts");
     for font in
         fonts.filter_map(Result::ok).filter(|file| file.path().extension().is_some_and(|end| end == "ttf"))
     {
-        options.fontdb_mut().load_font_data(std::fs::read(font.path()).expect("a font"));
+        database.load_font_data(std::fs::read(font.path()).expect("a font"));
     }
+    let font_resolver = resvg::usvg::FontdbResolver::new(|| database);
+    let resolvers = resvg::usvg::Resolvers { font: &font_resolver, ..Default::default() };
     for part in [
         ExportSelection::whole_trace(playback.trace()),
         ExportSelection::time_range(Time::millis(1_100), Time::millis(1_600)),
     ] {
         let file = potholes::export::render_export(&source, &part, ExportFormat::Svg, Theme::Light)
             .expect("it can be drawn");
-        let tree = resvg::usvg::Tree::from_data(&file, &options).expect("a renderer reads it");
+        let tree = resvg::usvg::Tree::from_data(&file, &Default::default(), &resolvers)
+            .expect("a renderer reads it");
         let size = tree.size().to_int_size();
         let mut pixels = resvg::tiny_skia::Pixmap::new(size.width(), size.height()).expect("a size");
         resvg::render(&tree, resvg::tiny_skia::Transform::default(), &mut pixels.as_mut());

@@ -47,13 +47,10 @@ impl HashingSerializer {
     #[inline]
     fn mix_bytes(&mut self, bytes: &[u8]) {
         self.mix_word(bytes.len() as u64);
-        let mut words = bytes.chunks_exact(8);
-        for chunk in &mut words {
-            let mut word = [0; 8];
-            word.copy_from_slice(chunk);
-            self.mix_word(u64::from_le_bytes(word));
+        let (words, rest) = bytes.as_chunks::<8>();
+        for word in words {
+            self.mix_word(u64::from_le_bytes(*word));
         }
-        let rest = words.remainder();
         // Two reads that may overlap are quicker than a loop over the bytes.
         if let Some((low, high)) = rest.first_chunk().zip(rest.last_chunk()) {
             let [low, high] = [low, high].map(|half| u64::from(u32::from_le_bytes(*half)));

@@ -10,7 +10,7 @@ use crate::dist::{self, DistFile};
 use crate::error::{Error, Result};
 use crate::optimise::{self, WasmOpt};
 use crate::split::{self, Modules};
-use crate::toolchain::{self, HostMachine, Toolchain, WASM_TARGET};
+use crate::toolchain::{self, WASM_TARGET};
 use crate::workspace::{self, Workspace};
 use crate::{deferred_text, function_order, manual, sources};
 
@@ -38,9 +38,8 @@ pub fn build_web_app(
     let compiled = match compiled {
         Some(path) => path.to_owned(),
         None => {
-            let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
-            println!("{}", toolchain.build_log_line());
-            compile_wasm(workspace, &toolchain, build_profile)?
+            toolchain::ensure_wasm_target()?;
+            compile_wasm(workspace, build_profile)?
         }
     };
     let linked = fs::read(&compiled).map_err(Error::for_file_operation("reading", &compiled))?;
@@ -98,18 +97,15 @@ pub fn write_lesson_pages(
 }
 
 /// Runs the compiler and returns the path of the WebAssembly module.
-fn compile_wasm(
-    workspace: &Workspace,
-    toolchain: &Toolchain,
-    build_profile: BuildProfile,
-) -> Result<PathBuf> {
+fn compile_wasm(workspace: &Workspace, build_profile: BuildProfile) -> Result<PathBuf> {
     let (profile, folder) = match build_profile {
         BuildProfile::Release => ("web", "web"),
         BuildProfile::Development => ("dev", "debug"),
     };
-    let mut cargo = toolchain.cargo_build_command();
+    let mut cargo = workspace::cargo_command();
     cargo
         .current_dir(&workspace.root)
+        .args(["build", "--target", WASM_TARGET])
         .args(["--package", "potholes-web", "--lib", "--profile", profile, "--target-dir"])
         .arg(&workspace.target_dir)
         // Developers often set this, and it would change the output.

@@ -6,16 +6,12 @@ use std::path::{Path, PathBuf};
 /// An error that ends a `cargo web` command.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// No toolchain can compile for the browser.
+    /// The compiler has no standard library for WebAssembly, and rustup could not add it.
     #[error(
-        "cannot compile for the browser on this machine: {why}\n\
-         with rustup and a network:  rustup target add wasm32-unknown-unknown\n\
-         on Debian, without rustup:  apt-get install rustc-web cargo-web rust-web-src lld-19"
+        "cannot compile for the browser, because the compiler lacks the wasm32-unknown-unknown target\n\
+         install Rust with rustup, and then run:  rustup target add wasm32-unknown-unknown"
     )]
-    NoToolchain {
-        /// A description of what is missing, such as the names of Debian packages.
-        why: String,
-    },
+    NoWasmTarget,
     /// Chromium was not found.
     #[error(
         "cannot find Chromium, which the tests need. Install Chrome or Chromium (on Debian: apt-get install \
@@ -91,10 +87,7 @@ impl Error {
     /// The exit code: 1 if the task failed, and 2 if it could not be attempted.
     pub fn exit_code(&self) -> u8 {
         match self {
-            Self::NoToolchain { .. }
-            | Self::NoBrowser
-            | Self::WebAppNotBuilt(_)
-            | Self::InvalidInvocation(_) => 2,
+            Self::NoWasmTarget | Self::NoBrowser | Self::WebAppNotBuilt(_) | Self::InvalidInvocation(_) => 2,
             _ => 1,
         }
     }

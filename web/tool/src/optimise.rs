@@ -153,12 +153,13 @@ fn strip_custom_sections(
     for part in wasmparser::Parser::new(0).parse_all(module) {
         let part = part.map_err(|error| error.to_string())?;
         let Some((_, section)) = part.as_section() else { continue };
+        let end = section.end as usize;
         if !matches!(&part, wasmparser::Payload::CustomSection(section) if is_unwanted(section.name())) {
-            rest.extend_from_slice(&module[seen..section.end]);
+            rest.extend_from_slice(&module[seen..end]);
         } else if seen == 0 {
             rest.extend_from_slice(&module[..WASM_HEADER_BYTES]);
         }
-        seen = section.end;
+        seen = end;
     }
     rest.extend_from_slice(&module[seen..]);
     Ok(rest)

@@ -193,7 +193,7 @@ impl Dealer<'_> {
             return Vec::new();
         }
 
-        let summary = Some(row(BoardSpec::SUMMARY, "", &state.summary)).filter(|_| !state.summary.is_empty());
+        let summary = (!state.summary.is_empty()).then_some(row(BoardSpec::SUMMARY, "", &state.summary));
         let count = DEFAULT_FIELD_COUNT + usize::from(summary.is_none());
         let fields = state
             .fields

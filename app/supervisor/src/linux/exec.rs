@@ -24,7 +24,7 @@ pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u
     let (mut table, auxiliary_start) = read_initial_stack(tracee, registers.rsp)?;
     // The lease and the flags take the place of the end of the table, which moves down to make room.
     let lease_address = registers.rsp + 8 * table.len() as u64 - size_of::<vdso::ClockLease>() as u64;
-    for entry in table[auxiliary_start..].chunks_exact_mut(2) {
+    for entry in table[auxiliary_start..].as_chunks_mut::<2>().0 {
         match entry[0] {
             libc::AT_RANDOM => tracee.write(entry[1], &entropy.bytes(16))?,
             // Without a vDSO, the program makes a system call for each clock reading, which is only slower.

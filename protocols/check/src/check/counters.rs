@@ -90,7 +90,7 @@ pub(super) fn check_counters_converge(
                     ),
                 );
             }
-            cached = Some(sums).filter(|_| is_after);
+            cached = is_after.then_some(sums);
             count += 1;
         }
     }

@@ -91,7 +91,7 @@ impl Model for MultiRegisterModel {
             values => values.to_vec(),
         };
         // A failed transaction observed nothing: its output is the reason for the failure.
-        let answered = Some(&operation.output).filter(|_| operation.outcome != Outcome::Failed);
+        let answered = (operation.outcome != Outcome::Failed).then_some(&operation.output);
         let (given, seen) = (list(&operation.input), answered.map(list).unwrap_or_default());
         let calls =
             given.iter().enumerate().map(|(at, micro)| Self::parse_micro_op(operation, micro, seen.get(at)));

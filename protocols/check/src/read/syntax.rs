@@ -502,7 +502,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             return Ok(());
         }
         // A character beyond 16 bits is written as a surrogate pair.
-        for expected in [b'\\', b'u'] {
+        for expected in *b"\\u" {
             if self.source.peek() != Some(expected) {
                 return Err(half(high));
             }

@@ -242,7 +242,7 @@ fn infer_initial_value(drafts: &[(TransactionInput, OperationFileMetadata)]) -> 
             if early && found.is_some_and(|found| found != seen) {
                 return InitialValue::InferredFromReads;
             }
-            found = found.or(Some(seen).filter(|_| early));
+            found = found.or(early.then_some(seen));
         }
     }
     match found {

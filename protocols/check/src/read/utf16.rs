@@ -69,11 +69,9 @@ impl Utf16Decoder<'_> {
                 return if self.undecoded_bytes.is_empty() { Ok(()) } else { Err(io::Error::other(cut)) };
             }
             self.undecoded_bytes.extend_from_slice(&chunk[..read]);
-            let unit = |pair: &[u8]| match (self.is_big_endian, [pair[0], pair[1]]) {
-                (true, pair) => u16::from_be_bytes(pair),
-                (false, pair) => u16::from_le_bytes(pair),
-            };
-            let units: Vec<u16> = self.undecoded_bytes.chunks_exact(2).map(unit).collect();
+            let unit = if self.is_big_endian { u16::from_be_bytes } else { u16::from_le_bytes };
+            let (pairs, _) = self.undecoded_bytes.as_chunks();
+            let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
             // Keep a trailing high surrogate until its low surrogate arrives.
             let waits = units.last().is_some_and(|last| (0xd800..0xdc00).contains(last));
             let whole = units.len() - usize::from(waits);

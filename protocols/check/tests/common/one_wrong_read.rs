@@ -28,7 +28,7 @@ pub fn long_register_history(calls: usize, has_wrong_read: bool) -> String {
             None => {
                 let (old, new) = (random.below(VALUES), random.below(VALUES));
                 let call = [Call::Read, Call::Write(new), Call::Cas(old, new)][random.below(3) as usize];
-                written.push(Some(new).filter(|_| call != Call::Read));
+                written.push((call != Call::Read).then_some(new));
                 log("invoke", call, &call.argument());
                 Some((call, None))
             }

@@ -96,8 +96,8 @@ impl SignedStatement {
 
 pub(super) fn u64s_to_bytes(words: &[u64; 8]) -> [u8; 64] {
     let mut bytes = [0; 64];
-    for (chunk, word) in bytes.chunks_exact_mut(8).zip(words) {
-        chunk.copy_from_slice(&word.to_le_bytes());
+    for (chunk, word) in bytes.as_chunks_mut::<8>().0.iter_mut().zip(words) {
+        *chunk = word.to_le_bytes();
     }
     bytes
 }

@@ -33,7 +33,7 @@ pub fn dumps(vm: &mut Vm, encode: Value, args: &Args) -> Attempt {
     for (keyword, option) in args.named() {
         match (vm.heap.name_text(keyword), option, vm.heap.get(option)) {
             ("sort_keys", Value::Bool(truth), _) => sorts_keys = truth,
-            ("separators", _, Object::Tuple(pair)) if pair[..] == [b',', b':'].map(ascii_character) => {
+            ("separators", _, Object::Tuple(pair)) if pair[..] == b",:".map(ascii_character) => {
                 separators = [",", ":"];
             }
             // These make no difference to plain data.

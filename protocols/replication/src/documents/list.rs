@@ -56,7 +56,7 @@ impl ListItem {
 
     /// Returns the item's text, or `None` if it is a tombstone.
     pub fn visible_text(&self) -> Option<&Arc<str>> {
-        Some(&self.text).filter(|_| self.deleted_by.is_empty())
+        self.deleted_by.is_empty().then_some(&self.text)
     }
 
     /// The Lamport timestamp that orders the item among its siblings, if they are ordered newest first.

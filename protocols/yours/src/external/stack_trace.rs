@@ -43,7 +43,7 @@ fn rust_frame(line: &str) -> Option<(&str, u32)> {
     let (path, line) = place.rsplit_once(':')?;
     let is_library = ["/rustc/", "library/"].iter().any(|start| path.starts_with(start))
         || path.contains("/registry/src/");
-    Some((path, line.parse().ok()?)).filter(|_| !is_library)
+    (!is_library).then_some((path, line.parse().ok()?))
 }
 
 /// Reads the first goroutine's frames, which come innermost first. Each is a function, followed by `/src/raft.go:12 +0x1d`.
@@ -53,7 +53,7 @@ fn go_frame(lines: &[String]) -> Option<(&str, u32)> {
         let (path, rest) = frame[1].trim().rsplit_once(':').filter(|(path, _)| path.ends_with(".go"))?;
         let package = frame[0].trim_start_matches("created by ").split(['.', '/', '(']).next()?;
         let is_library = GO_LIBRARY.contains(&package) || path.contains("/pkg/mod/");
-        Some((path, rest.split(' ').next()?.parse().ok()?)).filter(|_| !is_library)
+        (!is_library).then_some((path, rest.split(' ').next()?.parse().ok()?))
     })
 }
 
@@ -63,6 +63,6 @@ fn python_frame(lines: &[String]) -> Option<(&str, u32)> {
         let (path, rest) = line.trim().strip_prefix("File \"")?.split_once("\", line ")?;
         let is_library =
             path.starts_with('<') || ["/lib/python", "/lib64/python"].iter().any(|part| path.contains(part));
-        Some((path, rest.split(',').next()?.parse().ok()?)).filter(|_| !is_library)
+        (!is_library).then_some((path, rest.split(',').next()?.parse().ok()?))
     })
 }

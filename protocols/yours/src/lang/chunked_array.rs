@@ -24,11 +24,12 @@ pub struct Array {
 impl Clone for Array {
     fn clone(&self) -> Self {
         let mut shared_prefix = self.shared_prefix.clone();
-        let chunks = self.tail.chunks_exact(ITEMS_PER_CHUNK);
-        let mut tail = Vec::with_capacity(chunks.remainder().len() + 1);
-        tail.extend_from_slice(chunks.remainder());
-        if chunks.len() > 0 {
-            Arc::make_mut(shared_prefix.get_or_insert_default()).extend(chunks.map(Chunk::from));
+        let (chunks, rest) = self.tail.as_chunks::<ITEMS_PER_CHUNK>();
+        let mut tail = Vec::with_capacity(rest.len() + 1);
+        tail.extend_from_slice(rest);
+        if !chunks.is_empty() {
+            let chunks = chunks.iter().map(|chunk| Chunk::from(chunk.as_slice()));
+            Arc::make_mut(shared_prefix.get_or_insert_default()).extend(chunks);
         }
         Self { shared_prefix, tail, contents_size: self.contents_size }
     }

@@ -33,7 +33,7 @@ pub const SCENARIOS: [BrowserTestScenario; 3] = [
     },
 ];
 
-const AXE_PACKAGE: &str = "axe-core@4.10.3";
+const AXE_PACKAGE: &str = "axe-core@4.14.2";
 /// The timeout for a lesson to play up to the next point at which it waits for the learner.
 pub(super) const LESSON_STEP_TIMEOUT: Duration = Duration::from_secs(120);
 /// A control that this many presses of Tab do not reach is unreachable.

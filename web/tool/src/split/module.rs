@@ -32,7 +32,7 @@ pub struct ParsedModule<'a> {
     /// That table's contents, as `(slot, function)` pairs.
     pub slots: Vec<(u32, u32)>,
     /// The position of the code section in the file.
-    pub code_start: usize,
+    pub code_start: u64,
     bodies: Vec<FunctionBody<'a>>,
     pub segments: Vec<Segment<'a>>,
     pub custom_sections: Vec<CustomSectionReader<'a>>,
@@ -119,7 +119,7 @@ impl<'a> ParsedModule<'a> {
                     }
                 }
             }
-            Payload::CodeSectionStart { range, .. } => self.code_start = range.start,
+            Payload::CodeSectionStart { unchecked_range, .. } => self.code_start = unchecked_range.start,
             Payload::CodeSectionEntry(body) => self.bodies.push(body),
             Payload::DataSection(segments) => {
                 let section_start = segments.range().start;
@@ -130,7 +130,7 @@ impl<'a> ParsedModule<'a> {
                     };
                     self.segments.push(Segment {
                         address: constant(&offset_expr)? as usize,
-                        section_offset: segment.range.end - segment.data.len() - section_start,
+                        section_offset: (segment.range.end - section_start) as usize - segment.data.len(),
                         bytes: segment.data,
                     });
                 }

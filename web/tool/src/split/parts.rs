@@ -21,7 +21,7 @@ pub fn divide(
 
     for function in callees_first(module, functions)? {
         part.insert(function);
-        bytes += module.body(function).map_or(0, |body| body.range().len());
+        bytes += module.body(function).map_or(0, |body| body.as_bytes().len());
         unplaced.remove(&function);
         missing.remove(&function);
         missing.extend(module.callees(function)?.into_iter().filter(|callee| unplaced.contains(callee)));

@@ -196,7 +196,8 @@ impl<'a> Graph<'a> {
     fn extent(&self, item: Item) -> Range<usize> {
         match item {
             Item::Function(function) => self.module.body(function).map_or(0..0, |body| {
-                body.range().start - self.module.code_start..body.range().end - self.module.code_start
+                let start = (body.range().start - self.module.code_start) as usize;
+                start..start + body.as_bytes().len()
             }),
             Item::Data { start, end } => start..end,
         }

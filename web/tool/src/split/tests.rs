@@ -85,7 +85,7 @@ fn link(symbols: &Symbols, size: u32) -> Vec<u8> {
     for (symbol, (name, targets)) in (0..).zip(symbols) {
         let (section, start, to_function, to_data) = if let Some(body) = parsed.body(symbol) {
             table.function(0, symbol, Some(name));
-            (&mut code, body.range().start - parsed.code_start, FunctionIndexLeb, MemoryAddrSleb)
+            (&mut code, (body.range().start - parsed.code_start) as usize, FunctionIndexLeb, MemoryAddrSleb)
         } else {
             let offset = (symbol - FUNCTIONS) * size;
             table.data(0, name, Some(DataSymbolDefinition { index: 0, offset, size }));

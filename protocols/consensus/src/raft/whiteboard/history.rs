@@ -112,7 +112,7 @@ impl<'a> History<'a> {
 
     /// The entry at `index` of an earlier log. Returns `None` if there was none, or if the facts about it are too old.
     pub fn entry_at(&self, log: Prefix, index: LogIndex) -> Option<EntryId> {
-        let mut last = Some(log.last).filter(|_| index <= log.end)?;
+        let mut last = (index <= log.end).then_some(log.last)?;
         while index < last.index {
             let mut holders = self.servers.iter().filter(|server| server.log.contains(last));
             if let Some(id) = holders.find_map(|server| server.log.id_at(index)) {

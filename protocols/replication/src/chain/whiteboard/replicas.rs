@@ -129,7 +129,7 @@ impl Picture<'_> {
         let mut lines = Vec::new();
         if let Some((log, commit_position)) = log_and_commit_position(self.cluster, id) {
             // A crashed replica has forgotten which of its writes are committed.
-            let commit_position = Some(commit_position).filter(|_| state.is_some() && self.shows_status());
+            let commit_position = (state.is_some() && self.shows_status()).then_some(commit_position);
             let latest = log.entries().rev().take(MAX_LINES_PER_REPLICA).rev();
             lines.extend(latest.map(|entry| self.write_line(log, entry, commit_position)));
             match self.lost.filter(|_| role.is_leader()) {
