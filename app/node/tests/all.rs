@@ -33,10 +33,11 @@ fn program(words: &str) -> (PathBuf, Vec<String>) {
     (program, words.collect())
 }
 
-/// An example, which `cargo test` builds beside the tests. With a separate build directory, it stays in the target directory.
+/// An example, which `cargo test` builds along with the tests. With a separate build directory, it stays in the target directory.
 fn example(name: &str) -> PathBuf {
     let tests = std::env::current_exe().unwrap();
-    let mut profile = tests.ancestors().nth(2).unwrap().to_owned();
+    // The tests are in `PROFILE/build/PACKAGE/HASH/out`.
+    let mut profile = tests.ancestors().nth(5).unwrap().to_owned();
     if std::env::var_os("CARGO_BUILD_BUILD_DIR").is_some() {
         let root = PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
         let target = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
