@@ -25,6 +25,8 @@ const OUTLINED_CELL_INSET: f32 = 5.0;
 
 /// The space above and below a row's pointers.
 const POINTER_PADDING: f32 = 2.0;
+/// The distance from the middle of a pointer's triangle to its label.
+const POINTER_LABEL_OFFSET: f32 = 7.0;
 const MIN_WIDTH_FOR_RANGES: f32 = 440.0;
 
 /// This many equal cells in a row of a table are drawn as one.
@@ -60,6 +62,16 @@ fn is_range(row: &GridRow, width: f32) -> bool {
     end.is_bare && is_in_order && width >= MIN_WIDTH_FOR_RANGES
 }
 
+/// The width that a range needs left of the first column, if it starts there. Otherwise its first label would cover its end.
+fn range_overhang(pen: &mut DiagramPainter<'_, '_>, row: &GridRow, width: f32) -> f32 {
+    match row.column_pointers.first() {
+        Some((0, start)) if is_range(row, width) && !start.is_bare => {
+            (pen.item_width(diagram_painter::label_font(), start) + POINTER_LABEL_OFFSET).ceil()
+        }
+        _ => 0.0,
+    }
+}
+
 /// The gap below the column headings, through which an outline may have to pass.
 fn column_heading_gap(pen: &DiagramPainter<'_, '_>) -> f32 {
     if pen.outlines.is_empty() { 2.0 } else { 6.0 }
@@ -68,7 +80,8 @@ fn column_heading_gap(pen: &DiagramPainter<'_, '_>) -> f32 {
 fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> GridDimensions {
     let heading = pen.heading_column_width(&mut grid.rows.iter().map(|row| &row.heading), width);
     let corner = pen.painter.text_width(diagram_painter::small_font(), &grid.corner_label);
-    let row_heading_width = heading.max(corner.min(width * 0.3) + 8.0);
+    let overhang = grid.rows.iter().map(|row| range_overhang(pen, row, width)).fold(0.0, f32::max);
+    let row_heading_width = heading.max(corner.min(width * 0.3) + 8.0).max(overhang);
     let (mut widths, mut two_lines) = (Vec::new(), false);
     for (index, name) in grid.column_headings.iter().enumerate() {
         let mut widest = pen.painter.text_width(diagram_painter::small_font(), name);
@@ -325,7 +338,10 @@ fn draw_column_pointers<'a>(
         pen.draw_triangle(pos2(x, y) + direction * 4.0, direction, pen.line_colour(item.style));
         pen.label_obstacles.push(Rect::from_center_size(pos2(x, y), vec2(7.0, 7.0)));
 
-        let mut places = [(pos2(x + 7.0, y), Align2::LEFT_CENTER), (pos2(x - 7.0, y), Align2::RIGHT_CENTER)];
+        let mut places = [
+            (pos2(x + POINTER_LABEL_OFFSET, y), Align2::LEFT_CENTER),
+            (pos2(x - POINTER_LABEL_OFFSET, y), Align2::RIGHT_CENTER),
+        ];
         if number == 0 && (item.is_bare || is_range) {
             places.reverse();
         }

@@ -155,6 +155,29 @@ fn the_check_of_layout_finds_a_figure_that_has_no_room() {
     assert!(found.iter().any(|what| what.starts_with("phone: “WWW")), "{found:?}");
 }
 
+/// The leftmost label with this text.
+fn label_rect(window: &Harness<'_, App>, text: &str) -> Option<Rect> {
+    let labels = labels::painted(&window.output().shapes);
+    let rects = labels.iter().filter(|label| label.text == text).map(|label| label.rect);
+    rects.min_by(|a, b| a.left().total_cmp(&b.left()))
+}
+
+const LOG_REPAIR: &str = include_str!("../../../lessons/text/log-repair.md");
+
+#[test]
+fn an_earlier_leader_s_indexes_do_not_give_away_the_prediction() {
+    assert_eq!(label_rect(&window_at(LAPTOP, LOG_REPAIR, 1, false), "matchIndex 0"), None);
+    assert!(label_rect(&window_at(LAPTOP, LOG_REPAIR, 1, true), "matchIndex 0").is_some());
+}
+
+#[test]
+fn the_label_of_a_range_that_starts_before_the_log_stays_outside_it() {
+    let window = window_at(LAPTOP, &LOG_REPAIR.replace(" leader=n3", ""), 1, false);
+    let label = label_rect(&window, "matchIndex 0").unwrap();
+    let first_entry = label_rect(&window, "no-op").unwrap();
+    assert!(label.right() < first_entry.left(), "{label} is not left of {first_entry}");
+}
+
 #[test]
 fn the_cluster_shows_only_the_chosen_actors_until_the_learner_asks_for_all() {
     let mut window = window_at(LAPTOP, LESSON, 0, false);

@@ -24,6 +24,8 @@ struct LostEntry {
 struct Logs<'a> {
     history: &'a History<'a>,
     leader: Option<&'a RaftNode>,
+    /// The only leader whose nextIndex and matchIndex are shown, if the scene names one.
+    chosen_leader: Option<ActorId>,
     /// The chosen [`DETAILS`].
     details: Vec<&'static str>,
     /// The log index of each column.
@@ -34,6 +36,9 @@ struct Logs<'a> {
 pub(super) fn panel<'a>(history: &'a History<'a>, leader: Option<&'a RaftNode>, voters: usize) -> Panel {
     let History { past, servers, .. } = *history;
     let details = chosen_details(past, &DETAILS);
+    let server_ids = || servers.iter().map(|server| server.id);
+    let chosen_leader =
+        past.subject("leader").and_then(|name| server_ids().find(|id| id.to_string() == name));
 
     let last = servers.iter().map(|server| server.log.last_entry_id().index.0).max().unwrap_or(0);
     let mut lost = leader.map_or_else(Vec::new, |leader| lost_entries(past, servers, leader));
@@ -43,7 +48,8 @@ pub(super) fn panel<'a>(history: &'a History<'a>, leader: Option<&'a RaftNode>, 
     // nextIndex may point just past the longest log.
     let end = (last + u64::from(details.contains(&"indexes"))).min(focus + MAX_SHOWN_ENTRIES / 3);
     let range = last_log_positions(end, MAX_SHOWN_ENTRIES);
-    let mut logs = Logs { history, leader, details, columns: range.clone().map(LogIndex).collect(), lost };
+    let columns = range.clone().map(LogIndex).collect();
+    let mut logs = Logs { history, leader, chosen_leader, details, columns, lost };
     let mut grid = match logs.is_free_play() {
         true => whiteboard_helpers::empty_log_grid("log index", &range, focus),
         false => logs.scene_grid(),
@@ -89,7 +95,10 @@ pub(super) fn panel<'a>(history: &'a History<'a>, leader: Option<&'a RaftNode>, 
         }
         panel.add_note(&key, ItemStyle::Faint);
     }
-    panel.with_subject("show", &shown).with_subject("copies", &copies.unwrap_or("milk"))
+    panel
+        .with_subject("show", &shown)
+        .with_subject("copies", &copies.unwrap_or("milk"))
+        .with_subject("leader", &chosen_leader.unwrap_or(ActorId::node(1)))
 }
 
 impl Logs<'_> {
@@ -172,6 +181,7 @@ impl Logs<'_> {
             // Free play has room only for the followers that an established leader still has to repair.
             let is_established = self.is_free_play() && leader.commit_index() >= state.start;
             if let Some(progress) = state.progress.get(&server.id)
+                && self.chosen_leader.is_none_or(|chosen| chosen == leader.id)
                 && (self.shows("indexes") || is_established && is_guessing(progress))
             {
                 point("matchIndex", progress.matched, ItemStyle::Plain);
