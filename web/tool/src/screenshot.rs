@@ -6,6 +6,7 @@ use std::{fs, thread};
 
 use clap::ValueEnum;
 
+use crate::browser::page::Page;
 use crate::browser::{self, Browser, EmulatedScreen};
 use crate::error::{Error, Result};
 use crate::workspace::Workspace;
@@ -75,18 +76,25 @@ pub fn take_screenshot(workspace: &Workspace, arguments: &ScreenshotArguments) -
     };
     let page = browser.open_isolated_page(screen)?;
     page.navigate_to(&format!("{}#{}", server.url(), arguments.hash.trim_start_matches('#')))?;
+
+    // The page's errors matter most when there is no screenshot.
+    let outcome = capture(&page, arguments);
+    for error in page.errors()? {
+        eprintln!("the page reported an error: {error}");
+    }
+    outcome
+}
+
+fn capture(page: &Page, arguments: &ScreenshotArguments) -> Result<()> {
     page.wait_until_app_started()?;
     for name in &arguments.click {
         page.click_on(name)?;
     }
     thread::sleep(Duration::from_millis(arguments.wait));
     page.wait_two_frames()?;
+
     let output = &arguments.output;
-    fs::write(output, page.screenshot()?).map_err(Error::for_file_operation("writing", output))?;
-    for error in page.errors()? {
-        eprintln!("the page reported an error: {error}");
-    }
-    Ok(())
+    fs::write(output, page.screenshot()?).map_err(Error::for_file_operation("writing", output))
 }
 
 #[cfg(test)]

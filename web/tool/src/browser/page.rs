@@ -340,9 +340,8 @@ impl Page {
                 }
             }
             if Instant::now() > deadline {
-                let said = self.errors()?.join("; ");
                 return Err(Error::BrowserTestFailed(format!(
-                    "the app did not start within {} s. {said}",
+                    "the app did not start within {} s",
                     LOAD_TIMEOUT.as_secs()
                 )));
             }
