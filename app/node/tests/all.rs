@@ -33,7 +33,7 @@ fn program(words: &str) -> (PathBuf, Vec<String>) {
     (program, words.collect())
 }
 
-/// An example, which `cargo test` builds along with the tests. With a separate build directory, it stays in the target directory.
+/// Returns the path of an example that `cargo test` has built. With a separate build directory, it stays in the target directory.
 fn example(name: &str) -> PathBuf {
     let tests = std::env::current_exe().unwrap();
     // The tests are in `PROFILE/build/PACKAGE/HASH/out`.
