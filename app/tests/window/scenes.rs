@@ -162,17 +162,20 @@ fn label_rect(window: &Harness<'_, App>, text: &str) -> Option<Rect> {
     rects.min_by(|a, b| a.left().total_cmp(&b.left()))
 }
 
-const LOG_REPAIR: &str = include_str!("../../../lessons/text/log-repair.md");
+fn log_repair_lesson() -> String {
+    std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/text/log-repair.md")).unwrap()
+}
 
 #[test]
 fn an_earlier_leader_s_indexes_do_not_give_away_the_prediction() {
-    assert_eq!(label_rect(&window_at(LAPTOP, LOG_REPAIR, 1, false), "matchIndex 0"), None);
-    assert!(label_rect(&window_at(LAPTOP, LOG_REPAIR, 1, true), "matchIndex 0").is_some());
+    let lesson = log_repair_lesson();
+    assert_eq!(label_rect(&window_at(LAPTOP, &lesson, 1, false), "matchIndex 0"), None);
+    assert!(label_rect(&window_at(LAPTOP, &lesson, 1, true), "matchIndex 0").is_some());
 }
 
 #[test]
 fn the_label_of_a_range_that_starts_before_the_log_stays_outside_it() {
-    let window = window_at(LAPTOP, &LOG_REPAIR.replace(" leader=n3", ""), 1, false);
+    let window = window_at(LAPTOP, &log_repair_lesson().replace(" leader=n3", ""), 1, false);
     let label = label_rect(&window, "matchIndex 0").unwrap();
     let first_entry = label_rect(&window, "no-op").unwrap();
     assert!(label.right() < first_entry.left(), "{label} is not left of {first_entry}");
