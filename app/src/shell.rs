@@ -174,6 +174,8 @@ pub struct App {
     persister: Option<StatePersister>,
     /// Whether this visit has yet to look for corrections to hosted lessons and assignments.
     is_correction_check_due: bool,
+    /// Whether the files that the user saves are thrown away, which only tests ask for.
+    discards_saved_files: bool,
     /// Watches the lesson or assignment file that was opened from disk, so that it is reloaded when it changes. `None` if no file
     /// is being watched.
     #[cfg(not(target_arch = "wasm32"))]
@@ -273,6 +275,7 @@ impl App {
             last_frame_at_seconds: None,
             persister: None,
             is_correction_check_due: false,
+            discards_saved_files: false,
             #[cfg(not(target_arch = "wasm32"))]
             file_watcher: None,
             #[cfg(not(target_arch = "wasm32"))]
@@ -466,7 +469,16 @@ impl App {
         }
     }
 
+    /// Keeps a test that presses every button from filling the folder for downloads.
+    #[doc(hidden)]
+    pub fn discard_saved_files(&mut self) {
+        self.discards_saved_files = true;
+    }
+
     fn save_file(&mut self, name: &str, bytes: &[u8]) {
+        if self.discards_saved_files {
+            return;
+        }
         let (Ok(message) | Err(message)) = files::save_user_file(name, bytes);
         self.state.toasts.show_message(message);
     }
