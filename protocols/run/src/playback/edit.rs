@@ -191,6 +191,15 @@ impl Playback {
         }
     }
 
+    /// Discards what has been simulated after the moment shown, as if playback had never gone further. The run is unchanged.
+    #[doc(hidden)]
+    pub fn forget_future(&mut self) {
+        self.finish_seek_after_edit();
+        if self.latest_simulated_moment > self.shown_moment {
+            self.truncate_to_shown_moment();
+        }
+    }
+
     /// Rewinds the simulation to the moment shown and gives it the run's current commands. The trace and keyframes after that
     /// moment are discarded.
     fn truncate_to_shown_moment(&mut self) {
