@@ -92,6 +92,8 @@ pub(crate) enum StudyAction {
     CloseNote,
     /// Opens the run of the proof's block with this index.
     OpenCounterexample(usize),
+    /// Returns to the review whose link opened this lesson.
+    ReturnToReview,
 }
 
 /// The actions that panels have requested in this frame. A panel has only a shared reference to the state that holds the queue.

@@ -45,6 +45,15 @@ impl CommandSearch {
         *self = Self { query: query.to_owned(), wants_focus: true, ..Self::default() };
     }
 
+    /// Shows the results of an earlier `query` again, without taking the focus.
+    pub(crate) fn restore_query(&mut self, query: &str) {
+        *self = Self { query: query.to_owned(), ..Self::default() };
+    }
+
+    pub(crate) fn query(&self) -> &str {
+        &self.query
+    }
+
     /// Clears the query and the results.
     pub fn clear(&mut self) {
         *self = Self::default();

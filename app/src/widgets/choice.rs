@@ -234,7 +234,7 @@ pub fn segmented_control(ui: &mut Ui, labels: &[&str], selected_index: usize) ->
 
 /// Shows a lesson's progress as one dot per step, followed by "Step 3 of 6". `current` counts from zero.
 pub fn step_progress_dots(ui: &mut Ui, current: usize, total: usize) -> Response {
-    progress_dots_with_skips(ui, current, total, &[])
+    progress_dots(ui, current, total, &|index| index < current)
 }
 
 const PROGRESS_DOT_SPACING: f32 = 18.0;
@@ -245,12 +245,12 @@ pub(crate) fn progress_dot_rect(row: Rect, index: usize) -> Rect {
     Rect::from_center_size(centre, vec2(PROGRESS_DOT_SPACING, row.height()))
 }
 
-/// Like [`step_progress_dots`], but the steps at the indices `skipped` are hollow.
-pub(crate) fn progress_dots_with_skips(
+/// Like [`step_progress_dots`], for steps that are done in any order. The others are hollow.
+pub(crate) fn progress_dots(
     ui: &mut Ui,
     current: usize,
     total: usize,
-    skipped: &[usize],
+    is_done: &dyn Fn(usize) -> bool,
 ) -> Response {
     let palette = theme::palette(ui);
     let progress_text = format!("Step {} of {total}", (current + 1).min(total));
@@ -271,22 +271,17 @@ pub(crate) fn progress_dots_with_skips(
     response.widget_info(|| WidgetInfo::labeled(Role::ProgressIndicator, enabled, &progress_text));
     for index in 0..dots {
         let centre = progress_dot_rect(rect, index).center();
-        let colour = match index.cmp(&current) {
-            std::cmp::Ordering::Less => palette.soft,
-            std::cmp::Ordering::Equal => palette.act,
-            std::cmp::Ordering::Greater => palette.hovered_colour(palette.hairline),
-        };
-        if skipped.contains(&index) {
-            ui.painter().circle_stroke(centre, 3.5, Stroke::new(spacing::HAIRLINE_WIDTH, colour));
+        if index == current {
+            ui.painter().circle_filled(centre, 5.0, palette.act);
+        } else if is_done(index) {
+            ui.painter().circle_filled(centre, 4.0, palette.holds);
         } else {
-            ui.painter().circle_filled(centre, 4.0, colour);
+            ui.painter().circle_stroke(centre, 3.5, Stroke::new(spacing::HAIRLINE_WIDTH, palette.faint));
         }
     }
-    if !skipped.is_empty() {
-        ui.ctx().accesskit_node_builder(response.id, |node| {
-            node.set_description(format!("{} skipped", skipped.len()))
-        });
-    }
+    ui.ctx().accesskit_node_builder(response.id, |node| {
+        node.set_description(format!("{} done", (0..total).filter(|index| is_done(*index)).count()))
+    });
     paint_text_left_aligned(ui, rect, rect.left() + words_left, words);
     response
 }

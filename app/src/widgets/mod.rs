@@ -33,9 +33,7 @@ pub use chip::{
 };
 pub(crate) use choice::tab_bar_min_width;
 pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots, tab_bar};
-pub(crate) use choice::{
-    progress_dot_rect, progress_dots_with_skips, responsive_option_picker, sized_radio_row,
-};
+pub(crate) use choice::{progress_dot_rect, progress_dots, responsive_option_picker, sized_radio_row};
 pub use code::{CodeEditor, fixed_height_code_editor};
 pub(crate) use code::{highlight, token_format};
 pub(crate) use code_row::{code_row, code_row_height, code_row_lines, wrapped_code_row};

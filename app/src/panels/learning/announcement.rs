@@ -31,6 +31,8 @@ pub(super) enum Part {
     Outcome,
     /// The shopping lists beside the nodes.
     Lists,
+    /// A review's score.
+    Score,
     Complete,
     Takeaway,
 }

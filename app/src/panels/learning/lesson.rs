@@ -17,7 +17,7 @@ use super::keyboard_focus::{
 };
 use super::prose::{self, Link, ProseStyle};
 use super::task::Goal;
-use super::{exercise, node_exercise, notes, pointing, recap, shopping_lists, step_dots, terms};
+use super::{exercise, node_exercise, notes, pointing, recap, review, shopping_lists, step_dots, terms};
 use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command;
 use crate::icons::{self, Icon};
@@ -42,6 +42,7 @@ pub fn show_lesson_panel(
     active_lesson: &ActiveLesson,
     actions: &mut Vec<UiAction>,
 ) {
+    review::show_way_back(ui, state);
     if let Some(reading) = &active_lesson.reading {
         return notes::show_page(ui, state, reading, &state.queued_actions);
     }
@@ -71,6 +72,7 @@ pub fn show_lesson_in_bottom_sheet(
     active_lesson: &ActiveLesson,
     actions: &mut Vec<UiAction>,
 ) {
+    review::show_way_back(ui, state);
     if let Some(reading) = &active_lesson.reading {
         return notes::show_page(ui, state, reading, &state.queued_actions);
     }
@@ -194,9 +196,10 @@ impl<'a> LessonStepRenderer<'a> {
         let mut area = ScrollArea::vertical().id_salt(id);
         // Scroll to the top whenever the step or phase changes, even when returning to an earlier one.
         let page = Id::unique("lesson page");
-        self.is_new_page = ui.data_mut(|data| data.get_temp(page)) != Some(id);
+        self.is_new_page =
+            ui.data_mut(|data| data.get_temp(page)) != Some((id, active_lesson.is_score_shown));
         if self.is_new_page {
-            ui.data_mut(|data| data.insert_temp(page, id));
+            ui.data_mut(|data| data.insert_temp(page, (id, active_lesson.is_score_shown)));
             area = area.vertical_scroll_offset(0.0);
         }
         let area = area.max_height((available_height - row).max(40.0)).auto_shrink([false, true]);
@@ -266,7 +269,19 @@ impl<'a> LessonStepRenderer<'a> {
     fn show_step_text(&mut self, ui: &mut Ui, includes_exercise: bool, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, is_compact, .. } = *self;
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
+            // A learner who returns to a finished review sees their last score.
+            if state.saved.has_finished_lesson(active_lesson.lesson_id())
+                && review::show_score(ui, state, active_lesson.lesson(), actions).is_some()
+            {
+                show_divider(ui);
+            }
             return recap::show_learning_path_summary(ui, active_lesson.lesson(), actions);
+        }
+        if active_lesson.is_score_shown {
+            let score = review::show_score(ui, state, active_lesson.lesson(), actions);
+            self.announcement.add(Part::Score, score.unwrap_or_default());
+            self.show_takeaway(ui, actions);
+            return show_lesson_end(ui, &state.saved, active_lesson, actions);
         }
         let phase = active_lesson.phase();
         let has_marks = self.marked_phrases.iter().any(|phrase| matches!(phrase.passage, Passage::Intro(_)));
@@ -426,7 +441,7 @@ impl<'a> LessonStepRenderer<'a> {
             .as_ref()
             .is_some_and(|it| matches!(it.status, Status::Wrong(_) | Status::Revealed))
         {
-            recap::show_revisit_step_link(ui, active_lesson, actions);
+            review::show_revisit_link(ui, active_lesson.current_step(), actions);
         }
         if let Some(goal) = &self.goal {
             if !self.is_compact {
@@ -591,8 +606,8 @@ impl<'a> LessonStepRenderer<'a> {
         }
 
         notes::show_links(ui, active_lesson, &self.state.queued_actions);
-        if active_lesson.session().is_finished() {
-            self.show_takeaway(ui);
+        if active_lesson.session().is_finished() && !active_lesson.lesson().is_review_lesson() {
+            self.show_takeaway(ui, actions);
             show_lesson_end(ui, &state.saved, active_lesson, actions);
         }
     }
@@ -627,7 +642,7 @@ impl<'a> LessonStepRenderer<'a> {
             self.announcement.add(Part::Outcome, truth);
         }
         if feedback.right != Some(true) {
-            recap::show_revisit_step_link(ui, active_lesson, actions);
+            review::show_revisit_link(ui, active_lesson.current_step(), actions);
         }
     }
 
@@ -647,12 +662,14 @@ impl<'a> LessonStepRenderer<'a> {
         });
     }
 
-    fn show_takeaway(&mut self, ui: &mut Ui) {
+    fn show_takeaway(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let lesson = self.active_lesson.lesson();
         show_divider(ui);
-        if self.state.saved.progress.get(&lesson.id).is_some_and(|progress| progress.finished) {
+        if self.state.saved.has_finished_lesson(&lesson.id) {
             widgets::verdict_heading(ui, theme::Verdict::Holds, "Lesson complete");
             self.announcement.add(Part::Complete, "Lesson complete");
+        } else if !lesson.is_review_lesson() {
+            recap::show_steps_left(ui, &self.state.saved, lesson, actions);
         }
         if !lesson.say.is_empty() {
             ui.label(theme::accent_text(ui, "Takeaway"));

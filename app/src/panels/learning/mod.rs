@@ -11,6 +11,7 @@ pub(super) mod notes;
 pub(crate) mod pointing;
 pub(super) mod prose;
 pub(super) mod recap;
+mod review;
 pub mod shopping_lists;
 mod step_dots;
 mod task;

@@ -6,6 +6,7 @@ use lessons::{Lesson, StepPhase};
 use crate::action::{self, RULES_TAB_ID, UiAction};
 use crate::downloads;
 use crate::state::learning::lesson::ActiveLesson;
+use crate::state::storage::saved_state::SavedState;
 use crate::text_format;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
@@ -117,16 +118,17 @@ pub(super) fn show_learning_path_summary(ui: &mut Ui, review_lesson: &Lesson, ac
     }
 }
 
-/// Shows a link to the earlier lesson step that teaches the answer to the current review question. The caller shows it when the
-/// learner has not answered correctly.
-pub(super) fn show_revisit_step_link(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
-    let Some((lesson, step)) = active_lesson.current_step().original_step_being_reviewed() else { return };
-    let reference = &active_lesson.current_step().id;
-    let note = lessons::step_references::split_lesson_and_step(reference).1.and_then(|id| lesson.note(id));
-    let title = note.as_ref().map_or(&step.title, |(_, note)| &note.title);
-    if widgets::wrapped_link(ui, &format!("Revisit “{title}” in “{}”", lesson.title)).clicked() {
-        actions.push(UiAction::Lesson(action::LessonAction::Begin(reference.clone())));
+/// Says which steps keep a lesson from being finished, with a link to the first of them.
+pub(super) fn show_steps_left(ui: &mut Ui, saved: &SavedState, lesson: &Lesson, actions: &mut Vec<UiAction>) {
+    let count = (0..lesson.steps.len()).filter(|index| !saved.is_step_done(lesson, *index)).count();
+    let steps = text_format::format_count_with_noun(count as u64, "more step");
+    ui.label(theme::secondary_text(ui, format!("To finish this lesson, complete {steps}.")));
+
+    let index = saved.step_to_reopen(lesson);
+    if widgets::wrapped_link(ui, &format!("Step {}: {}", index + 1, lesson.steps[index].title)).clicked() {
+        actions.push(UiAction::Lesson(action::LessonAction::Begin(lesson.id.clone())));
     }
+    ui.add_space(spacing::STANDARD_GAP);
 }
 
 #[cfg(test)]

@@ -12,11 +12,8 @@ use crate::widgets;
 pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
     let lesson = active_lesson.lesson();
     let current = active_lesson.step_index();
-    let progress = state.saved.progress.get(&lesson.id);
-    let is_done =
-        |index: &usize| progress.is_some_and(|progress| progress.done.contains(&lesson.steps[*index].id));
-    let skipped: Vec<usize> = (0..current).filter(|index| !is_done(index)).collect();
-    let row = widgets::progress_dots_with_skips(ui, current, lesson.steps.len(), &skipped);
+    let is_done = |index| state.saved.is_step_done(lesson, index);
+    let row = widgets::progress_dots(ui, current, lesson.steps.len(), &is_done);
 
     // A narrow row has no dots, and only the steps of a known lesson can be opened by name.
     let has_dots = row.rect.contains(widgets::progress_dot_rect(row.rect, lesson.steps.len()).center());

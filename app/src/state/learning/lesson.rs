@@ -44,6 +44,8 @@ pub struct ActiveLesson {
     pub(crate) node_attempt: Option<NodeAttempt>,
     pub(in crate::state) history_attempt: Option<Box<HistoryAttempt>>,
     pub(crate) reading: Option<Reading>,
+    /// Whether a review shows its score in place of its last question.
+    pub(crate) is_score_shown: bool,
 }
 
 /// Finds a lesson by name, first in the user's own folder and then among the built-in lessons.
@@ -90,6 +92,7 @@ impl ActiveLesson {
                 node_attempt: session.step().node_exercise().map(NodeAttempt::new),
                 history_attempt: HistoryAttempt::begin(session.step()),
                 reading: None,
+                is_score_shown: false,
                 session,
                 selected_answer_index: None,
                 idle_seconds: 0.0,
@@ -350,6 +353,9 @@ impl ActiveLesson {
             StepPhase::Done if !session.is_finished() => {
                 main("Continue", action::LessonAction::NextStep, true)
             }
+            StepPhase::Done if self.lesson().is_review_lesson() && !self.is_score_shown => {
+                main("See your score", action::LessonAction::NextStep, true)
+            }
             StepPhase::Done => {
                 let user_folder =
                     saved.folder.as_ref().filter(|folder| folder.find_file(self.lesson_id()).is_some());
@@ -465,8 +471,7 @@ impl ActiveLesson {
         let progress = saved.progress.entry(self.lesson_id().to_owned()).or_default();
         progress.done.insert(self.current_step().id.clone());
         // A lesson with a skipped step is not done.
-        progress.finished |= self.session.is_finished()
-            && self.lesson().steps.iter().all(|step| progress.done.contains(&step.id));
+        progress.finished |= self.lesson().steps.iter().all(|step| progress.done.contains(&step.id));
         let Some(LearnerAnswer::Choice(at)) = self.session.current_answer() else { return };
         let choice = self.current_step().predict.as_ref().and_then(|prediction| prediction.choices.get(at));
         if let Some(choice) = choice {
@@ -487,7 +492,14 @@ impl ActiveLesson {
         self.idle_seconds = 0.0;
         self.pause_scheduler = LessonPauseScheduler::default();
         self.reading = None;
+        let was_score_shown = std::mem::take(&mut self.is_score_shown);
         match action {
+            action::LessonAction::NextStep
+                if self.session.is_finished() && self.lesson().is_review_lesson() =>
+            {
+                self.is_score_shown = true;
+            }
+            action::LessonAction::PreviousStep if was_score_shown => {}
             action::LessonAction::Choose(at) => self.selected_answer_index = Some(*at),
             action::LessonAction::SubmitAnswer => {
                 let should_play = self.submit_answer(saved);

@@ -4,7 +4,7 @@ use lessons::StepPhaseChange;
 use lessons::file::StepAction;
 use sim::ActorId;
 
-use super::lesson::{self, ActiveLesson};
+use super::lesson::ActiveLesson;
 use crate::action::{ComparisonAction, ComparisonVariation, LessonAction, Selection, SidePanelTab, UiAction};
 use crate::state::State;
 use crate::state::storage::saved_state::PanelLayout;
@@ -50,7 +50,14 @@ impl State {
 
     pub(in crate::state) fn apply_lesson_action(&mut self, action: LessonAction) {
         if let LessonAction::Begin(name) = &action {
-            return self.begin_lesson(name);
+            // A jump within the open lesson moves its bookmark, but a visit from elsewhere does not.
+            let (id, _) = lessons::step_references::split_lesson_and_step(name);
+            let is_jump = self.lesson.as_ref().is_some_and(|open| open.lesson_id() == id);
+            self.begin_lesson(name);
+            if is_jump {
+                self.update_bookmark();
+            }
+            return;
         }
         if action == LessonAction::CloseLesson {
             self.lesson = None;
@@ -86,19 +93,16 @@ impl State {
             Ok(false) => self.check_lesson_goal(),
             Err(error) => self.toasts.show_message(error),
         }
+        self.update_bookmark();
     }
 
     pub(in crate::state) fn begin_lesson(&mut self, name: &str) {
         if crate::state::storage::deferred::is_lesson_text_missing(name, self.saved.folder.as_ref()) {
             return self.defer_until_downloaded(UiAction::Lesson(LessonAction::Begin(name.to_owned())));
         }
-        let user_folder = self.saved.folder.as_ref();
         let begun = match lessons::step_references::split_lesson_and_step(name) {
             (_, Some(_)) => self.saved.resume_lesson(name, 0),
-            (_, None) => match self.saved.lesson_edition(name) {
-                Some(edition) => ActiveLesson::begin(edition.into()),
-                None => lesson::find_lesson(name, user_folder).and_then(ActiveLesson::begin),
-            },
+            (_, None) => self.saved.reopen_lesson(name),
         };
         match begun {
             Ok((active_lesson, playback)) => {
@@ -224,6 +228,7 @@ impl State {
                 active_lesson.return_to_run_of_scene(&mut self.playback);
             }
             self.fold_forms();
+            self.update_bookmark();
         }
         // The learner may already have selected the node that the step is about to ask for.
         let keeps_card = self.is_selected_by_user && phase_change == Some(StepPhaseChange::AwaitingLearner);
@@ -236,6 +241,7 @@ impl State {
         // A card that stayed open would cover what the step shows.
         self.is_selected_by_user = false;
         self.invalidate_scene();
+        self.restore_node_score();
         self.load_previous_step_program();
         self.save_solution_as_draft();
         let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_tab_to_show);

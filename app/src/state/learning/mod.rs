@@ -6,6 +6,7 @@ pub mod lesson;
 pub(super) mod lesson_control;
 pub(super) mod lesson_pauses;
 pub(crate) mod node_exercise;
+mod progress;
 pub mod shopping_lists;
 pub(crate) mod study;
 pub mod user_lessons;

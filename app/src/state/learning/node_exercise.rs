@@ -1,6 +1,7 @@
 //! The learner's work on a “be the node” exercise.
 
 use lessons::exercise::node::NodeSpec;
+use serde::{Deserialize, Serialize};
 use sim::cases::{Case, Harm};
 
 /// How many seeds are tried for a case that differs from the current one.
@@ -27,6 +28,14 @@ pub(crate) enum Answer {
     Revealed,
 }
 
+/// What is saved of an unfinished attempt.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(super) struct NodeScore {
+    correct_count: u32,
+    /// The seed of the case that was answered last.
+    seed: u64,
+}
+
 impl NodeAttempt {
     pub(in crate::state) fn new(spec: NodeSpec) -> Self {
         Self { spec, case: spec.case(), answer: Answer::Pending, correct_count: 0, is_harm_shown: false }
@@ -34,6 +43,25 @@ impl NodeAttempt {
 
     pub fn is_complete(&self) -> bool {
         self.correct_count >= self.spec.required
+    }
+
+    /// The score to save, if the current case has been answered.
+    pub(super) fn score(&self) -> Option<NodeScore> {
+        matches!(self.answer, Answer::Chosen(_))
+            .then_some(NodeScore { correct_count: self.correct_count, seed: self.spec.seed })
+    }
+
+    /// Continues with the case after the last answered one, unless this attempt has got further.
+    pub(super) fn continue_from(&mut self, score: NodeScore) {
+        if self.answer != Answer::Pending || self.spec.seed > score.seed {
+            return;
+        }
+
+        // The exercise may have required more answers when the score was saved.
+        self.correct_count = score.correct_count.min(self.spec.required.saturating_sub(1));
+        self.spec.seed = score.seed;
+        self.case = self.spec.case();
+        self.next_case();
     }
 
     /// The run in which the learner's choice does harm, if that choice was wrong.

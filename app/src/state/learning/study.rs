@@ -119,12 +119,14 @@ impl State {
             StudyAction::CloseNote => open.reading = None,
             StudyAction::OpenCounterexample(block) => self.open_counterexample(block),
             StudyAction::OpenHarm => self.open_harm(),
+            StudyAction::ReturnToReview => self.return_to_review(),
             StudyAction::Choose(choice) => {
                 let Some(attempt) = &mut open.node_attempt else { return };
                 attempt.choose(choice);
                 if attempt.is_complete() {
                     open.complete_exercise(&mut self.saved);
                 }
+                self.update_bookmark();
             }
             StudyAction::AnotherExercise if open.node_attempt.is_some() => {
                 open.node_attempt.iter_mut().for_each(NodeAttempt::next_case);
@@ -135,6 +137,7 @@ impl State {
                 if attempt.status == Status::Correct {
                     open.complete_exercise(&mut self.saved);
                 }
+                self.update_bookmark();
             }
         }
     }

@@ -100,18 +100,22 @@ impl State {
         match content {
             UserLessonContent::Lessons(folder) => {
                 let first = folder.files.first().map(|file| file.name.clone()).unwrap_or_default();
-                self.open_lesson_in_folder(folder, &first, 0);
+                self.open_lesson_in_folder(folder, &first, None);
             }
             UserLessonContent::Assignment(assignment) => self.open_assignment(*assignment),
         }
     }
 
-    /// Makes `folder` the current set of user-written lessons, and opens its lesson `name` at the zero-based `step`.
-    fn open_lesson_in_folder(&mut self, folder: LessonFolder, name: &str, step: usize) {
+    /// Makes `folder` the current set of user-written lessons, and opens its lesson `name` at the zero-based `step`, or else where
+    /// the learner left it.
+    fn open_lesson_in_folder(&mut self, folder: LessonFolder, name: &str, step: Option<usize>) {
         self.saved.folder = Some(folder);
         self.begin_lesson(name);
-        if step > 0 {
+        if let Some(step) =
+            step.filter(|step| self.lesson.as_ref().is_some_and(|open| open.step_index() != *step))
+        {
             self.resume_lesson(name, step);
+            self.offer_later_step();
         }
     }
 
@@ -150,14 +154,18 @@ impl State {
         match text {
             Some(text) => match UserLessonContent::parse(name, &text) {
                 Ok(Some(UserLessonContent::Lessons(folder))) => {
-                    self.open_lesson_in_folder(folder, name, step)
+                    self.open_lesson_in_folder(folder, name, Some(step))
                 }
                 Ok(_) => self.toasts.show_message(format!("The file {name} in this link is not a lesson")),
                 Err(error) => self.toasts.show_message(error),
             },
-            None if !name.ends_with(".md") => self.resume_lesson(name, step),
+            None if !name.ends_with(".md") => {
+                self.resume_lesson(name, step);
+                self.offer_later_step();
+            }
             None if is_saved => {
                 self.resume_lesson(name, step);
+                self.offer_later_step();
                 let is_course = self.saved.folder.as_ref().is_some_and(|folder| !folder.title.is_empty());
                 let source = if is_course { COURSE_FILE_NAME } else { name };
                 // The link says that the lesson is hosted, which earlier releases did not record.
@@ -237,7 +245,7 @@ impl State {
         match content {
             UserLessonContent::Lessons(folder) => {
                 if folder.title.is_empty() {
-                    self.open_lesson_in_folder(folder, source, download.start_step_index);
+                    self.open_lesson_in_folder(folder, source, Some(download.start_step_index));
                 } else {
                     self.open_user_lesson_content(UserLessonContent::Lessons(folder));
                 }

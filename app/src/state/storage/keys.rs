@@ -28,6 +28,8 @@ pub(crate) enum Key {
     LatestLanguage,
     /// The language that the learner chose in a lesson, by lesson ID.
     LessonLanguage(String),
+    /// The learner's place and scores in a lesson, by lesson ID.
+    Bookmark(String),
     /// The learner's choices in an assignment, by work name.
     Work(String),
     /// The results of an assignment's named tests, by work name.
@@ -75,6 +77,7 @@ impl fmt::Display for Key {
             Self::InactiveLabProgram { lab, language } => write!(f, "{lab} in {}", language.name()),
             Self::LatestLanguage => f.write_str("language"),
             Self::LessonLanguage(lesson) => write!(f, "language of {lesson}"),
+            Self::Bookmark(lesson) => write!(f, "bookmark in {lesson}"),
             Self::Work(name) => write!(f, "work on {name}"),
             Self::TestResults(name) => write!(f, "test results of {name}"),
             Self::AssignmentLink(name) => write!(f, "link to {name}"),
@@ -109,6 +112,7 @@ impl Key {
             .or_else(|| after("open file of ").map(Self::OpenFile))
             .or_else(|| (text == "language").then_some(Self::LatestLanguage))
             .or_else(|| after("language of ").map(Self::LessonLanguage))
+            .or_else(|| after("bookmark in ").map(Self::Bookmark))
             .or_else(|| after("work on ").map(Self::Work))
             .or_else(|| after("test results of ").map(Self::TestResults))
             .or_else(|| after("link to ").map(Self::AssignmentLink))
@@ -177,6 +181,7 @@ mod tests {
             (Key::InactiveLabProgram { lab: "yours".to_owned(), language: Language::Rhai }, "yours in Rhai"),
             (Key::LatestLanguage, "language"),
             (Key::LessonLanguage("first-program".to_owned()), "language of first-program"),
+            (Key::Bookmark("undoing".to_owned()), "bookmark in undoing"),
             (Key::Work(name()), "work on Work of art in Python by ada"),
             (Key::TestResults(name()), "test results of Work of art in Python by ada"),
             (Key::AssignmentLink(name()), "link to Work of art in Python by ada"),

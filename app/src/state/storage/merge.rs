@@ -49,6 +49,7 @@ impl MergeRule {
             | Key::InactiveLabProgram { .. }
             | Key::LatestLanguage
             | Key::LessonLanguage(_)
+            | Key::Bookmark(_)
             | Key::TestResults(_)
             | Key::AssignmentLink(_)
             | Key::Student(_)

@@ -112,6 +112,14 @@ impl State {
         self.navigation_history.current_index
     }
 
+    /// The navigation index and the lesson of each run that Back can return to, latest first.
+    pub(in crate::state) fn earlier_lessons(&self) -> impl Iterator<Item = (u32, Option<&lessons::Lesson>)> {
+        let history = &self.navigation_history;
+        let lessons =
+            history.back_stack.iter().rev().map(|run| run.lesson.as_ref().map(ActiveLesson::lesson));
+        (0..history.current_index).rev().zip(lessons)
+    }
+
     /// A link to the previous run in the navigation history.
     pub fn previous_run_link(&self) -> Option<String> {
         self.navigation_history.back_stack.last().map(|suspended| suspended.playback.shareable_link())

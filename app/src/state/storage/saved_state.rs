@@ -328,11 +328,6 @@ impl SavedState {
         saved
     }
 
-    /// Whether the lesson with this ID has ever been finished.
-    pub fn has_finished_lesson(&self, lesson: &str) -> bool {
-        self.progress.get(lesson).is_some_and(|progress| progress.finished)
-    }
-
     /// Whether a run or a lesson was open when this state was saved.
     pub fn has_open_run(&self) -> bool {
         self.run.is_some() || self.lesson.is_some()

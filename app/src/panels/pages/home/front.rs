@@ -2,7 +2,8 @@
 
 use eframe::egui::{CornerRadius, CursorIcon, Id, Role, Sense, Ui, pos2, vec2};
 
-use super::thumbnail::{ThumbnailCache, ThumbnailSubject};
+use super::resume_card::ResumeCard;
+use super::thumbnail::ThumbnailCache;
 use super::{show_section_heading, tile, weeks};
 use crate::action::{LessonAction, UiAction};
 use crate::command::Command;
@@ -95,9 +96,7 @@ pub(super) fn show(
 
     if !search.is_query_blank() {
         ui.add_space(spacing::STANDARD_GAP);
-        if search.pick_from_results(ui, actions) {
-            search.clear();
-        }
+        search.pick_from_results(ui, actions);
         return;
     }
 
@@ -143,17 +142,7 @@ fn show_resume_card(
     thumbnails: &mut ThumbnailCache,
     actions: &mut Vec<UiAction>,
 ) {
-    let (name, progress) = state.current_activity_title_and_progress();
-    let (heading, progress, button) = if state.is_welcome_screen() {
-        ("Start here", "No background needed".to_owned(), "Start")
-    } else if state.assignment.as_ref().is_some_and(|open| open.winning_score().is_some()) {
-        ("Your last problem", progress, "Open")
-    } else if state.lesson.as_ref().is_some_and(|open| open.session().is_finished()) {
-        ("Your last lesson", progress, "Open")
-    } else {
-        ("Continue where you left off", progress, "Continue")
-    };
-
+    let card = ResumeCard::of(state);
     let frame = theme::card_frame(ui).fill(theme::palette(ui).panel).stroke(theme::divider_stroke(ui));
     frame.show(ui, |ui| {
         ui.set_min_width(ui.available_width());
@@ -161,22 +150,22 @@ fn show_resume_card(
             let size = vec2((ui.available_width() * 0.47).min(200.0).floor(), 120.0);
             let (rect, _) = ui.allocate_exact_size(size, Sense::hover());
             ui.painter().rect_filled(rect, spacing::CONTROL_CORNER_RADIUS, theme::palette(ui).canvas);
-            thumbnails.paint(ui, rect, ThumbnailSubject::CurrentRun(state));
+            thumbnails.paint(ui, rect, card.thumbnail);
             ui.add_space(spacing::TIGHT_GAP);
             ui.vertical(|ui| {
-                ui.label(theme::secondary_text(ui, heading));
-                ui.label(theme::subtitle_text(name));
-                ui.label(theme::secondary_text(ui, progress));
+                ui.label(theme::secondary_text(ui, card.heading));
+                ui.label(theme::subtitle_text(card.title));
+                ui.label(theme::secondary_text(ui, card.detail));
                 ui.add_space(spacing::TIGHT_GAP);
-                if Button::primary(button).show(ui).clicked() {
-                    actions.push(UiAction::Open(None));
+                if Button::primary(card.button).show(ui).clicked() {
+                    actions.push(card.action);
                 }
             });
         });
-        if let Some(next) = state.suggested_lesson().filter(|_| !state.is_welcome_screen())
-            && widgets::text_link(ui, &format!("Next lesson: {}", next.title)).clicked()
+        if let Some((label, action)) = card.link
+            && widgets::text_link(ui, &label).clicked()
         {
-            actions.push(UiAction::Lesson(LessonAction::Begin(next.id.clone())));
+            actions.push(action);
         }
     });
 }
@@ -185,8 +174,7 @@ fn show_resume_card(
 /// "Done".
 pub(super) fn show_imported_lessons(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
     let Some(folder) = &saved.folder else { return };
-    let finished = |name: &str| saved.progress.get(name).is_some_and(|progress| progress.finished);
-    let done = folder.files.iter().filter(|file| finished(&file.name)).count();
+    let done = folder.files.iter().filter(|file| saved.has_finished_lesson(&file.name)).count();
     let title = if folder.title.is_empty() { "Imported lessons" } else { &folder.title };
     show_section_heading(ui, title, &format!("{done} of {} done", folder.files.len()));
     for (number, file) in (1..).zip(&folder.files) {
@@ -194,7 +182,7 @@ pub(super) fn show_imported_lessons(ui: &mut Ui, saved: &SavedState, actions: &m
             if widgets::text_link(ui, &format!("{number}. {}", file.title)).clicked() {
                 actions.push(UiAction::Lesson(LessonAction::Begin(file.name.clone())));
             }
-            if finished(&file.name) {
+            if saved.has_finished_lesson(&file.name) {
                 ui.label(theme::secondary_text(ui, "Done"));
             }
         });

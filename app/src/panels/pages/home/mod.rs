@@ -11,6 +11,7 @@ mod labs;
 mod lesson_list;
 mod practice;
 mod project;
+mod resume_card;
 mod routes;
 #[cfg(test)]
 mod tests;
@@ -39,6 +40,9 @@ const MAX_TEXT_WIDTH: f32 = 720.0;
 #[derive(Default)]
 pub struct HomePage {
     search_field: CommandSearch,
+    /// The home page's latest query, with the index of its entry in the browser's history. Back restores the query, but the
+    /// logo makes a new entry, which starts without one.
+    last_search: Option<(u32, String)>,
     thumbnails: ThumbnailCache,
     /// The page that the previous frame showed.
     last_page: Option<Page>,
@@ -81,6 +85,12 @@ impl HomePage {
             }
         }
 
+        let entry = state.browser_entry_index();
+        let earlier_search = self.last_search.take_if(|(searched_in, _)| *searched_in == entry);
+        if let Some((_, query)) = earlier_search.filter(|_| is_new && page == Page::Home) {
+            self.search_field.restore_query(&query);
+        }
+
         header::show(ui, state, page, is_phone, actions);
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             // A list keeps its scroll position for the way back, but the home page opens on its search field.
@@ -103,6 +113,10 @@ impl HomePage {
                 });
             });
         });
+
+        if !self.search_field.is_query_blank() {
+            self.last_search = Some((entry, self.search_field.query().to_owned()));
+        }
 
         let escaped = ui.input(|input| input.key_pressed(Key::Escape));
         if escaped && state.page.is_none() {
