@@ -19,6 +19,7 @@ mod board;
 mod briefs;
 mod controls;
 mod copying;
+mod departures;
 mod dodging;
 mod exercises;
 mod fuzz;

@@ -190,10 +190,9 @@ fn resolving_in_every_frame_gives_the_same_marks_as_resolving_once() {
 }
 
 #[test]
-fn a_finished_step_keeps_its_marks_and_its_answer_wherever_the_learner_goes() {
+fn a_finished_step_keeps_its_marks_and_its_answer_at_every_moment() {
     let (session, mut playback) = solved(LESSON, LearnerAnswer::NotSure);
     let before = (marks(&session, &playback), session.answer_feedback(&playback));
-    playback.issue_command(sim::command::parse_command("put c1 list=tea to n1").unwrap()).unwrap();
     playback.advance_to(playback.shown_moment().at + Span::secs(1));
     assert_eq!((marks(&session, &playback), session.answer_feedback(&playback)), before);
     playback.jump_to(RunPosition::START);

@@ -77,7 +77,7 @@ impl From<TestAction> for InternalAction {
     }
 }
 
-/// An action on the open lesson's exercise or notes.
+/// An action on the open lesson's exercise, notes or run.
 #[derive(Clone, Debug)]
 pub(crate) enum StudyAction {
     EditAnswer(String),
@@ -94,6 +94,10 @@ pub(crate) enum StudyAction {
     OpenCounterexample(usize),
     /// Returns to the review whose link opened this lesson.
     ReturnToReview,
+    /// Returns to the run and the moment that the step's text describes.
+    ShowLessonsRun,
+    /// Returns to the learner's changes that the lesson has set aside.
+    OpenExperiment,
 }
 
 /// The actions that panels have requested in this frame. A panel has only a shared reference to the state that holds the queue.

@@ -11,6 +11,8 @@ use crate::theme::{self, spacing};
 use crate::widgets;
 use crate::within::Within;
 
+const MAX_WIDTH: f32 = 460.0;
+
 /// Shows the current toasts above the bottom `bottom_inset` points of the window. Returns the index of the toast that the user
 /// dismissed, if any.
 pub fn show_toasts(
@@ -25,12 +27,16 @@ pub fn show_toasts(
     if shown.is_empty() {
         return None;
     }
-    let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, 460.0);
+    let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, MAX_WIDTH);
     // In a puzzle, toasts cover neither the run nor the controls for the next move.
     let (anchor, offset, room) = match (state.home.is_none() && state.unsolved_puzzle().is_some(), state.wide)
     {
         (true, true) => (Align2::LEFT_BOTTOM, vec2(spacing::STANDARD_GAP, -spacing::STANDARD_GAP), 320.0),
         (true, false) => (Align2::CENTER_TOP, vec2(0.0, 0.0), room),
+        // On a phone, the lesson's text is at the bottom.
+        (false, _) if room < MAX_WIDTH && state.home.is_none() && state.lesson.is_some() => {
+            (Align2::CENTER_TOP, vec2(0.0, 0.0), room)
+        }
         (false, _) => (Align2::CENTER_BOTTOM, vec2(0.0, -bottom_inset - spacing::WIDE_GAP), room),
     };
     let area = Area::new(Id::unique("toasts")).anchor(anchor, offset).order(eframe::egui::Order::Foreground);

@@ -134,7 +134,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             }
             show_compact_verdict_badge(ui, state, actions);
             match &state.lesson {
-                Some(open) => super::learning::lesson::show_title_and_step(ui, open),
+                Some(open) => super::learning::step_dots::show_menu_and_title(ui, state, open, actions),
                 None => drop(ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                     show_two_line_title(ui, bar_title(state));
                 })),
@@ -228,7 +228,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
             }
             show_compact_verdict_badge(ui, state, actions);
             if let Some(open) = &state.lesson {
-                super::learning::lesson::show_title_and_step(ui, open);
+                super::learning::step_dots::show_menu_and_title(ui, state, open, actions);
             }
         });
     });

@@ -3,7 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use run::Playback;
-use run::scene::{Candidates, Figure, FigureContent, Mark, Scene};
+use run::scene::{Candidates, Figure, FigureContent, Mark, Scene, Target};
 use sim::EventId;
 use sim::names::NameKind;
 
@@ -48,11 +48,15 @@ struct Inputs {
     is_asked: bool,
     is_done: bool,
     reply: Option<usize>,
+    /// Whether the step's text is about another run, in which case nothing is marked.
+    is_other_run: bool,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Resolution {
     inputs: Inputs,
+    /// Whether the figures' items were looked for at another moment than the one that the text describes.
+    is_provisional: bool,
     /// The end of the period in which marks are looked for. It never goes back, and stays put once the step is done.
     end: EventId,
     /// The end of the events that have been searched. After an edit, the trace may not reach `end` yet.
@@ -69,12 +73,30 @@ pub(super) struct Resolution {
 impl LessonSession {
     /// The current step's figures and marks, or `None` if it shows the workbench.
     pub fn scene(&self, playback: &Playback) -> Option<Scene> {
-        self.with_resolution(playback, |resolution| resolution.scene()).flatten()
+        let mut scene = self.with_resolution(playback, |resolution| resolution.scene()).flatten()?;
+
+        // At another moment, an event is still the same event, but a node or an item may have changed.
+        if self.moment_left(playback).is_some() {
+            for Mark { target, .. } in &mut scene.marks {
+                target.actors.clear();
+                target.item_words.clear();
+            }
+            scene.marks.retain(|mark| mark.target != Target::default());
+        }
+        Some(scene)
     }
 
     /// The phrases on screen whose marks match something in this run.
     pub fn marked_phrases(&self, playback: &Playback) -> Vec<MarkedPhrase> {
-        self.with_resolution(playback, |resolution| resolution.phrases()).unwrap_or_default()
+        let mut phrases =
+            self.with_resolution(playback, |resolution| resolution.phrases()).unwrap_or_default();
+
+        // A mark that is no longer drawn leads back to where it is.
+        let described = self.moment_left(playback);
+        for MarkedPhrase { mark, .. } in &mut phrases {
+            mark.moment = mark.moment.or(described);
+        }
+        phrases
     }
 }
 
@@ -92,15 +114,23 @@ impl LessonSession {
         let mut cache = self.scene_cache.0.lock().unwrap_or_else(PoisonError::into_inner);
         let inputs = self.inputs(playback, self.explained_choice(playback));
         let mut resolution = match cache.take() {
-            Some(cached) if cached.inputs == inputs => cached,
-            // What happens after a step is done does not move its marks, but a drag renumbers the events.
-            Some(cached) if cached.inputs.is_done && inputs.is_done && !self.step().offers_handles() => {
-                Resolution { end: cached.end, ..Resolution::new(self, playback, inputs) }
+            Some(cached)
+                if cached.inputs == inputs
+                    && (!cached.is_provisional || self.moment_left(playback).is_some()) =>
+            {
+                cached
             }
             _ => Resolution::new(self, playback, inputs),
         };
         resolution.update(self.step(), playback);
         Some(read(cache.insert(resolution)))
+    }
+
+    /// Whether each mark of the explanation matches something in this run.
+    pub(crate) fn has_every_mark(&self, playback: &Playback) -> bool {
+        let is_explanation = |phrase: &WrittenMark| !matches!(phrase.passage, Passage::Intro(_));
+        let marks = self.resolve_with_reply(playback, self.explained_choice(playback)).marks;
+        marks.iter().all(|mark| mark.resolved.is_some() || !mark.phrases.iter().any(is_explanation))
     }
 
     /// Resolves the marks afresh, as if the reply to this choice were on screen.
@@ -117,6 +147,7 @@ impl LessonSession {
             is_asked: self.phase() != StepPhase::AutoPlaying,
             is_done: self.phase() == StepPhase::Done,
             reply,
+            is_other_run: self.departure(playback).is_some(),
         }
     }
 
@@ -162,6 +193,7 @@ impl Resolution {
         let since = figures.iter().map(|line| session.first_event(&line.start)).min().unwrap_or_default();
 
         let is_on_screen = |mark: &WrittenMark| match mark.passage {
+            _ if inputs.is_other_run => false,
             Passage::Intro(_) => true,
             Passage::Reply(choice) => inputs.reply == Some(choice),
             Passage::Closing => inputs.is_done,
@@ -171,8 +203,10 @@ impl Resolution {
             TrackedMark::add_phrase(&mut marks, phrase, since);
         }
 
-        let end = playback.shown_event_count().max(inputs.periods.start);
-        Self { inputs, end, searched_to: None, figures, marks, since, candidates: None }
+        let end = session.explained_event_count().unwrap_or(playback.shown_event_count());
+        let end = end.max(inputs.periods.start);
+        let is_provisional = session.moment_left(playback).is_some() || playback.seek_target().is_some();
+        Self { inputs, is_provisional, end, searched_to: None, figures, marks, since, candidates: None }
     }
 
     fn update(&mut self, step: &LessonStep, playback: &Playback) {
@@ -193,7 +227,7 @@ impl Resolution {
 
         // The candidates stay what they were when the question was asked.
         let asked = self.inputs.periods.asked;
-        if self.inputs.is_asked && searched_to < Some(asked) {
+        if self.inputs.is_asked && !self.inputs.is_other_run && searched_to < Some(asked) {
             let marks = self.resolved_marks();
             self.candidates =
                 candidates::find(step, &self.figures, &marks, playback, self.since, asked.min(end));

@@ -97,8 +97,8 @@ impl LessonSession {
     }
 
     fn go_back(&mut self, step_id: &str, playback: &mut Playback) -> Result<(), &'static str> {
-        let index = self.lesson.step_index(step_id).filter(|index| *index < self.checkpoints.len());
-        self.restore_checkpoint(index.ok_or("no earlier step has that ID")?, playback);
+        let checkpoint = self.lesson.step_index(step_id).and_then(|index| self.checkpoints.get(index));
+        checkpoint.ok_or("no earlier step has that ID")?.restore(playback);
         // Later events belong to the current step.
         self.hide_past_events_from_conditions(playback);
         Ok(())

@@ -1,8 +1,10 @@
 //! The learner's answer to a step's question, and the feedback on it.
 
 use run::Playback;
-use sim::RunPosition;
+use sim::{EventId, RunPosition};
 
+use super::checkpoints::Checkpoint;
+use super::departure::is_same_run;
 use super::{AnswerFeedback, LearnerAnswer, LessonSession, StepPhase};
 use crate::file::AnswerChoice;
 use crate::prose::RenderedProseSpan;
@@ -13,6 +15,16 @@ pub(super) struct StepOutcome {
     /// One for each choice.
     replies: Vec<Reply>,
     pub closing_text: Vec<Vec<RenderedProseSpan>>,
+    /// The run and the moment that the text describes.
+    pub ending: Checkpoint,
+    /// The number of trials that the run's program has passed.
+    pub passed_trials: u64,
+}
+
+impl StepOutcome {
+    pub fn correct_choice(&self) -> Option<usize> {
+        self.replies.iter().position(|reply| reply.is_correct)
+    }
 }
 
 /// The feedback on one choice.
@@ -48,7 +60,7 @@ impl LessonSession {
     /// The index of the choice whose reply is shown: the learner's own or, if they were not sure, the correct one.
     #[doc(hidden)]
     pub fn explained_choice(&self, playback: &Playback) -> Option<usize> {
-        match self.current_answer().filter(|_| self.phase == StepPhase::Done)? {
+        match self.current_answer().filter(|_| self.phase == StepPhase::Done && !self.is_broken)? {
             LearnerAnswer::Choice(index) => Some(index),
             LearnerAnswer::NotSure => self.correct_choice(playback),
         }
@@ -78,7 +90,8 @@ impl LessonSession {
     #[doc(hidden)]
     pub fn correct_choice(&self, playback: &Playback) -> Option<usize> {
         match &self.outcome {
-            Some(outcome) => outcome.replies.iter().position(|reply| reply.is_correct),
+            Some(outcome) => outcome.correct_choice(),
+            None if self.is_broken => None,
             None => self.choices().iter().position(|choice| self.is_correct(choice, playback)),
         }
     }
@@ -86,9 +99,43 @@ impl LessonSession {
     /// Keeps the outcome of a step that an answer has just completed. Later changes of position then leave its text as it is.
     #[doc(hidden)]
     pub fn keep_outcome(&mut self, playback: &Playback) {
-        if self.phase == StepPhase::Done && self.outcome.is_none() {
-            self.finish_step(playback);
+        if self.phase != StepPhase::Done || self.outcome.is_some() || self.is_broken {
+            return;
         }
+
+        self.finish_step(playback);
+        if self.is_at_question(playback) {
+            self.record_checked_outcome();
+        } else if self.step().is_about_run() && !self.takes_program() {
+            self.adopt_checked_outcome();
+        }
+    }
+
+    /// Completes the step, whose goal holds in the run on screen. Its explanation is about that run only if it is true of it.
+    pub(super) fn reach_goal(&mut self, playback: &Playback) {
+        let is_by_lesson = self.step().is_scripted() || self.queue.is_requested;
+        let is_by_hand = !is_by_lesson || !self.is_lessons_run(playback.run());
+        self.finish_step(playback);
+        if self.takes_program() || is_by_hand && self.fits_explanation(playback) {
+            return;
+        }
+
+        self.adopt_checked_outcome();
+        let is_explained =
+            self.outcome.as_ref().is_some_and(|outcome| is_same_run(&outcome.ending.run, playback.run()));
+        self.other_solution = (is_by_hand && !is_explained).then(|| playback.run().clone());
+    }
+
+    fn adopt_checked_outcome(&mut self) {
+        if let Some(checked) = self.checked_outcome().cloned() {
+            self.checkpoints[self.step_index].periods = checked.ending.periods;
+            self.outcome = Some(checked);
+        }
+    }
+
+    /// The number of events that the explanation describes, if the step is done.
+    pub(crate) fn explained_event_count(&self) -> Option<EventId> {
+        self.outcome.as_ref().map(|outcome| outcome.ending.moment.event_count)
     }
 
     /// Completes the step, and keeps what its text says about the run, so that looking at an earlier moment does not change it.
@@ -99,6 +146,8 @@ impl LessonSession {
         self.outcome = Some(StepOutcome {
             replies: self.choices().iter().map(|choice| self.reply_to(choice, playback)).collect(),
             closing_text: self.render_closing_text(playback),
+            ending: Checkpoint::of(playback, self.start().periods),
+            passed_trials: playback.violation_free_search_run_count(),
         });
     }
 

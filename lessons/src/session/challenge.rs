@@ -4,6 +4,8 @@ use run::failure_search::SearchBudget;
 use run::{Playback, Run};
 use sim::RunPosition;
 
+use super::actions::replay_with_program;
+use super::checkpoints::Checkpoint;
 use super::{LessonSession, SolutionReplayError};
 use crate::assignment::judge::Judge;
 use crate::assignment::task::Task;
@@ -52,6 +54,39 @@ impl LessonSession {
         self.step().solution.iter().filter_map(count).max()
     }
 
+    /// If the step is a challenge with a scene, replaces an earlier failure on screen with the run that its marks describe: its
+    /// demo, or else its own run. The program and its passed trials stay.
+    #[doc(hidden)]
+    pub fn return_to_run_of_scene(&mut self, playback: &mut Playback) {
+        if self.step().has_demo() {
+            // The learner's program may never meet one of the demo's conditions. The scene then shows the run so far.
+            self.play_demo(playback).ok();
+            return;
+        }
+
+        let Some(tested) = self.base_run_for_testing_program(playback.run()) else { return };
+        let is_own_run = self.start().run.commands == playback.run().commands
+            && tested.parameters == *playback.parameters();
+        if is_own_run || self.step().scene_lines().next().is_none() {
+            return;
+        }
+
+        let passed = playback.violation_free_search_run_count();
+        self.start().restore(playback);
+        replay_with_program(playback, tested.parameters.code().cloned());
+        self.explain_with_run(playback, passed);
+    }
+
+    /// Makes the run on screen the one that the explanation describes, and carries the `passed` trials over to it.
+    fn explain_with_run(&mut self, playback: &mut Playback, passed: u64) {
+        playback.record_violation_free_runs(&playback.parameters().clone(), passed);
+        let ending = Checkpoint::of(playback, self.start().periods);
+        if let Some(outcome) = &mut self.outcome {
+            outcome.ending = ending;
+        }
+        self.scene_cache = SceneCache::default();
+    }
+
     /// If the step has a `demo:` line, performs it in a new run of the program that has just passed. The passed trials stay.
     pub(super) fn play_demo(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
         let tested = self.base_run_for_testing_program(playback.run());
@@ -63,8 +98,7 @@ impl LessonSession {
         let (_, demo) = lesson.steps[self.step_index].setup_and_demo();
         let result = demo.iter().try_for_each(|action| self.perform_action(action, playback));
 
-        playback.record_violation_free_runs(&playback.parameters().clone(), passed);
-        self.scene_cache = SceneCache::default();
+        self.explain_with_run(playback, passed);
         result
     }
 

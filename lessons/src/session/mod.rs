@@ -4,6 +4,8 @@
 //! ([`StepPhase::AwaitingPrediction`]), waits for the learner to act ([`StepPhase::AwaitingLearnerAction`]) and then is done ([`StepPhase::Done`]). The start of
 //! each step is a checkpoint. This module never reads a clock: the caller supplies the learner's idle time.
 //!
+//! Every step starts from the run that `lesson check` verified, whatever the learner did in the step before it.
+//!
 //! This file has the session's state and its phases. The other files each add the methods for one job.
 
 mod actions;
@@ -11,11 +13,16 @@ mod answers;
 mod challenge;
 mod checkpoints;
 mod controls;
+mod departure;
 mod queue;
 mod solution;
 mod text;
 
 pub(crate) use actions::CONDITION_WAIT_EVENT_BUDGET;
+#[doc(hidden)]
+pub use departure::Departure;
+
+use std::sync::{Arc, OnceLock};
 
 use run::{Playback, Run};
 use serde::{Deserialize, Serialize};
@@ -27,7 +34,7 @@ use crate::header::LabRunSpec;
 use crate::prose::RenderedProseSpan;
 use crate::scene::SceneCache;
 use answers::StepOutcome;
-use checkpoints::Checkpoint;
+use checkpoints::{Checkpoint, Moment};
 use controls::PressedControls;
 use queue::SolutionQueue;
 
@@ -96,7 +103,18 @@ pub struct LessonSession {
     /// counts as passed. See [`LessonSession::skip_solution_program_tests`].
     skips_solution_program_tests: bool,
     pub(crate) scene_cache: SceneCache,
+    /// Where the learner is asked to answer or to act. While the step's `play:` line runs, it is the step's start.
+    question: Moment,
+    /// Whether the `play:` line has ended since the last call of [`LessonSession::settle`].
+    has_just_played: bool,
+    /// The explanation of a step that is done, and the run of which it is true.
     outcome: Option<StepOutcome>,
+    /// The same for the step's recorded solution, or `None` if that fails. It is computed on first use, and clones share it.
+    checked_outcome: Arc<OnceLock<Option<StepOutcome>>>,
+    /// The run in which the learner reached the goal, if the explanation does not fit it.
+    other_solution: Option<Run>,
+    /// Whether the step is done only because its setup or its solution has failed.
+    is_broken: bool,
 }
 
 /// The reason a recorded solution could not be carried out.
@@ -144,7 +162,12 @@ impl LessonSession {
             pressed: PressedControls::default(),
             skips_solution_program_tests: false,
             scene_cache: SceneCache::default(),
+            question: Moment::shown_by(&playback),
+            has_just_played: false,
             outcome: None,
+            checked_outcome: Arc::default(),
+            other_solution: None,
+            is_broken: false,
         };
 
         session.enter_step(&mut playback).map_err(|error| error.to_string())?;
@@ -184,22 +207,29 @@ impl LessonSession {
     /// Advances the current step to its next phase if the condition that it is waiting for holds, and returns the change, if any.
     /// Call it whenever the playback has moved.
     pub fn update_phase(&mut self, playback: &Playback) -> Option<StepPhaseChange> {
+        self.drop_solution_if_run_changed(playback);
+        // After an edit, the state on screen belongs to the old run until the seek ends. Trials do not depend on it.
+        if playback.seek_target().is_some() && !self.step().is_challenge() {
+            return None;
+        }
+
+        let events = self.events_visible_to_step_conditions();
         match self.phase {
             StepPhase::AutoPlaying => {
-                let play = self.step().play.as_ref();
-                if !play.is_none_or(|play| play.holds(playback, self.events_visible_to_step_conditions())) {
+                let has_played = self.step().play.as_ref().is_none_or(|play| play.holds(playback, events));
+                if !has_played || self.departure(playback).is_some() {
                     return None;
                 }
                 self.phase = self.phase_after_playing();
                 self.note_end_of_playing(playback);
+                self.has_just_played = true;
                 Some(StepPhaseChange::AwaitingLearner)
             }
             StepPhase::AwaitingLearnerAction => {
-                let until = self.step().until.as_ref()?;
-                if !until.holds(playback, self.events_visible_to_step_conditions()) {
+                if !self.step().until.as_ref()?.holds(playback, events) || !self.can_reach_goal_in(playback) {
                     return None;
                 }
-                self.finish_step(playback);
+                self.reach_goal(playback);
                 Some(StepPhaseChange::StepDone)
             }
             StepPhase::AwaitingPrediction | StepPhase::Done => None,
@@ -225,6 +255,7 @@ impl LessonSession {
             return run::on_demand::call(|| self.play_controls(playback, until));
         }
 
+        self.return_to_next_action(playback);
         self.perform_due_step_actions(playback);
         if let Some(signal) = self.update_phase(playback) {
             return Some(signal);
@@ -234,27 +265,29 @@ impl LessonSession {
             return None;
         }
 
-        while playback.next_event_time().is_some_and(|next| next <= until) {
-            if !playback.try_step_one_event() {
-                break;
+        loop {
+            // The solution's next command must come where it was checked, and not at the end of a frame.
+            let limit = self.queue.end_of_wait(playback).map_or(until, |end| end.min(until));
+            let has_stepped =
+                playback.next_event_time().is_some_and(|next| next <= limit) && playback.try_step_one_event();
+            if !has_stepped && playback.shown_moment() < RunPosition::end_of(limit) {
+                playback.advance_to(limit);
             }
-            self.perform_due_step_actions(playback);
-            if let Some(signal) = self.update_phase(playback) {
-                return Some(signal);
-            }
-        }
+            let is_over =
+                !has_stepped && (limit == until || playback.shown_moment() < RunPosition::end_of(limit));
 
-        if playback.shown_moment().at < until {
-            playback.advance_to(until);
             self.perform_due_step_actions(playback);
+            let change = self.update_phase(playback);
+            if change.is_some() || is_over {
+                return change;
+            }
         }
-        self.update_phase(playback)
     }
 
     /// Completes the current step if it is an exercise. The caller marks the answers.
     #[doc(hidden)]
     pub fn complete_exercise(&mut self) {
-        if self.step().has_exercise() || self.step().has_history_task() {
+        if !self.step().is_about_run() {
             self.phase = StepPhase::Done;
         }
     }

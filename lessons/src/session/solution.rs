@@ -1,7 +1,10 @@
-//! Performs a step's recorded solution at once, to skip the step or to check the lesson.
+//! Performs a step's recorded solution at once, to skip the step, to check the lesson or to find where the next step starts.
+
+use std::sync::Arc;
 
 use run::Playback;
 
+use super::answers::StepOutcome;
 use super::{LearnerAnswer, LessonSession, SolutionReplayError, StepPhase};
 use crate::file::StepAction;
 
@@ -20,35 +23,47 @@ impl LessonSession {
         self.perform_actions(&actions, playback)
     }
 
-    /// Skips the current step by performing its recorded solution and answering any question with "I am not sure", so that the
-    /// next step starts from the state that it expects. If the learner has changed the run, this first rewinds to the start of
-    /// the step and keeps their attempt as a branch. The step is marked as done even if the solution fails.
+    /// Skips the current step by performing its recorded solution and answering any question with "I am not sure". This first
+    /// rewinds to the start of the step, and keeps the learner's attempt as a branch. If the solution fails, the step is done
+    /// all the same, but has no feedback and no closing text.
     pub fn skip_step(&mut self, playback: &mut Playback) {
         if self.phase == StepPhase::Done {
             return;
         }
 
-        let answer = self.current_answer();
-        if !self.is_run_unchanged_this_step(playback) || self.complete_with_solution(playback).is_err() {
-            self.restart_step(playback);
-            if self.complete_with_solution(playback).is_err() {
-                self.phase = StepPhase::Done;
-            }
-        }
-
         // Restarting the step forgets the learner's prediction.
+        let answer = self.current_answer();
+        self.restart_step(playback);
+        if self.complete_with_solution(playback).is_err() {
+            self.restart_step(playback);
+            self.phase = StepPhase::Done;
+            self.is_broken = true;
+        }
         self.answers[self.step_index] = answer.or(self.current_answer());
-        self.keep_outcome(playback);
     }
 
     fn complete_with_solution(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
         self.play_until_learner_must_act(playback)?;
         self.record_answer(LearnerAnswer::NotSure);
-        if self.phase == StepPhase::AwaitingLearnerAction {
-            self.apply_recorded_step_solution(playback)
-        } else {
-            Ok(())
-        }
+        self.apply_recorded_step_solution(playback)
+    }
+
+    /// The outcome of the step's recorded solution, which is what `lesson check` verifies. Returns `None` if the solution fails.
+    pub(super) fn checked_outcome(&self) -> Option<&StepOutcome> {
+        let replay = || {
+            let mut session = Self { checked_outcome: Arc::default(), ..self.clone() };
+            let mut playback = Playback::new(self.start().run.clone());
+            session.skip_solution_program_tests();
+            session.restart_step(&mut playback);
+            session.skip_step(&mut playback);
+            session.outcome
+        };
+        self.checked_outcome.get_or_init(replay).as_ref()
+    }
+
+    /// Saves a replay, because the step has just been completed exactly as recorded.
+    pub(super) fn record_checked_outcome(&self) {
+        self.checked_outcome.get_or_init(|| self.outcome.clone());
     }
 
     /// Plays until the step's `play` condition holds, which is where the learner answers or acts.
@@ -59,12 +74,14 @@ impl LessonSession {
         &mut self,
         playback: &mut Playback,
     ) -> Result<(), SolutionReplayError> {
-        let Some(play) = &self.step().play else { return Ok(()) };
-        if self.phase == StepPhase::AutoPlaying {
-            self.run_until(play, playback)
-                .map_err(|reason| self.solution_error(format!("play: {play}"), reason))?;
-        }
+        let Some(play) = self.step().play.as_ref().filter(|_| self.phase == StepPhase::AutoPlaying) else {
+            return Ok(());
+        };
+
+        self.run_until(play, playback)
+            .map_err(|reason| self.solution_error(format!("play: {play}"), reason))?;
         self.update_phase(playback);
+        self.has_just_played = false;
         Ok(())
     }
 
@@ -75,21 +92,27 @@ impl LessonSession {
         actions: &[&StepAction],
         playback: &mut Playback,
     ) -> Result<(), SolutionReplayError> {
+        let is_as_recorded = actions.len() == self.step().solution.len() && self.is_at_question(playback);
         playback.finish_order_check();
         for action in actions {
             self.perform_action(action, playback)?;
         }
         self.complete_exercise();
 
-        let Some(until) = &self.step().until else {
-            self.keep_outcome(playback);
+        if let Some(until) = &self.step().until {
+            self.run_until(until, playback)
+                .map_err(|reason| self.solution_error(format!("until: {until}"), reason))?;
+        }
+        let last_phase =
+            if self.step().until.is_some() { StepPhase::AwaitingLearnerAction } else { StepPhase::Done };
+        if self.phase != last_phase || self.outcome.is_some() || self.is_broken {
             return Ok(());
-        };
-        self.run_until(until, playback)
-            .map_err(|reason| self.solution_error(format!("until: {until}"), reason))?;
-        if self.phase == StepPhase::AwaitingLearnerAction {
-            self.finish_step(playback);
-            self.play_demo(playback)?;
+        }
+
+        self.finish_step(playback);
+        self.play_demo(playback)?;
+        if is_as_recorded {
+            self.record_checked_outcome();
         }
         Ok(())
     }

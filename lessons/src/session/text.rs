@@ -49,7 +49,9 @@ impl LessonSession {
     pub fn render_closing_text(&self, playback: &Playback) -> Vec<Vec<RenderedProseSpan>> {
         match &self.outcome {
             Some(outcome) => outcome.closing_text.clone(),
-            None if self.phase == StepPhase::Done => render_paragraphs(&self.step().then, playback),
+            None if self.phase == StepPhase::Done && !self.is_broken => {
+                render_paragraphs(&self.step().then, playback)
+            }
             None => Vec::new(),
         }
     }

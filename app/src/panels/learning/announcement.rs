@@ -26,6 +26,10 @@ pub(super) enum Part {
     Hint(usize),
     /// What the step is waiting for, in the phase with this ordinal.
     Status(u8),
+    /// Why the step's text does not apply to the run.
+    Departure,
+    /// That the learner's changes are set aside.
+    Experiment,
     Skipped,
     Prediction,
     Outcome,
@@ -68,9 +72,10 @@ impl Announcement {
             spoken.parts.clear();
         }
         (spoken.step, spoken.phase) = (Some(step), phase);
-        // The learner may select the same choice again later.
+        // The learner may select the same choice, or leave the step's run, again later.
         spoken.parts.retain(|part| {
-            !matches!(part, Part::Choice(_)) || self.parts.iter().any(|(shown, _)| shown == part)
+            !matches!(part, Part::Choice(_) | Part::Departure | Part::Experiment)
+                || self.parts.iter().any(|(shown, _)| shown == part)
         });
 
         let mut sentences = Vec::new();

@@ -7,7 +7,7 @@ use eframe::egui::{Align, Id, Label, Layout, Response, ScrollArea, Sense, Ui, ve
 use lessons::condition::ConditionEventWindow;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 use lessons::scene::{MarkedPhrase, Passage};
-use lessons::session::{AnswerFeedback, LearnerAnswer};
+use lessons::session::{AnswerFeedback, Departure, LearnerAnswer};
 use lessons::{HintKind, StepPhase};
 use run::sorting::SharedSort;
 
@@ -15,8 +15,9 @@ use super::announcement::{Announcement, Part};
 use super::keyboard_focus::{
     focus_on_first_tab_press, hold_focus_while_waiting, request_focus_after_keyboard_press,
 };
+use super::notice::{self, Reminder};
 use super::prose::{self, Link, ProseStyle};
-use super::task::Goal;
+use super::task::{self, Goal};
 use super::{exercise, node_exercise, notes, pointing, recap, review, shopping_lists, step_dots, terms};
 use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command;
@@ -35,7 +36,7 @@ use crate::widgets::{self, Button};
 /// The height of the lesson panel, in points, below which it uses a compact layout that shows only the essentials.
 const COMPACT_PANEL_HEIGHT_THRESHOLD: f32 = 440.0;
 
-/// Shows the desktop's left column: the step's text, the primary button, and a footer with Back, Leave and Skip.
+/// Shows the desktop's left column: the step's text, the primary button, and a footer with Leave, Back and Skip.
 pub fn show_lesson_panel(
     ui: &mut Ui,
     state: &State,
@@ -157,6 +158,10 @@ struct LessonStepRenderer<'a> {
     announcement: Announcement,
     /// The goal of a step that the learner solves by hand.
     goal: Option<Goal>,
+    /// Why the step's text does not apply to the run on screen, if it does not.
+    departure: Option<Departure>,
+    /// Whether the step's exercise is below its text, and not beside it.
+    includes_exercise: bool,
     /// Whether the step or its phase changed in this frame.
     is_new_page: bool,
 }
@@ -171,6 +176,8 @@ impl<'a> LessonStepRenderer<'a> {
             marked_phrases: active_lesson.session().marked_phrases(&state.playback),
             announcement: Announcement::default(),
             goal: Goal::of(ui, state, active_lesson),
+            departure: active_lesson.session().departure(&state.playback),
+            includes_exercise: false,
             is_new_page: false,
         }
     }
@@ -190,16 +197,20 @@ impl<'a> LessonStepRenderer<'a> {
 
     fn show(&mut self, ui: &mut Ui, available_height: f32, shows_header: bool, actions: &mut Vec<UiAction>) {
         let active_lesson = self.active_lesson;
+        // Only a column, which has the header, has the exercise beside it.
+        self.includes_exercise = !shows_header;
+        let reminder = Reminder::of(self.state, active_lesson);
         let row = if self.continues_from_footer() { 0.0 } else { theme::control_height(ui) }
+            + reminder.as_ref().map_or(0.0, |reminder| reminder.height(ui))
             + spacing::STANDARD_GAP;
         let id = bottom_sheet_height_id(active_lesson, phase_ordinal(active_lesson.phase()));
         let mut area = ScrollArea::vertical().id_salt(id);
         // Scroll to the top whenever the step or phase changes, even when returning to an earlier one.
         let page = Id::unique("lesson page");
-        self.is_new_page =
-            ui.data_mut(|data| data.get_temp(page)) != Some((id, active_lesson.is_score_shown));
+        let contents = (id, active_lesson.is_score_shown, self.departure);
+        self.is_new_page = ui.data_mut(|data| data.get_temp(page)) != Some(contents);
         if self.is_new_page {
-            ui.data_mut(|data| data.insert_temp(page, (id, active_lesson.is_score_shown)));
+            ui.data_mut(|data| data.insert_temp(page, contents));
             area = area.vertical_scroll_offset(0.0);
         }
         let area = area.max_height((available_height - row).max(40.0)).auto_shrink([false, true]);
@@ -207,10 +218,12 @@ impl<'a> LessonStepRenderer<'a> {
             if shows_header {
                 self.show_header(ui, actions);
             }
-            // Only a column, which has the header, has the exercise beside it.
-            self.show_step_text(ui, !shows_header, actions);
+            self.show_step_text(ui, actions);
         });
         ui.data_mut(|data| data.insert_temp(id, text_size.y + row + spacing::STANDARD_GAP));
+        if let Some(reminder) = reminder {
+            reminder.show(ui, self.state, &mut self.announcement);
+        }
         ui.add_space(spacing::TIGHT_GAP);
         if self.is_compact {
             // Back and Skip share a row with the primary button.
@@ -232,19 +245,20 @@ impl<'a> LessonStepRenderer<'a> {
         }
     }
 
-    /// Shows the buttons Back and Leave, and Skip or Continue.
+    /// Shows the buttons Leave, Back, Skip and Continue. Skip is not in Continue's place, where a double click would hit both.
     fn show_footer(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         ui.horizontal(|ui| {
-            show_back_button(ui, self.active_lesson, actions);
             if widgets::icon_button(ui, Icon::Close, "Leave the lesson", "").clicked() {
                 actions.push(UiAction::Lesson(LessonAction::CloseLesson));
             }
-            ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-                if self.continues_from_footer() {
-                    self.show_primary_button_or_status(ui, actions);
-                }
-                show_skip_button(ui, self.active_lesson, actions);
-            });
+            show_back_button(ui, self.active_lesson, actions);
+            show_skip_button(ui, self.active_lesson, actions);
+
+            if self.continues_from_footer() {
+                ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                    self.show_primary_button_or_status(ui, actions)
+                });
+            }
         });
     }
 
@@ -262,11 +276,11 @@ impl<'a> LessonStepRenderer<'a> {
         }
         let line = vec2(ui.available_width(), spacing::ROW_HEIGHT);
         ui.allocate_ui_with_layout(line, Layout::right_to_left(Align::Center), |ui| {
-            show_title_and_step(ui, active_lesson)
+            step_dots::show_menu_and_title(ui, self.state, active_lesson, actions)
         });
     }
 
-    fn show_step_text(&mut self, ui: &mut Ui, includes_exercise: bool, actions: &mut Vec<UiAction>) {
+    fn show_step_text(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, is_compact, .. } = *self;
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
             // A learner who returns to a finished review sees their last score.
@@ -285,7 +299,11 @@ impl<'a> LessonStepRenderer<'a> {
         }
         let phase = active_lesson.phase();
         let has_marks = self.marked_phrases.iter().any(|phrase| matches!(phrase.passage, Passage::Intro(_)));
+        // Until the goal is reached, a button's commands can also be given by hand.
+        let is_by_hand =
+            phase == StepPhase::AwaitingLearnerAction && !active_lesson.current_step().button.is_empty();
         let shows_intro = match phase {
+            _ if self.departure.is_some() => is_by_hand,
             // While the run plays towards an outcome, hide the text that describes that outcome.
             StepPhase::AutoPlaying => active_lesson.session().current_step_status_message().is_none(),
             StepPhase::AwaitingPrediction => true,
@@ -304,21 +322,28 @@ impl<'a> LessonStepRenderer<'a> {
         self.announcement.add(Part::Title, format!("{position}: {title}"));
         // When space is short, a question or its answer matters more than the title.
         let has_answer = phase == StepPhase::Done && active_lesson.session().current_answer().is_some();
-        if !(is_compact && (phase == StepPhase::AwaitingPrediction || has_answer)) {
+        if !(is_compact && (phase == StepPhase::AwaitingPrediction || has_answer || self.departure.is_some()))
+        {
             let text = if is_compact { theme::subtitle_text(title) } else { theme::title_text(title) };
             let heading = widgets::heading(ui, 3, text);
             ui.ctx().accesskit_node_builder(heading.id, |node| node.set_description(position));
             ui.add_space(if is_compact { 0.0 } else { spacing::TIGHT_GAP });
         }
 
+        if let Some(departure) = self.departure {
+            notice::show_departure(ui, state, departure, self.style, &mut self.announcement);
+        }
         if shows_intro {
             let style = self.style.muted_if(phase == StepPhase::Done);
             for (index, spans) in active_lesson.session().render_intro(&state.playback).iter().enumerate() {
                 self.show_passage(ui, Passage::Intro(index), spans, style, actions);
             }
         }
-        if let Some(shown) = state.shown_exercise().filter(|_| includes_exercise) {
-            exercise::show(ui, shown, &self.state.queued_actions);
+        if let Some(shown) = state.shown_exercise().filter(|_| self.includes_exercise) {
+            exercise::show_in_sheet(ui, shown, &self.state.queued_actions);
+        }
+        if self.departure.is_some() && !is_by_hand {
+            return self.show_end_if_finished(ui, actions);
         }
 
         // A finished step opens at its outcome, which begins with the question that it answers.
@@ -448,8 +473,8 @@ impl<'a> LessonStepRenderer<'a> {
                 show_divider(ui);
             }
             goal.show_open(ui, self.state, self.style, &mut self.announcement);
-            // Below a long text, the controls would be out of sight.
-            if self.is_new_page {
+            // Below a long text, the controls would be out of sight. A phone's sheet grows instead, and opens at the title.
+            if self.is_new_page && !self.is_compact {
                 ui.scroll_to_cursor_animation(None, ScrollAnimation::none());
             }
         }
@@ -606,6 +631,11 @@ impl<'a> LessonStepRenderer<'a> {
         }
 
         notes::show_links(ui, active_lesson, &self.state.queued_actions);
+        self.show_end_if_finished(ui, actions);
+    }
+
+    fn show_end_if_finished(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+        let Self { state, active_lesson, .. } = *self;
         if active_lesson.session().is_finished() && !active_lesson.lesson().is_review_lesson() {
             self.show_takeaway(ui, actions);
             show_lesson_end(ui, &state.saved, active_lesson, actions);
@@ -687,7 +717,21 @@ impl<'a> LessonStepRenderer<'a> {
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
             return recap::show_learning_path_summary_toggle(ui, active_lesson);
         }
+        // The notice has the way back, and a hidden question cannot be answered.
+        if self.departure.is_some()
+            && matches!(active_lesson.phase(), StepPhase::AutoPlaying | StepPhase::AwaitingPrediction)
+        {
+            return;
+        }
+
         let Some(main) = active_lesson.main(&state.saved) else {
+            if let Some(attempt) = &active_lesson.attempt {
+                if self.includes_exercise && !attempt.is_solved() {
+                    exercise::show_check_button(ui, &state.queued_actions);
+                }
+                return;
+            }
+
             let session = active_lesson.session();
             let is_under_way =
                 active_lesson.phase() == StepPhase::AutoPlaying || session.is_solution_playback_in_progress();
@@ -701,6 +745,16 @@ impl<'a> LessonStepRenderer<'a> {
             if let Some(goal) = self.goal.as_ref().filter(|_| !is_under_way) {
                 return goal.show_restart_button(ui, actions);
             }
+            // A program's trials do not need the run on screen.
+            if state.is_playback_at_end() && !state.is_program_challenge() {
+                self.announcement.add(Part::Miss, format!("{} Start again.", task::RUN_ENDED));
+                ui.horizontal(|ui| {
+                    task::show_restart_button(ui, true, actions);
+                    ui.add(Label::new(theme::secondary_text(ui, task::RUN_ENDED)).truncate());
+                });
+                return;
+            }
+
             let test = state.search.latest_search().filter(|search| search.is_running() && search.is_test());
             let words = match (active_lesson.phase(), session.current_step_status_message()) {
                 _ if let Some(test) = test.filter(|test| test.smallest_failing_run().is_none()) => {
@@ -859,11 +913,11 @@ fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec
     if is_last || active_lesson.phase() == StepPhase::Done {
         return;
     }
-    if Button::secondary("Skip")
-        .tooltip("Complete this step automatically and show the result")
-        .show(ui)
-        .clicked()
-    {
+
+    // In a narrow panel, the second click on Continue may still land here.
+    let button =
+        Button::secondary("Skip").tooltip("Complete this step automatically and show the result").show(ui);
+    if button.clicked() && !button.double_clicked() && !button.triple_clicked() {
         actions.push(UiAction::Lesson(LessonAction::NextStep));
     }
 }

@@ -1,13 +1,15 @@
-//! The row of dots that shows a lesson's progress. Clicking a dot opens its step.
+//! The row of dots that shows a lesson's progress. Clicking a dot opens its step. A small window has them in a menu.
 
-use eframe::egui::{CursorIcon, Role, Sense, Ui};
+use eframe::egui::{Align, Button, CursorIcon, Label, Layout, Popup, Role, Sense, Stroke, Ui, vec2};
 use lessons::step_references::format_step_reference;
 
 use crate::action::{LessonAction, UiAction};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
-use crate::theme;
+use crate::theme::{self, spacing};
 use crate::widgets;
+
+const MENU_WIDTH: f32 = 300.0;
 
 pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
     let lesson = active_lesson.lesson();
@@ -34,5 +36,61 @@ pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
             actions.push(UiAction::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));
         }
         widgets::with_tooltip(dot, &step.title, "").on_hover_cursor(CursorIcon::PointingHand);
+    }
+}
+
+/// Shows the current step, such as `3 of 8`, and the lesson's title, from right to left. The step opens a menu of all steps, whose
+/// rows are large enough for a finger.
+pub(in crate::panels) fn show_menu_and_title(
+    ui: &mut Ui,
+    state: &State,
+    active_lesson: &ActiveLesson,
+    actions: &mut Vec<UiAction>,
+) {
+    let lesson = active_lesson.lesson();
+    if !lessons::lesson_exists(&lesson.id) {
+        return super::lesson::show_title_and_step(ui, active_lesson);
+    }
+
+    let link =
+        widgets::text_link(ui, &format!("{} of {}", active_lesson.step_index() + 1, lesson.steps.len()));
+    Popup::menu(&link).show(|ui| {
+        widgets::show_scrollable_menu(ui, &link, |ui| {
+            ui.set_max_width(MENU_WIDTH);
+            for index in 0..lesson.steps.len() {
+                ui.horizontal(|ui| show_menu_row(ui, state, active_lesson, index, actions));
+            }
+        });
+    });
+    ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
+        ui.add(Label::new(theme::subtitle_text(lesson.title.as_str())).truncate());
+    });
+}
+
+fn show_menu_row(
+    ui: &mut Ui,
+    state: &State,
+    active_lesson: &ActiveLesson,
+    index: usize,
+    actions: &mut Vec<UiAction>,
+) {
+    let lesson = active_lesson.lesson();
+    let step = &lesson.steps[index];
+    let is_current = index == active_lesson.step_index();
+
+    let palette = theme::palette(ui);
+    let centre = ui.allocate_space(vec2(spacing::ICON_SIZE, theme::control_height(ui))).1.center();
+    if is_current {
+        ui.painter().circle_filled(centre, 5.0, palette.act);
+    } else if state.saved.is_step_done(lesson, index) {
+        ui.painter().circle_filled(centre, 4.0, palette.holds);
+    } else {
+        ui.painter().circle_stroke(centre, 3.5, Stroke::new(spacing::HAIRLINE_WIDTH, palette.faint));
+    }
+
+    let button = Button::new(format!("{}. {}", index + 1, step.title)).truncate();
+    if ui.add(button.min_size(vec2(ui.available_width(), theme::control_height(ui)))).clicked() && !is_current
+    {
+        actions.push(UiAction::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));
     }
 }

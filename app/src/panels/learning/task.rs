@@ -19,7 +19,7 @@ use crate::widgets::{self, Button};
 
 const CIRCLE_RADIUS: f32 = 8.0;
 const SUCCESS: &str = "Goal reached";
-const RUN_ENDED: &str = "The run has ended.";
+pub(super) const RUN_ENDED: &str = "The run has ended.";
 
 /// The current step's goal, and how far the learner has got.
 pub(super) struct Goal {
@@ -27,6 +27,8 @@ pub(super) struct Goal {
     task: Arc<Task>,
     /// Whether the learner has changed the run in this step.
     pub has_begun: bool,
+    /// Whether they have changed the run or moved in it. Merely waiting can put a goal out of reach.
+    can_restart: bool,
     has_run_ended: bool,
 }
 
@@ -52,6 +54,7 @@ impl Goal {
             text,
             task: if is_open { cached_task(ui, state, lesson) } else { Arc::default() },
             has_begun: is_open && !lesson.session().is_run_unchanged_this_step(&state.playback),
+            can_restart: is_open && !lesson.session().is_at_question(&state.playback),
             has_run_ended: is_open && state.is_playback_at_end(),
         })
     }
@@ -100,23 +103,25 @@ impl Goal {
 
     /// Shows “Start again” once there is something to undo. It is the primary button if nothing else can help.
     pub(super) fn show_restart_button(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
-        let label = "Start again";
-        let button = match self.miss() {
-            Some(_) => Button::primary(label),
-            None if self.has_begun => Button::secondary(label),
-            None => return,
-        };
+        if self.can_restart || self.miss().is_some() {
+            show_restart_button(ui, self.miss().is_some(), actions);
+        }
+    }
+}
 
-        let tip = "Rewind to the start of this step. Your attempt is kept as a branch.";
-        let response = ui.push_id(label, |ui| button.icon(Icon::Undo).tooltip(tip).show(ui)).inner;
-        // The controls have gone, and one of them may have had the focus.
-        if self.miss().is_some() {
-            focus_on_first_tab_press(ui, &response);
-        }
-        if response.clicked() {
-            request_focus_after_keyboard_press(ui, &response);
-            actions.push(UiAction::Lesson(LessonAction::RestartStep));
-        }
+pub(super) fn show_restart_button(ui: &mut Ui, is_primary: bool, actions: &mut Vec<UiAction>) {
+    let label = "Start again";
+    let button = if is_primary { Button::primary(label) } else { Button::secondary(label) };
+    let tip = "Rewind to the start of this step. Your attempt is kept as a branch.";
+    let response = ui.push_id(label, |ui| button.icon(Icon::Undo).tooltip(tip).show(ui)).inner;
+
+    // The controls have gone, and one of them may have had the focus.
+    if is_primary {
+        focus_on_first_tab_press(ui, &response);
+    }
+    if response.clicked() {
+        request_focus_after_keyboard_press(ui, &response);
+        actions.push(UiAction::Lesson(LessonAction::RestartStep));
     }
 }
 

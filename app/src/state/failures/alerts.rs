@@ -124,7 +124,13 @@ impl State {
         self.saved.layout.verdict |= self.lesson_allows_ui_element("verdict");
         // The board reports a violation itself, and a move is not interrupted.
         if !self.playback.is_taking_moves() {
-            if let Some(moment) = self.playback.position_after_event(event) {
+            // A step that has just been completed stays at the moment that its explanation describes.
+            let is_explained = self.is_explanation_shown()
+                && self
+                    .lesson
+                    .as_ref()
+                    .is_some_and(|open| open.session().moment_left(&self.playback).is_none());
+            if let Some(moment) = self.playback.position_after_event(event).filter(|_| !is_explained) {
                 self.playback.seek(moment);
             }
             self.open_story_of_failure();

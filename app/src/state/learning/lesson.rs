@@ -2,7 +2,7 @@
 //! It also records the learner's progress.
 
 use lessons::file::StepAction;
-use lessons::session::{AnswerFeedback, LearnerAnswer};
+use lessons::session::{AnswerFeedback, Departure, LearnerAnswer};
 use lessons::{
     HintKind, Lesson, LessonFolder, LessonHandle, LessonSession, LessonStep, StepPhase, StepPhaseChange,
     step_references,
@@ -10,6 +10,7 @@ use lessons::{
 use run::{Playback, Run};
 use sim::{Span, Time};
 
+use super::experiment::Experiment;
 use super::lesson_pauses::LessonPauseScheduler;
 use super::node_exercise::NodeAttempt;
 use super::study::{Attempt, Reading};
@@ -46,6 +47,8 @@ pub struct ActiveLesson {
     pub(crate) reading: Option<Reading>,
     /// Whether a review shows its score in place of its last question.
     pub(crate) is_score_shown: bool,
+    /// The learner's changes that the lesson has set aside on entering this step, or since.
+    pub(crate) experiment: Option<Box<Experiment>>,
 }
 
 /// Finds a lesson by name, first in the user's own folder and then among the built-in lessons.
@@ -93,6 +96,7 @@ impl ActiveLesson {
                 history_attempt: HistoryAttempt::begin(session.step()),
                 reading: None,
                 is_score_shown: false,
+                experiment: None,
                 session,
                 selected_answer_index: None,
                 idle_seconds: 0.0,
@@ -164,6 +168,21 @@ impl ActiveLesson {
         Ok((course, playback))
     }
 
+    /// Like [`ActiveLesson::resume`], for a learner, who can do nothing about a solution that fails.
+    pub(super) fn resume_past_broken_steps(
+        lesson: LessonHandle,
+        step: usize,
+    ) -> Result<(ActiveLesson, Playback), String> {
+        let (mut course, mut playback) = ActiveLesson::begin(lesson)?;
+        for _ in 0..step.min(course.lesson().steps.len() - 1) {
+            course.session.skip_step(&mut playback);
+            course.session.advance_to_next_step(&mut playback).ok();
+        }
+        course.start_exercise();
+        playback.clear_undo_history();
+        Ok((course, playback))
+    }
+
     /// Resumes a lesson at the step or note with this ID or, without an ID, at the one that used to have this position.
     pub(in crate::state) fn resume_at(
         lesson: LessonHandle,
@@ -172,7 +191,7 @@ impl ActiveLesson {
     ) -> Result<(ActiveLesson, Playback), String> {
         let index = step_references::resolve_step_index(&lesson, id, position);
         let id = step_references::resolve_id(&lesson, id, position);
-        let (mut course, playback) = ActiveLesson::resume(lesson, index)?;
+        let (mut course, playback) = ActiveLesson::resume_past_broken_steps(lesson, index)?;
         course.open_note(id.unwrap_or_default());
         Ok((course, playback))
     }
@@ -442,12 +461,26 @@ impl ActiveLesson {
     /// Re-evaluates the current step's goal after the user has moved through or edited the run. Returns `Some` if the step has
     /// just been completed or has started waiting for the learner. A completed step is recorded in `saved`.
     pub fn check_goal(&mut self, playback: &Playback, saved: &mut SavedState) -> Option<StepPhaseChange> {
+        // A command can answer the question, and so complete the step.
+        self.session.keep_outcome(playback);
         let signal = self.session.update_phase(playback);
         self.save_progress_on_phase_change(signal, saved)
     }
 
-    pub(super) fn return_to_run_of_scene(&mut self, playback: &mut Playback) {
-        self.session.return_to_run_of_scene(playback);
+    /// Shows the run of which the step's new phase was checked.
+    pub(super) fn settle(&mut self, playback: &mut Playback) {
+        self.session.settle(playback);
+    }
+
+    /// Returns to the run and the moment that the step's text describes. Returns whether the run should play from there.
+    pub(super) fn show_lessons_run(&mut self, playback: &mut Playback) -> bool {
+        self.pause_scheduler = LessonPauseScheduler::default();
+        self.session.show_lessons_run(playback);
+
+        let step = self.current_step();
+        let plays_to_goal = step.solution.is_empty() && step.button.is_empty();
+        self.phase() == StepPhase::AutoPlaying
+            || self.phase() == StepPhase::AwaitingLearnerAction && plays_to_goal
     }
 
     fn save_progress_on_phase_change(
@@ -482,7 +515,7 @@ impl ActiveLesson {
     /// Carries out an action of the lesson panel. Returns whether the run should play.
     ///
     /// # Errors
-    /// A message for the user, if the next step cannot be started.
+    /// None at present. A step that cannot be started says so itself.
     pub fn apply_action(
         &mut self,
         action: &action::LessonAction,
@@ -517,11 +550,15 @@ impl ActiveLesson {
                     return Ok(false);
                 }
                 self.selected_answer_index = None;
-                self.save_progress(saved);
+                if self.session.departure(playback) != Some(Departure::BrokenStep) {
+                    self.save_progress(saved);
+                }
                 self.is_step_skipped = false;
-                let went = self.session.advance_to_next_step(playback).map_err(|stuck| stuck.to_string());
+
+                // The error is for the lesson's author, who gets it from `lesson check`.
+                self.session.advance_to_next_step(playback).ok();
                 self.start_exercise();
-                return Ok(went? && self.phase() == StepPhase::AutoPlaying);
+                return Ok(self.phase() == StepPhase::AutoPlaying);
             }
             action::LessonAction::PreviousStep => {
                 (self.selected_answer_index, self.is_step_skipped) = (None, false);

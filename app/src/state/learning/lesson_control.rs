@@ -68,7 +68,14 @@ impl State {
         let Some(active_lesson) = &mut self.lesson else { return };
         let lab = self.playback.run().lab_id();
         let was_exercise = active_lesson.current_step().is_programming_exercise();
-        let should_play = active_lesson.apply_action(&action, &mut self.playback, &mut self.saved);
+        let mut apply = |open: &mut ActiveLesson, playback: &mut run::Playback| {
+            open.apply_action(&action, playback, &mut self.saved)
+        };
+        let should_play = match action {
+            // A learner who restarts the step has asked to drop their attempt.
+            LessonAction::RestartStep => apply(active_lesson, &mut self.playback),
+            _ => active_lesson.keeping_experiment(&mut self.playback, apply),
+        };
         // The results of an exercise's test mean nothing in a step of another kind.
         if was_exercise && !active_lesson.current_step().is_programming_exercise() {
             let layout = &mut self.saved.layout;
@@ -223,10 +230,10 @@ impl State {
         if phase_change == Some(StepPhaseChange::StepDone) && self.passed_search().is_none() {
             self.apply_search_action(crate::action::ViolationSearchAction::StopSearch);
         }
+        if let Some(active_lesson) = &mut self.lesson {
+            active_lesson.settle(&mut self.playback);
+        }
         if phase_change == Some(StepPhaseChange::StepDone) {
-            if let Some(active_lesson) = &mut self.lesson {
-                active_lesson.return_to_run_of_scene(&mut self.playback);
-            }
             self.fold_forms();
             self.update_bookmark();
         }

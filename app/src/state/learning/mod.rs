@@ -1,6 +1,7 @@
 //! Lessons and lectures.
 
 mod corrections;
+mod experiment;
 pub mod lecture;
 pub mod lesson;
 pub(super) mod lesson_control;

@@ -120,6 +120,8 @@ impl State {
             StudyAction::OpenCounterexample(block) => self.open_counterexample(block),
             StudyAction::OpenHarm => self.open_harm(),
             StudyAction::ReturnToReview => self.return_to_review(),
+            StudyAction::ShowLessonsRun => self.show_lessons_run(),
+            StudyAction::OpenExperiment => self.open_experiment(),
             StudyAction::Choose(choice) => {
                 let Some(attempt) = &mut open.node_attempt else { return };
                 attempt.choose(choice);

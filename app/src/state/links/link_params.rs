@@ -176,7 +176,14 @@ impl State {
             self.toasts.show_message(error);
         }
         if let Some((name, step)) = linked.lesson {
+            let linked_run = linked
+                .run
+                .is_some()
+                .then(|| (self.playback.run().clone(), self.position_after_pending_seek()));
             self.open_linked_lesson(&name, step, linked.text);
+            if let Some((run, moment)) = linked_run {
+                self.show_saved_experiment(run, moment);
+            }
         }
         if let Some(change) = linked.beside {
             self.apply_comparison_action(action::ComparisonAction::Compare(change));

@@ -37,6 +37,9 @@ impl State {
             let mut state = State::new(playback, saved);
             state.lesson = Some(course);
             state.reveal_panels_for_lesson_step();
+            if let Some(Ok(saved)) = state.saved.parse_run() {
+                state.show_saved_experiment(saved.run, saved.shown);
+            }
             return state;
         }
         match saved.parse_run() {

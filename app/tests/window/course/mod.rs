@@ -1,5 +1,7 @@
 //! The built-in lessons: every step has its picture, and every lesson can be finished with the controls on screen.
 
+mod detours;
+mod disturbances;
 mod learner;
 
 use lessons::file::StepAction;

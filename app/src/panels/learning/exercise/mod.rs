@@ -49,14 +49,28 @@ pub(super) fn show_task(ui: &mut Ui, task: &str) -> Response {
 /// Shows a lesson's exercise with its buttons and its feedback.
 pub(crate) fn show(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &ActionQueue) {
     match exercise {
-        ShownExercise::Form(attempt) => show_attempt(ui, attempt, actions),
+        ShownExercise::Form(attempt) => show_attempt(ui, attempt, true, actions),
         ShownExercise::Node(attempt) => {
             run::on_demand::call(|| super::node_exercise::show_attempt(ui, attempt, actions));
         }
     }
 }
 
-fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &ActionQueue) {
+/// Like [`show`], but without “Check”, which the phone's sheet keeps in view below it.
+pub(super) fn show_in_sheet(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &ActionQueue) {
+    match exercise {
+        ShownExercise::Form(attempt) => show_attempt(ui, attempt, false, actions),
+        ShownExercise::Node(_) => show(ui, exercise, actions),
+    }
+}
+
+pub(super) fn show_check_button(ui: &mut Ui, actions: &ActionQueue) {
+    if Button::primary("Check").show(ui).clicked() {
+        actions.push(InternalAction::Study(StudyAction::CheckAnswer));
+    }
+}
+
+fn show_attempt(ui: &mut Ui, attempt: &Attempt, has_check_button: bool, actions: &ActionQueue) {
     let mut text = attempt.answer.clone();
     let mistake = if let Status::Wrong(mistake) = &attempt.status { Some(mistake) } else { None };
     let mut is_entered = false;
@@ -72,6 +86,9 @@ fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &ActionQueue) {
     if text != attempt.answer {
         actions.push(InternalAction::Study(StudyAction::EditAnswer(text)));
     }
+    if is_entered {
+        actions.push(InternalAction::Study(StudyAction::CheckAnswer));
+    }
 
     // While the learner is still trying, the feedback goes below the buttons, so that they stay in place.
     if attempt.is_solved() {
@@ -80,8 +97,8 @@ fn show_attempt(ui: &mut Ui, attempt: &Attempt, actions: &ActionQueue) {
     }
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
-        if !attempt.is_solved() && (Button::primary("Check").show(ui).clicked() || is_entered) {
-            actions.push(InternalAction::Study(StudyAction::CheckAnswer));
+        if !attempt.is_solved() && has_check_button {
+            show_check_button(ui, actions);
         }
         if Button::secondary("Another one").show(ui).clicked() {
             actions.push(InternalAction::Study(StudyAction::AnotherExercise));
