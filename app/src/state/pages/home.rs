@@ -155,7 +155,7 @@ impl State {
     /// The learner's progress in this lesson.
     pub fn lesson_completion(&self, lesson: &Lesson) -> LessonCompletion {
         match self.saved.progress.get(&lesson.id) {
-            Some(progress) if progress.finished => LessonCompletion::Finished,
+            _ if self.saved.has_finished_lesson(&lesson.id) => LessonCompletion::Finished,
             Some(progress) if !progress.done.is_empty() => {
                 // Saved progress may name steps that have since become notes.
                 LessonCompletion::Steps(
