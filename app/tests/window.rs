@@ -15,6 +15,7 @@ mod move_puzzles;
 mod moves;
 mod node_exercises;
 mod pointing;
+mod progress;
 mod scenes;
 mod stories;
 

@@ -3,8 +3,8 @@
 use eframe::egui::{Align, Layout, Popup, Response, Ui, vec2};
 use run::Playback;
 use sim::names::NameKind;
-use sim::view::ActorView;
-use sim::{ActorId, Command};
+use sim::view::{ActorStatus, ActorView};
+use sim::{ActorId, Command, Time};
 
 use crate::action::UiAction;
 use crate::command::Command as Key;
@@ -23,6 +23,9 @@ const FAULT_BUTTON_COMMANDS: &[Key] = &[
     Key::InjectDiskFault,
 ];
 
+/// The labs' commands that start a spare node and make it a member of the cluster.
+const JOIN_COMMANDS: &[&str] = &["add", "join"];
+
 /// The minimum panel width, in points, at which three fault buttons fit in a row without truncating a label such as "Reconnect".
 const MIN_WIDTH_FOR_THREE_COLUMNS: f32 = 380.0;
 
@@ -34,6 +37,19 @@ pub(super) fn show_fault_buttons(
     is_compact: bool,
     actions: &mut Vec<UiAction>,
 ) {
+    // Starting a spare node would not make it a member, and most faults need a running node.
+    if let Some(FaultMenuItem { label, command }) = join_item(state, actor) {
+        if Button::secondary(&label).full_width().show(ui).clicked() {
+            actions.push(UiAction::Do(command));
+        }
+        let start = Command::Restart(faults::actor_selector(actor.id));
+        let mut others = vec![FaultMenuItem { label: "Start without joining".to_owned(), command: start }];
+        let cut = faults::toggle_partition_command(&[actor.id], state.playback.view());
+        let label = if matches!(cut, Command::Mend(_)) { "Reconnect" } else { "Partition" };
+        others.push(FaultMenuItem { label: label.to_owned(), command: cut });
+        return show_more_button(ui, state, others, actions);
+    }
+
     let gap = spacing::STANDARD_GAP;
     let keys: Vec<Key> = FAULT_BUTTON_COMMANDS
         .iter()
@@ -99,6 +115,18 @@ pub(super) fn show_fault_buttons(
     }
 }
 
+/// The entry that adds `actor` to the cluster, if it is a spare node that has not been started.
+fn join_item(state: &State, actor: &ActorView) -> Option<FaultMenuItem> {
+    // At time zero, the other nodes may not have started either.
+    if actor.status != ActorStatus::NotStarted || state.playback.shown_moment().at == Time::ZERO {
+        return None;
+    }
+    faults::advanced_actor_fault_menu(actor.id, state.lab()).into_iter().find(|item| {
+        matches!(&item.command, Command::Verb { verb, .. } if JOIN_COMMANDS.contains(&&**verb))
+            && state.offers_command(&item.command)
+    })
+}
+
 /// The entry that fires the first of the lab's timers, such as Raft's election timer, if `actor` is a running node.
 fn main_timer(state: &State, actor: ActorId) -> Option<FaultMenuItem> {
     let command = toggle_fault_command(Key::FireTimer, state.playback.view().actor(actor)?, state.lab())?;
@@ -113,6 +141,10 @@ fn show_more_faults_button(ui: &mut Ui, state: &State, actor: ActorId, actions: 
     if let Some(timer) = main_timer(state, actor) {
         others.retain(|item| item.command != timer.command);
     }
+    show_more_button(ui, state, others, actions);
+}
+
+fn show_more_button(ui: &mut Ui, state: &State, others: Vec<FaultMenuItem>, actions: &mut Vec<UiAction>) {
     if others.iter().any(|item| state.offers_command(&item.command)) {
         let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
         attach_fault_menu(&more, others, state, actions);

@@ -163,6 +163,21 @@ fn a_watch_is_a_row_and_its_error_is_shown() {
 }
 
 #[test]
+fn failing_watches_leave_the_table_most_of_its_height() {
+    let mut window = program(LAPTOP);
+    let top = |window: &Window| window.get_by_label_contains("n1: count = 3").rect().top();
+    let mut tops = vec![top(&window)];
+    for number in 1..=6 {
+        watch(&mut window, &format!("self.missing{number}"));
+        tops.push(top(&window));
+    }
+
+    assert_eq!(tops[3], tops[6], "{tops:?}");
+    assert!(tops[6] - tops[0] < 100.0, "{tops:?}");
+    assert!(window.get_by_label("Remove self.missing6").rect().bottom() < tops[6]);
+}
+
+#[test]
 fn messages_and_output_can_be_read_whole() {
     let mut window = program(LAPTOP);
     open_tab(&mut window, "Messages");

@@ -5,7 +5,7 @@ mod history;
 pub(crate) mod messages;
 mod output;
 
-use eframe::egui::{Align, Key, Label, Layout, Ui};
+use eframe::egui::{Align, Key, Label, Layout, ScrollArea, Ui};
 use run::debug::WatchError;
 
 use crate::action::{UiAction, ValuesAction, ValuesTab};
@@ -24,6 +24,8 @@ const TABS: [(ValuesTab, &str); 5] = [
 /// The width from which the field for watches is always shown, beside the tabs, in points.
 const MIN_WIDTH_FOR_ONE_ROW: f32 = 540.0;
 const MAX_WATCH_FIELD_WIDTH: f32 = 360.0;
+/// The share of the table's height that the errors of watches may take. Any more of them scroll.
+const MAX_WATCH_ERROR_SHARE: f32 = 0.3;
 
 #[derive(Default)]
 pub(crate) struct ValuesPane {
@@ -57,7 +59,14 @@ impl ValuesPane {
             if !is_wide && (self.is_typing || state.debugger.values.is_watch_field_wanted.get()) {
                 self.show_watch_field(ui, state);
             }
-            self.show_watch_errors(ui, state);
+            if state.debugger.values.watches.iter().any(|watch| watch.now.is_err()) {
+                let height = MAX_WATCH_ERROR_SHARE * ui.available_height();
+                let area = ScrollArea::vertical()
+                    .id_salt("watch errors")
+                    .max_height(height)
+                    .min_scrolled_height(0.0);
+                widgets::scroll_with_bar_in_margin(ui, area, |ui| self.show_watch_errors(ui, state));
+            }
         }
         ui.push_id(tab as u8, |ui| match tab {
             ValuesTab::State | ValuesTab::Disk | ValuesTab::Clients => actors::show(ui, state),
@@ -85,7 +94,8 @@ impl ValuesPane {
     }
 
     fn show_watch_errors(&mut self, ui: &mut Ui, state: &State) {
-        for watch in &state.debugger.values.watches {
+        // The newest comes first, so that the error of what was just typed is in view.
+        for watch in state.debugger.values.watches.iter().rev() {
             let Err(error) = &watch.now else { continue };
             ui.horizontal(|ui| {
                 ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
