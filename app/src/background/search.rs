@@ -45,7 +45,9 @@ pub struct SearchAttemptCounts {
     pub(crate) passed_test_count: u64,
     /// How much of the budget is used, and the whole budget.
     pub(crate) budget_used: Option<(u64, u64)>,
-    pub(crate) has_passed: bool,
+    pub(crate) has_used_budget: bool,
+    /// Whether no run so far has had a request.
+    pub(crate) is_idle: bool,
     #[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "only the command line reports it"))]
     pub(crate) shrinking_event_count: u64,
     pub(crate) has_undecided_run: bool,
@@ -58,7 +60,8 @@ impl SearchAttemptCounts {
             single_fault_progress: search.single_fault_coverage(),
             passed_test_count: search.passed_test_count(),
             budget_used: search.budget_used(),
-            has_passed: search.has_passed(),
+            has_used_budget: search.has_used_budget(),
+            is_idle: search.is_idle(),
             shrinking_event_count: search.shrinking_event_count(),
             has_undecided_run: search.has_undecided_run(),
         }
@@ -100,6 +103,7 @@ impl BackgroundFailureSearch {
         SearchOutcome {
             failure: status.best.clone().map(|(run, violation, _)| (run, violation)),
             has_undecided_run: counts.has_undecided_run,
+            is_idle: counts.is_idle,
             passed_trials: counts.passed_test_count,
             events: status.tried.1,
             coverage: self.exercised(),
@@ -251,7 +255,7 @@ mod inner {
             });
         }
         let mut running = 0;
-        while !should_stop(search) && !search.is_shrinking() && !search.has_passed() {
+        while !should_stop(search) && !search.is_shrinking() && !search.has_used_budget() {
             // A few spare jobs keep the workers busy while this thread records results.
             for job in std::iter::from_fn(|| search.next_job()).take(2 * cores - running) {
                 running += usize::from(to_workers.send(job).is_ok());

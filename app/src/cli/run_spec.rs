@@ -70,7 +70,7 @@ pub(super) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Res
     let before = run.commands.len();
     run.commands.extend(commands);
     for (location, timed) in locations.iter().zip(&run.commands[before..]) {
-        lab.check_in(&timed.command, &run.parameters, &run.commands)
+        ::run::run::validate_new_command(lab, &timed.command, &run.parameters, &run.commands)
             .map_err(|error| CliError::Other(format!("{location}: {error}")))?;
     }
     if run.commands.len() > ::run::run::MAX_COMMANDS {

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use ::run::failure_search::{
     CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
-    Variation, describe_coverage, relevant_potholes,
+    Variation, describe_changed_settings, describe_coverage, relevant_potholes,
 };
 use ::run::report::JSON_SCHEMA_VERSION;
 use ::run::story::Story;
@@ -82,6 +82,7 @@ pub(crate) fn run_violation_search(
     if stopped_early && status.best.is_some() && status.progress != SearchProgress::Done {
         out.print_error("potholes: shrinking was interrupted, so a shorter failure may exist");
     }
+    let is_idle = status.best.is_none() && status.tried.0 > 0 && search.coverage().is_idle;
     let story = status.best.as_ref().and_then(|(run, ..)| {
         let execution = simulate_with_guarantee_checks(run, out);
         story::investigate(run, &execution, out)
@@ -93,6 +94,7 @@ pub(crate) fn run_violation_search(
             document["found"]["story"] = json!(story);
         }
         document["interrupted"] = stopped_early.into();
+        document["no_requests"] = is_idle.into();
         document["shrinking_events"] = search.coverage().shrinking_event_count.into();
         document["found_ms"] = found_ms.into();
         document["single_faults"] = single_faults
@@ -101,6 +103,11 @@ pub(crate) fn run_violation_search(
         document["exhaustive"] = json!(search.covered_cases());
         document["coverage"] = json!(covered);
         out.print_json(&document)?;
+    } else if is_idle {
+        out.print_line(
+            "Undecided: no client sent a request in any run, so nothing was tested. Turn on the background load with --set, or \
+             schedule requests with --at.",
+        )?;
     } else {
         out.print_line(&format_report(&base_run, goal, &status, story.as_ref(), wall_ms, stopped_early))?;
         if let Some(covered) = covered {
@@ -122,7 +129,7 @@ pub(crate) fn run_violation_search(
             super::run::course_faults::note_if_beyond_maelstrom(run, out);
             external::downgrade_success_if_nondeterministic(run, EXIT_VIOLATION, out)
         }
-        None if stopped_early || status.tried.0 == 0 => EXIT_INCONCLUSIVE,
+        None if stopped_early || is_idle || status.tried.0 == 0 => EXIT_INCONCLUSIVE,
         None => EXIT_OK,
     })
 }
@@ -270,6 +277,7 @@ fn format_report(
     if let Some((run, violation, shrink_stats)) = &status.best {
         let mut lines = format_failure(run, violation, story, *shrink_stats);
         lines.push(format!("\nThe search tried {effort}."));
+        lines.extend(describe_changed_settings(base_run, &run.parameters));
         return lines.join("\n");
     }
     if attempts == 0 {

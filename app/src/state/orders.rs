@@ -3,6 +3,7 @@
 use run::every_order::{self, Counts};
 use run::order_check::{OrderSearch, Path, Position};
 
+use super::failures::search_task::TestedProgram;
 use super::{MAKE_PREDICTION_FIRST_MESSAGE, State};
 use crate::action::orders::OrderAction;
 use crate::action::{Selection, SidePanelTab};
@@ -36,6 +37,20 @@ impl State {
 
     pub(crate) fn is_order_dialog_shown(&self) -> bool {
         self.orders.is_panel_open && !self.is_on_free_board() && self.can_check_orders()
+    }
+
+    /// Where a check would begin: at the moment shown on a board, and otherwise at the start of a run with the learner's settings.
+    pub(crate) fn order_check_start(&self) -> Position {
+        match self.lesson.is_some() || self.is_on_free_board() {
+            true => Position::shown_by(&self.playback),
+            false => Position::start_of(&self.playback.own_run()),
+        }
+    }
+
+    /// The program of the latest check. A check ends when the nodes run another, so only unrun edits put it out of date.
+    pub(crate) fn program_of_order_check(&self) -> Option<TestedProgram<'_>> {
+        self.playback.order_check()?;
+        self.tested_program(self.program_text()?)
     }
 
     /// How far the running check has got.
@@ -117,16 +132,25 @@ impl State {
     }
 
     fn start_order_check(&mut self, scope: every_order::Scope, is_guided: bool) {
+        let moment = self.position_after_pending_seek();
+        if !self.run_edited_program() {
+            return;
+        }
+        if self.playback.is_replaying_edit() {
+            self.stop_looking_for_failure();
+            self.playback.jump_to(moment);
+        }
         self.pause_playback();
-        let start = match self.lesson.is_some() || self.is_on_free_board() {
-            true => Position::shown_by(&self.playback),
-            false => Position::start_of(self.playback.run()),
-        };
+
+        let start = self.order_check_start();
         if !is_guided {
             return self.playback.request_order_check(scope, start);
         }
 
-        self.playback.switch_run_keeping_old_branch(start.run, start.moment);
+        if start.run != *self.playback.run() {
+            self.open_keeping_task(start.run, start.moment, "guided moves");
+        }
+        self.playback.jump_to(start.moment);
         match self.playback.request_order_guide(scope) {
             Ok(()) if self.lesson.is_none() => self.open_board(),
             Ok(()) => {}
@@ -143,7 +167,7 @@ impl State {
 
         self.pause_playback();
         self.narration.summary_of_linked_run = None;
-        self.playback.open_on_new_branch(end.run, end.moment, name);
+        self.open_keeping_task(end.run, end.moment, name);
         self.playback.jump_to(end.moment);
         (self.selection, self.why) = (Selection::None, None);
         self.rearm_alerts_after_run_edit();

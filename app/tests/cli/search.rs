@@ -134,3 +134,19 @@ fn a_guarantee_that_the_settings_do_not_offer_is_not_said_to_hold() {
     assert!(search("acks=1").starts_with("These settings do not offer Durability"));
     assert!(search("acks=all").starts_with("No violation of Durability"));
 }
+
+#[test]
+fn a_search_without_requests_is_undecided() {
+    let said = say(&["break", "chain", "--set", "load=off", "--for", "1s", "--budget", "5k"]);
+    assert!(said.code == 3 && said.out.starts_with("Undecided: no client sent a request"), "{}", said.out);
+}
+
+#[test]
+fn a_request_to_a_missing_node_is_refused() {
+    let said = say(&["break", "raft", "--at", "1s put c1 x=1 to n9"]);
+    assert!(
+        said.code == 2 && said.err.contains("there is no node n9 (this run has n1 to n5)"),
+        "{}",
+        said.err
+    );
+}

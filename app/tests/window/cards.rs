@@ -205,3 +205,23 @@ fn idle_nodes_are_folded_until_one_of_them_is_selected() {
     pass(&mut window, 3);
     window.get_by_label_contains("Node n12");
 }
+
+#[test]
+fn no_card_floats_over_a_gallery_run() {
+    let has_scene = |failure: &potholes::state::gallery::GalleryEntry| {
+        let mut window = harness(DESK, lab());
+        window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
+        pass(&mut window, 3);
+        window.get_by_label("Close the card");
+
+        let state = window.state_mut().state_mut();
+        state.apply_action(UiAction::PlayFailure(failure.title));
+        state.run_frames_until_idle();
+        pass(&mut window, 3);
+        assert!(window.query_by_label("Close the card").is_none(), "{}", failure.title);
+        window.state().scene_rect().is_some()
+    };
+
+    // Only in a scene does a card have a place without a selection.
+    assert!(potholes::state::gallery::all_gallery_failures().any(|failure| has_scene(&failure)));
+}

@@ -46,6 +46,8 @@ pub enum Status {
 pub struct SearchOutcome {
     pub failure: Option<(Run, FoundViolation)>,
     pub has_undecided_run: bool,
+    /// Whether no run had a request.
+    pub is_idle: bool,
     pub passed_trials: u64,
     pub events: u64,
     pub coverage: Coverage,
@@ -257,6 +259,7 @@ impl Judge {
                 self.record_search(SearchOutcome {
                     failure: search.smallest_failure().map(|(run, violation, _)| (run, violation)),
                     has_undecided_run: search.has_undecided_run(),
+                    is_idle: search.is_idle(),
                     passed_trials: search.passed_test_count(),
                     events: search.total_runs_and_events().1,
                     coverage: search.coverage().clone(),
@@ -322,7 +325,7 @@ impl Judge {
     }
 
     fn record_search(&mut self, outcome: SearchOutcome) {
-        self.verdict.passed_trials = outcome.passed_trials;
+        self.verdict.passed_trials = if outcome.is_idle { 0 } else { outcome.passed_trials };
         self.verdict.events += outcome.events;
         self.verdict.coverage.merge(&outcome.coverage);
 
@@ -332,6 +335,9 @@ impl Judge {
                 violation,
                 search_events: Some(outcome.events),
             });
+        } else if outcome.is_idle {
+            let reason = "no client sent a request during the search, because the task has neither a background load nor scripted requests";
+            self.verdict.record_doubt(reason.to_owned());
         } else if outcome.has_undecided_run {
             let reason = "the checker could not tell whether a run of the search violates a guarantee";
             self.verdict.record_doubt(reason.to_owned());

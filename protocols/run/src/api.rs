@@ -138,7 +138,8 @@ impl RunRequest {
         // Check the commands only after adding all of them, because a command may use a site that a later argument
         // defines.
         for (at, timed) in self.at.iter().zip(&run.commands[before..]) {
-            let checked = lab.check_in(&timed.command, &run.parameters, &run.commands);
+            let checked =
+                crate::run::validate_new_command(lab, &timed.command, &run.parameters, &run.commands);
             with_error_context("at", at, checked.map_err(ParseRunErrorKind::from))?;
         }
         run.resolve_command_aliases();

@@ -259,6 +259,10 @@ impl OrderSearch {
             Err((status, reason)) => return Report { status: *status, headline: reason.clone(), ..report },
         };
 
+        if let Some(refusal) = check.refusal() {
+            return Report { status: Status::Refused, headline: refusal.reason, ..report };
+        }
+
         report.headline = check.headline().unwrap_or_default();
         report.summary = check.summary();
         report.has_every_outcome = check.has_every_outcome();
@@ -268,11 +272,7 @@ impl OrderSearch {
                 report.failure = Some(self.path(check, failure.route));
             }
             Some(Answer::NoOrderFails) => report.status = Status::Passes,
-            Some(Answer::Refused(refusal)) => {
-                let headline = refusal.reason.clone();
-                return Report { status: Status::Refused, headline, summary: String::new(), ..report };
-            }
-            Some(Answer::Unfinished(_)) | None => {}
+            Some(Answer::Unfinished(_) | Answer::Refused(_)) | None => {}
         }
 
         if self.request.is_guided {
@@ -368,7 +368,7 @@ impl Playback {
             Some(OrderCheck { request: Arc::new(request), latest_report: None, outcomes: Vec::new() });
     }
 
-    /// The latest check, unless the program or a setting has changed. A guided check also ends when the run no longer leads
+    /// The latest check, unless the program or one of the user's settings has changed. A guided check also ends when the run no longer leads
     /// through its start.
     pub fn order_check(&self) -> Option<&OrderCheck> {
         let check = self.order_check.as_ref()?;
@@ -382,7 +382,9 @@ impl Playback {
                 && run.seed == start.run.seed
                 && run.commands.starts_with(&start.run.commands[..earlier])
         };
-        let is_same_system = run.has_same_lab(&start.run) && run.parameters == start.run.parameters;
+        let has_same_settings = run.parameters == start.run.parameters
+            || !is_guided && self.own_setup().is_some() && self.own_run().parameters == start.run.parameters;
+        let is_same_system = run.has_same_lab(&start.run) && has_same_settings;
         (is_same_system && (!is_guided || is_on_its_way())).then_some(check)
     }
 

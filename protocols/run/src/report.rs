@@ -116,7 +116,8 @@ impl RunExecution {
     }
 
     /// Ends the execution at this time if the run is longer.
-    pub(crate) fn stop_at(&mut self, end: Time) {
+    #[doc(hidden)]
+    pub fn stop_at(&mut self, end: Time) {
         self.stop_simulating_at = end.min(self.run.end);
     }
 

@@ -1,7 +1,8 @@
 //! [`Run`]: the complete input of a simulation. Everything on screen is a pure function of a `Run` and a moment in it.
 
 use sim::chaos::ChaosLevel;
-use sim::command::TimedCommand;
+use sim::command::{ActorSelector, Command, CommandError, TimedCommand};
+use sim::ids::ActorId;
 use sim::lab::{Lab, RunSetup};
 use sim::parameter::Parameters;
 use sim::time::{RunPosition, Time};
@@ -77,6 +78,14 @@ impl Run {
         run
     }
 
+    /// The run's **setup**: its lab, settings, seed, chaos level and length, without its program and commands.
+    #[doc(hidden)]
+    pub fn to_setup(&self) -> Self {
+        let mut parameters = self.parameters.clone();
+        parameters.set_code(None);
+        Self { parameters, end: self.end_without_moves(), commands: Vec::new(), ..*self }
+    }
+
     /// Returns the inputs that the simulator needs to start this run. They include only the enabled commands, in execution order.
     pub fn simulator_setup(&self) -> RunSetup {
         RunSetup {
@@ -116,6 +125,47 @@ impl Run {
 #[doc(hidden)]
 pub fn is_same_lab(one: &dyn Lab, other: &dyn Lab) -> bool {
     one.about().id == other.about().id && one.definition() == other.definition()
+}
+
+/// Validates a command that someone is adding to a run. This is stricter than [`Lab::check`], which stored runs have to pass.
+///
+/// # Errors
+/// As for [`Lab::check_in`], or if an argument names a node that does not exist.
+#[doc(hidden)]
+pub fn validate_new_command(
+    lab: &dyn Lab,
+    command: &Command,
+    parameters: &Parameters,
+    run_commands: &[TimedCommand],
+) -> Result<(), CommandError> {
+    lab.check_in(command, parameters, run_commands)?;
+    validate_node_arguments(lab, command, parameters)
+}
+
+/// Checks that the nodes among the arguments of a lab's command exist, as in `put c1 x=1 to n9`.
+pub(crate) fn validate_node_arguments(
+    lab: &dyn Lab,
+    command: &Command,
+    parameters: &Parameters,
+) -> Result<(), CommandError> {
+    let Command::Verb { verb, who, words } = command else { return Ok(()) };
+
+    for (index, word) in words.iter().enumerate() {
+        let name = word.strip_prefix('@').unwrap_or(word);
+        let Some(node) = name.parse().ok().filter(|actor: &ActorId| actor.is_node()) else { continue };
+        let Err(missing) = lab.check(&Command::Restart(ActorSelector::Actor(node)), parameters) else {
+            continue;
+        };
+
+        // A key or a value may look like a node's ID. The lab then accepts another word in its place.
+        let mut other_words = words.clone();
+        other_words[index] = word.replace(name, "x").into();
+        let other = Command::Verb { verb: verb.clone(), who: who.clone(), words: other_words };
+        if lab.check(&other, parameters).is_err() {
+            return Err(missing);
+        }
+    }
+    Ok(())
 }
 
 /// Returns the commands that are not disabled, in execution order.

@@ -7,5 +7,6 @@ mod hints;
 pub(super) mod requirement;
 pub mod run_summary;
 pub(super) mod story;
+pub(super) mod tested_program;
 pub mod verdict;
 pub mod violation_search;

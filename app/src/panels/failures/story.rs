@@ -8,6 +8,7 @@ use sim::{RunPosition, Span};
 
 use crate::action::{CodeAction, ComparisonAction, InternalAction, UiAction};
 use crate::state::State;
+use crate::state::failures::fix_check::FixOutcome;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
@@ -118,7 +119,20 @@ pub(super) fn show_conclusions(ui: &mut Ui, builder: &StoryBuilder) {
     ui.add_space(spacing::TIGHT_GAP);
 }
 
-/// Offers to run the fix beside the failing run, and guides that comparison.
+/// Says why a story's fix is not offered. Returns `None` if it fixes the run.
+fn describe_shortfall(outcome: &FixOutcome) -> Option<String> {
+    const LEAD: &str = "This change alone does not fix the run";
+    Some(match outcome {
+        FixOutcome::Fixes => return None,
+        FixOutcome::StillFails { anomaly, at } => format!("{LEAD}, which then fails at {at}: {anomaly}."),
+        FixOutcome::WithdrawsGuarantee => format!("{LEAD}, because the guarantee is then not checked."),
+        FixOutcome::Undecided => {
+            "A replay could not confirm that this change fixes the whole run.".to_owned()
+        }
+    })
+}
+
+/// Offers to run the fix beside the failing run, once it has been checked, and guides that comparison.
 pub(super) fn show_fix_button(
     ui: &mut Ui,
     state: &State,
@@ -129,6 +143,12 @@ pub(super) fn show_fix_button(
         return;
     }
     let Some((fix, variation)) = builder.story().fix.as_ref().zip(state.fix_variation()) else { return };
+    let Some(outcome) = state.fix_outcome() else { return };
+    if let Some(shortfall) = describe_shortfall(outcome) {
+        ui.label(theme::body_text(shortfall));
+        return ui.add_space(spacing::TIGHT_GAP);
+    }
+
     if state.beside.is_none() && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
     {
         actions.push(UiAction::Beside(ComparisonAction::Compare(variation)));

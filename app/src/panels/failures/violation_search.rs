@@ -6,11 +6,12 @@ use lessons::assignment::test_result::TestOutcome;
 use run::Playback;
 use run::failure_search::{self, FoundViolation, SearchGoal, ShrinkStats};
 use run::{Run, guarantees};
-use sim::kit::capitalized;
+use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::Pothole;
 use sim::{Lab, RunPosition};
 
 use super::guarantees::{clause_to_sentence, describe_broken_guarantees};
+use super::tested_program;
 use crate::action::{self, InternalAction, RunEdit, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::panels::workbench::settings;
@@ -33,7 +34,7 @@ pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec
     }
     match search {
         Some(search) if search.is_running() && search.smallest_failing_run().is_none() => {
-            show_search_progress(ui, search, actions)
+            show_search_progress(ui, state, search, actions)
         }
         Some(search) => show_search_result(ui, state, search, actions),
         None if is_challenge => _ = ui.label(theme::body_text("Press “Test” above your program.")),
@@ -140,10 +141,14 @@ fn goal_title_and_definition(lab: &'static dyn Lab, goal: SearchGoal) -> (String
 fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mut Vec<UiAction>) {
     let run = run_with_current_settings(&state.playback);
     let chosen = state.search.selected_goal(state.lab());
-    let has_passed = state.passed_search().is_some_and(|search| search.goal() == chosen);
+    let has_passed = state
+        .passed_search()
+        .is_some_and(|search| search.goal() == chosen && !is_program_outdated(state, search));
     let has_searched =
         state.search.latest_search().is_some_and(|it| is_search_of_open_lab(&state.playback, it));
-    if has_searched && state.search.latest_search().is_some_and(|it| it.smallest_failing_run().is_none()) {
+    let has_found_nothing =
+        |search: &ViolationSearch| search.smallest_failing_run().is_none() && !search.is_idle();
+    if has_searched && state.search.latest_search().is_some_and(has_found_nothing) {
         show_pothole_suggestions(ui, state, (&run, chosen), actions);
     }
     let button = match (has_passed, has_searched) {
@@ -229,7 +234,8 @@ fn search_goal_text(search: &ViolationSearch) -> String {
 }
 
 /// Shows the progress of a search that has found nothing yet.
-fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+fn show_search_progress(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+    let is_outdated = show_if_out_of_date(ui, state, search, actions);
     if !search.is_test() {
         ui.label(theme::heading_text(format!("Trying to violate {}", search_goal_text(search))));
     }
@@ -239,6 +245,12 @@ fn show_search_progress(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec
         ui.add(ProgressBar::new(share).desired_width(ui.available_width()));
     }
     ui.add_space(spacing::STANDARD_GAP);
+    if !is_outdated {
+        show_version(ui, state, search);
+    }
+    if search.is_idle() && !search.is_test() {
+        show_missing_requests(ui, search, actions);
+    }
     if search.passes_earlier_failures() {
         ui.label(theme::body_text(
             "The runs that failed before now pass. The trials are looking for other failures.",
@@ -262,15 +274,49 @@ fn show_violation(ui: &mut Ui, lab: &'static dyn Lab, violation: &FoundViolation
     ui.label(theme::body_text(clause_to_sentence(&violation.sentence)));
 }
 
+fn is_program_outdated(state: &State, search: &ViolationSearch) -> bool {
+    search.program().and_then(|text| state.tested_program(text)).is_some_and(|tested| !tested.is_current)
+}
+
+fn is_outdated(state: &State, search: &ViolationSearch) -> bool {
+    is_program_outdated(state, search) || state.has_task_changed_since(search)
+}
+
+fn show_version(ui: &mut Ui, state: &State, search: &ViolationSearch) {
+    if let Some(tested) = search.program().and_then(|text| state.tested_program(text)) {
+        tested_program::show_version(ui, state, tested);
+    }
+}
+
+/// Says so if the program or the settings have changed since `search` started. Returns whether they have.
+fn show_if_out_of_date(
+    ui: &mut Ui,
+    state: &State,
+    search: &ViolationSearch,
+    actions: &mut Vec<UiAction>,
+) -> bool {
+    match search.program().and_then(|text| state.tested_program(text)) {
+        Some(tested) if !tested.is_current => {
+            if tested_program::show_out_of_date(ui, state, tested, "Test this version") {
+                actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
+            }
+        }
+        _ if state.has_task_changed_since(search) => {
+            widgets::verdict_heading(ui, Verdict::Undecided, "Out of date");
+            ui.label(theme::body_text("The settings have changed since the last search."));
+        }
+        _ => return false,
+    }
+    ui.add_space(spacing::STANDARD_GAP);
+    true
+}
+
 fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+    let is_outdated = show_if_out_of_date(ui, state, search, actions);
     match search.shown_failure(state.playback.run()) {
-        Some((run, violation, shrink_stats)) => {
-            show_failing_run(ui, state, search, (run, violation, shrink_stats), actions)
-        }
-        // A verdict says nothing about the program that has replaced the tested one.
-        None if search.is_test() && search.outcome().is_some() && !state.is_search_current(search) => {
-            ui.label(theme::body_text("This version has not been tested. Press “Test”."));
-        }
+        // An old failure is still worth replaying, whereas an old pass says nothing.
+        Some(failure) => show_failing_run(ui, state, search, failure, actions),
+        None if is_outdated => {}
         None => show_no_violation_found(ui, state, search, actions),
     }
 }
@@ -309,6 +355,12 @@ fn show_failing_run(
         ui.label(theme::muted_text(ui, violation.blame.describe_for_lab(run.lab())));
     }
     ui.add_space(spacing::STANDARD_GAP);
+    if !is_outdated(state, search) {
+        show_version(ui, state, search);
+    }
+    if let Some(changes) = failure_search::describe_changed_settings(search.base_run(), &run.parameters) {
+        ui.label(theme::secondary_text(ui, changes));
+    }
     show_shrinking(ui, state, search, run, actions);
     let current = with_program_of(state.playback.run(), run);
     if current != *run {
@@ -404,6 +456,40 @@ fn branch_index_before_search(playback: &Playback) -> Option<usize> {
     others.rfind(|(index, branch)| *index != here && branch.run != *run).map(|(index, _)| index)
 }
 
+/// Lists the settings that a search started from, because the open run may be a failure that has others.
+fn describe_settings(run: &Run) -> String {
+    let changed = run.parameters.non_default_assignments();
+    let aliased = changed.iter().map(|setting| run.lab().names().format_setting_with_aliases(setting));
+    match changed.is_empty() {
+        true => "The search started from the default settings.".to_owned(),
+        false => format!("The search started from {}.", join_as_prose_list(aliased)),
+    }
+}
+
+/// Says that a search's runs have had no requests, and offers to turn on the background load if it is off.
+fn show_missing_requests(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+    let parameters = &search.base_run().parameters;
+    let changed = parameters.non_default_assignments();
+    let silencing =
+        search.lab().quiet().iter().filter(|setting| changed.iter().any(|changed| changed == *setting));
+    let resets = Vec::from_iter(silencing.filter_map(|setting| {
+        let (_, spec) = parameters.find(setting.split_once('=')?.0).ok()?;
+        Some(UiAction::Edit(RunEdit::Parameter(format!("{}={}", spec.id, spec.format_value(spec.default)))))
+    }));
+
+    let advice =
+        if resets.is_empty() { "Check the clients in the settings." } else { "The background load is off." };
+    ui.label(theme::body_text(format!(
+        "No client has sent a request, so no response has been checked. {advice}"
+    )));
+    if !resets.is_empty()
+        && Button::primary("Turn on the load and search again").full_width().show(ui).clicked()
+    {
+        actions.extend(resets);
+        actions.push(UiAction::Search(action::ViolationSearchAction::StartSearch));
+    }
+}
+
 fn show_no_violation_found(
     ui: &mut Ui,
     state: &State,
@@ -428,6 +514,15 @@ fn show_no_violation_found(
             "The trials were stopped",
             format!("{progress}. Press “Test” to start again."),
         ),
+        (false, _) if search.is_idle() => {
+            widgets::verdict_heading(ui, Verdict::Undecided, "Nothing was tested");
+            return show_missing_requests(ui, search, actions);
+        }
+        (false, _) if !search.has_passed() => (
+            Verdict::Undecided,
+            "The search was stopped",
+            format!("{progress}. No run had violated {} by then.", search_goal_text(search)),
+        ),
         (false, _) => (
             Verdict::Undecided,
             "No violation found",
@@ -439,6 +534,10 @@ fn show_no_violation_found(
     };
     widgets::verdict_heading(ui, verdict, heading);
     ui.label(theme::body_text(text));
+    show_version(ui, state, search);
+    if !search.is_test() {
+        ui.label(theme::secondary_text(ui, describe_settings(search.base_run())));
+    }
     crate::panels::code::coverage::show_report(ui, state, actions);
     if let Some(coverage) = search.exhaustive_coverage() {
         CollapsingHeader::new(theme::secondary_text(ui, "What was tested exhaustively"))

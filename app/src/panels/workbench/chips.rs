@@ -47,9 +47,15 @@ pub fn show_status_chip_row(
             branch_menu.show(ui, state, actions);
             ui.with_layout(Layout::left_to_right(Align::Min), |ui| {
                 show_point_of_view_chip(ui, state, actions);
-                shown = show_chips_that_fit(ui, &faults, 0, !has_two_rows, actions);
-                if is_free_play(state) && !state.is_debugging() && ui.available_width() >= SEARCH_BUTTON_WIDTH
-                {
+
+                // The chips give way to the button, because they can move to the second row or into their menu.
+                let menu_width = if has_two_rows || faults.is_empty() { 0.0 } else { BUGS_BUTTON_WIDTH };
+                let has_search = is_free_play(state)
+                    && !state.is_debugging()
+                    && ui.available_width() >= SEARCH_BUTTON_WIDTH + menu_width;
+                let margin = if has_search { SEARCH_BUTTON_WIDTH + ui.spacing().item_spacing.x } else { 0.0 };
+                shown = show_chips_that_fit(ui, &faults, 0, !has_two_rows, margin, actions);
+                if has_search {
                     show_search_button(ui, actions);
                 }
                 if !mode_switch::is_in_top_bar(ui) && ui.available_width() >= mode_switch::WIDTH {
@@ -59,13 +65,13 @@ pub fn show_status_chip_row(
         });
     });
     if has_two_rows && shown < faults.len() {
-        ui.horizontal(|ui| show_chips_that_fit(ui, &faults, shown, true, actions));
+        ui.horizontal(|ui| show_chips_that_fit(ui, &faults, shown, true, 0.0, actions));
     }
 }
 
 /// Shows the chips alone, in one row.
 pub(crate) fn show_fault_chips(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    show_chips_that_fit(ui, &visible_faults(state), 0, true, actions);
+    show_chips_that_fit(ui, &visible_faults(state), 0, true, 0.0, actions);
 }
 
 fn visible_faults(state: &State) -> Vec<&ActiveFault> {
@@ -94,12 +100,13 @@ fn show_point_of_view_chip(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
 }
 
 /// Fills a row with chips, starting at `faults[next]`, and returns the index of the first fault that did not fit. The last row
-/// ends with a menu of the remaining faults.
+/// ends with a menu of the remaining faults. `margin` points at the end of the row stay free.
 fn show_chips_that_fit(
     ui: &mut Ui,
     faults: &[&ActiveFault],
     mut next: usize,
     is_last_row: bool,
+    margin: f32,
     actions: &mut Vec<UiAction>,
 ) -> usize {
     while let Some(fault) = faults.get(next) {
@@ -108,7 +115,9 @@ fn show_chips_that_fit(
             rest if rest.iter().all(|fault| fault.pothole) => BUGS_BUTTON_WIDTH,
             _ => MORE_BUTTON_WIDTH,
         };
-        if widgets::fault_chip_width(ui, &chip_text(fault), fault.verb) + reserved > ui.available_width() {
+        if widgets::fault_chip_width(ui, &chip_text(fault), fault.verb) + reserved + margin
+            > ui.available_width()
+        {
             break;
         }
         show_fault_chip(ui, fault, f32::INFINITY, actions);

@@ -1,6 +1,7 @@
 //! The settings panel: the lab's potholes and settings, and the run's seed, chaos level and length.
 
 use run::Playback;
+use run::failure_search::describe_changed_settings;
 use sim::Lab;
 use sim::names::NameKind;
 use sim::ordered::SortedMap;
@@ -38,6 +39,16 @@ impl SettingsPanel {
         widgets::heading(ui, 2, theme::title_text("Settings and planted bugs"));
         ui.label(theme::secondary_text(ui, "A pothole is a classic bug, planted on purpose."));
         ui.add_space(spacing::STANDARD_GAP);
+        if !state.is_program_challenge()
+            && !state.playback.is_replaying_edit()
+            && state.playback.own_setup().is_some()
+            && let Some(changes) =
+                describe_changed_settings(&state.playback.chosen_run(), state.playback.parameters())
+        {
+            let rule = "The next search starts from your own settings, including any that you change here.";
+            ui.label(theme::body_text(format!("{changes} {rule}")));
+            ui.add_space(spacing::STANDARD_GAP);
+        }
         for note in run::warnings::setting_warnings(state.playback.run()) {
             ui.label(theme::body_text(format!("Note: {note}")));
             ui.add_space(spacing::STANDARD_GAP);

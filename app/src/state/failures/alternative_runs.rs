@@ -30,6 +30,7 @@ struct BranchComparison {
 pub struct AlternativeRunsState {
     failure_forecast: Option<background::BackgroundFailureForecast>,
     branch_comparison: Option<BranchComparison>,
+    pub(super) fix_check: Option<super::fix_check::FixCheck>,
 }
 
 impl AlternativeRunsState {
@@ -154,14 +155,15 @@ impl State {
         self.rearm_alerts_after_run_edit();
     }
 
-    /// Does one frame's work on the failure forecast, the branch comparison and the story of a failure.
+    /// Does one frame's work on the failure forecast, the branch comparison and the story of a failure with its fix.
     /// Returns whether more work remains.
     pub(in crate::state) fn poll_alternative_runs(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
             && self.working.is_none()
             && !self.is_welcome_screen()
             && !self.is_prediction_pending();
-        let deciding = is_idle && self.continue_story() || self.continue_hints();
+        let deciding =
+            is_idle && (self.continue_story() || self.continue_fix_check()) || self.continue_hints();
         self.alternative_runs.poll_pending_analyses(&self.playback) || deciding
     }
 

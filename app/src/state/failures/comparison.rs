@@ -6,7 +6,7 @@
 use run::{Playback, Run};
 use sim::names::NameKind;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
-use sim::{ActorId, EventId, Lab, RunPosition, Time, Trace};
+use sim::{ActorId, Command, EventId, Lab, RunPosition, Time, Trace};
 
 use crate::action::{self, ComparisonVariation};
 use crate::state::{AppShellRequest, State};
@@ -65,7 +65,7 @@ impl SideBySideComparison {
     /// The titles of the original run and the variant run, in that order: for example "Without fencing" and "With fencing", or
     /// the titles of two labs.
     pub fn run_titles(&self) -> [String; 2] {
-        [&self.original_run, self.compared_run_playback.run()].map(|run| {
+        [&self.with_differing_values(), self.compared_run_playback.run()].map(|run| {
             let setting = match &self.difference_from_original {
                 ComparisonVariation::Setting(assignment) => resolve_setting_assignment(run, assignment),
                 ComparisonVariation::Lab(_) => None,
@@ -75,6 +75,22 @@ impl SideBySideComparison {
                 None => run.lab().about().title.to_owned(),
             }
         })
+    }
+
+    /// The original run, starting with the values that its commands set and the variant's do not.
+    fn with_differing_values(&self) -> Run {
+        let mut run = self.original_run.clone();
+        for (ours, theirs) in
+            self.original_run.commands.iter().zip(&self.compared_run_playback.run().commands)
+        {
+            if let Command::Set { parameter, value } = &ours.command
+                && ours != theirs
+            {
+                // The command was validated when it joined the run.
+                let _ = run.parameters.set(parameter, value);
+            }
+        }
+        run
     }
 
     /// The number of the original run's commands that the second run leaves out because its lab does not support them.
@@ -104,9 +120,9 @@ pub fn derive_compared_run(run: &Run, variation: &ComparisonVariation) -> Result
             let mut other = run.clone();
             // A fix may need a second setting, which follows a comma.
             for part in assignment.split(',') {
-                other.parameters.assign(part).map_err(|error| error.to_string())?;
+                assign_throughout(&mut other, part)?;
             }
-            if other.parameters == run.parameters {
+            if other == *run {
                 let assignment = run.lab().names().format_setting_with_aliases(assignment);
                 return Err(format!("This run already uses {assignment}, so there is nothing to compare"));
             }
@@ -123,6 +139,22 @@ pub fn derive_compared_run(run: &Run, variation: &ComparisonVariation) -> Result
             Ok((other, omitted_count))
         }
     }
+}
+
+/// Applies `assignment` from the start of `run` to its end. A command that changes the same setting now sets this value, and is
+/// not removed, so that both runs number their events alike.
+fn assign_throughout(run: &mut Run, assignment: &str) -> Result<(), String> {
+    run.parameters.assign(assignment).map_err(|error| error.to_string())?;
+    let Some((id, assigned)) = resolve_setting_assignment(run, assignment) else { return Ok(()) };
+
+    for timed in &mut run.commands {
+        if let Command::Set { parameter, value } = &mut timed.command
+            && **parameter == *id
+        {
+            *value = assigned.as_str().into();
+        }
+    }
+    Ok(())
 }
 
 /// Returns the title of the second run in a side-by-side comparison: the changed setting, such as "With fencing", or the title of

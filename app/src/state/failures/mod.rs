@@ -3,10 +3,12 @@
 pub(super) mod alerts;
 pub mod alternative_runs;
 pub mod comparison;
+pub(crate) mod fix_check;
 pub mod headline;
 pub(super) mod highlight;
 pub(super) mod hints;
 pub mod run_summary;
 pub mod search;
+pub(crate) mod search_task;
 pub(super) mod story;
 mod story_scene;

@@ -37,6 +37,10 @@ const LONGER_SEARCH_FACTOR: u64 = 10;
 /// A background search for a run that violates a guarantee. It keeps its result after it has ended.
 pub struct ViolationSearch {
     base_run: Run,
+    /// The setup of the task when the search started. A change to it, or to the program, puts the result out of date.
+    task_setup: Run,
+    /// The text of the nodes' program, if they run one.
+    program: Option<String>,
     goal: SearchGoal,
     budget: SearchBudget,
     /// What the search has tried exhaustively. It is set when the search ends.
@@ -64,9 +68,9 @@ pub struct ViolationSearch {
 
 impl ViolationSearch {
     fn start_in_background(
+        state: &State,
         search: FailureSearch,
         base_run: Run,
-        goal: SearchGoal,
         budget: SearchBudget,
     ) -> Self {
         let mut background_task = background::BackgroundFailureSearch::run(search, None);
@@ -75,7 +79,9 @@ impl ViolationSearch {
         let background_task = Some(background_task);
         Self {
             base_run,
-            goal,
+            task_setup: state.task_setup(),
+            program: state.program_text().map(str::to_owned),
+            goal: state.search_goal(),
             budget,
             exhaustive_coverage: None,
             coverage_report: None,
@@ -98,6 +104,16 @@ impl ViolationSearch {
 
     pub fn lab(&self) -> &'static dyn Lab {
         self.base_run.lab()
+    }
+
+    /// The run that the search varies.
+    #[doc(hidden)]
+    pub fn base_run(&self) -> &Run {
+        &self.base_run
+    }
+
+    pub(crate) fn program(&self) -> Option<&str> {
+        self.program.as_deref()
     }
 
     pub fn goal(&self) -> SearchGoal {
@@ -135,9 +151,14 @@ impl ViolationSearch {
         self.coverage.single_fault_progress
     }
 
-    /// Whether the search has used its whole budget without finding a failure.
+    /// Whether the search has used its whole budget without finding a failure, and its runs had requests.
     pub(crate) fn has_passed(&self) -> bool {
-        self.coverage.has_passed && self.status.best.is_none() && !self.is_judge_busy
+        self.coverage.has_used_budget && !self.is_idle() && self.status.best.is_none() && !self.is_judge_busy
+    }
+
+    /// Whether the search has tried some runs, and no client sent a request in any of them.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.coverage.is_idle && self.status.tried.0 > 0
     }
 
     /// Whether the search is the set of trials that a lesson or an assignment asks for.
@@ -250,7 +271,9 @@ impl ViolationSearch {
             return;
         }
         let mut exercised = running.exercised();
-        if let Some(judge) = self.judge.take().filter(|_| self.coverage.has_passed && !self.is_judge_busy) {
+        if let Some(judge) =
+            self.judge.take().filter(|_| self.coverage.has_used_budget && !self.is_judge_busy)
+        {
             let mut judge = judge.into_inner().unwrap_or_else(PoisonError::into_inner);
             judge.finish_search(running.outcome(&self.status));
             let verdict = judge.finish();
@@ -281,9 +304,16 @@ pub struct SearchPanelState {
     keeps_existing_commands: bool,
     latest_search: Option<ViolationSearch>,
     earlier_exercise_failures: ExerciseFailingRuns,
+    max_events: Option<u64>,
 }
 
 impl SearchPanelState {
+    /// Limits the events of each search in free play, for tests.
+    #[doc(hidden)]
+    pub fn limit_events(&mut self, max_events: u64) {
+        self.max_events = Some(max_events);
+    }
+
     /// The search goal that the user has selected for `lab`, or [`SearchGoal::AnyViolation`] if their last selection was for
     /// another lab or they have made none.
     pub fn selected_goal(&self, lab: &dyn Lab) -> SearchGoal {
@@ -356,13 +386,13 @@ impl State {
                 self.search.selected_goal = Some((lab_key(self.lab()), goal))
             }
             action::ViolationSearchAction::Keep(keep) => self.search.keeps_existing_commands = keep,
-            action::ViolationSearchAction::StartSearch => self.start_violation_search_if_allowed(),
+            action::ViolationSearchAction::StartSearch => self.search_edited_program(),
             action::ViolationSearchAction::BeginWith(name) => {
                 if let Ok(goal) = SearchGoal::parse(&self.base_run_for_search(), name) {
                     self.search.selected_goal = Some((lab_key(self.lab()), goal));
                 }
                 self.show_tab(SidePanelTab::ViolationSearch);
-                self.start_violation_search_if_allowed();
+                self.search_edited_program();
             }
             action::ViolationSearchAction::StopSearch => {
                 if let Some(search) = &mut self.search.latest_search {
@@ -372,6 +402,13 @@ impl State {
             action::ViolationSearchAction::Ready(at) => self.open_injected_bug_demo(at),
             action::ViolationSearchAction::OpenFoundRun => self.open_found_run(false),
             action::ViolationSearchAction::PlayFoundRun => self.open_found_run(true),
+        }
+    }
+
+    fn search_edited_program(&mut self) {
+        // Named tests read the editor themselves, and report a syntax error as their result.
+        if self.test_suite().is_some() || self.run_edited_program() {
+            self.start_violation_search_if_allowed();
         }
     }
 
@@ -398,9 +435,10 @@ impl State {
     fn start_violation_search(&mut self) {
         let (base_run, goal, budget) = (self.base_run_for_search(), self.search_goal(), self.search_budget());
         let Some(task) = self.challenge_task(&base_run, budget) else {
+            let budget = self.search.max_events.map_or(budget, SearchBudget::Events);
             let search = FailureSearch::within(&base_run, goal, Variation::around(&base_run, &[]), budget);
             self.search.latest_search =
-                Some(ViolationSearch::start_in_background(search, base_run, goal, budget));
+                Some(ViolationSearch::start_in_background(self, search, base_run, budget));
             return;
         };
 
@@ -412,7 +450,7 @@ impl State {
             judge: Some(Mutex::new(judge)),
             is_judge_busy: true,
             has_earlier_failures,
-            ..ViolationSearch::start_in_background(search, base_run, goal, budget)
+            ..ViolationSearch::start_in_background(self, search, base_run, budget)
         });
     }
 
@@ -439,8 +477,13 @@ impl State {
     }
 
     /// Whether `search` used the current settings and program.
-    pub(crate) fn is_search_current(&self, search: &ViolationSearch) -> bool {
+    fn is_search_current(&self, search: &ViolationSearch) -> bool {
         search.base_run == self.base_run_for_search()
+    }
+
+    /// Whether the learner has changed a setting, the seed, the chaos level or the length since `search` started.
+    pub(crate) fn has_task_changed_since(&self, search: &ViolationSearch) -> bool {
+        search.task_setup != self.task_setup()
     }
 
     /// The latest search, if it used the current settings and program, and found no failure within its budget.
@@ -468,19 +511,15 @@ impl State {
         }
     }
 
-    /// Returns the run to which the violation search adds faults. Normally this is the open run with its current settings and
-    /// potholes (planted bugs), without its commands unless the user has chosen to keep them. During a programming exercise, it
-    /// is the exercise's own run with the learner's program.
+    /// Returns the run to which the violation search adds faults. In free play it has the learner's own settings and potholes, and
+    /// the open run's commands only if the learner has chosen to keep them. In a programming exercise, it is the exercise's own run
+    /// with the learner's program.
     fn base_run_for_search(&self) -> Run {
-        if let Some(challenge) = self.base_run_for_violation_search() {
-            return challenge;
+        match self.base_run_for_violation_search() {
+            Some(challenge) => challenge,
+            None if self.search.keeps_existing_commands => self.playback.own_run(),
+            None => self.playback.chosen_run(),
         }
-        let mut run = self.playback.run().clone();
-        if !self.search.keeps_existing_commands {
-            run.parameters = self.playback.parameters().clone();
-            run.commands.clear();
-        }
-        run
     }
 
     /// Restarts the running violation search if the user has changed the run's settings, potholes or faults, or the search goal,
@@ -582,6 +621,7 @@ impl State {
         };
         let (has_passed, passed) = (search.has_passed(), search.coverage.passed_test_count);
         let count = match search.budget {
+            _ if search.is_idle() => 0,
             // The budget grows to include all of a lab's fault scripts, and the last trial counts only after those.
             SearchBudget::Tests(tests) if !has_passed => passed.min(tests.saturating_sub(1)),
             _ => passed,
@@ -641,9 +681,11 @@ impl State {
         if run.has_same_lab(self.playback.run()) {
             // The summary describes the previous run.
             self.narration.summary_of_linked_run = None;
-            self.playback.open_on_new_branch(run, moment, &name);
+            self.open_keeping_task(run, moment, &name);
         } else {
+            let own = search.task_setup.clone();
             self.open_run(Playback::new(run));
+            self.set_own_setup(&own);
             self.playback.seek(moment);
         }
         // A programming lesson stays open, because the learner goes on to fix the failure.

@@ -37,18 +37,15 @@ impl State {
     pub(in crate::state) fn open_rerun_of_story(&mut self, moment: sim::RunPosition) {
         let smaller = self.story().and_then(|it| it.story().smaller_run.as_ref());
         let Some(Ok(rerun)) = smaller.map(|it| Run::parse(&it.run, &[self.lab()])) else { return };
-        self.playback.open_on_new_branch(rerun.run, moment, "smaller rerun");
+        self.open_keeping_task(rerun.run, moment, "smaller rerun");
         self.rearm_alerts_after_run_edit();
         // The run is shown before its failure, so only a summary can find that failure and tell it.
         self.start_summarizing_opened_run(rerun.shown, "");
     }
 
-    /// The change of settings that prevents the open run's failure.
+    /// The change of settings that the story names as the fix. [`State::fix_outcome`] says whether it fixes the whole run.
     pub(crate) fn fix_variation(&self) -> Option<ComparisonVariation> {
         let fix = self.story()?.story().fix.as_ref()?;
-        // A pothole that a command turns on cannot be turned off by a setting.
-        let mut parameters = self.playback.run().parameters.clone();
-        parameters.assign(&fix.set).ok().filter(|_| parameters != self.playback.run().parameters)?;
         let keep = fix.keep.as_ref().map(|keep| format!(",{keep}")).unwrap_or_default();
         Some(ComparisonVariation::Setting(format!("{}{keep}", fix.set)))
     }
@@ -99,7 +96,7 @@ impl State {
             && self.playback.advance_seek_and_checks(STORY_EVENTS_PER_FRAME) != run::PlaybackProgress::Done
         {
         }
-        while self.continue_story() {}
+        while self.continue_story() || self.continue_fix_check() {}
     }
 
     /// Whether the side column tells the story of a failure in the open run.

@@ -106,6 +106,13 @@ impl State {
         let layout = &self.saved.layout;
         let is_inspected = layout.inspector && layout.drawer && layout.tab == SidePanelTab::Inspector;
         let is_inspected = is_inspected && self.shown_scene().is_none();
-        self.is_selected_by_user && !is_inspected && self.lesson_allows_ui_element("inspector")
+
+        // Opening another run clears the selection, and a smaller cluster may lack the selected actor.
+        let has_subject = match &self.selection {
+            Selection::Actor(actor) => self.displayed_view().actor(*actor).is_some(),
+            Selection::Actors(_) | Selection::Link(..) | Selection::Message(_) => true,
+            _ => false,
+        };
+        self.is_selected_by_user && has_subject && !is_inspected && self.lesson_allows_ui_element("inspector")
     }
 }

@@ -1,11 +1,12 @@
 //! The three things to try that each lab opens with, and which of them have happened.
 //!
 //! `reference/things-to-try.txt` has a `# LAB` line for each lab, followed by lines of the form `TEXT | CONDITION | COMMANDS`.
-//! Only the tests use the commands, to show that each can be achieved.
+//! The commands are one way to achieve it. An item is done when its condition holds, and the learner has changed the same settings
+//! and injected the same kinds of fault.
 
 use lessons::condition::{Condition, ConditionEventWindow};
 use run::Playback;
-use sim::RunPosition;
+use sim::{Command, RunPosition};
 
 use crate::downloads::{self, DownloadableText, text_file};
 use crate::state::State;
@@ -18,6 +19,48 @@ pub(crate) struct ThingToTry {
     pub text: &'static str,
     pub is_done: bool,
     condition: Condition,
+    commands: Vec<Command>,
+}
+
+impl ThingToTry {
+    fn parse([text, condition, commands]: [&'static str; 3]) -> Option<Self> {
+        let parse_command =
+            |text: &str| Some(run::text_format::parse_timed_command(text.trim()).ok()?.command);
+        Some(Self {
+            text,
+            is_done: false,
+            condition: Condition::parse(condition).ok()?,
+            commands: commands.split(';').map(parse_command).collect::<Option<_>>()?,
+        })
+    }
+
+    fn has_happened(&self, playback: &Playback) -> bool {
+        self.condition.holds(playback, ConditionEventWindow::default())
+            && self.commands.iter().all(|command| has_done_alike(playback, command))
+    }
+}
+
+/// Whether the learner has changed the same setting as `command`, or injected the same kind of fault. Any other command counts as
+/// done, because a repair has several forms and the condition names the rest.
+fn has_done_alike(playback: &Playback, command: &Command) -> bool {
+    let marks = playback.timeline().marks.iter();
+    let effective = marks.filter(|mark| mark.event < playback.shown_event_count() && !mark.nothing_to_do);
+    let mut done = effective.filter_map(|mark| Some((mark.event, mark.command()?)));
+
+    let Command::Set { parameter, .. } = command else {
+        return !command.is_fault()
+            || done.any(|(_, done)| done.is_fault() && done.keyword() == command.keyword());
+    };
+    let Ok((index, spec)) = playback.parameters().find(parameter) else { return false };
+    let is_changed = playback.parameters().value_at(index) != Some(spec.default);
+
+    // A guarantee that was violated before the pothole was turned on had another cause.
+    let turned_on =
+        done.find(|(_, done)| matches!(done, Command::Set { parameter, .. } if **parameter == *spec.id));
+    let potholes = playback.lab().potholes().iter().filter(|pothole| pothole.id == spec.id);
+    let mut violations =
+        potholes.flat_map(|pothole| pothole.breaks).filter_map(|id| playback.violation_time_and_event(id));
+    is_changed && turned_on.is_none_or(|(since, _)| violations.all(|(_, event)| event >= since))
 }
 
 /// The list for the lab that the learner has opened.
@@ -46,13 +89,11 @@ impl ThingsToTry {
             return;
         }
         (self.last_checked, self.seconds_since_check) = (now, 0.0);
-        let parse = |[text, condition, _]: [&'static str; 3]| {
-            Some(ThingToTry { text, is_done: false, condition: Condition::parse(condition).ok()? })
-        };
-        let items =
-            self.items.get_or_insert_with(|| entries(playback.run().lab_id()).filter_map(parse).collect());
+        let items = self
+            .items
+            .get_or_insert_with(|| entries(playback.run().lab_id()).filter_map(ThingToTry::parse).collect());
         for item in items.iter_mut().filter(|item| !item.is_done) {
-            item.is_done = item.condition.holds(playback, ConditionEventWindow::default());
+            item.is_done = item.has_happened(playback);
         }
     }
 }
@@ -104,6 +145,13 @@ mod tests {
         }
         (1..=15).for_each(|second| play_to(&mut state, Time::millis(1_000 * second)));
         state.things_to_try().iter().map(|item| item.is_done).collect()
+    }
+
+    #[test]
+    fn a_potholes_item_is_not_ticked_when_another_broke_the_guarantee() {
+        assert!(ticks("snapshot", "1s set ignore_channels=on")[2]);
+        assert!(!ticks("snapshot", "1s set late_markers=on")[2]);
+        assert!(!ticks("snapshot", "1s set late_markers=on; 14s set ignore_channels=on")[2]);
     }
 
     #[test]

@@ -123,6 +123,10 @@ impl Document {
     /// Fails if the check is not over, or a run that it found cannot be replayed.
     pub fn new(check: &Check) -> Result<Self, String> {
         let Check { start, scope, .. } = check;
+        if let Some(refusal) = check.refusal() {
+            return Ok(Self::refused(start, scope, &refusal));
+        }
+
         let empty = |answer| Self::empty(start, scope, answer);
         let mut document = match check.answer().ok_or("the check is not over")? {
             Answer::Refused(refusal) => return Ok(Self::refused(start, scope, refusal)),

@@ -174,6 +174,26 @@ impl Check {
         self.answer.as_ref()
     }
 
+    /// Why the check has no answer to report, if it has none. Finding no failure counts for nothing if there was no request.
+    pub fn refusal(&self) -> Option<Refusal> {
+        match self.answer.as_ref()? {
+            Answer::Refused(refusal) => Some(refusal.clone()),
+            Answer::Fails(_) => None,
+            Answer::NoOrderFails | Answer::Unfinished(_) => {
+                (!self.has_request()).then(|| Refusal::new(wording::ask_for_request(self.start.run())))
+            }
+        }
+    }
+
+    /// Whether a request is in the scope or in progress. A guide also follows those that the moves so far have completed.
+    fn has_request(&self) -> bool {
+        let first_move = self.start.played_moves().first().filter(|_| self.options.goal == Goal::Guide);
+        let since = first_move.map_or(self.start.shown_event_count(), |played| played.event);
+        let is_checked =
+            |operation: &OperationRecord| operation.completed_by.is_none_or(|event| event >= since);
+        !self.scope.requests.is_empty() || self.start.timeline().operations.iter().any(is_checked)
+    }
+
     /// The IDs of the guarantees that are checked.
     pub fn guarantees(&self) -> &[&'static str] {
         &self.guarantees

@@ -1,6 +1,7 @@
 //! A check's answer in words. None of them calls a program correct.
 
-use super::{Answer, Check, Ending, Limit};
+use super::{Answer, Check, Ending, Limit, default_scope};
+use crate::Run;
 use crate::guarantees::describe_guarantee;
 use sim::kit::{join_as_prose_list, pluralize};
 
@@ -72,6 +73,11 @@ impl Check {
     fn title_of(&self, guarantee: &str) -> String {
         describe_guarantee(self.start.lab(), guarantee).title.to_string()
     }
+}
+
+pub(super) fn ask_for_request(run: &Run) -> String {
+    let example = default_scope(run).requests.first().map(|request| format!(", such as “{request}”"));
+    format!("There is no request to check. Add one to the scope{}.", example.unwrap_or_default())
 }
 
 /// Such as `254,324`.

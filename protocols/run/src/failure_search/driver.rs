@@ -57,6 +57,7 @@ pub struct FailureSearch {
     budget: SearchBudget,
 
     has_undecided_run: bool,
+    is_idle: bool,
     coverage: Coverage,
     /// The number of the next job to hand out.
     next_job_number: u64,
@@ -172,6 +173,7 @@ impl FailureSearch {
         Self {
             budget,
             has_undecided_run: false,
+            is_idle: true,
             coverage: Coverage::default(),
             planner: SearchJobPlanner::new(candidate_generator.clone(), Schedule::new(base, budget)),
             candidate_generator,
@@ -225,7 +227,7 @@ impl FailureSearch {
             Some((runs, _)) => runs,
             None => self.max_runs().unwrap_or(u64::MAX),
         };
-        !self.is_shrinking() && !self.has_passed() && self.next_job_number < limit
+        !self.is_shrinking() && !self.has_used_budget() && self.next_job_number < limit
     }
 
     /// The number of tests that the budget asks for. However few that is, they include all of the lab's fault scripts.
@@ -254,8 +256,20 @@ impl FailureSearch {
 
     /// Whether the whole budget has been used without finding a failure.
     #[doc(hidden)]
-    pub fn has_passed(&self) -> bool {
+    pub fn has_used_budget(&self) -> bool {
         self.first_failure.is_none() && self.budget_used().is_some_and(|(used, whole)| used >= whole)
+    }
+
+    /// Whether no client has sent a request in any run so far, so that no response has been checked.
+    #[doc(hidden)]
+    pub fn is_idle(&self) -> bool {
+        self.is_idle
+    }
+
+    /// Whether the search has used its budget without finding a failure, and its runs had requests.
+    #[doc(hidden)]
+    pub fn has_passed(&self) -> bool {
+        self.has_used_budget() && !self.is_idle
     }
 
     /// The number of tests that have passed before the first failure, if any.
@@ -264,10 +278,11 @@ impl FailureSearch {
         self.schedule().tests_in(self.passed_run_count)
     }
 
-    /// Searches for about `max_events` more events, without shrinking. Returns whether the search has passed or found a failure.
+    /// Searches for about `max_events` more events, without shrinking. Returns whether the search has used its budget or found a
+    /// failure.
     #[doc(hidden)]
     pub fn poll_verdict(&mut self, max_events: u64) -> bool {
-        let has_verdict = |search: &Self| search.first_failure.is_some() || search.has_passed();
+        let has_verdict = |search: &Self| search.first_failure.is_some() || search.has_used_budget();
         if !has_verdict(self) {
             self.advance_and_check_done(max_events);
         }
@@ -306,11 +321,12 @@ impl FailureSearch {
     pub fn record_job_result(&mut self, result: SearchJobResult) {
         self.out_of_order_results.insert(result.attempt_result.number, result);
         while !self.is_shrinking()
-            && !self.has_passed()
+            && !self.has_used_budget()
             && let Some(result) = self.out_of_order_results.remove(&self.recorded_job_count)
         {
             let is_generated_run = self.schedule().is_candidate(self.recorded_job_count);
             self.has_undecided_run |= result.is_undecided;
+            self.is_idle &= result.is_idle;
             self.coverage.merge(&result.coverage);
             let attempt = self.planner.record_result(result);
             self.recorded_job_count += 1;
@@ -459,7 +475,7 @@ impl FailureSearch {
 
     /// Whether shrinking has finished, or the search has used its budget without finding a failure.
     pub fn is_done(&self) -> bool {
-        self.has_passed()
+        self.has_used_budget()
             || self.program_shrinker.as_ref().is_some_and(ProgramShrinker::is_done)
             || self.current_shrinker.is_none() && self.smallest_failure.is_some()
     }

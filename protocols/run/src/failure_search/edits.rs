@@ -415,9 +415,12 @@ fn is_size(spec: &Parameter) -> bool {
     matches!(spec.unit, "nodes" | "clients" | "keys")
 }
 
-/// Whether all commands are valid for the run's parameters. Otherwise the run could not be saved as a link or a file.
+/// Whether all commands are valid for the run's parameters. Otherwise the run could not be saved or typed in again.
 fn commands_are_valid(run: &Run) -> bool {
-    run.commands.iter().all(|timed| run.lab().check(&timed.command, &run.parameters).is_ok())
+    run.commands.iter().all(|timed| {
+        run.lab().check(&timed.command, &run.parameters).is_ok()
+            && crate::run::validate_node_arguments(run.lab(), &timed.command, &run.parameters).is_ok()
+    })
 }
 
 /// The ID of the parameter for the number of nodes.

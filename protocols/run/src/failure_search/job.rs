@@ -86,6 +86,8 @@ pub struct SearchJobResult {
     pub(super) findings: Findings,
     /// Whether this was a candidate with the original settings that was cut short, or that the checkers could not decide.
     pub(super) is_undecided: bool,
+    /// Whether no client sent a request, although the lab has requests.
+    pub(super) is_idle: bool,
     /// What the run exercised, including the part before its branch point.
     pub(super) coverage: Coverage,
 }
@@ -102,6 +104,7 @@ impl From<SearchAttemptResult> for SearchJobResult {
             attempt_result,
             findings: Findings::Nothing,
             is_undecided: false,
+            is_idle: false,
             coverage: Coverage::default(),
         }
     }
@@ -214,6 +217,8 @@ impl SearchJob {
         self.result.is_undecided = matches!(&self.plan, JobPlan::Candidate(run) if run.parameters == self.base_parameters)
             && check.violation().is_none()
             && !check.has_passed_conclusively();
+        self.result.is_idle = check.execution.trace().story.operations.is_empty()
+            && check.run.lab().verbs().iter().any(|verb| verb.client);
         self.result.coverage = check.execution.coverage().clone();
         let (run, violation) = check.into_run_and_violation();
         let violation = violation.filter(|it| !scenario::is_excused_by_load(&self.base_parameters, &run, it));

@@ -51,7 +51,8 @@ pub use small_cases::{MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH, SingleFaultCoverage};
 #[doc(hidden)]
 pub use {
     coverage::CoverageReport, coverage::LineRange, driver::SearchBudget, program_shrinker::ProgramShrinker,
-    scenario::Variation, scenario::is_excused_by_load, situation::Situation, small_cases::CoveredCase,
+    scenario::Variation, scenario::describe_changed_settings, scenario::has_automatic_load,
+    scenario::is_excused_by_load, situation::Situation, small_cases::CoveredCase,
     small_cases::describe_coverage, workers::SearchCoordinator, workers::SearchWorker,
     workers::SearchWorkerError,
 };

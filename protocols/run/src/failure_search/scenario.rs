@@ -3,7 +3,9 @@
 use super::{Draw, FoundViolation};
 use crate::run::Run;
 
-use sim::parameter::{ParameterKind, ParameterValue, Parameters};
+use sim::kit::join_as_prose_list;
+use sim::names::NameKind;
+use sim::parameter::{Parameter, ParameterKind, ParameterValue, Parameters};
 use sim::random::KeyedRng;
 use sim::time::Span;
 use std::ops::RangeInclusive;
@@ -127,6 +129,23 @@ impl Variation {
     }
 }
 
+/// Lists the settings in which `found` differs from `base`, from which a search started. Returns `None` if there are none.
+pub fn describe_changed_settings(base: &Run, found: &Parameters) -> Option<String> {
+    let names = base.lab().names();
+    let describe = |spec: &Parameter| {
+        let value_in = |parameters: &Parameters| {
+            let value = spec.format_value(parameters.get(spec.id)?);
+            Some(names.choice_title(spec.id, &value).to_owned())
+        };
+        let (before, after) = (value_in(&base.parameters)?, value_in(found)?);
+        (before != after)
+            .then(|| format!("“{}” from {before} to {after}", names.title(NameKind::Setting, spec.id)))
+    };
+
+    let changes = Vec::from_iter(base.parameters.specs().iter().filter_map(describe));
+    (!changes.is_empty()).then(|| format!("The search changed {}.", join_as_prose_list(&changes)))
+}
+
 /// The usual cluster sizes and the run's own, as far as the lab allows them.
 fn usual_node_counts(run: &Run) -> Option<RangeInclusive<i64>> {
     let ParameterKind::Count { min, max } = run.parameters.find("nodes").ok()?.1.kind else { return None };
@@ -135,7 +154,7 @@ fn usual_node_counts(run: &Run) -> Option<RangeInclusive<i64>> {
 }
 
 /// Whether the run's clients send requests without being told to.
-pub(super) fn has_automatic_load(run: &Run) -> bool {
+pub fn has_automatic_load(run: &Run) -> bool {
     run.lab().quiet().is_empty() || without_automatic_load(run).parameters != run.parameters
 }
 

@@ -38,6 +38,7 @@ struct Report<F> {
     number: u64,
     events: u64,
     is_undecided: bool,
+    is_idle: bool,
     findings: F,
     coverage: Coverage,
 }
@@ -46,16 +47,19 @@ fn encode(result: &SearchJobResult) -> String {
     let SearchAttemptResult { number, events, ref found } = result.attempt_result;
     let findings = if found.is_some() { &Findings::Nothing } else { &result.findings };
     let coverage = result.coverage.clone();
-    serde_json::to_string(&Report { number, events, is_undecided: result.is_undecided, findings, coverage })
+    let SearchJobResult { is_undecided, is_idle, .. } = *result;
+    serde_json::to_string(&Report { number, events, is_undecided, is_idle, findings, coverage })
         .unwrap_or_default()
 }
 
 fn decode(text: &str) -> Option<SearchJobResult> {
-    let Report { number, events, is_undecided, findings, coverage } = serde_json::from_str(text).ok()?;
+    let Report { number, events, is_undecided, is_idle, findings, coverage } =
+        serde_json::from_str(text).ok()?;
     Some(SearchJobResult {
         attempt_result: SearchAttemptResult { number, events, found: None },
         findings,
         is_undecided,
+        is_idle,
         coverage,
     })
 }

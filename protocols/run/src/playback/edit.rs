@@ -3,6 +3,7 @@
 //! Every edit turns one [`Run`] into another. The computed prefix that both share is reused: playback rewinds only to
 //! the last keyframe before their first difference.
 
+use super::own_setup::OwnSetup;
 use super::{Playback, ShownMomentCache};
 use crate::live_checker::LiveChecker;
 use crate::run::{MAX_COMMANDS, Run, enabled_commands};
@@ -64,12 +65,23 @@ pub struct TimelineBranch {
     pub named: bool,
     /// An ID that stays the same as other branches are added and removed.
     id: u64,
+    /// Present if the branch descends from a run that a search found.
+    pub(super) own_setup: Option<OwnSetup>,
 }
 
 impl TimelineBranch {
     pub(super) fn initial(run: Run) -> Self {
         let (shown, reached) = (RunPosition::START, RunPosition::START);
-        Self { name: "first".to_owned(), run, shown, reached, left: None, named: false, id: 0 }
+        Self {
+            name: "first".to_owned(),
+            run,
+            shown,
+            reached,
+            left: None,
+            named: false,
+            id: 0,
+            own_setup: None,
+        }
     }
 }
 
@@ -93,7 +105,7 @@ impl Playback {
     /// # Errors
     /// The error says what is wrong and what is allowed instead.
     pub fn validate_command(&self, command: &Command) -> Result<(), CommandError> {
-        self.lab().check_in(command, self.parameters(), &self.run.commands)
+        crate::run::validate_new_command(self.lab(), command, self.parameters(), &self.run.commands)
     }
 
     /// Runs `command` at the current playback position and moves to just after it. The command's time is rounded to few digits,
@@ -371,6 +383,10 @@ impl Playback {
             self.add_branch(label);
         }
         self.switch_to_run(run);
+        if on_new_branch {
+            // Otherwise an edit back to the value that the search chose would not count as the user's.
+            self.set_own_setup(self.own_setup().as_ref());
+        }
         let created_branch = on_new_branch.then(|| self.branches[self.current_branch_index].clone());
         let branch_run_after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         self.push_undo(UndoEntry {
@@ -615,6 +631,7 @@ impl Playback {
 
     /// Adds a branch and makes it current, evicting an old branch if necessary.
     fn add_branch(&mut self, name: &str) {
+        let own_setup = self.branches[self.current_branch_index].own_setup.clone();
         if self.branches.len() >= MAX_BRANCHES {
             let current = self.branches[self.current_branch_index].id;
             let oldest =
@@ -638,6 +655,7 @@ impl Playback {
             left: Some(self.shown_moment),
             named: false,
             id,
+            own_setup,
         });
         self.current_branch_index = self.branches.len() - 1;
     }

@@ -16,6 +16,7 @@
 //! - `lesson_support`: operations that lessons need.
 //! - `explain`: the actors' roles, the lab's diagram and the rules that fired.
 //! - `moves`: move mode.
+//! - `own_setup`: the user's own settings, while a run that a search found is open.
 //! - `keyframes`: the snapshots that replays start from.
 
 mod edit;
@@ -24,6 +25,7 @@ mod handles;
 mod keyframes;
 mod lesson_support;
 mod moves;
+mod own_setup;
 mod panel;
 mod seek;
 

@@ -14,6 +14,7 @@ use crate::action::UiAction;
 use crate::action::orders::{OrderAction, TITLE};
 use crate::icons::Icon;
 use crate::number_format::format_grouped_digits;
+use crate::panels::failures::tested_program;
 use crate::state::State;
 use crate::text_format::{capitalize_first, format_count_with_noun};
 use crate::theme::{self, Verdict, spacing};
@@ -23,8 +24,6 @@ use scope::ScopeForm;
 const MAX_DIALOG_WIDTH: f32 = 440.0;
 /// A figure's lines would be hard to follow across a whole stage.
 const MAX_FIGURE_WIDTH: f32 = 560.0;
-const UNRUN_DRAFT_NOTE: &str =
-    "This checks the program that the nodes run. To check your latest draft, run it first.";
 const GUIDE_LABEL: &str = "Guide my moves";
 
 #[derive(Default)]
@@ -41,9 +40,6 @@ impl OrderPanel {
         let modal = Modal::new(Id::unique("every order")).frame(frame).show(ui.ctx(), |ui| {
             ui.set_width(MAX_DIALOG_WIDTH.min(screen.width() - 2.0 * spacing::SECTION_GAP));
             show_title(ui, state);
-            if state.saved_program_draft().is_some_and(|draft| Some(draft) != state.program_text()) {
-                ui.label(theme::body_text(UNRUN_DRAFT_NOTE));
-            }
 
             let height = screen.height() - 6.0 * spacing::SECTION_GAP;
             let body = ScrollArea::vertical().max_height(height).min_scrolled_height(height);
@@ -116,7 +112,7 @@ impl OrderPanel {
                 format!("Tries every order of moves from {start}, within this scope."),
             ));
         }
-        let is_submitted = self.form.show(ui, &state.playback);
+        let is_submitted = self.form.show(ui, state);
 
         let is_guided = state.playback.order_check().is_some_and(|check| check.request.is_guided);
         let mut wanted = is_submitted.then_some(is_guided);
@@ -181,6 +177,15 @@ fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<
     let report = state.playback.order_report();
     let is_guided = check.request.is_guided;
 
+    let tested = state.program_of_order_check();
+    if let Some(tested) = tested.filter(|tested| !tested.is_current) {
+        if tested_program::show_out_of_date(ui, state, tested, "Check this version") {
+            let scope = state.playback.remaining_order_scope().unwrap_or_else(|| check.request.scope.clone());
+            state.queued_actions.push(OrderAction::Check { scope, is_guided });
+        }
+        return;
+    }
+
     // The answer changes with each move, so it keeps its height and the outcomes stay in place.
     let top = ui.cursor().top();
     match report {
@@ -204,6 +209,10 @@ fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<
     outcomes::show(ui, state, check);
     if let Some(report) = report.filter(|report| is_guided && !report.summary.is_empty()) {
         ui.label(theme::secondary_text(ui, report.summary.as_str()));
+    }
+    // A lesson's text says which of its programs is checked.
+    if let Some(tested) = tested.filter(|_| state.lesson.is_none()) {
+        tested_program::show_version(ui, state, tested);
     }
 }
 
@@ -269,7 +278,9 @@ fn show_requests(ui: &mut Ui, state: &State, report: &Report, actions: &mut Vec<
 /// Has a screen reader say the answer when it arrives or changes.
 fn announce(ui: &Ui, state: &State) {
     let mut words = String::new();
-    if let Some((check, report)) = state.playback.order_check().zip(state.playback.order_report()) {
+    if state.program_of_order_check().is_some_and(|tested| !tested.is_current) {
+        words.push_str("The check is out of date.");
+    } else if let Some((check, report)) = state.playback.order_check().zip(state.playback.order_report()) {
         words.clone_from(&report.headline);
         if report.has_every_outcome {
             let count = check.possible_outcomes().count() as u64;

@@ -6,6 +6,7 @@ use run::every_order::{self, Allowance, Scope};
 use sim::{ActorId, Command};
 
 use crate::icons::Icon;
+use crate::state::State;
 use crate::text_format::capitalize_first;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
@@ -32,9 +33,10 @@ impl ScopeForm {
     }
 
     /// Returns whether the learner pressed Enter in the field.
-    pub(super) fn show(&mut self, ui: &mut Ui, playback: &Playback) -> bool {
+    pub(super) fn show(&mut self, ui: &mut Ui, state: &State) -> bool {
+        let playback = &state.playback;
         if self.subject.as_ref() != Some(&subject_of(playback)) {
-            self.load(&every_order::default_scope(playback.run()), playback);
+            self.load(&every_order::default_scope(&state.order_check_start().run), playback);
         }
 
         ui.label(theme::secondary_text(ui, "Requests, separated by semicolons"));

@@ -1,0 +1,72 @@
+//! What a search or a check of every order is about: the program in the editor, with the settings that the learner chose.
+//!
+//! The open run may have neither. It may be a failure that an earlier search found, and the editor may have newer text.
+
+use run::Run;
+use sim::code::files;
+use sim::{Command, RunPosition};
+
+use crate::action::RunEdit;
+use crate::state::State;
+
+/// The program that a result is about.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TestedProgram<'a> {
+    pub text: &'a str,
+    /// Whether the editor still has this text.
+    pub is_current: bool,
+}
+
+impl State {
+    /// Makes the nodes run the editor's text. If that does not compile, says so and returns false.
+    pub(in crate::state) fn run_edited_program(&mut self) -> bool {
+        let edited = self.restorable_program_draft().filter(|text| self.program_text() != Some(text));
+        let Some(text) = edited.filter(|_| self.is_program_editable()).map(str::to_owned) else {
+            return true;
+        };
+
+        if let Err(error) = self.lab().read_code(&text) {
+            let place = files::locate(&text, error.line);
+            self.toasts
+                .show_message(format!("Nothing was tested. Fix the error at {place} of your program first"));
+            return false;
+        }
+        self.apply_run_edit(RunEdit::Code(text));
+        true
+    }
+
+    /// Compares `text`, which was tested, with the editor. Returns `None` if the nodes have no program to edit.
+    pub(crate) fn tested_program<'a>(&self, text: &'a str) -> Option<TestedProgram<'a>> {
+        let edited = self.restorable_program_draft().or(self.program_text());
+        self.is_program_editable().then(|| TestedProgram { text, is_current: edited == Some(text) })
+    }
+
+    /// The programs of the latest search in the open lab, and of the latest check of every order.
+    #[doc(hidden)]
+    pub fn shown_results(&self) -> Vec<TestedProgram<'_>> {
+        let search =
+            self.search.latest_search().filter(|search| search.base_run().has_same_lab(self.playback.run()));
+        let searched = search.and_then(|search| self.tested_program(search.program()?));
+        searched.into_iter().chain(self.program_of_order_check()).collect()
+    }
+
+    /// The settings, seed, chaos level and length that a search would start from now.
+    pub(super) fn task_setup(&self) -> Run {
+        self.base_run_for_violation_search().unwrap_or_else(|| self.playback.chosen_run()).to_setup()
+    }
+
+    /// Opens `found`, which a search or a check has made, on a new branch. The learner's own settings remain the task.
+    pub(in crate::state) fn open_keeping_task(&mut self, found: Run, moment: RunPosition, name: &str) {
+        // A run that keeps the learner's `set` commands must not count them from its start.
+        let has_changes = found.commands.iter().any(|timed| matches!(timed.command, Command::Set { .. }));
+        let own = if has_changes { self.playback.own_run() } else { self.playback.chosen_run() };
+
+        self.playback.open_on_new_branch(found, moment, name);
+        self.set_own_setup(&own);
+    }
+
+    pub(in crate::state) fn set_own_setup(&mut self, own: &Run) {
+        self.playback.set_own_setup(Some(own));
+    }
+}
