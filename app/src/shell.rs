@@ -10,6 +10,7 @@ mod exercise;
 mod history_editor;
 mod keyboard;
 mod phone_layout;
+mod picture;
 mod presentation;
 mod scene;
 mod screenshot;
@@ -443,14 +444,16 @@ impl App {
                     .panel_states
                     .export_dialog
                     .open(&self.state, self.panel_states.lower_panes.visible_time_range()),
-                AppShellRequest::Export(part) if part.is_for_scene() => {
-                    run::on_demand::call(|| self.save_scene(&part.name, part.format, context.theme()));
+                AppShellRequest::Export(part) if part.subject().is_some() => {
+                    run::on_demand::call(|| self.save_picture(&part, context.theme()));
                 }
                 AppShellRequest::Export(part) => match export::export_current_run(&self.state, &part) {
                     Ok(bytes) => self.save_file(&part.name, &bytes),
                     Err(refused) => self.state.toasts.show_message(refused),
                 },
-                AppShellRequest::SaveComparisonScreenshot => self.save_comparison_screenshot(context.theme()),
+                AppShellRequest::SaveComparisonScreenshot => {
+                    run::on_demand::call(|| self.save_picture_of_both_runs(context.theme()));
+                }
                 AppShellRequest::Save(name, bytes) => self.save_file(&name, &bytes),
                 AppShellRequest::Fetch(name) => hosted::fetch_hosted_file(context, &name),
                 AppShellRequest::HandIn { name, link } => hosted::submit_assignment(context, &name, &link),
@@ -500,9 +503,9 @@ impl App {
             self.state.saved.preferences.touch || width_class == WidthClass::Phone || is_phone_landscape;
         theme::set_touch_mode(ui.ctx(), touch);
         self.state.wide = width_class == WidthClass::Wide;
-        let is_desk = width_class != WidthClass::Phone
-            && !is_short_landscape(size)
-            && self.state.stage == WindowLayoutMode::AllPanels;
+        self.state.has_sheet = width_class == WidthClass::Phone || is_short_landscape(size);
+        self.state.is_dark = ui.ctx().theme() == egui::Theme::Dark;
+        let is_desk = !self.state.has_sheet && self.state.stage == WindowLayoutMode::AllPanels;
         let shows_run =
             self.state.history.is_none() && self.state.home.is_none() && !self.state.is_welcome_screen();
         let shows_editor = is_desk

@@ -23,6 +23,9 @@
   const root = document.documentElement;
   const at = (id) => document.getElementById(id);
 
+  // Returns the page's whole URL with this fragment. The path alone will not do, because one that starts with // names a host.
+  const urlWith = (hash) => location.href.split('#')[0] + (hash ? '#' + hash : '');
+
   // Returns the URL of the current view. Once the app runs, the address bar can lag behind it.
   let currentUrl = () => location.href;
 
@@ -52,7 +55,7 @@
 
   // A link can be in the query string, where a server can read it to make a chat preview. Move it to the fragment.
   if (location.search.startsWith('?r=')) {
-    history.replaceState(history.state, '', location.pathname + '#' + location.search.slice(3));
+    history.replaceState(history.state, '', location.href.split('?')[0] + '#' + location.search.slice(3));
   }
 
   // Shows one of the overlay sections above the canvas, or none.
@@ -62,7 +65,7 @@
 
   // Makes a link reload the page. The browser would not reload for a change of the fragment alone.
   function opensAnew(anchor, hash) {
-    anchor.href = location.pathname + location.search + (hash ? '#' + hash : '');
+    anchor.href = urlWith(hash);
     anchor.addEventListener('click', (event) => {
       if (event.ctrlKey || event.metaKey || event.shiftKey) return;
       event.preventDefault();
@@ -399,7 +402,7 @@
       const address = program.address();
       if (address === undefined || address === location.hash.slice(1)) return;
       written = Date.now();
-      history.replaceState(history.state, '', location.pathname + location.search + (address && '#' + address));
+      history.replaceState(history.state, '', urlWith(address));
     };
     let place = program.place();
     let first = place;
@@ -431,8 +434,8 @@
         stay(place);
       } else if (now > place) {
         stay(place, program.left_link());
-        for (place += 1; place < now; place += 1) history.pushState({ visit, place }, '', location.pathname + location.search);
-        history.pushState({ visit, place }, '', location.pathname + location.search);
+        for (place += 1; place < now; place += 1) history.pushState({ visit, place }, '', urlWith(''));
+        history.pushState({ visit, place }, '', urlWith(''));
         // Until the new entry has its address, a reload would open the home page.
         written = 0;
         follow();
@@ -502,7 +505,7 @@
     currentUrl = () => {
       // An entry without state is a typed URL that the app has not opened yet.
       const address = stopped || !history.state ? undefined : program.address();
-      return address === undefined ? location.href : location.href.split('#')[0] + (address && '#' + address);
+      return address === undefined ? location.href : urlWith(address);
     };
     // eframe saves only every few seconds and when it loses the focus. A phone may discard a hidden tab without another event.
     const save = () => { if (!stopped) program.save_now(); };

@@ -25,6 +25,7 @@ pub(crate) use history_editor::HistoryEditorAction;
 pub(crate) use internal::{ActionQueue, HandleDrag, InternalAction, StudyAction, TestAction, WorkAction};
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub(crate) use layout::{ExtraPictureId, MESSAGES_TAB_ID, PictureId};
+pub(crate) use panel_actions::PictureSubject;
 pub use panel_actions::{
     AppStateBackupAction, ComparisonAction, ComparisonVariation, ConsistencyMapAction, CustomFigureForm,
     ExportRequest, FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction, RunEdit,

@@ -220,7 +220,7 @@ pub enum WhatIfAnalysisAction {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExportRequest {
     pub format: ExportFormat,
-    /// The time range to export, such as `1s..2.5s`, or `scene` for the figures of the open lesson step or story.
+    /// The time range to export, such as `1s..2.5s`, or `scene` or `workbench` for a picture of what the stage shows.
     pub window: String,
     /// Whether to export only the causes and effects that are currently highlighted in the app. It has no effect if none are
     /// highlighted.
@@ -230,22 +230,44 @@ pub struct ExportRequest {
 }
 
 impl ExportRequest {
-    const SCENE: &str = "scene";
+    /// What it is a picture of, or `None` if it exports a time range.
+    pub(crate) fn subject(&self) -> Option<PictureSubject> {
+        [PictureSubject::Scene, PictureSubject::Workbench]
+            .into_iter()
+            .find(|subject| subject.id() == self.window)
+    }
+}
 
-    /// The ways to save the scene of `run`, each with its label in menus.
-    pub(crate) fn for_scene(run: &run::Run) -> [(&'static str, Self); 2] {
-        let request = |format: ExportFormat| {
-            let name = format!("{}-{}-scene{}", run.lab_id(), run.seed, format.file_extension());
-            Self { format, window: Self::SCENE.to_owned(), causes: false, name }
-        };
-        [
-            ("Save the scene as SVG", request(ExportFormat::Svg)),
-            ("Save the scene as PNG", request(ExportFormat::Png)),
-        ]
+/// What a saved picture shows.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum PictureSubject {
+    Scene,
+    /// The cluster, the view beside it and any open lanes, or two compared runs.
+    Workbench,
+}
+
+impl PictureSubject {
+    fn id(self) -> &'static str {
+        match self {
+            Self::Scene => "scene",
+            Self::Workbench => "workbench",
+        }
     }
 
-    pub(crate) fn is_for_scene(&self) -> bool {
-        self.window == Self::SCENE
+    pub fn request(self, format: ExportFormat, name: String) -> ExportRequest {
+        ExportRequest { format, window: self.id().to_owned(), causes: false, name }
+    }
+
+    /// The ways to save such a picture of `run`, each with its label in menus.
+    pub fn menu_entries(self, run: &run::Run) -> [(&'static str, ExportRequest); 2] {
+        let [svg, png] = match self {
+            Self::Scene => ["Save the scene as SVG", "Save the scene as PNG"],
+            Self::Workbench => ["Save a picture as SVG", "Save a picture as PNG"],
+        };
+        [(svg, ExportFormat::Svg), (png, ExportFormat::Png)].map(|(label, format)| {
+            let name = format!("{}-{}-{}{}", run.lab_id(), run.seed, self.id(), format.file_extension());
+            (label, self.request(format, name))
+        })
     }
 }
 

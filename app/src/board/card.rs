@@ -13,6 +13,7 @@ use super::text::{self, small, strong};
 use crate::action::moves::{Card, Change, MoveButton, Request, Row, Status};
 use crate::canvas::primitives;
 use crate::icons::{self, Icon};
+use crate::raster::is_export;
 use crate::text_format::{capitalize_first, format_count_with_noun};
 use crate::theme::{self, FontWeight, Palette, TextSize, spacing};
 use crate::widgets::{self, marks};
@@ -50,7 +51,9 @@ pub(super) fn show<'a>(
     let header = inside.with_max_y(rect.top() + HEADER_HEIGHT);
     show_header(ui, card, header, change.and_then(|change| change.status.as_ref()), input);
     show_rows(ui, card, inside.with_min_y(header.bottom()), change);
-    show_buttons(ui, card, inside.with_max_y(rect.bottom() - PADDING), input);
+    if !is_export(ui.ctx()) {
+        show_buttons(ui, card, inside.with_max_y(rect.bottom() - PADDING), input);
+    }
 
     let mut right = rect.right() - PADDING;
     for mark in own_marks() {
@@ -84,7 +87,7 @@ fn show_header<'a>(ui: &Ui, card: &'a Card, rect: Rect, next: Option<&Status>, i
     show_disc(ui, card, disc, input);
 
     let mut right = rect.right();
-    if let Some(crash) = &card.crash {
+    if let Some(crash) = card.crash.as_ref().filter(|_| !is_export(ui.ctx())) {
         let centre = rect.right_center() - vec2(spacing::ICON_SIZE / 2.0, 0.0);
         let button = Rect::from_center_size(centre, theme::square_control_size(ui));
         let response = input.control(ui, button, stop(card, "crash"), &[("Crash", crash)], true);

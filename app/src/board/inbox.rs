@@ -118,7 +118,8 @@ fn show_message<'a>(
         [("Duplicate", "+", Icon::Copy, &message.duplicate), ("Drop", "Delete", Icon::Close, &message.drop)];
     let middle = rect.center().y + if place.is_one_line() { 0.0 } else { LINE_OFFSET };
     let mut right = rect.right() - spacing::STANDARD_GAP;
-    for (verb, key, icon, offer) in shortcuts.into_iter().filter(|_| !theme::is_touch_mode(ui)) {
+    let has_shortcuts = !theme::is_touch_mode(ui) && !crate::raster::is_export(ui.ctx());
+    for (verb, key, icon, offer) in shortcuts.into_iter().filter(|_| has_shortcuts) {
         let Some(offer) = offer else { continue };
         let button =
             Rect::from_center_size(pos2(right - SHORTCUT_SIZE / 2.0, middle), Vec2::splat(SHORTCUT_SIZE));

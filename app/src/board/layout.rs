@@ -79,6 +79,8 @@ pub(super) struct Planner<'a> {
     pub visible_height: f32,
     /// Whether the task is done, so that no room need be kept for further messages.
     pub is_finished: bool,
+    /// Whether the cards have room for their buttons, which a saved picture leaves out.
+    pub has_buttons: bool,
 }
 
 impl Planner<'_> {
@@ -191,7 +193,7 @@ impl Planner<'_> {
             true => (self.memory.rows, self.memory.buttons),
             false => (card.rows.len(), button_count(card)),
         };
-        let buttons = buttons as f32 * (self.control_height + TIGHT_GAP);
+        let buttons = if self.has_buttons { buttons as f32 * (self.control_height + TIGHT_GAP) } else { 0.0 };
         HEADER_HEIGHT + rows as f32 * ROW_HEIGHT + TIGHT_GAP + buttons + PADDING
     }
 

@@ -19,6 +19,7 @@ use sim::Command;
 
 use crate::action::moves::{Effects, Table};
 use crate::action::{Selection, UiAction};
+use crate::raster::is_export;
 use crate::text_format::format_count_with_noun;
 use crate::theme;
 use footer::{Footer, FooterState};
@@ -59,9 +60,19 @@ pub(crate) struct BoardView {
     wants_focus: bool,
     requested_preview: Option<Command>,
     preferred_height: f32,
+    /// By how much the cards exceeded their height when they were last shown.
+    pub overflow: f32,
 }
 
 impl BoardView {
+    /// A new board with the same inboxes and clients unfolded, for a saved picture.
+    pub fn for_picture(&self) -> Self {
+        let mut copy = Self::default();
+        copy.memory.unfolded.clone_from(&self.memory.unfolded);
+        copy.memory.shows_all_clients = self.memory.shows_all_clients;
+        copy
+    }
+
     /// Gives the first move the focus when the board is next shown.
     pub fn request_focus(&mut self) {
         self.wants_focus = true;
@@ -80,10 +91,12 @@ impl BoardView {
         }
 
         let preview = inputs.preview;
+        let has_moves = !is_export(ui.ctx());
         let state = FooterState {
             has_buttons: self.choice.is_some(),
-            has_card_buttons: inputs.table.cards.iter().any(|card| layout::button_count(card) > 0),
-            has_messages: inputs.table.waiting_count() > 0,
+            has_card_buttons: has_moves
+                && inputs.table.cards.iter().any(|card| layout::button_count(card) > 0),
+            has_messages: has_moves && inputs.table.waiting_count() > 0,
             is_message_focused: self.focus.is_some_and(|stop| stop.is_message),
         };
         let footer = Footer::new(ui, rect.width(), preview.or(inputs.last_move), preview.is_some(), state);
@@ -127,9 +140,11 @@ impl BoardView {
             control_height: theme::control_height(ui),
             visible_height: size.y,
             is_finished: inputs.is_finished,
+            has_buttons: !is_export(ui.ctx()),
         };
         let mut layout = planner.lay_out(inputs.table, size.x - 3.0 * MARGIN);
         self.preferred_height = layout.preferred_height + footer::HEIGHT + 2.0 * MARGIN;
+        self.overflow = (layout.height + MARGIN - size.y).max(0.0);
 
         let (area, _) =
             ui.allocate_exact_size(vec2(ui.available_width(), layout.height + MARGIN), Sense::hover());
@@ -162,6 +177,7 @@ impl BoardView {
         let folded = &place.card.inbox[place.shown..];
 
         let (label, name) = match folded.first() {
+            None if is_export(ui.ctx()) => return,
             None => ("Show fewer".to_owned(), format!("Show fewer messages for {actor}")),
             Some(first) => {
                 let kind = if first.is_routine { " routine" } else { "" };
@@ -180,6 +196,7 @@ impl BoardView {
     fn show_client_fold(&mut self, ui: &Ui, layout: &Layout<'_>, origin: Pos2) {
         let Some((rect, hidden)) = layout.client_fold else { return };
         let (label, name) = match hidden {
+            0 if is_export(ui.ctx()) => return,
             0 => ("Show fewer clients".to_owned(), "Show fewer clients"),
             _ => (format_count_with_noun(hidden as u64, "more client"), "Show all clients"),
         };

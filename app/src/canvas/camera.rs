@@ -62,6 +62,13 @@ impl Camera {
         self.clamp_pan(canvas);
     }
 
+    /// Keeps the same part of the scene in view when the canvas changes from the size `old` to `new`.
+    pub(super) fn resize(&mut self, old: Vec2, new: Vec2) {
+        if old.min(new).min_elem() > 0.0 {
+            self.pan_offset = self.pan_offset * (new / old);
+        }
+    }
+
     fn clamp_pan(&mut self, canvas: Rect) {
         let scene = canvas.size() * self.zoom;
         let keep = |pan: f32, scene: f32, canvas: f32| {

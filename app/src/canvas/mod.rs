@@ -164,6 +164,8 @@ pub struct Canvas {
     /// The `row_contents` for which the layout was computed.
     laid_out_row_contents: Option<RowContents>,
     camera: Camera,
+    /// The canvas's size when it was last shown, which the camera's position refers to.
+    size: Vec2,
     drag: Option<DragGesture>,
     open_fault_menu: Option<menu::OpenFaultMenu>,
     label_cache: LabelCache,
@@ -183,6 +185,11 @@ pub struct Canvas {
 }
 
 impl Canvas {
+    /// A new canvas with the same zoom, for a saved picture.
+    pub(crate) fn for_picture(&self) -> Self {
+        Self { camera: self.camera, size: self.size, ..Self::default() }
+    }
+
     /// Sets the lab's table of display titles for roles, messages, timers and Byzantine behaviours.
     pub fn set_display_names(&mut self, names: DisplayNames) {
         self.lab_display_names = names;
@@ -263,6 +270,7 @@ impl Canvas {
         if !ui.is_rect_visible(rect) {
             return actions;
         }
+        self.camera.resize(std::mem::replace(&mut self.size, rect.size()), rect.size());
         self.handle_pan_and_zoom(ui, rect, &background);
         self.label_cache.begin_frame(ui.ctx());
         let painter = ui.painter_at(rect);

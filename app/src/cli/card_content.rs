@@ -20,7 +20,9 @@ pub(super) struct LinkPreview {
 }
 
 fn app_state_from_link(link: &str) -> Option<State> {
-    State::from_link(link, MAX_EVENTS_PER_PREVIEW).ok()
+    let mut state = State::from_link(link, MAX_EVENTS_PER_PREVIEW).ok()?;
+    state.ensure_summary();
+    Some(state)
 }
 
 pub(super) fn render_preview_png(link: &str) -> Option<Vec<u8>> {

@@ -22,6 +22,7 @@
 //! | `manual` | the manual pages |
 
 mod adapt;
+mod address;
 mod assignment_source;
 mod card_content;
 mod check;

@@ -106,8 +106,14 @@ fn load_landing_content(file_or_link: &str, out: &mut Console<'_>) -> Result<Lan
     let own =
         if path.exists() { local_lessons::load_lesson_content(path).map_err(CliError::Other)? } else { None };
     let Some(own) = own else {
+        let link = match super::address::Address::parse(file_or_link)? {
+            Some(address) => {
+                address.check_is_local().map(|()| ::run::link::url_payload(file_or_link).to_owned())?
+            }
+            None => run_spec::load_run_returning_link(file_or_link)?.1,
+        };
         return Ok(LandingPageContent {
-            url_fragment: format!("#{}", run_spec::load_run_returning_link(file_or_link)?.1),
+            url_fragment: format!("#{link}"),
             extra_file_contents_by_name: Vec::new(),
         });
     };

@@ -6,11 +6,11 @@ use console::{CliError, Console, truncate_for_error_message};
 use eframe::egui::ViewportBuilder;
 use eframe::icon_data::from_png_bytes;
 
+use super::address::Address;
 use super::{EXIT_OK, run_spec};
 use crate::files::{local_lessons, program_folder};
 use crate::shell::App;
 use crate::state::learning::user_lessons::UserLessonContent;
-use crate::state::pages::address::Page;
 use crate::state::pages::history::ImportedHistorySession;
 use args::ProgramOptions;
 
@@ -93,7 +93,8 @@ pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, 
     {
         return Ok(LaunchTarget::Run(link));
     }
-    if !path.exists() && file_or_link.contains('#') && Page::from_link(file_or_link).is_some() {
+    if let Some(address) = Address::parse(file_or_link)? {
+        address.check_is_local()?;
         return Ok(LaunchTarget::Run(file_or_link.to_owned()));
     }
     let not_a_run = match run_spec::load_run_returning_link(file_or_link) {
@@ -122,15 +123,9 @@ pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, 
     Ok(LaunchTarget::History(Box::new(history)))
 }
 
-/// The link to the default run of the lab with this ID, or to the first step of the lesson with this ID.
+/// The address of the lab or the lesson with this ID.
 fn link_to_lab_or_lesson(id: &str) -> Option<String> {
-    let lab = catalog::lab(id).map(|lab| {
-        let mut run = crate::state::workbench::opening_figure::opening_run(lab);
-        if lab.code(&run.parameters).is_some() {
-            _ = run.parameters.assign(::lessons::editions::PYTHON_SETTING);
-        }
-        run.to_link(sim::RunPosition::START, None) + "&explore=on"
-    });
+    let lab = catalog::lab(id).map(|_| format!("lab={id}"));
     lab.or_else(|| ::lessons::lesson_exists(id).then(|| format!("lesson={id}.1")))
 }
 

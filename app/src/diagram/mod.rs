@@ -116,6 +116,33 @@ impl DiagramView {
         }
     }
 
+    /// A new view with the same messages and shading, for a saved picture.
+    pub fn for_picture(&self) -> Self {
+        Self {
+            spec: self.spec.clone(),
+            trace_version: self.trace_version,
+            shows_all: self.shows_all,
+            shaded: self.shaded,
+            ..Self::default()
+        }
+    }
+
+    /// Whether “Show all” is on in the diagram of `spec`.
+    pub fn shows_all(&self, spec: &DiagramSpec) -> bool {
+        self.shows_all && self.spec == *spec
+    }
+
+    pub fn set_shows_all(&mut self, spec: &DiagramSpec, shows_all: bool) {
+        self.set_spec(spec);
+        self.shows_all = shows_all;
+    }
+
+    /// By how much the diagram exceeded its room when it was last shown.
+    pub fn overflow(&self) -> Vec2 {
+        let excess = self.setting.as_ref().map(|setting| self.layout.geometry.size - setting.room);
+        excess.unwrap_or_default().max(Vec2::ZERO)
+    }
+
     pub fn preferred_height(&self, width: f32) -> f32 {
         let lanes = if self.spec.actors.is_empty() { 5 } else { self.spec.actors.len() };
         Flow::for_width(width).pick(170.0 + 70.0 * lanes as f32, 460.0)
@@ -171,14 +198,18 @@ impl DiagramView {
         actions
     }
 
-    fn update(&mut self, playback: &Playback, spec: &DiagramSpec, marks: &[Mark]) {
-        let is_new_spec = *spec != self.spec;
-        if is_new_spec {
+    fn set_spec(&mut self, spec: &DiagramSpec) {
+        if *spec != self.spec {
             self.spec.clone_from(spec);
             self.shows_all = false;
+            self.shaded = spec.shaded_event;
+            self.setting = None;
         }
-        if is_new_spec || playback.trace_version() != self.trace_version {
-            self.trace_version = playback.trace_version();
+    }
+
+    fn update(&mut self, playback: &Playback, spec: &DiagramSpec, marks: &[Mark]) {
+        self.set_spec(spec);
+        if std::mem::replace(&mut self.trace_version, playback.trace_version()) != playback.trace_version() {
             self.shaded = spec.shaded_event;
             self.setting = None;
         }
@@ -287,7 +318,7 @@ impl DiagramView {
         }
         picture.labels(actions);
         picture.offer_candidates();
-        let playhead = picture.playhead().filter(|_| !is_export(ui.ctx()));
+        let playhead = picture.playhead();
         if let Some(playhead) = playhead {
             picture.veil(playhead);
         }
@@ -434,6 +465,7 @@ impl DiagramView {
             None if diagram.cut.iter().any(Option::is_some) => {
                 "The gold line is the cut, and its past is shaded."
             }
+            None if scrolls && is_export(ui.ctx()) => "This is a part of the diagram.",
             None if scrolls => "Scroll for the rest.",
             None => flow.pick("Time runs to the right, not to scale.", "Time runs down."),
         };

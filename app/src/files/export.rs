@@ -79,8 +79,9 @@ pub fn export_current_run(state: &State, export: &ExportRequest) -> Result<Vec<u
         ..ExportSource::new(playback.trace(), &title)
     };
     let theme = match state.saved.preferences.theme {
-        ThemeChoice::Light => Theme::Light,
-        ThemeChoice::System | ThemeChoice::Dark => Theme::Dark,
+        ThemeChoice::Dark => Theme::Dark,
+        ThemeChoice::System if state.is_dark => Theme::Dark,
+        ThemeChoice::System | ThemeChoice::Light => Theme::Light,
     };
     render_export(&source, &part, export.format, theme)
 }
@@ -110,6 +111,17 @@ pub(crate) fn describe_scene(state: &State) -> Option<TextAlternative> {
         format!("{}: {} ({})", mark.letter(), mark.phrase.trim_end_matches('.'), mark.description)
     });
     Some(TextAlternative { title, description: figures.chain(marks).map(|line| line + ".\n").collect() })
+}
+
+/// Does the same for the workbench.
+pub(crate) fn describe_workbench(state: &State) -> TextAlternative {
+    let actors =
+        state.displayed_view().actors.iter().map(|actor| format!("{}: {}.\n", actor.id, actor.headline));
+    let moment = format!("The cluster at {}.\n", state.playback.shown_moment().at);
+    TextAlternative {
+        title: title_for_export(state.playback.run()),
+        description: std::iter::once(moment).chain(actors).collect(),
+    }
 }
 
 /// Says why there is no scene to save, and what to do instead.

@@ -128,7 +128,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
-            attach_main_menu_popup(&menu, actions);
+            attach_phone_menu(&menu, Some(state), actions);
             if state.is_welcome_screen() {
                 return;
             }
@@ -222,7 +222,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
-            attach_main_menu_popup(&menu, actions);
+            attach_phone_menu(&menu, Some(state), actions);
             if state.has_left_scene() {
                 scene_bar::show_return_button(ui, state, false);
             }
@@ -236,6 +236,11 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
 
 /// Attaches the main menu to `button`.
 pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<UiAction>) {
+    attach_phone_menu(button, None, actions);
+}
+
+/// Attaches the main menu to `button`. With `state`, it can also save a picture, because a phone has no “Share” button.
+fn attach_phone_menu(button: &Response, state: Option<&State>, actions: &mut Vec<UiAction>) {
     Popup::menu(button).show(|ui| {
         widgets::show_scrollable_menu(ui, button, |ui| {
             for key in MENU_COMMANDS {
@@ -245,6 +250,9 @@ pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<UiAction>) {
                     ui.close();
                 }
                 show_menu_entry(ui, *key, actions);
+                if let Some(state) = state.filter(|_| *key == Key::Export) {
+                    show_picture_entries(ui, state, actions);
+                }
             }
             show_manual_entry(ui);
         });
@@ -550,17 +558,21 @@ fn details_action(state: &State, verdict: Verdict) -> UiAction {
     }
 }
 
-/// A scene can be shared as a link or as a picture.
+/// What the stage shows can be shared as a link or as a picture.
 fn attach_share_menu(button: &Response, state: &State, actions: &mut Vec<UiAction>) {
     Popup::menu(button).show(|ui| {
         show_menu_entry(ui, Key::CopyLink, actions);
-        for (label, request) in crate::action::ExportRequest::for_scene(state.playback.run()) {
-            if ui.button(label).clicked() {
-                actions.push(UiAction::Export(request));
-                ui.close();
-            }
-        }
+        show_picture_entries(ui, state, actions);
     });
+}
+
+fn show_picture_entries(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    for (label, request) in state.picture_menu_entries() {
+        if ui.button(label).clicked() {
+            actions.push(UiAction::Export(request));
+            ui.close();
+        }
+    }
 }
 
 fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
@@ -568,13 +580,12 @@ fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut V
     let has_menu = !state.is_welcome_screen() && !state.is_beginner_mode();
     for key in [Key::ToggleTheme, Key::CopyLink].into_iter().skip(usize::from(has_menu)) {
         let button = match has_menu && bar_width > MIN_WIDTH_FOR_APP_NAME {
-            true => widgets::Button::secondary("Share")
-                .icon(Icon::Link)
-                .tooltip("Copy a link to this moment")
-                .show(ui),
+            true => {
+                widgets::Button::secondary("Share").icon(Icon::Link).tooltip("Share this moment").show(ui)
+            }
             false => command_icon_button(ui, key),
         };
-        if key == Key::CopyLink && state.shown_scene().is_some() {
+        if key == Key::CopyLink && state.picture_menu_entries().next().is_some() {
             attach_share_menu(&button, state, actions);
         } else if button.clicked() {
             actions.push(UiAction::Window(key));

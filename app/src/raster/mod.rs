@@ -20,7 +20,7 @@ mod svg;
 mod tests;
 mod triangle;
 
-pub(crate) use screenshot::{ImageFormat, begin_export, is_export, take_svg};
+pub(crate) use screenshot::{ImageFormat, begin_export, is_export, lay_out, take_svg};
 pub use screenshot::{ScreenshotOptions, take_screenshot};
 pub(crate) use svg::TextAlternative;
 

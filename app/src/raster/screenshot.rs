@@ -2,6 +2,7 @@
 
 use eframe::egui::{
     Color32, ColorImage, Context, FullOutput, Id, Pos2, RawInput, Rect, Theme, Ui, Vec2, ViewportId,
+    epaint::ClippedShape,
 };
 
 use super::{SoftwareRenderer, TextAlternative, svg};
@@ -64,8 +65,14 @@ pub fn take_screenshot(options: ScreenshotOptions, mut app: impl FnMut(&mut Ui))
 pub(crate) fn take_svg(
     options: ScreenshotOptions,
     alternative: &TextAlternative,
-    mut app: impl FnMut(&mut Ui),
+    app: impl FnMut(&mut Ui),
 ) -> String {
+    let background = Palette::for_theme(options.theme == Theme::Dark).ground;
+    svg::document(&lay_out(options, app), options.size, background, alternative)
+}
+
+/// Runs `app` as [`take_screenshot`] does, and returns the shapes of its last frame.
+pub(crate) fn lay_out(options: ScreenshotOptions, mut app: impl FnMut(&mut Ui)) -> Vec<ClippedShape> {
     let context = themed_context(options.theme);
     let mut shapes = Vec::new();
     for frame_index in 0..options.frames.max(1) {
@@ -73,7 +80,7 @@ pub(crate) fn take_svg(
         shapes = std::mem::take(&mut output.shapes);
         output.drop_without_applying_deltas();
     }
-    svg::document(&shapes, options.size, Palette::for_theme(options.theme == Theme::Dark).ground, alternative)
+    shapes
 }
 
 fn themed_context(theme: Theme) -> Context {
@@ -107,9 +114,13 @@ pub(crate) fn is_export(context: &Context) -> bool {
     context.data(|data| data.get_temp(export_id())).unwrap_or(false)
 }
 
-/// Makes [`is_export`] true.
+/// Makes [`is_export`] true, and hides scroll bars from the next frame on.
 pub(crate) fn begin_export(context: &Context) {
     context.data_mut(|data| data.insert_temp(export_id(), true));
+    context.all_styles_mut(|style| {
+        let scroll = &mut style.spacing.scroll;
+        (scroll.bar_width, scroll.floating_width, scroll.floating_allocated_width) = (0.0, 0.0, 0.0);
+    });
 }
 
 fn export_id() -> Id {

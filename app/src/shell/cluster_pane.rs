@@ -41,7 +41,11 @@ impl App {
         // With very large text, the chips would squeeze the actors together. Faults can still be healed from the menu and the
         // inspector, but a lesson may refer to a chip.
         let has_room = !low || state.lesson.is_some();
-        let has_chips = has_room && state.lesson_allows_ui_element("chips") && !panel_states.hides_spoilers;
+        let has_controls = !crate::raster::is_export(ui.ctx());
+        let has_chips = has_room
+            && has_controls
+            && state.lesson_allows_ui_element("chips")
+            && !panel_states.hides_spoilers;
         let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
         let is_tight = rect.height() < STATUS_MARGINS_HEIGHT_BREAKPOINT;
         let chips = if is_tight {
@@ -56,7 +60,7 @@ impl App {
         };
         let all_chips = chips + if panel_states.has_second_chip_row { second_row } else { 0.0 };
         let above = if !has_chips || low && no_chips { 0.0 } else { all_chips };
-        let has_checklist = !is_tight && !state.things_to_try().is_empty();
+        let has_checklist = has_controls && !is_tight && !state.things_to_try().is_empty();
         let checklist = if has_checklist {
             vec2(CHECKLIST_BUTTON_WIDTH, theme::control_height(ui))
         } else {

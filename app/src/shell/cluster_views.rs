@@ -36,6 +36,15 @@ impl WidgetsBelowCanvas {
         &self.overview_tab
     }
 
+    /// New widgets that show the same messages and the same time range.
+    pub(super) fn for_picture(&self) -> Self {
+        let mut copy = Self { messages_tab: self.messages_tab.for_picture(), ..Self::default() };
+        if let Some(range) = self.timeline.user_chosen_visible_range() {
+            copy.timeline.request_visible_range(range);
+        }
+        copy
+    }
+
     /// Resets the timeline to its default view, for use when a different run is opened.
     pub fn reset_timeline(&mut self) {
         self.timeline = Timeline::default();
@@ -134,7 +143,7 @@ pub(crate) fn view_ui(
         };
         widgets.overview_tab.request_panel(state.chosen_extra_picture(), state.assignment_panel());
         state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);
-        widgets.overview_tab.has_grips = state.allows_free_dragging();
+        widgets.overview_tab.has_grips = state.allows_free_dragging() && !crate::raster::is_export(ui.ctx());
         actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs, &state.selection));
         if let Some(drag) = widgets.overview_tab.take_drag() {
             state.queued_actions.push(drag);

@@ -48,10 +48,10 @@ impl State {
         if self.lesson.is_none() && (self.assignment.is_none() || self.unsolved_puzzle().is_some()) {
             self.shown_alerts.warn_of_failed_command(&self.playback, &mut self.toasts);
         }
-        self.open_tab_named_in_link();
         self.check_things_to_try(frame_seconds);
         let working = self.poll_background_work(frame_seconds) || is_dragging;
         self.update_move_mode();
+        self.finish_opening_link();
         self.update_scene();
         self.update_move_table();
         // Pausing at a violation seeks back to it, which takes another frame.

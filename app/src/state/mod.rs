@@ -184,6 +184,10 @@ pub struct State {
     pub(crate) queued_actions: ActionQueue,
     /// Whether the window is wide enough for the program editor to be open by default.
     pub wide: bool,
+    /// Whether the window is so small that its panels are the tabs of one sheet.
+    pub(crate) has_sheet: bool,
+    /// Whether the window is drawn in the dark theme, which may be the system's choice.
+    pub(crate) is_dark: bool,
     /// Whether the user has expanded the time bar into a lane for each actor.
     are_lanes_open: bool,
     /// Whether the user made the selection, and has not moved on. Otherwise it is only a highlight, and has no card.
@@ -243,6 +247,8 @@ impl State {
             requests: vec![AppShellRequest::ApplyPreferences],
             queued_actions: ActionQueue::default(),
             wide: false,
+            has_sheet: false,
+            is_dark: true,
             are_lanes_open: saved.layout.sheet == SidePanelTab::Timeline,
             is_selected_by_user: false,
             isolated_leader: None,

@@ -10,7 +10,7 @@ use super::failures::alternative_runs::AlternativeRunsState;
 use super::failures::highlight::HighlightMode;
 use super::learning::user_lessons::UserLessonContent;
 use super::links::problem_address::ProblemAddress;
-use super::links::{link_params, view_params};
+use super::links::{lab_address, link_params, view_params};
 use super::pages::history::ImportedHistorySession;
 use super::programs::zip::is_zip_file;
 use super::storage::deferred;
@@ -18,6 +18,12 @@ use super::workbench::narration::NarrationState;
 use super::workbench::playback_speed::PlaybackDirection;
 use crate::action::orders::{self, OrderAction};
 use crate::action::{DebugAction, DebugCommandInfo, Selection, SidePanelTab};
+
+/// Decodes the run in `link`, or says why it has none.
+fn decode_run(link: &str) -> Result<run::ParsedRun, String> {
+    Run::from_link(link, catalog::labs())
+        .map_err(|error| lab_address::describe_unknown_address(link).unwrap_or_else(|| error.to_string()))
+}
 
 impl State {
     /// Starts a new run of a lab and plays it.
@@ -92,10 +98,23 @@ impl State {
         if let Some(address) = ProblemAddress::parse(text) {
             return run::on_demand::call(|| self.open_problem_address(&address));
         }
-        let linked = link_params::ParsedLinkParams::parse(text);
+        let mut linked = link_params::ParsedLinkParams::parse(text);
+        if let Some(error) = self.describe_missing_lesson(&linked) {
+            if linked.run.is_none() {
+                return Err(error);
+            }
+            (linked.lesson, linked.wrong) = (None, Some(error));
+        }
+
         match &linked.run {
             Some(run) => {
-                self.show_opened_run(Run::from_link(run, catalog::labs()).map_err(|error| error.to_string())?)
+                self.show_opened_run(decode_run(run)?);
+                self.forget_earlier_view();
+            }
+            None if let Some(id) = lab_address::lab_id_in(text) => {
+                self.open_lab_at_address(&id)?;
+                // It is playing already, and would speed up.
+                linked.play = false;
             }
             None if linked.assignment.as_ref().is_some_and(|assignment| assignment.given.is_some()) => {
                 let Some(assignment) = linked.assignment else { return Ok(()) };
@@ -104,9 +123,7 @@ impl State {
             }
             // A link without a run applies to the open run.
             None if linked.can_apply_to_current_run() => {}
-            None => {
-                Run::from_link(text, catalog::labs()).map_err(|error| error.to_string())?;
-            }
+            None => drop(decode_run(text)?),
         }
         self.home = None;
         self.apply_link_params(linked);

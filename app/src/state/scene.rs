@@ -5,7 +5,7 @@ use run::scene::{FigureContent, Scene};
 use sim::EventId;
 
 use super::State;
-use crate::action::{SidePanelTab, WindowLayoutMode};
+use crate::action::{ExportRequest, PictureSubject, SidePanelTab, WindowLayoutMode};
 
 #[derive(Default)]
 pub(super) struct SceneState {
@@ -52,11 +52,31 @@ impl State {
     /// The scene, if the stage shows it in place of the workbench.
     pub(crate) fn shown_scene(&self) -> Option<&Scene> {
         let scene = self.scene().filter(|_| self.can_show_scene() && !self.is_debugging())?;
-        let is_chosen = match self.scene.choice {
+        self.prefers_scene().then_some(scene)
+    }
+
+    /// Whether a scene would take the workbench's place, if there were one.
+    pub(super) fn prefers_scene(&self) -> bool {
+        match self.scene.choice {
             Some(choice) if choice.occasion == self.occasion() => choice.is_scene,
             _ => !self.needs_workbench(),
-        };
-        is_chosen.then_some(scene)
+        }
+    }
+
+    /// The ways to save what the stage shows, each with its label. The debugger, exercises and pages have no stage.
+    pub(crate) fn picture_menu_entries(&self) -> impl Iterator<Item = (&'static str, ExportRequest)> {
+        let is_covered = self.home.is_some() || self.history.is_some() || self.shown_problem().is_some();
+        let has_own_layout = self.is_welcome_screen()
+            || self.is_debugging()
+            || self.shown_exercise().is_some()
+            || self.shown_history_task().is_some();
+
+        let subject =
+            if self.shown_scene().is_some() { PictureSubject::Scene } else { PictureSubject::Workbench };
+        (!is_covered && !has_own_layout)
+            .then(|| subject.menu_entries(self.playback.run()))
+            .into_iter()
+            .flatten()
     }
 
     /// Whether the scene on screen offers handles.

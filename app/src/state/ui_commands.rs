@@ -217,8 +217,9 @@ impl State {
             Key::ToggleTheme => {
                 let preferences = &mut self.saved.preferences;
                 preferences.theme = match preferences.theme {
-                    ThemeChoice::System | ThemeChoice::Dark => ThemeChoice::Light,
-                    ThemeChoice::Light => ThemeChoice::Dark,
+                    ThemeChoice::Dark => ThemeChoice::Light,
+                    ThemeChoice::System if self.is_dark => ThemeChoice::Light,
+                    ThemeChoice::System | ThemeChoice::Light => ThemeChoice::Dark,
                 };
                 self.requests.push(AppShellRequest::ApplyPreferences);
             }

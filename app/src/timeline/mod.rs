@@ -376,7 +376,7 @@ impl Timeline {
         if let Some(playback) = playback {
             milestones::add_milestone_buttons(ui, playback, &hits.milestone_rects, &mut actions);
         }
-        if !inputs.bare {
+        if !inputs.bare && !crate::raster::is_export(ui.ctx()) {
             self.show_scrubber(ui, &inputs, areas, &axis, &mut actions);
         }
         self.show_context_menu(ui, &inputs, &response);

@@ -40,6 +40,8 @@ pub(crate) struct PanelView {
     /// The panel that a lesson's step is expected to end with, and its placement in the present view.
     ending: Option<(Panel, Option<Placement>)>,
     is_ending_new: bool,
+    /// By how much the panel exceeded its room when it was last shown.
+    pub overflow: Vec2,
 }
 
 impl PanelView {
@@ -81,6 +83,7 @@ impl PanelView {
         self.refresh(ui, rect.size(), playback, spec, marks);
 
         let mut inside = ui.new_child(UiBuilder::new().max_rect(rect).id_salt(("panel", &spec.id)));
+        self.overflow = (self.figure.size - rect.size()).max(Vec2::ZERO);
         let scrolls = [self.figure.size.x > rect.width(), self.figure.size.y > rect.height()];
         let area = ScrollArea::new(scrolls).min_scrolled_width(0.0).min_scrolled_height(0.0);
         area.auto_shrink(false).show(&mut inside, |ui| {

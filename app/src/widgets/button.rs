@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use eframe::egui::{
-    Align2, Color32, CornerRadius, CursorIcon, Galley, Pos2, Response, Role, Sense, Stroke, Ui, Vec2, vec2,
+    Align2, Color32, CornerRadius, CursorIcon, Galley, Pos2, Rect, Response, Role, Sense, Stroke, Ui, Vec2,
+    vec2,
 };
 
 use super::{
@@ -124,7 +125,7 @@ impl<'a> Button<'a> {
             None => set_accessible_name(ui, &response, Role::Button, self.label),
         }
         let cut_short = label.elided;
-        if ui.is_rect_visible(rect) {
+        if is_drawn(ui, rect) {
             let fill = hover_or_press_fill(ui, &response, rest);
             ui.painter().rect_filled(rect, CornerRadius::same(spacing::CONTROL_CORNER_RADIUS), fill);
             paint_focus_ring(ui, &response, rect, spacing::CONTROL_CORNER_RADIUS);
@@ -189,6 +190,11 @@ pub fn wrapped_link(ui: &mut Ui, label: &str) -> Response {
     show_laid_out_link(ui, label, ui.painter().layout(label.to_owned(), label_font(), colour, width))
 }
 
+/// Whether a control at `rect` is painted. A saved picture has none.
+fn is_drawn(ui: &Ui, rect: Rect) -> bool {
+    ui.is_rect_visible(rect) && !crate::raster::is_export(ui.ctx())
+}
+
 fn show_laid_out_link(ui: &mut Ui, label: &str, galley: Arc<Galley>) -> Response {
     let palette = theme::palette(ui);
     let min_height =
@@ -196,7 +202,7 @@ fn show_laid_out_link(ui: &mut Ui, label: &str, galley: Arc<Galley>) -> Response
     let height = min_height.max(galley.size().y + spacing::TIGHT_GAP);
     let (rect, response) = ui.allocate_exact_size(vec2(galley.size().x, height), Sense::click());
     set_accessible_name(ui, &response, Role::Link, label);
-    if ui.is_rect_visible(rect) {
+    if is_drawn(ui, rect) {
         paint_focus_ring(ui, &response, rect.shrink2(vec2(-2.0, 3.0)), 2);
         if response.hovered() {
             let below = rect.center().y + galley.size().y / 2.0;
@@ -229,7 +235,7 @@ fn square_button(
     let palette = theme::palette(ui);
     let (rect, response) = ui.allocate_exact_size(theme::square_control_size(ui), Sense::click());
     set_accessible_name(ui, &response, Role::Button, name);
-    if ui.is_rect_visible(rect) {
+    if is_drawn(ui, rect) {
         let ground = ui.visuals().panel_fill;
         let busy = response.hovered() || response.is_pointer_button_down_on();
         let fill = if busy { hover_or_press_fill(ui, &response, ground) } else { Color32::TRANSPARENT };

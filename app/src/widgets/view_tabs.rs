@@ -58,7 +58,7 @@ impl<'a> ViewTabs<'a> {
             Some((_, title)) => Cow::Borrowed(title),
             None => tab_title(self.lab_display_names, self.active_view_id),
         };
-        if self.view_ids.len() < 2 {
+        if self.view_ids.len() < 2 || crate::raster::is_export(ui.ctx()) {
             ui.add(Label::new(theme::heading_text(title)).truncate());
         } else {
             let button = widgets::dropdown_button(ui, &title, "");

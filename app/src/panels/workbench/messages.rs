@@ -25,6 +25,10 @@ pub(crate) struct MessagesTab {
 }
 
 impl MessagesTab {
+    pub fn for_picture(&self) -> Self {
+        Self { diagram: self.diagram.for_picture(), start: self.start }
+    }
+
     /// Shows the view below the menu of views, whose IDs are in `tabs`.
     pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<UiAction>) {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());

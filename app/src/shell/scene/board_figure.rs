@@ -23,6 +23,10 @@ pub(super) struct BoardFigure {
 }
 
 impl BoardFigure {
+    pub(super) fn for_picture(&self) -> Self {
+        Self { view: self.view.for_picture(), ..*self }
+    }
+
     pub(super) fn show(&mut self, ui: &mut Ui, state: &State, marks: &[Mark], actions: &mut Vec<UiAction>) {
         let subject = (state.run_navigation_index(), state.lesson.as_ref().map(|open| open.step_index()));
         if std::mem::replace(&mut self.subject, subject) != subject {

@@ -16,7 +16,7 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, spacing};
 use crate::widgets;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(in crate::shell) struct ClusterFigure {
     /// The area of the cluster in this frame, if it is one of the figures.
     pub rect: Option<Rect>,
@@ -25,6 +25,14 @@ pub(in crate::shell) struct ClusterFigure {
 }
 
 impl ClusterFigure {
+    pub(super) fn shows_all(&self, state: &State) -> bool {
+        self.shows_all_actors == Some(state.occasion())
+    }
+
+    pub(super) fn set_shows_all(&mut self, state: &State, shows_all: bool) {
+        self.shows_all_actors = shows_all.then(|| state.occasion());
+    }
+
     /// Fills `ui` with the `chosen` actors, or with all of them if none are chosen.
     pub(super) fn show(
         &mut self,
@@ -37,7 +45,7 @@ impl ClusterFigure {
     ) {
         let actors = state.playback.view().actors.iter().map(|actor| actor.id);
         let hidden: Vec<ActorId> = actors.filter(|id| !chosen.is_empty() && !chosen.contains(id)).collect();
-        let shows_all = self.shows_all_actors == Some(state.occasion());
+        let shows_all = self.shows_all(state);
 
         let footer_height = if hidden.is_empty() { 0.0 } else { theme::control_height(ui) };
         let (body, footer) = ui.max_rect().split_top_bottom_at_y(ui.max_rect().bottom() - footer_height);
@@ -63,7 +71,7 @@ impl ClusterFigure {
         });
 
         if !hidden.is_empty() && footer_ui(ui, footer, &hidden, shows_all) {
-            self.shows_all_actors = (!shows_all).then(|| state.occasion());
+            self.set_shows_all(state, !shows_all);
             ui.ctx().request_repaint();
         }
     }
@@ -79,7 +87,7 @@ fn footer_ui(ui: &mut Ui, rect: Rect, hidden: &[ActorId], shows_all: bool) -> bo
     }
 
     let link = if shows_all { "Hide the others" } else { "Show all" };
-    !crate::raster::is_export(ui.ctx()) && widgets::text_link(ui, link).clicked()
+    widgets::text_link(ui, link).clicked()
 }
 
 fn describe_hidden(actors: &[ActorId]) -> String {

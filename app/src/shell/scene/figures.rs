@@ -2,7 +2,7 @@
 //!
 //! Places depend on the kinds of figure and the size of the stage, and not on faults or messages, so playback moves nothing.
 
-use eframe::egui::{Rect, Ui, vec2};
+use eframe::egui::{Rect, Ui, Vec2, vec2};
 use lessons::StepPhase;
 use run::Playback;
 use run::diagram::MessageDiagram;
@@ -152,6 +152,48 @@ fn side_margin(stage: Rect) -> f32 {
 }
 
 impl SceneViews {
+    /// New figures that show what the user has unfolded in these.
+    pub fn for_picture(&self) -> Self {
+        Self {
+            diagrams: self.diagrams.each_ref().map(DiagramView::for_picture),
+            cluster: self.cluster.clone(),
+            board: self.board.for_picture(),
+            ..Self::default()
+        }
+    }
+
+    /// The most by which a figure exceeded its room when it was last shown.
+    pub fn overflow(&self) -> Vec2 {
+        let diagrams = self.diagrams.iter().map(DiagramView::overflow);
+        let panels = self.panels.iter().map(|panel| panel.overflow);
+        diagrams.chain(panels).fold(vec2(0.0, self.board.view.overflow), Vec2::max)
+    }
+
+    /// Turns “Show all” on or off as a link has asked, and otherwise records it for the next link.
+    fn sync_show_all_with_links(&mut self, state: &mut State) {
+        let Some(scene) = state.scene().filter(|_| state.working.is_none()) else { return };
+        let linked = &state.linkable_view_state;
+
+        let mut expanded = [false; 2];
+        for (index, figure) in scene.figures.iter().take(2).enumerate() {
+            let requested = linked.is_expansion_unapplied.then_some(linked.expanded_figures[index]);
+            expanded[index] = match &figure.content {
+                FigureContent::Messages(spec) => {
+                    requested.inspect(|shows_all| self.diagrams[index].set_shows_all(spec, *shows_all));
+                    self.diagrams[index].shows_all(spec)
+                }
+                FigureContent::Cluster(_) => {
+                    requested.inspect(|shows_all| self.cluster.set_shows_all(state, *shows_all));
+                    self.cluster.shows_all(state)
+                }
+                _ => false,
+            };
+        }
+
+        let linked = &mut state.linkable_view_state;
+        (linked.expanded_figures, linked.is_expansion_unapplied) = (expanded, false);
+    }
+
     /// Tells the figures how a new step will end.
     fn foresee(&mut self, state: &State) {
         let step = ending::step_key(state);
@@ -329,14 +371,20 @@ impl App {
     }
 
     fn arranged_figures_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<UiAction>) {
+        self.panel_states.scene.sync_show_all_with_links(&mut self.state);
         let Some(scene) = self.state.scene().filter(|scene| !scene.figures.is_empty()) else { return };
         let views = &mut self.panel_states.scene;
         views.rect = Some(stage);
         views.foresee(&self.state);
-        let has_chips = !crate::raster::is_export(ui.ctx());
+        let is_export = crate::raster::is_export(ui.ctx());
+        let has_chips = !is_export;
         let is_playing = self.state.pace.is_playing();
 
-        let arrangement = Arrangement::choose(&scene.figures, stage);
+        let arrangement = match Arrangement::choose(&scene.figures, stage) {
+            // A picture has no switch.
+            Arrangement::Single if is_export && scene.figures.len() > 1 => Arrangement::Rows,
+            arrangement => arrangement,
+        };
         let (first, second) = match arrangement {
             Arrangement::Single => {
                 let extras = HeaderExtras { has_chips, has_switch: scene.figures.len() > 1 };
@@ -400,7 +448,8 @@ impl App {
             }
             let has_chips = extras.has_chips && !extras.has_switch;
             let is_board = matches!(figure.content, FigureContent::Moves(_));
-            let invites_move = is_board && is_roomy(stage) && !views.board.is_finished;
+            let is_playable = !views.board.is_finished && !crate::raster::is_export(ui.ctx());
+            let invites_move = is_board && is_roomy(stage) && is_playable;
             let caption = figure.caption.as_deref().or(invites_move.then_some(BOARD_CAPTION));
             // The switch names the board, which needs all the height that it can get.
             if !(is_board && extras.has_switch && figure.title.is_none()) {

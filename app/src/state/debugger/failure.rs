@@ -23,12 +23,23 @@ pub(super) struct LookAhead {
 impl State {
     /// Simulates the run until it fails, or until `until`, so that the failure has a story and questions cover it.
     pub(in crate::state) fn look_for_failure(&mut self, until: Time) {
+        self.start_look_ahead(FIRST_STOP, until);
+    }
+
+    /// Simulates the run up to `time`, past any failure, and returns to the playhead with the story of what has gone wrong by then.
+    pub(in crate::state) fn play_ahead_to(&mut self, time: Time) {
+        if !self.is_looking_for_failure() && !self.pace.is_playing() {
+            self.start_look_ahead(time, time);
+        }
+    }
+
+    fn start_look_ahead(&mut self, first_stop: Time, until: Time) {
         let (origin, until) = (self.resting_position(), until.min(self.playback.run().end));
         // A lesson's goals would react to the moments that the replay passes.
         if self.lesson.is_some() {
             return;
         }
-        self.seek(RunPosition::end_of(until.min(FIRST_STOP)).max(origin));
+        self.seek(RunPosition::end_of(until.min(first_stop)).max(origin));
         let trace_version = self.playback.trace_version();
         self.debugger.look_ahead = Some(LookAhead { trace_version, until, origin: Some(origin) });
     }

@@ -8,8 +8,9 @@ use sim::view::ActorStatus;
 use sim::{ActorId, EventId, RunPosition};
 
 use super::questions::EVENTS_PER_FRAME;
-use crate::action::{Answer, Pane, Selection};
+use crate::action::{Answer, Pane, Selection, ValuesAction};
 use crate::state::State;
+use crate::state::links::view::DebuggerView;
 
 /// How many events are searched for one that the focused actor handled.
 const MAX_EVENTS_SKIPPED: usize = 20_000;
@@ -176,30 +177,49 @@ impl State {
         self.set_debug_target(Position { event, step: None });
     }
 
-    /// The value of a link's `debug=` option: `on`, `EVENT` or `EVENT.STEP`. It is empty while the debugger is closed.
+    /// The value of a link's `debug=` option. It is empty while the debugger is closed.
     pub(crate) fn debug_link_value(&self) -> String {
-        match self.debugger.target.map(|it| it.position).filter(|it| Some(*it) == self.debug_position()) {
-            _ if !self.is_debugging() => String::new(),
-            None => "on".to_owned(),
-            Some(Position { event, step: None }) => event.0.to_string(),
-            Some(Position { event, step: Some(step) }) => format!("{}.{step}", event.0),
-        }
+        self.debugger_view().map(|view| view.format_position()).unwrap_or_default()
     }
 
-    /// Opens the debugger as a link's `debug=` option says. Returns `None` if `text` is not valid.
-    pub(in crate::state) fn apply_debug_link_value(&mut self, text: &str) -> Option<()> {
-        let (event, step) = match text.split_once('.') {
-            _ if text == "on" => (None, None),
-            Some((event, step)) => (Some(event.parse::<u32>().ok()?), Some(step.parse().ok()?)),
-            None => (Some(text.parse().ok()?), None),
+    /// What a link says about the debugger, or `None` while it is closed.
+    pub(in crate::state) fn debugger_view(&self) -> Option<DebuggerView> {
+        let debugger = self.is_debugging().then_some(&self.debugger)?;
+        let target = debugger.target.map(|target| target.position);
+        let mut view = DebuggerView {
+            position: target.filter(|position| Some(*position) == self.debug_position()),
+            answer: None,
+            values: debugger.values.tab,
+            raised: debugger.raised.clone(),
+            watches: debugger.values.watches.iter().map(|watch| watch.expression.to_string()).collect(),
         };
-        self.open_debugger();
-        if let Some(event) = event {
-            self.set_debug_target(Position { event: EventId(event.into()), step });
+
+        // The other answers belong to a question, which a link does not have.
+        let is_linkable = matches!(debugger.answer, Answer::Failure | Answer::Stack | Answer::Panel(_));
+        view.answer = Some(debugger.answer).filter(|answer| is_linkable && *answer != view.usual_answer());
+        Some(view)
+    }
+
+    /// Opens the debugger as a link describes it, or closes it.
+    pub(in crate::state) fn show_debugger_view(&mut self, view: Option<&DebuggerView>) {
+        let Some(view) = view else {
+            self.debugger.is_open = false;
+            return;
+        };
+        if !self.is_debugging() {
+            self.open_debugger();
         }
-        if step.is_some() {
-            self.debugger.answer = Answer::Stack;
+        if let Some(position) = view.position {
+            self.set_debug_target(position);
         }
-        Some(())
+        self.debugger.answer = view.answer.unwrap_or(view.usual_answer());
+        view.raised.iter().for_each(|pane| self.debugger.bring_to_front(*pane));
+
+        run::on_demand::call(|| {
+            let watches = view.watches.iter().cloned().map(ValuesAction::AddWatch);
+            for action in watches.chain([ValuesAction::Show(view.values)]) {
+                self.apply_values_action(action);
+            }
+        });
     }
 }

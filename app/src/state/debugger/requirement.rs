@@ -51,9 +51,9 @@ impl State {
         self.look_for_failure(self.playback.run().end);
     }
 
-    /// The value of a link's `require=` option, which is empty if the open run has no requirement.
-    pub(in crate::state) fn requirement_link_value(&self) -> String {
-        self.requirement_check().map(|check| check.requirement().to_line(self.lab())).unwrap_or_default()
+    /// The open run's requirement, as the value of a `require:` line.
+    pub(in crate::state) fn requirement_line(&self) -> Option<String> {
+        self.requirement_check().map(|check| check.requirement().to_line(self.lab()))
     }
 
     /// Does one frame's work on the check. Returns whether another frame is needed immediately.

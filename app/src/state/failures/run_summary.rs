@@ -155,7 +155,7 @@ pub struct RunSummaryState {
     caption_from_shared_link: String,
     generated_summary: RunSummary,
     /// The summary covers the run up to this moment.
-    summarized_until: RunPosition,
+    pub(in crate::state) summarized_until: RunPosition,
     /// A second playback of the run, which is advanced in the background to find the harm. `None` once it has arrived.
     background_replay: Option<Box<Playback>>,
     harm: Option<Harm>,

@@ -54,7 +54,7 @@ impl State {
     }
 
     /// The hosted file that the saved lessons came from, if any.
-    pub(super) fn folder_source(&self) -> Option<&str> {
+    pub(in crate::state) fn folder_source(&self) -> Option<&str> {
         self.source_of(&folder_text(self.saved.folder.as_ref()?))
     }
 

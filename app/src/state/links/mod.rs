@@ -3,7 +3,9 @@
 pub(super) mod assignment_params;
 pub(super) mod crash_link;
 pub(super) mod json;
+pub(super) mod lab_address;
 pub mod link_params;
 pub(super) mod percent_encoding;
 pub(super) mod problem_address;
+pub(super) mod view;
 pub(super) mod view_params;

@@ -1,297 +1,322 @@
-//! The link parameters that restore the view. Each is optional, and versions that do not know them ignore them.
-//!
-//! | parameter | meaning |
-//! |-|-|
-//! | `view=…` | the tab beside the cluster, by its ID or title: `overview`, `consumer-group`, `messages`, `charts` |
-//! | `picture=…` | the overview's picture, by its position from 1 or by its panel's ID |
-//! | `charts=…` | the charts in that tab: `operations,latency` |
-//! | `select=…` | actors (`n1`, `n1,n2`), a link (`n1-n2`), `message-7`, `event-7`, `operation-7` or `violation-0` |
-//! | `why=…` | the number of the event whose causes are shown |
-//! | `pov=…` | the actor whose point of view is shown |
-//! | `panel=…` | the side panel: `verdict`, `commands` or `settings` |
-//! | `debug=…` | the debugger is open: `on`, at an event (`52`), or at a step of an event (`52.7`) |
-//! | `require=…` | a test's requirement, to check at the end of the run: the value of its `require:` line |
-//! | `lanes=open` | the timeline's lanes are open |
-//! | `range=…` | their range, if the user has panned or zoomed: `1.2s-3s`; this opens them too |
+//! Reads the [`View`] from the window for a link, and shows the view that a link describes.
 
-use lessons::assignment::unmet;
-use sim::{ActorId, EventId, MessageId, OperationId, RunPosition, Time};
+use sim::{RunPosition, Time};
 
-use super::percent_encoding::{percent_decode, percent_encode};
+use super::view::{Exploring, Screen, View};
 use crate::action::{
-    ExtraPictureId, MESSAGES_TAB_ID, PictureId, Selection, SidePanelTab, UiAction, WindowLayoutMode,
+    Answer, CHARTS_TAB_ID, ExtraPictureId, MESSAGES_TAB_ID, PictureId, Selection, SidePanelTab,
+    WindowLayoutMode,
 };
 use crate::state::State;
-use crate::state::storage::saved_state::MAX_CHARTS_SHOWN;
 use crate::state::workbench::view_tabs::to_kebab_case;
 
-/// The side panel tabs that a link can open, each with its name in the `panel=` parameter.
-const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [
-    ("verdict", SidePanelTab::Verdict),
-    ("commands", SidePanelTab::Commands),
-    ("settings", SidePanelTab::Settings),
-];
-/// A link selects at most this many actors.
-const MAX_ACTORS_SELECTED_BY_LINK: usize = 100;
-
-/// View settings that a link can specify, such as the timeline's visible range. Some are held here until the UI can apply them.
-/// The visible range also follows the user's panning and zooming, so that a new link can include it.
+/// The parts of the view that the widgets own, or that cannot be shown until the run has reached the link's moment.
 #[derive(Default)]
 pub(crate) struct LinkableViewState {
     /// The start and end of the timeline's visible range, if the user has panned or zoomed or a link has set it.
     pub timeline_range: Option<(Time, Time)>,
     /// Whether `timeline_range` was set by a link and has not been applied to the timeline yet.
     pub is_timeline_range_unapplied: bool,
+    /// Whether “Show all” is on in each of the scene's figures.
+    pub expanded_figures: [bool; 2],
+    /// Whether `expanded_figures` was set by a link and has not been applied to the figures yet.
+    pub is_expansion_unapplied: bool,
     /// The simulated time that the link which opened this run points to, or the run's end if the link starts playback. The
     /// timeline zooms to the commands, such as `crash n1`, that lead up to this time. `None` if the run has no commands or did
     /// not come from a link.
     pub run_time_when_link_opened: Option<Time>,
-    /// The tab name from a link's `view=` parameter. It is held here until the run has finished seeking and the tab can be
-    /// opened.
-    tab_name_to_open: Option<String>,
-}
-
-fn format_selection(selection: &Selection) -> String {
-    match selection {
-        Selection::Link(one, other) => format!("{one}-{other}"),
-        Selection::Message(id) => format!("message-{}", id.0),
-        Selection::Event(id) => format!("event-{}", id.0),
-        Selection::Operation(id) => format!("operation-{}", id.0),
-        Selection::Violation(index) => format!("violation-{index}"),
-        _ => selection.actors().iter().map(ToString::to_string).collect::<Vec<_>>().join(","),
-    }
-}
-
-fn parse_selection(text: &str) -> Option<Selection> {
-    let Some((kind, number)) = text.split_once('-') else {
-        let mut actors = text.split(',').take(MAX_ACTORS_SELECTED_BY_LINK);
-        return actors
-            .try_fold(Selection::None, |all, actor| Some(all.with_actor_toggled(actor.parse().ok()?)));
-    };
-    Some(match (kind, number.parse::<u32>().map(u64::from)) {
-        ("message", Ok(id)) => Selection::Message(MessageId(id)),
-        ("event", Ok(id)) => Selection::Event(EventId(id)),
-        ("operation", Ok(id)) => Selection::Operation(OperationId(id as _)),
-        ("violation", Ok(index)) => Selection::Violation(index as usize),
-        _ => Selection::Link(kind.parse().ok()?, number.parse().ok()?),
-    })
-}
-
-fn parse_time_range(text: &str) -> Option<(Time, Time)> {
-    let (from, to) = text.split_once('-')?;
-    let (from, to) = (from.parse::<RunPosition>().ok()?.at, to.parse::<RunPosition>().ok()?.at);
-    (from < to).then_some((from, to))
+    /// The link's view, until the run has reached its moment.
+    arriving: Option<View>,
 }
 
 impl State {
-    /// Encodes the current tab, selection, timeline range and other view settings as URL parameters, such as
-    /// `&select=n2&panel=settings`. Settings that have their default value are omitted.
-    pub(super) fn view_link_params(&self) -> String {
-        let mut params = String::new();
-        let mut add = |key: &str, text: &str| {
-            if !text.is_empty() {
-                params += &format!("&{key}={}", percent_encode(text));
-            }
+    /// What the window shows. The results of a search stay in this window, so the verdict takes their place. So it does for the
+    /// named tests, unless the link has their assignment (`has_assignment`).
+    pub(super) fn shown_view(&self, has_assignment: bool) -> View {
+        let summary = self.narration.summary_of_linked_run.as_ref();
+        let summary = summary.filter(|summary| summary.is_summary_of(self.playback.run()));
+        let mut view = View {
+            caption: summary.map(|summary| summary.link_caption().to_owned()),
+            summary: summary.map(|summary| summary.summarized_until),
+            is_retrying: summary.is_some_and(|summary| summary.tries.is_some()),
+            played: self.time_that_story_reaches(summary.is_some()),
+            exploring: self.narration.things_to_try.as_ref().map(|_| Exploring::Paused),
+            point_of_view: self.point_of_view_actor(),
+            selection: self.selection.clone(),
+            why: self.why,
+            panel: self.is_inspector_shown().then(|| self.open_panel()),
+            debugger: self.debugger_view(),
+            requirement: self.requirement_line(),
+            ..View::default()
         };
-        let (layout, view) = (&self.saved.layout, self.active_view_id());
-        // A view or the lanes would open the workbench in place of the scene.
-        let is_workbench = self.shown_scene().is_none();
-        let position = self.chosen_picture().map(|index| (index + 1).to_string());
-        let picture = position.as_deref().or(self.chosen_extra_picture());
-        let is_implied = match self.opens_on_messages() {
-            true => view == MESSAGES_TAB_ID || picture.is_some(),
-            false => self.view_tab_ids().first().is_none_or(|first| *first == view),
+        view.hides_card = view.has_card() && !self.is_selected_by_user;
+
+        let is_scene_shown = self.shown_scene().is_some();
+        if is_scene_shown {
+            view.expanded_figures = self.linkable_view_state.expanded_figures;
+        } else {
+            self.describe_workbench(&mut view);
+        }
+        let is_scene = self.prefers_scene() && !view.needs_workbench();
+        view.screen = Some(if is_scene { Screen::Scene } else { Screen::Workbench });
+
+        // A story is worked out only while a panel or the sheet could tell it.
+        let is_story = is_scene_shown && self.lesson.is_none() && !self.is_board_shown();
+        view.sheet = match view.panel {
+            None if is_story && summary.is_none() => Some(SidePanelTab::Verdict),
+            _ => self.has_sheet.then_some(self.saved.layout.sheet),
         };
-        if self.stage == WindowLayoutMode::AllPanels && is_workbench && layout.logs && !is_implied {
-            add("view", &to_kebab_case(self.view_title(view)));
-            let shelf = layout.chosen_tab_for_lab(self.lab());
-            if let Some(plots) =
-                shelf.and_then(|shelf| shelf.plots.as_ref()).filter(|_| self.is_charts_tab_shown())
-            {
-                add("charts", &plots.join(","));
-            }
+
+        let has_results = self.lesson.is_some() || has_assignment && self.test_suite().is_some();
+        let has_failure =
+            self.story().is_some() || self.playback.harm().is_some() || view.requirement.is_some();
+        if has_failure && !has_results {
+            replace_search_with_verdict(&mut view);
         }
-        add("pov", &self.point_of_view_actor().map(|actor| actor.to_string()).unwrap_or_default());
-        add("select", &format_selection(&self.selection));
-        add("why", &self.why.map(|event| event.0.to_string()).unwrap_or_default());
-        if let Some((name, _)) =
-            LINKABLE_PANELS_BY_NAME.iter().find(|(_, tab)| *tab == layout.tab && self.is_inspector_shown())
-            && !self.is_debugging()
-        {
-            add("panel", name);
-        }
-        let has_lanes = self.are_lanes_open && is_workbench;
-        let range = self
-            .linkable_view_state
-            .timeline_range
-            .filter(|_| has_lanes || self.stage != WindowLayoutMode::AllPanels);
-        add("lanes", if has_lanes && range.is_none() { "open" } else { "" });
-        if let Some((from, to)) = range {
-            // A thousandth of the range is less than a pixel.
-            let unit = 10_u64.pow((to.since(from).0 / 1_000).max(1).ilog10());
-            let [from, to] = [from, to].map(|time| RunPosition::at(Time((time.0 + unit / 2) / unit * unit)));
-            add("range", &format!("{from}-{to}"));
-        }
-        // Older versions stop reading at an option that they do not know, so the newest come last.
-        add("picture", picture.filter(|_| is_workbench).unwrap_or_default());
-        add("debug", &self.debug_link_value());
-        add(unmet::LINK_KEY, &self.requirement_link_value());
-        params
+        view.sheet = view.sheet.filter(|sheet| *sheet != view.usual_sheet(self.lesson.is_some()));
+        view
     }
 
-    /// Applies a link's view parameters. A value that cannot be read is reported and skipped.
+    pub(super) fn view_link_params(&self) -> String {
+        View { caption: None, ..self.shown_view(false) }.to_options()
+    }
+
+    /// The panel that is open. A wide window shows the editor even while the drawer is closed.
+    fn open_panel(&self) -> SidePanelTab {
+        match self.saved.layout.tab {
+            SidePanelTab::Inspector if !self.saved.layout.drawer => SidePanelTab::CodeEditor,
+            tab => tab,
+        }
+    }
+
+    /// How far the run has to be played for its story to be told as it is now, if that is beyond the playhead.
+    fn time_that_story_reaches(&self, has_summary: bool) -> Option<Time> {
+        let reached = match self.story() {
+            _ if self.lesson.is_some() => return None,
+            _ if has_summary => self.playback.latest_simulated_moment(),
+            Some(story) if self.playback.harm().is_none_or(|harm| harm.kind != story.harm().kind) => {
+                RunPosition::end_of(story.harm().at)
+            }
+            _ => return None,
+        };
+        (reached > self.playback.shown_moment()).then_some(reached.at)
+    }
+
+    /// Adds the view beside the cluster and the lanes.
+    fn describe_workbench(&self, view: &mut View) {
+        let layout = &self.saved.layout;
+        let is_workbench = self.stage == WindowLayoutMode::AllPanels;
+        let extra_picture = self.chosen_extra_picture().map(|id| ExtraPictureId(id).to_view_id());
+        view.picture = self.chosen_picture().map(|index| PictureId(index).to_view_id()).or(extra_picture);
+
+        let tab = self.active_view_id();
+        let is_implied = match self.opens_on_messages() {
+            _ if view.picture.is_some() || tab.is_empty() => true,
+            _ if self.lesson.is_some() => false,
+            true => tab == MESSAGES_TAB_ID,
+            false => self.view_tab_ids().first() == Some(&tab),
+        };
+        if is_workbench && layout.logs && !is_implied {
+            view.tab = Some(to_kebab_case(self.view_title(tab)));
+            let chosen = layout.chosen_tab_for_lab(self.lab()).filter(|_| tab == CHARTS_TAB_ID);
+            view.charts = chosen.and_then(|chosen| chosen.plots.clone());
+        }
+
+        view.has_lanes = self.are_lanes_open && layout.time;
+        view.range = self.linkable_view_state.timeline_range.filter(|_| view.has_lanes || !is_workbench);
+    }
+
+    /// Closes whatever an earlier run or visit has left open, so that a link shows everyone the same.
+    pub(in crate::state) fn forget_earlier_view(&mut self) {
+        self.scene = Default::default();
+        self.are_lanes_open = false;
+
+        let has_program = self.program_text().is_some();
+        let layout = &mut self.saved.layout;
+        layout.tab = if has_program { SidePanelTab::CodeEditor } else { SidePanelTab::Inspector };
+        layout.drawer = has_program;
+    }
+
+    /// Shows the view that `link` describes, over the run that it has opened. An option that cannot be read is reported and skipped.
     pub(in crate::state) fn apply_link_view_params(&mut self, link: &str) {
-        if self.lesson.is_some() {
+        let (view, invalid) = View::parse(link);
+        if self.lesson.is_some() && !(view.screen.is_some() && self.is_at_moment_of(link)) {
+            // The view could give away what the learner has yet to predict.
             return;
         }
-        // Whatever is selected, a phone shows the picture or the story first.
-        let mut sheet = self.saved.layout.sheet;
-        for key in run::link::url_payload(link).split('&') {
-            let Some((key, text)) = key.split_once('=') else { continue };
-            if self.try_apply_view_param(key, &percent_decode(text)).is_none() {
-                self.toasts.show_message(format!(
-                    "Ignored the “{key}” option in this link, because its value is not valid"
-                ));
-            }
-            if key == "explore" {
-                // The lab has chosen between its figure and its editor.
-                sheet = self.saved.layout.sheet;
-            }
+        invalid.into_iter().for_each(|key| self.report_invalid_option(key));
+
+        self.show_linked_summary(&view, !run::link::encoded_run_without_options(link).is_empty());
+        match view.exploring {
+            Some(Exploring::Playing) => self.start_exploring(),
+            Some(Exploring::Paused) => self.narration.things_to_try = Some(Default::default()),
+            None => {}
         }
-        self.saved.layout.sheet = sheet;
+        self.show_linked_figures(&view);
+        match view.screen {
+            Some(screen) => self.arrange_as_described(&view, screen),
+            None => self.open_what_is_named(&view),
+        }
+
+        if view.screen.is_some() || view.debugger.is_some() {
+            self.show_debugger_view(view.debugger.as_ref());
+        }
+        if view.requirement.as_deref().is_some_and(|line| self.require(line).is_none()) {
+            self.report_invalid_option(lessons::assignment::unmet::LINK_KEY);
+        }
+        if let Some(time) = view.played {
+            self.play_ahead_to(time);
+        }
+        self.linkable_view_state.arriving = Some(view);
     }
 
-    fn try_apply_view_param(&mut self, key: &str, text: &str) -> Option<()> {
-        match key {
-            "view" => self.linkable_view_state.tab_name_to_open = Some(text.to_owned()),
-            "picture" => {
-                let view_id = match ExtraPictureId::parse(text) {
-                    Some(extra) => extra.to_view_id(),
-                    None => PictureId(text.parse::<u8>().ok()?.checked_sub(1)?.into()).to_view_id(),
-                };
-                self.show_view(&view_id);
-            }
-            "charts" => {
-                self.saved.layout.tab_selection_mut(self.playback.lab()).plots =
-                    Some(text.split(',').take(MAX_CHARTS_SHOWN).map(str::to_owned).collect());
-            }
-            "pov" if self.point_of_view_actor().is_none() => {
-                let selection =
-                    std::mem::replace(&mut self.selection, Selection::Actor(text.parse::<ActorId>().ok()?));
-                self.toggle_actor_point_of_view();
-                self.selection = selection;
-            }
-            "select" => self.apply_action(UiAction::Select(parse_selection(text)?)),
-            "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
-            "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
-            "debug" => self.apply_debug_link_value(text)?,
-            unmet::LINK_KEY => self.require(text)?,
-            "explore" => (text == "on").then(|| self.start_exploring())?,
-            "lanes" => self.are_lanes_open = (text == "open").then_some(true)?,
-            "range" => {
-                (
-                    self.linkable_view_state.timeline_range,
-                    self.linkable_view_state.is_timeline_range_unapplied,
-                ) = (Some(parse_time_range(text)?), true);
-                self.are_lanes_open = true;
-            }
-            _ => {}
+    fn report_invalid_option(&mut self, key: &str) {
+        self.toasts
+            .show_message(format!("Ignored the “{key}” option in this link, because its value is not valid"));
+    }
+
+    fn is_at_moment_of(&self, link: &str) -> bool {
+        run::Run::from_link(link, catalog::labs()).is_ok_and(|linked| {
+            linked.run == *self.playback.run() && linked.shown == self.position_after_pending_seek()
+        })
+    }
+
+    fn show_linked_summary(&mut self, view: &View, has_run: bool) {
+        let is_left_to_app = view.screen.is_none();
+        let is_told = view.summary.is_some() || has_run && (is_left_to_app || view.caption.is_some());
+        if !is_told || self.lesson.is_some() || self.has_lecture_stops() {
+            return;
         }
-        let is_other_panel = matches!(key, "panel" | "select")
+
+        let end = RunPosition::end_of(self.playback.run().end);
+        let moment = self.position_after_pending_seek();
+        let until = view.summary.unwrap_or(if self.pace.is_playing() { end } else { moment }).min(end);
+        self.start_summarizing_opened_run(until, view.caption.as_deref().unwrap_or_default());
+        if let Some(summary) = &mut self.narration.summary_of_linked_run {
+            summary.tries = view.is_retrying.then_some(moment);
+        }
+        if is_left_to_app && !self.playback.run().commands.is_empty() {
+            self.linkable_view_state.run_time_when_link_opened = Some(until.at);
+        }
+    }
+
+    /// Summarises the run up to the playhead, unless its link has done so.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn ensure_summary(&mut self) {
+        if self.narration.summary_of_linked_run.is_none() {
+            self.show_linked_summary(&View::default(), true);
+            self.run_frames_until_idle();
+        }
+    }
+
+    /// Sets what the figures and the lanes show.
+    fn show_linked_figures(&mut self, view: &View) {
+        if let Some(picture) = &view.picture {
+            self.show_view(picture);
+        }
+        if view.charts.is_some() {
+            self.saved.layout.tab_selection_mut(self.playback.lab()).plots.clone_from(&view.charts);
+        }
+        if let Some(actor) = view.point_of_view.filter(|_| self.point_of_view_actor().is_none()) {
+            let selection = std::mem::replace(&mut self.selection, Selection::Actor(actor));
+            self.toggle_actor_point_of_view();
+            self.selection = selection;
+        }
+        self.are_lanes_open |= view.has_lanes;
+
+        let linked = &mut self.linkable_view_state;
+        (linked.expanded_figures, linked.is_expansion_unapplied) = (view.expanded_figures, true);
+        if view.range.is_some() {
+            (linked.timeline_range, linked.is_timeline_range_unapplied) = (view.range, true);
+        }
+    }
+
+    /// Opens the panels that `view` names, and closes the others.
+    fn arrange_as_described(&mut self, view: &View, screen: Screen) {
+        let has_editor = self.has_editor();
+        let layout = &mut self.saved.layout;
+        match view.panel {
+            Some(panel) => layout.open_side_panel(panel),
+            None => {
+                (layout.tab, layout.drawer) = (SidePanelTab::Inspector, false);
+                layout.inspector &= !has_editor;
+            }
+        }
+        layout.sheet = view.sheet.unwrap_or(view.usual_sheet(self.lesson.is_some()));
+        layout.time |= view.has_lanes;
+        self.are_lanes_open = view.has_lanes;
+
+        // A lesson or a summary goes on choosing its own screen, unless the sender has overruled it.
+        let is_scene = screen == Screen::Scene && !view.needs_workbench();
+        let is_guided = self.lesson.is_some() || is_scene && view.summary.is_some();
+        match is_scene {
+            _ if is_guided && self.prefers_scene() == is_scene => {}
+            true => self.open_scene(),
+            false => self.open_workbench(),
+        }
+
+        self.selection = view.selection.clone();
+        self.is_selected_by_user = view.has_card();
+        self.why = view.why;
+    }
+
+    /// Opens what `view` names, as if the user had clicked it.
+    fn open_what_is_named(&mut self, view: &View) {
+        // Whatever is selected, a phone shows the picture or the story first.
+        let sheet = self.saved.layout.sheet;
+        if view.selection != Selection::None {
+            self.select(view.selection.clone());
+            self.is_selected_by_user &= !view.hides_card;
+        }
+        if let Some(event) = view.why {
+            self.show_event_causes(event);
+        }
+        if let Some(panel) = view.panel {
+            self.show_tab(panel);
+        }
+        self.saved.layout.sheet = view.sheet.unwrap_or(sheet);
+
+        let has_other_panel = (view.panel.is_some() || view.selection != Selection::None)
             && self.is_inspector_shown()
             && self.saved.layout.tab != SidePanelTab::Verdict;
-        if is_other_panel || matches!(key, "view" | "picture" | "pov" | "why" | "lanes" | "range") {
+        if has_other_panel || view.needs_workbench() || view.point_of_view.is_some() || view.why.is_some() {
             self.open_workbench();
         }
-        Some(())
     }
 
-    /// Opens the tab named by a link's `view=` parameter. It waits until the run has finished seeking to the link's position,
-    /// because some tabs do not exist before then.
-    pub(in crate::state) fn open_tab_named_in_link(&mut self) {
-        let Some(name) = self.linkable_view_state.tab_name_to_open.take_if(|_| self.working.is_none()) else {
-            return;
+    /// Whether the run is on its way to the moment of a link that says which screen to show there.
+    pub(in crate::state) fn is_screen_chosen_by_link(&self) -> bool {
+        self.linkable_view_state.arriving.as_ref().is_some_and(|view| view.screen.is_some())
+    }
+
+    /// Opens the link's tab once the run has reached the link's moment, because some tabs do not exist before then.
+    pub(in crate::state) fn finish_opening_link(&mut self) {
+        let has_arrived = self.working.is_none() && !self.is_looking_for_failure();
+        let Some(view) = self.linkable_view_state.arriving.take_if(|_| has_arrived) else { return };
+        let Some(name) = &view.tab else { return };
+        let Some(id) = self.find_view(name) else {
+            return self.toasts.show_message("The tab that this link names does not exist in this run");
         };
-        match self.find_view(&name) {
-            Some(id) => {
-                self.show_view(id);
-                self.saved.layout.sheet = SidePanelTab::LabSpecificViews;
-            }
-            None => self.toasts.show_message("The tab that this link names does not exist in this run"),
+
+        self.show_view(id);
+        if id == CHARTS_TAB_ID {
+            self.saved.layout.tab_selection_mut(self.playback.lab()).plots = view.charts;
+        }
+        if view.screen.is_none() {
+            self.saved.layout.sheet = SidePanelTab::LabSpecificViews;
         }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::action::CHARTS_TAB_ID;
-
-    fn open(words: &str) -> State {
-        let run =
-            run::Run::parse(include_str!("../../../gallery/kafka-acks-one.txt"), catalog::LABS).unwrap();
-        State::from_link(&format!("#{}{words}", run.run.to_link(run.shown, None)), u64::MAX).unwrap()
-    }
-
-    #[test]
-    fn a_link_restores_the_view_and_older_versions_can_open_it() {
-        let mut state = open("");
-        assert_eq!(state.share_link(), state.playback.shareable_link(), "the default view needs no words");
-        let view = state.view_tab_ids()[2];
-        state.apply_action(UiAction::ShowStrip(view.to_owned()));
-        state.apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
-        state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
-        state.apply_action(UiAction::ShowTab(SidePanelTab::Timeline));
-        state.linkable_view_state.timeline_range = Some((Time(1_900_000_123), Time::millis(2_600)));
-        for link in [state.share_link(), state.url_fragment().unwrap()] {
-            assert!(link.contains("&select=n2&panel=settings&range=1.9s-2.6s"), "{link}");
-            assert!(run::Run::from_link(&link, catalog::LABS).is_ok());
-            let other = State::from_link(&format!("https://example.org/#{link}"), u64::MAX).unwrap();
-            assert_eq!((other.active_view_id(), other.share_link()), (view, state.share_link()));
-            assert!(
-                other.visible_summary().is_some()
-                    && other.saved.layout.logs
-                    && other.stage == WindowLayoutMode::AllPanels
-            );
-        }
-        let words = "&view=charts&charts=latency&pov=n2&select=n1%2Cn3&why=40&lanes=open";
-        let state = open(words);
-        assert_eq!((state.active_view_id(), state.view_link_params().as_str()), (CHARTS_TAB_ID, words));
-        let state = open("&picture=2");
-        assert_eq!((state.chosen_picture(), state.view_link_params().as_str()), (Some(1), "&picture=2"));
-        let state = open("&picture=history");
-        assert_eq!(state.chosen_extra_picture(), Some("history"));
-        assert_eq!(state.view_link_params(), "&picture=history");
-    }
-
-    #[test]
-    fn every_kind_of_selection_survives_a_link() {
-        for text in ["n1", "n2,c1", "n1-n2", "message-7", "event-7", "operation-1", "violation-0"] {
-            assert_eq!(format_selection(&parse_selection(text).unwrap()), text);
+fn replace_search_with_verdict(view: &mut View) {
+    for tab in view.panel.iter_mut().chain(&mut view.sheet) {
+        if *tab == SidePanelTab::ViolationSearch {
+            *tab = SidePanelTab::Verdict;
         }
     }
-
-    #[test]
-    fn a_value_that_cannot_be_read_is_reported_and_the_run_still_opens() {
-        for words in [
-            "&view=nothing",
-            "&select=x",
-            "&select=event--1",
-            "&range=2s-1s",
-            "&range=1s",
-            "&panel=",
-            "&picture=0",
-            "&lanes=wide",
-            "&why=x",
-            "&debug=off",
-            "&debug=3.x",
-        ] {
-            let state = open(words);
-            assert!(
-                state.visible_summary().is_some() && !state.toasts.visible_toasts().is_empty(),
-                "{words}"
-            );
-            assert_eq!(state.view_link_params(), "", "{words}");
-        }
+    if let Some(debugger) = &mut view.debugger
+        && debugger.answer == Some(Answer::Panel(SidePanelTab::ViolationSearch))
+    {
+        debugger.answer = Some(Answer::Failure).filter(|answer| *answer != debugger.usual_answer());
     }
 }

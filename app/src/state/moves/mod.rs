@@ -183,7 +183,8 @@ impl State {
 
         let scene = self.playback.is_taking_moves().then(|| run::on_demand::call(|| self.free_scene()));
         let was_taking_moves = std::mem::replace(&mut self.moves.scene, scene).is_some();
-        if self.moves.scene.is_some() && (is_new_run || !was_taking_moves) && !self.is_debugging() {
+        let has_entered = self.moves.scene.is_some() && (is_new_run || !was_taking_moves);
+        if has_entered && !self.is_debugging() && !self.is_screen_chosen_by_link() {
             self.open_board();
         }
     }

@@ -10,8 +10,8 @@ use sim::{ActorId, Lab, Parameters};
 use super::{SearchEntry, SearchEntryKind, lesson_topics};
 use crate::action::orders;
 use crate::action::{
-    AppPage, DEBUG_COMMANDS, DebugCommand, DebugCommandInfo, ExportRequest, LessonAction, RunEdit, Selection,
-    SidePanelTab, UiAction,
+    AppPage, DEBUG_COMMANDS, DebugCommand, DebugCommandInfo, LessonAction, RunEdit, Selection, SidePanelTab,
+    UiAction,
 };
 use crate::command::Command as Key;
 use crate::downloads;
@@ -93,9 +93,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         let also = if info.command == DebugCommand::Toggle { "breakpoint, variables" } else { "" };
         SearchEntry { also, ..entry }.with_description(info.tooltip)
     }));
-    for (label, request) in
-        ExportRequest::for_scene(state.playback.run()).into_iter().filter(|_| state.scene().is_some())
-    {
+    for (label, request) in state.picture_menu_entries() {
         let entry = SearchEntry::new(SearchEntryKind::AppCommand, label, vec![UiAction::Export(request)]);
         let entry = SearchEntry { also: "export, download, slide, image, figure", ..entry };
         entries.push(entry.with_description("Save the figures, without the rest of the window, for a slide"));

@@ -10,6 +10,7 @@ use crate::downloads::{self, LoadState};
 use crate::state::State;
 use crate::state::history_editor::address::leads_to_editor;
 use crate::state::learning::lesson::WELCOME_LESSON_ID;
+use crate::state::links::lab_address::lab_id_in;
 use crate::state::links::link_params::ParsedLinkParams;
 use crate::state::links::problem_address::ProblemAddress;
 
@@ -65,6 +66,7 @@ pub(crate) fn is_link_awaiting_download(link: &str) -> bool {
         || linked.file.is_some()
         || linked.beside.is_some()
         || ProblemAddress::parse(link).is_some()
+        || lab_id_in(link).is_some()
         || leads_to_editor(link)
 }
 

@@ -11,6 +11,7 @@ use super::browser_history::BrowserHistory;
 use super::saved_state::PanelLayout;
 use crate::action::WindowLayoutMode;
 use crate::state::learning::lesson::ActiveLesson;
+use crate::state::links::lab_address;
 use crate::state::links::link_params::ParsedLinkParams;
 use crate::state::pages::address::Page;
 use crate::state::workbench::narration::NarrationState;
@@ -126,7 +127,7 @@ impl State {
     }
 
     /// Opens the link that the app was started with. If a run was restored from the last visit (`has_restored_run`), it becomes the
-    /// previous run. If the link opens that same run, the page has been reloaded, and the saved layout is kept.
+    /// previous run. If the link is the address at which that run was saved, the page has been reloaded, and the run continues.
     pub fn open_startup_link(&mut self, link: &str, has_restored_run: bool) {
         if self.try_open_page_link(link) {
             return;
@@ -137,12 +138,15 @@ impl State {
         let mut linked = ParsedLinkParams::parse(link);
         // An address without a run stands for the newest work, which another tab may have done.
         let is_outdated = linked.run.is_none() && self.has_unseen_work();
+        // A lab that is still untouched starts again.
+        let is_untouched = lab_address::lab_id_in(link).is_some_and(|id| self.is_opening_run_of(&id));
         if has_restored_run
             && !is_outdated
+            && !is_untouched
             && self.saved.address.as_deref() == Some(run::link::url_payload(link))
         {
             // The saved state may have commands and answers that had not reached the address yet, so keep those.
-            let (caption, restored) = (linked.say.clone(), self.assignment.take());
+            let restored = self.assignment.take();
             linked.assignment.take_if(|_| restored.is_some());
             self.apply_link_params(ParsedLinkParams { run: None, lesson: None, play: false, ..linked });
             self.assignment = restored.or(self.assignment.take());
@@ -150,20 +154,13 @@ impl State {
                 self.show_assignment_task();
             }
             self.home = None;
-            if let Some(caption) = caption.filter(|_| !self.has_lecture_stops()) {
-                self.start_summarizing_opened_run(self.position_after_pending_seek(), &caption);
-            }
             return self.apply_link_view_params(link);
         }
-        let (run, layout) = (self.playback.run().clone(), self.saved.layout.clone());
+        let run = self.playback.run().clone();
         if let Err(error) = self.open_link_or_run_text(link) {
             return self.toasts.show_message(error);
         }
-        let same = *self.playback.run() == run;
-        if same && has_restored_run && linked.say.is_none() {
-            (self.narration.summary_of_linked_run, self.saved.layout) = (None, layout);
-        }
-        if same || !has_restored_run {
+        if *self.playback.run() == run || !has_restored_run {
             self.navigation_history.back_stack.clear();
         }
     }

@@ -47,6 +47,17 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "picture=",
     "debug=",
     "require=",
+    "screen=",
+    "summary=",
+    "retry=",
+    "played=",
+    "all=",
+    "card=",
+    "sheet=",
+    "answer=",
+    "values=",
+    "panes=",
+    "watch=",
 ];
 /// The link options whose value is a sentence. Punctuation at the end of such a value may be part of it rather than of the
 /// surrounding text.
