@@ -108,6 +108,13 @@ impl Playback {
         crate::run::validate_new_command(self.lab(), command, self.parameters(), &self.run.commands)
     }
 
+    /// Sets the commands that belong to the task and not to the user. Issuing an earlier command leaves them in the run, except in
+    /// move mode.
+    #[doc(hidden)]
+    pub fn set_fixed_commands(&mut self, commands: Vec<TimedCommand>) {
+        self.fixed_commands = commands;
+    }
+
     /// Runs `command` at the current playback position and moves to just after it. The command's time is rounded to few digits,
     /// but stays before the next event. If the run already continues past this position, a new branch is created with only the
     /// earlier commands and this one.
@@ -146,9 +153,11 @@ impl Playback {
         }
 
         let ran = self.executed_command_count();
+        let is_replaced =
+            |timed: &TimedCommand| timed.at > self.shown_moment && !self.fixed_commands.contains(timed);
         let has_later_commands = match move_position {
             Some(_) => ran < self.enabled_commands.len(),
-            None => self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment),
+            None => self.enabled_commands.iter().any(is_replaced),
         };
         let branched = has_later_commands || self.is_showing_past();
         let branch_run_before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
@@ -161,7 +170,9 @@ impl Playback {
             crate::moves::commands_with_move(&self.run.commands, ran, timed)
         } else {
             let mut commands = self.run.commands.clone();
-            commands.retain(|timed| !branched || timed.at <= self.shown_moment);
+            commands.retain(|timed| {
+                !branched || timed.at <= self.shown_moment || self.fixed_commands.contains(timed)
+            });
             commands.insert(commands.partition_point(|timed| timed.at <= at), timed);
             commands
         };

@@ -114,6 +114,8 @@ pub struct Playback {
     /// The result of the last search for a failing run, if it found none: the parameters that it used and the number of runs that
     /// it tried.
     last_search_without_violation: Option<(Parameters, u64)>,
+    /// The commands that stay in the run when an earlier command is issued.
+    fixed_commands: Vec<TimedCommand>,
     pub(crate) order_check: Option<crate::order_check::OrderCheck>,
 }
 
@@ -192,6 +194,7 @@ impl Playback {
             expected_trace_digest: None,
             version_mismatch_warning: None,
             last_search_without_violation: None,
+            fixed_commands: Vec::new(),
             order_check: None,
             run,
         };
