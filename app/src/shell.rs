@@ -49,7 +49,7 @@ use crate::panels::learning::lesson;
 use crate::panels::pages::home::HomePage;
 use crate::panels::pages::{self, history, welcome};
 use crate::panels::problems::problem::{ProblemInputs, ProblemPage};
-use crate::panels::problems::{assignment, puzzle};
+use crate::panels::problems::{assignment, linked_work, puzzle};
 use crate::panels::workbench::branches::BranchMenu;
 use crate::panels::workbench::client::ClientRequestForm;
 use crate::panels::workbench::commands::CommandListPanel;
@@ -629,6 +629,12 @@ impl App {
             let frame = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(12, 0));
             Panel::top("assignment").exact_size(spacing::TOP_BAR_HEIGHT).frame(frame).show(ui, |ui| {
                 assignment::show_assignment_bar(ui, state, assignment, actions);
+            });
+        }
+        if let Some(open) = state.assignment.as_ref().filter(|open| open.shows_outside_work()) {
+            let frame = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(12, 4));
+            Panel::top("linked work").resizable(false).frame(frame).show(ui, |ui| {
+                linked_work::show_assignment_notice(ui, &state.saved, open, &state.queued_actions);
             });
         }
     }

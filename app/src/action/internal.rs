@@ -40,18 +40,24 @@ impl From<HandleDrag> for InternalAction {
     }
 }
 
-/// An action on the learner's work in the open assignment or problem.
+/// An action on the learner's work: their program, or what they have done in the open assignment or problem.
 pub(crate) enum WorkAction {
     /// Shows the clue with this index.
     RevealClue(usize),
     /// Sets the name on the submission form.
     SetSubmitter(String),
-    /// Returns to the starting run. Answers to exercises, clues and the count of attempts stay.
+    /// Returns to the starting run and the starter program. Answers to exercises, clues and the count of attempts stay.
     Restart,
     /// Continues from this saved copy, and keeps the open one as a backup.
     Restore(String),
     /// Starts a stage of the project from the learner's files of the stage before it.
     CarryFilesForward,
+    /// Returns the editor to the running program, and keeps its text as a backup.
+    DiscardEdits,
+    /// Leaves the work that came with a link for the learner's own.
+    OpenOwn,
+    /// Makes the work that came with a link the learner's own.
+    AdoptLinked,
 }
 
 /// An action on the open assignment's named tests, each of which is given by its index.

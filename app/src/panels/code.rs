@@ -17,10 +17,11 @@ use sim::code::files;
 use sim::code::{Language, ProgramError};
 use sim::kit::capitalized;
 
-use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
+use crate::action::{InternalAction, RunEdit, SidePanelTab, UiAction, ViolationSearchAction, WorkAction};
 use crate::icons::Icon;
 use crate::panels::debugger::origin::ReceivedResponse;
 use crate::panels::debugger::wording::short_location;
+use crate::panels::problems::linked_work;
 use crate::state::State;
 use crate::state::programs::zip;
 use crate::text_format::format_count_with_noun;
@@ -52,7 +53,7 @@ struct EditorBuffer {
     running_program_at_load: String,
     /// The key under which the text is saved as a draft. It identifies the open lesson step, assignment or lab.
     draft_storage_key: Option<String>,
-    /// The saved draft as of the previous frame, which reveals a change from outside the editor.
+    /// The draft in view as of the previous frame, which reveals a change from outside the editor.
     known_draft: Option<String>,
     /// The text of all the files, as [`files::join`] writes it.
     text: String,
@@ -176,9 +177,18 @@ impl ProgramPanel {
             let is_puzzle = state.assignment.as_ref().is_some_and(|it| it.scheme.practice.par.is_some());
             let is_built_in =
                 (state.lesson.is_some() || is_puzzle) && state.playback.run().parameters.code().is_none();
-            let title =
-                if is_built_in && !buffer.is_modified() { "Built-in program" } else { "Your program" };
+            let title = if state.is_work_from_link() {
+                "Linked program"
+            } else if is_built_in && !buffer.is_modified() {
+                "Built-in program"
+            } else {
+                "Your program"
+            };
             show_title_row(ui, state, title, language, is_phone_layout, actions);
+        }
+        // An assignment has the notice in a bar, because it covers the run and the answers too.
+        if state.assignment.is_none() && state.is_work_from_link() {
+            linked_work::show_program_notice(ui, &state.queued_actions);
         }
         let mut request = None;
         ui.horizontal(|ui| {
@@ -264,8 +274,7 @@ impl ProgramPanel {
                 actions.push(UiAction::Search(ViolationSearchAction::StartSearch));
             }
             EditorButtonAction::DiscardChanges => {
-                let running = buffer.running_program_at_load.clone();
-                self.set_text(context, state, buffer, running);
+                state.queued_actions.push(InternalAction::Work(WorkAction::DiscardEdits));
             }
             EditorButtonAction::SaveToFile => {
                 let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
@@ -318,7 +327,7 @@ impl ProgramPanel {
         running_program: &str,
     ) -> EditorBuffer {
         let draft_storage_key = state.editor_draft_storage_key();
-        let known_draft = state.saved_program_draft().map(str::to_owned);
+        let known_draft = state.restorable_program_draft().map(str::to_owned);
         match self.buffer.take() {
             Some(buffer)
                 if buffer.running_program_at_load == running_program
@@ -539,7 +548,8 @@ fn replace_file(program: &str, file: &files::FileSpan<'_>, text: String) -> Resu
 pub(super) fn earlier_draft_label(state: &State, draft: &str) -> String {
     let lines = format_count_with_noun(draft.lines().count() as u64, "line");
     let note = if state.is_conflicting_draft(draft) { ", conflicting copy" } else { "" };
-    format!("Load my earlier draft ({lines}{note})")
+    let kind = if state.is_own_draft(draft) { "earlier draft" } else { "edited copy" };
+    format!("Load my {kind} ({lines}{note})")
 }
 
 fn editor_hint_text(state: &State, shows_running_program: bool) -> String {

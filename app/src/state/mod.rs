@@ -150,6 +150,8 @@ pub struct State {
     pub stage: WindowLayoutMode,
     /// The open assignment.
     pub assignment: Option<ActiveAssignment>,
+    /// Set if the open run came with a link, and its program or its work on an assignment is not the learner's.
+    linked_work: Option<programs::linked_work::LinkedWork>,
     /// The progress of downloading the lesson, assignment or course files that a link refers to.
     linked_file_downloads: Vec<LinkedFileDownload>,
     /// A user action that has been postponed until the lessons' text has been downloaded.
@@ -235,6 +237,7 @@ impl State {
             gesture: None,
             stage: WindowLayoutMode::AllPanels,
             assignment: None,
+            linked_work: None,
             linked_file_downloads: Vec::new(),
             deferred_action: None,
             clipboard: true,

@@ -85,6 +85,9 @@ impl State {
                     Run::parse_checking_truncation(text, catalog::labs())
                         .map_err(|error| error.to_string())?,
                 );
+                if self.runs_other_program() {
+                    self.mark_work_as_linked();
+                }
                 return Ok(());
             }
             // A link may consist of options alone, such as `#present`.
@@ -118,7 +121,7 @@ impl State {
             }
             None if linked.assignment.as_ref().is_some_and(|assignment| assignment.given.is_some()) => {
                 let Some(assignment) = linked.assignment else { return Ok(()) };
-                self.open_assignment(assignment);
+                self.open_linked_assignment(assignment);
                 return Ok(());
             }
             // A link without a run applies to the open run.

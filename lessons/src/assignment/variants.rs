@@ -26,16 +26,28 @@ pub fn normalize_id(id: &str) -> String {
 pub fn personalize(text: &str, student: &str, answers: &[String]) -> String {
     // Whatever is typed must stay on its line, and must not open a comment.
     let plain = |text: &str| text.replace(char::is_control, " ").replace("!--", "! -");
+    let mut students_lines = format!("student: {}\n", plain(student).trim());
+    for (number, answer) in (1..).zip(answers).filter(|(_, answer)| !answer.is_empty()) {
+        students_lines.push_str(&format!("answer: {number} \"{}\"\n", plain(answer)));
+    }
+    with_students_lines(text, &students_lines)
+}
+
+/// Returns a student's copy of an assignment without their ID and answers.
+#[doc(hidden)]
+pub fn without_student(text: &str) -> String {
+    with_students_lines(text, "")
+}
+
+/// Replaces the header's lines that hold an ID or an answer.
+fn with_students_lines(text: &str, students_lines: &str) -> String {
     let text = markdown::without_comments(text);
     let lines: Vec<&str> = text.lines().collect();
     let header = header_range(&lines);
     let mut copy = String::new();
     for (index, line) in lines.iter().enumerate() {
         if index == header.end {
-            copy.push_str(&format!("student: {}\n", plain(student).trim()));
-            for (number, answer) in (1..).zip(answers).filter(|(_, answer)| !answer.is_empty()) {
-                copy.push_str(&format!("answer: {number} \"{}\"\n", plain(answer)));
-            }
+            copy.push_str(students_lines);
         }
         if !(header.contains(&index) && is_students_line(line)) {
             copy.extend([line, "\n"]);

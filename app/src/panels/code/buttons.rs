@@ -14,6 +14,8 @@ use crate::text_format::localize_shortcuts;
 use crate::theme;
 use crate::widgets::{self, Button};
 
+const KEPT_AS_DRAFT_TIP: &str = "Your program stays in this menu, as an earlier draft";
+
 pub(super) fn show_title_row(
     ui: &mut Ui,
     state: &State,
@@ -105,9 +107,15 @@ pub(super) fn show_program_menu(
         .filter(|default| !buffer.is_modified() && *default != buffer.running_program_at_load)
     {
         let restore = ui.button("Restore the default program");
-        if restore.on_hover_text("You can get your own program back with Undo").clicked() {
+        if restore.on_hover_text(KEPT_AS_DRAFT_TIP).clicked() {
             actions.push(UiAction::Edit(RunEdit::Code(default.to_owned())));
         }
+    }
+    if state.is_program_challenge()
+        && let Some(starter) = state.starter_program().filter(|starter| *starter != buffer.text)
+        && ui.button("Restore the starter code").on_hover_text(KEPT_AS_DRAFT_TIP).clicked()
+    {
+        actions.push(UiAction::Edit(RunEdit::Code(starter.to_owned())));
     }
     if let Some(other) = state.other_language() {
         let switch = ui.button(format!("Switch to {}", other.name()));

@@ -2,6 +2,7 @@
 
 pub mod assignment;
 mod handout;
+pub(crate) mod linked_work;
 pub(crate) mod named_tests;
 pub(super) mod practice;
 pub(crate) mod problem;

@@ -104,7 +104,7 @@ pub(super) fn show_puzzle_attempt(
         if resume.show(ui).clicked() {
             actions.push(UiAction::Open(None));
         }
-        if restart.show(ui).clicked() {
+        if !open.shows_outside_work() && restart.show(ui).clicked() {
             state.queued_actions.push(InternalAction::Work(WorkAction::Restart));
         }
     });
@@ -149,8 +149,8 @@ pub(in crate::panels) fn show_clues(
     }
 }
 
-pub(super) fn show_restart_link(ui: &mut Ui, open: &ActiveAssignment, queue: &ActionQueue) {
-    if open.can_restart() && widgets::text_link(ui, "Start again").clicked() {
+pub(super) fn show_restart_link(ui: &mut Ui, queue: &ActionQueue) {
+    if widgets::text_link(ui, "Start again").clicked() {
         queue.push(InternalAction::Work(WorkAction::Restart));
     }
 }
@@ -163,7 +163,7 @@ pub(super) fn show_other_copies(
     queue: &ActionQueue,
 ) {
     let copies = run::on_demand::call(|| saved.other_copies(open));
-    if copies.is_empty() {
+    if copies.is_empty() || open.shows_outside_work() {
         return;
     }
     ui.label(theme::muted_text(
@@ -256,7 +256,7 @@ pub(super) fn show_debrief(
             _ if practice.par.is_some_and(|par| score > par) => "Try for par",
             _ => "Start again",
         };
-        if Button::secondary(restart).show(ui).clicked() {
+        if !open.shows_outside_work() && Button::secondary(restart).show(ui).clicked() {
             queue.push(InternalAction::Work(WorkAction::Restart));
         }
         if Button::secondary("All problems").show(ui).clicked() {

@@ -42,7 +42,9 @@ pub(crate) fn show_column(
         submission::show_requirements(ui, open, state.playback.run());
         if open.command_count(state.playback.run()) > 0 {
             show_shortfalls(ui, state, open);
-            practice::show_restart_link(ui, open, &state.queued_actions);
+            if open.can_restart() {
+                practice::show_restart_link(ui, &state.queued_actions);
+            }
         } else if !has_card {
             practice::show_controls_help(ui, state, open);
         }
@@ -90,7 +92,9 @@ pub(crate) fn show_board_column(
             if !open.is_passed() {
                 show_shortfalls(ui, state, open);
             }
-            practice::show_restart_link(ui, open, &state.queued_actions);
+            if open.can_restart() {
+                practice::show_restart_link(ui, &state.queued_actions);
+            }
         }
         practice::show_clues(ui, &state.saved, open, &state.queued_actions);
         moves::show_played_moves(ui, state, actions);

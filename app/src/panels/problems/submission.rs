@@ -3,6 +3,7 @@
 use eframe::egui::{Id, Key, Ui};
 use qrcodegen::QrCode;
 
+use super::linked_work::show_assignment_notice;
 use crate::action::{AppPage, InternalAction, UiAction, WorkAction};
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
@@ -20,6 +21,7 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     if open.needs_student() {
         return ask_for_student(ui, state, open, actions);
     }
+    show_assignment_notice(ui, &state.saved, open, &state.queued_actions);
     super::practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
     if let Some(score) = open.winning_score() {
         let violation = state.last_move().and_then(|effects| effects.violation.as_deref());
@@ -50,6 +52,7 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     if starts_at_top {
         ui.add_space(spacing::TIGHT_GAP);
         show_start_buttons(ui, state, actions);
+        show_restart_link(ui, state);
         ui.add_space(spacing::STANDARD_GAP);
     }
     show_task_text(ui, open, &state.playback);
@@ -72,10 +75,18 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
         show_start_buttons(ui, state, actions);
     }
     super::practice::show_clues(ui, &state.saved, open, &state.queued_actions);
-    super::practice::show_restart_link(ui, open, &state.queued_actions);
+    if !starts_at_top {
+        show_restart_link(ui, state);
+    }
     show_exercises(ui, open, actions);
     if is_run_done && Button::primary("Submit").show(ui).clicked() {
         actions.push(UiAction::Open(Some(AppPage::SubmitAssignment)));
+    }
+}
+
+fn show_restart_link(ui: &mut Ui, state: &State) {
+    if state.can_restart_work() {
+        super::practice::show_restart_link(ui, &state.queued_actions);
     }
 }
 
@@ -172,11 +183,9 @@ fn show_exercises(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiActi
     }
 }
 
-/// Shows the marks for any named tests, and warns about the parts of the assignment that a submission would leave out.
+/// Warns about the parts of the assignment that a submission would leave out.
 fn show_unfinished_parts(ui: &mut Ui, open: &ActiveAssignment) {
-    if let Some(suite) = &open.suite {
-        run::on_demand::call(|| super::named_tests::show_marks(ui, suite));
-    } else if open.definition().has_run_task() && !open.is_passed() {
+    if open.suite.is_none() && open.definition().has_run_task() && !open.is_passed() {
         ui.label(theme::body_text(
             "Your run does not meet every requirement yet, so it can earn only partial credit.",
         ));
@@ -185,6 +194,38 @@ fn show_unfinished_parts(ui: &mut Ui, open: &ActiveAssignment) {
         let exercises = sim::kit::pluralize(open.unanswered_count() as u64, "exercise");
         ui.label(theme::body_text(format!("You have {exercises} left to answer under “Show task”.")));
     }
+}
+
+fn show_marks(ui: &mut Ui, state: &State) {
+    if let Some(suite) = state.test_suite() {
+        widgets::full_width_separator(ui);
+        run::on_demand::call(|| super::named_tests::show_marks(ui, suite));
+    }
+}
+
+/// Shows the submission link, and says what to do with it.
+fn show_link(ui: &mut Ui, state: &State, link: &str, actions: &mut Vec<UiAction>) {
+    let label = "Copy submission link";
+    let (instruction, copy) = if state.collects {
+        ("You can also copy this link, and hand it in yourself.", Button::secondary(label))
+    } else {
+        (
+            "Nothing is sent from here. Copy this link, and paste it where your teacher collects work.",
+            Button::primary(label),
+        )
+    };
+    ui.label(theme::body_text(instruction));
+    widgets::text_field(ui, &mut link.to_owned(), "", "Submission link");
+    if copy.show(ui).clicked() {
+        actions.push(UiAction::Copy(link.to_owned()));
+        actions.push(UiAction::Copied("Link copied. Paste it wherever you submit your work."));
+    }
+
+    let note = match state.test_suite() {
+        Some(_) => "The link carries every file of your program, as it is in the editor now.",
+        None => "The link replays your solution, so anyone who opens it can verify your work.",
+    };
+    ui.label(theme::muted_text(ui, note));
 }
 
 /// The state of the submission page.
@@ -200,11 +241,24 @@ impl SubmissionPage {
     /// Shows the page on which a student submits an assignment. It gives a link that replays the student's solution, as text and
     /// as a QR code. It also has a send button if the teacher's server accepts submissions.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-        let link = state.full_url_for_link(&state.submission_link());
         if let Some(open) = &state.assignment {
+            if open.shows_outside_work() {
+                show_assignment_notice(ui, &state.saved, open, &state.queued_actions);
+                ui.label(theme::muted_text(ui, "You can submit only your own work."));
+                return show_marks(ui, state);
+            }
             show_unfinished_parts(ui, open);
             self.student_name.clone_from(&open.submitter);
         }
+
+        let link = state.full_url_for_link(&state.submission_link());
+        self.show_send_form(ui, state, actions);
+        show_link(ui, state, &link, actions);
+        show_marks(ui, state);
+        self.show_qr_code(ui, link);
+    }
+
+    fn show_send_form(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let student = state.assignment.as_ref().and_then(|open| open.scheme.student.as_ref());
         if let Some(student) = student.filter(|_| state.collects) {
             if Button::primary("Send to your teacher").show(ui).clicked() {
@@ -232,17 +286,9 @@ impl SubmissionPage {
             }
             widgets::full_width_separator(ui);
         }
-        let note = match state.test_suite() {
-            Some(_) => "This link carries every file of your program, as it is in the editor now.",
-            None => "This link replays your solution, so anyone who opens it can verify your work.",
-        };
-        ui.label(theme::muted_text(ui, note));
-        let mut shown = link.clone();
-        widgets::text_field(ui, &mut shown, "", "Submission link");
-        if Button::secondary("Copy submission link").show(ui).clicked() {
-            actions.push(UiAction::Copy(link.clone()));
-            actions.push(UiAction::Copied("Link copied. Paste it wherever you submit your work."));
-        }
+    }
+
+    fn show_qr_code(&mut self, ui: &mut Ui, link: String) {
         ui.add_space(spacing::STANDARD_GAP);
         if self.cached_link_and_qr_code.as_ref().is_none_or(|(known, _)| *known != link) {
             let code = widgets::qr::encode_qr(&link);

@@ -155,14 +155,16 @@ impl State {
 
     /// Applies a link's parameters to the open run.
     pub(in crate::state) fn apply_link_params(&mut self, linked: ParsedLinkParams) {
+        let run = self.playback.run();
+        let sent_program = linked.run.is_some().then(|| (run.lab_id(), run.parameters.code().cloned()));
+
         self.set_window_mode(linked.stage);
         // A hosted assignment stays open while its file is downloaded again.
         if linked.file.is_none() || linked.file.as_deref() != self.assignment_source() {
             self.assignment = linked
                 .assignment
                 .map(|assignment| ActiveAssignment::resumed(assignment, self.playback.run()));
-            self.resume_work();
-            // A blank submission looks like the assignment's own link, so a teacher must be told whose work this is.
+            self.resume_work_unless_linked(linked.run.is_some());
             if linked.run.is_some()
                 && self.assignment.as_ref().is_some_and(ActiveAssignment::continues_saved_work)
             {
@@ -184,6 +186,9 @@ impl State {
             if let Some((run, moment)) = linked_run {
                 self.show_saved_experiment(run, moment);
             }
+        }
+        if let Some((lab_id, program)) = sent_program {
+            self.show_linked_program(lab_id, program);
         }
         if let Some(change) = linked.beside {
             self.apply_comparison_action(action::ComparisonAction::Compare(change));
@@ -321,6 +326,7 @@ impl State {
     pub fn remember_url_fragment(&mut self) -> Option<String> {
         let address = self.url_fragment()?;
         self.save_assignment_behind(&address);
+        self.save_draft_address(&address);
         self.saved.address = Some(address.clone());
         Some(address)
     }

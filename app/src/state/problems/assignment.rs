@@ -301,11 +301,29 @@ impl ActiveAssignment {
 impl State {
     /// Opens an assignment where the learner left it, or else at its starting run, and shows its instructions.
     pub fn open_assignment(&mut self, assignment: Assignment) {
-        let open = ActiveAssignment::new(assignment);
-        self.saved.remember_student(&open);
-        self.show_starting_run(&open);
-        self.assignment = Some(open);
+        self.start_assignment(assignment);
         self.resume_work();
+        self.introduce_assignment();
+    }
+
+    /// Like [`State::open_assignment`], for a link without a run. It may still bring a student's answers.
+    pub(in crate::state) fn open_linked_assignment(&mut self, assignment: Assignment) {
+        self.start_assignment(assignment);
+        self.resume_work_unless_linked(false);
+        self.introduce_assignment();
+    }
+
+    fn start_assignment(&mut self, assignment: Assignment) {
+        let open = ActiveAssignment::new(assignment);
+        self.show_starting_run(&open);
+        self.linked_work = None;
+        self.assignment = Some(open);
+    }
+
+    fn introduce_assignment(&mut self) {
+        if let Some(open) = self.assignment.as_ref().filter(|open| !open.shows_outside_work()) {
+            self.saved.remember_student(open);
+        }
         // The board has the task beside it.
         if self.assignment.as_ref().is_none_or(|open| !open.takes_moves() || open.is_task_page_next()) {
             self.show_assignment_task();
@@ -417,13 +435,14 @@ impl State {
         if let Some(score) = open.winning_score().filter(|_| done) {
             // The debrief gives the answer away, so only the first win's attempts count.
             open.is_repeat = open.attempt.is_some() && self.saved.best_score(&open.definition).is_some();
-            if !open.is_repeat {
+            if !open.is_repeat && !open.shows_outside_work() {
                 self.saved.record_win(&open.definition, score);
             }
             self.is_selected_by_user = false;
             self.show_assignment_task();
         } else if done && self.page != Some(AppPage::SubmitAssignment) {
             let message = match open.unanswered_count() {
+                _ if open.shows_outside_work() => "The work in this link passes",
                 0 if open.stage().is_some() => "Stage complete. Your program passes every test",
                 0 => "Assignment complete. Press “Submit” when you are ready",
                 _ => "Your run passes. Press “Show task” to answer the exercises",

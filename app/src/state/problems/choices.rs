@@ -26,4 +26,6 @@ pub(super) struct WorkTracker {
     pub base: Option<String>,
     /// The run and the choices when it was opened or last saved.
     pub seen: Option<(Run, Choices)>,
+    /// Whether it came with a link, so that nothing about it is saved.
+    pub is_linked: bool,
 }

@@ -11,7 +11,6 @@ use sim::code::files::{self, FilesError, ProgramFile};
 use super::assignment::ActiveAssignment;
 use crate::action::UiAction;
 use crate::state::State;
-use crate::state::programs::challenge::assignment_exercise_id;
 use crate::state::storage::keys::Key;
 use crate::state::storage::saved_state::SavedState;
 
@@ -98,8 +97,10 @@ impl ActiveAssignment {
 }
 
 impl SavedState {
-    fn stage_draft(&self, stage: &Stage) -> Option<&str> {
-        self.text_of(&Key::Draft(assignment_exercise_id(stage.title)))
+    /// The draft of `student` or, without one, of the ID that was last entered for the stage.
+    fn stage_draft(&self, stage: &Stage, student: Option<&str>) -> Option<&str> {
+        let student = student.or_else(|| self.text_of(&Key::Student(stage.title.to_owned())));
+        self.text_of(&Key::Draft(self.assignment_draft_id(stage.title, student)))
     }
 
     /// A stage's completed "steps" are its scores, such as `3/7`, so that tabs merge them.
@@ -118,7 +119,7 @@ impl SavedState {
         match progress.and_then(|it| it.done.iter().filter_map(parse).max()) {
             _ if progress.is_some_and(|it| it.finished) => StageProgress::Done,
             Some((passed, total)) => StageProgress::Tested { passed, total },
-            None if self.stage_draft(stage).is_some() => StageProgress::Begun,
+            None if self.stage_draft(stage, None).is_some() => StageProgress::Begun,
             None => StageProgress::NotStarted,
         }
     }
@@ -132,11 +133,12 @@ impl SavedState {
 impl State {
     /// What the open stage can take over from the previous one, while the editor still has the starter program.
     pub(crate) fn files_to_carry_forward(&self) -> Option<CarriedFiles> {
-        let open = self.assignment.as_ref()?;
+        let open = self.assignment.as_ref().filter(|open| !open.shows_outside_work())?;
         let stage = open.stage()?;
         let from = STAGES.iter().find(|previous| previous.number + 1 == stage.number)?;
         let starter = open.definition.given.as_ref()?.run.parameters.code()?.text();
-        let earlier = self.saved.stage_draft(from).filter(|_| self.edited_program() == starter)?;
+        let earlier = self.saved.stage_draft(from, open.scheme.student.as_deref());
+        let earlier = earlier.filter(|_| self.edited_program() == starter)?;
         let mut all = files::split(starter);
         let mut earlier = files::split(earlier);
         // A stage with a new main file shares only `raft.py` with the one before it. Another file may just have the same name.
@@ -148,13 +150,9 @@ impl State {
         Some(CarriedFiles { from, names, program })
     }
 
-    /// Files that do not compile appear only in the editor.
     pub(super) fn carry_files_forward(&mut self) {
         let Some(CarriedFiles { program, .. }) = self.files_to_carry_forward() else { return };
-        match self.lab().read_code(&program) {
-            Ok(()) => self.run_program(&program),
-            Err(_) => self.save_program_draft(&program),
-        }
+        self.load_program(&program);
         self.pause_playback();
         self.page = None;
     }

@@ -59,7 +59,7 @@ impl State {
         let (task, key) = (open.unanswered_text(), open.results_key());
         let Some(suite) = &mut open.suite else { return };
         suite.set_program(program, &open.definition, &task);
-        if let Some(saved) = self.saved.text_of(&key).filter(|_| is_first) {
+        if let Some(saved) = self.saved.text_of(&key).filter(|_| is_first && !open.work.is_linked) {
             suite.load_results(saved);
         }
     }

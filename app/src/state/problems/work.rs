@@ -85,7 +85,7 @@ impl ActiveAssignment {
         self.unanswered_link_param() + run.to_text(None, None).as_str()
     }
 
-    fn choices(&self, run: &Run) -> Choices {
+    pub(super) fn choices(&self, run: &Run) -> Choices {
         let is_own_run = self.attempt.is_none() && Some(run) != self.starting_run();
         let is_answered = self.scheme.answers.iter().any(|answer| !answer.is_empty());
         let attempt = self.attempt.as_ref().zip(self.starting_run());
@@ -108,16 +108,12 @@ impl ActiveAssignment {
         self.work.base.is_some()
     }
 
-    /// Whether it was opened with work that is not saved here, as a submission is.
-    pub(in crate::state) fn shows_outside_work(&self) -> bool {
-        !self.continues_saved_work()
-            && self.work.seen.as_ref().is_some_and(|(_, it)| *it != Choices::default())
-    }
-
-    /// Whether starting again would discard anything.
+    /// Whether starting again would change the run or the design.
     pub(crate) fn can_restart(&self) -> bool {
         let is_begun = |it: &Choices| it.run.is_some() || it.attempt.is_begun();
-        self.starting_run().is_some() && self.work.seen.as_ref().is_some_and(|(_, it)| is_begun(it))
+        self.starting_run().is_some()
+            && !self.work.is_linked
+            && self.work.seen.as_ref().is_some_and(|(_, it)| is_begun(it))
     }
 
     fn parse_run(&self, text: Option<&str>) -> Option<ParsedRun> {
@@ -126,7 +122,7 @@ impl ActiveAssignment {
     }
 
     /// Whether the assignment came with a run or answers that `saved` does not have, as a submission does.
-    fn contradicts(&self, run: &Run, saved: &Choices) -> bool {
+    pub(super) fn contradicts(&self, run: &Run, saved: &Choices) -> bool {
         let own = self.choices(run);
         // A run from one of a brief's tests is not a design.
         let is_design = self.attempt.as_ref().is_some_and(|attempt| attempt.design == *run);
@@ -190,19 +186,26 @@ impl SavedState {
         self.text_of(&open.work_key())
     }
 
+    /// The learner's saved choices in this assignment.
+    pub(super) fn choices(&self, open: &ActiveAssignment) -> Choices {
+        let work = self.work_text(open).and_then(|text| serde_json::from_str::<Work>(text).ok());
+        work.map(|work| work.choices).unwrap_or_default()
+    }
+
     /// The saved work, if `open` does not continue it: another tab has changed it, or `open` came from a link.
     fn unseen_work_text(&self, open: &ActiveAssignment) -> Option<&str> {
         self.work_text(open).filter(|text| Some(*text) != open.work.base.as_deref())
     }
 
-    fn store_work(&mut self, open: &mut ActiveAssignment, run: &Run, shown: RunPosition) {
+    pub(super) fn store_work(&mut self, open: &mut ActiveAssignment, run: &Run, shown: RunPosition) {
         let work = Work { start: open.start_digest(), shown, choices: open.choices(run) };
         let Ok(text) = serde_json::to_string(&work) else { return };
         if let Some(unseen) = self.unseen_work_text(open).map(str::to_owned) {
             self.keep_copy(CopyKind::Conflict, &open.work_key(), &unseen);
         }
         self.store_text(&open.work_key(), text.clone());
-        open.work = WorkTracker { base: Some(text), seen: Some((run.clone(), work.choices)) };
+        open.work =
+            WorkTracker { base: Some(text), seen: Some((run.clone(), work.choices)), is_linked: false };
     }
 
     /// The copies that the learner can restore in place of `open`, newest first.
@@ -230,6 +233,7 @@ impl SavedState {
         if let Some(student) = &open.scheme.student
             && self.last_student(open.definition()) != Some(student.as_str())
         {
+            self.settle_draft_owner(&open.definition().title);
             self.store_text(&student_key(open.definition()), student.clone());
         }
     }
@@ -239,9 +243,12 @@ impl State {
     /// Continues the saved work on the assignment that has just been opened, unless it came with other work.
     pub(in crate::state) fn resume_work(&mut self) {
         let Some(open) = self.assignment.as_mut().filter(|open| open.work.seen.is_none()) else { return };
+        open.work.is_linked = self.linked_work.as_ref().is_some_and(|linked| linked.is_assignment);
+
         let (saved, playback) = (&self.saved, &mut self.playback);
         run::on_demand::call(|| {
-            if let Some(text) = saved.work_text(open)
+            if !open.work.is_linked
+                && let Some(text) = saved.work_text(open)
                 && let Ok(work) = serde_json::from_str::<Work>(text)
                 && !open.contradicts(playback.run(), &work.choices)
             {
@@ -261,7 +268,8 @@ impl State {
     pub(in crate::state) fn migrate_restored_work(&mut self) {
         let shown = self.position_after_pending_seek();
         if let Some(open) = &mut self.assignment
-            && open.shows_outside_work()
+            && !open.work.is_linked
+            && open.work.seen.as_ref().is_some_and(|(_, choices)| *choices != Choices::default())
             && self.saved.work_text(open).is_none()
         {
             run::on_demand::call(|| self.saved.store_work(open, self.playback.run(), shown));
@@ -271,7 +279,11 @@ impl State {
     /// Saves the work on the open assignment if it has changed.
     pub(in crate::state) fn save_work(&mut self) {
         let shown = self.position_after_pending_seek();
-        let Some(open) = self.assignment.as_mut().filter(|open| !open.needs_student()) else { return };
+        let Some(open) =
+            self.assignment.as_mut().filter(|open| !open.needs_student() && !open.work.is_linked)
+        else {
+            return;
+        };
         let (saved, run) = (&mut self.saved, self.playback.run());
         run::on_demand::call(|| {
             if let Some(failure) = open.attempt.as_mut().and_then(|attempt| attempt.new_failure.take()) {
@@ -286,7 +298,7 @@ impl State {
 
     /// Saves what changes without an action: a search replaces the run, and a test fails.
     pub(super) fn save_work_after_frame(&mut self) {
-        if let Some(open) = &self.assignment
+        if let Some(open) = self.assignment.as_ref().filter(|open| !open.work.is_linked)
             && (open.work.seen.as_ref().is_none_or(|(run, _)| run != self.playback.run())
                 || open.attempt.as_ref().is_some_and(|attempt| attempt.new_failure.is_some()))
         {
@@ -295,9 +307,9 @@ impl State {
     }
 
     pub(super) fn save_pass(&mut self) {
-        let Some(open) = &mut self.assignment else { return };
+        let Some(open) = self.assignment.as_mut().filter(|open| !open.work.is_linked) else { return };
         if open.work.base.is_none() && !open.scheme.practice.is_problem() {
-            // A teacher who opens a submission has done no work.
+            // The run passed as it was opened, so the learner has done no work.
             open.work.seen = None;
         } else if let Some((run, _)) = open.passed_run() {
             self.saved.record_fact(&open.work_name(), Fact::Pass, &open.pass_subject(run));
@@ -307,26 +319,47 @@ impl State {
 
     /// Whether the saved work on the open assignment is newer than what it shows.
     pub(in crate::state) fn has_unseen_work(&self) -> bool {
-        self.assignment.as_ref().is_some_and(|open| self.saved.unseen_work_text(open).is_some())
+        self.assignment
+            .as_ref()
+            .is_some_and(|open| !open.work.is_linked && self.saved.unseen_work_text(open).is_some())
+    }
+
+    /// Whether the learner can start the open assignment again, because they have changed its run or its program.
+    pub(crate) fn can_restart_work(&self) -> bool {
+        self.assignment.as_ref().is_some_and(|open| {
+            open.can_restart()
+                || open.starting_run().is_some()
+                    && !open.work.is_linked
+                    && self.editor_text() != self.starter_program()
+        })
     }
 
     pub(in crate::state) fn apply_work_action(&mut self, action: WorkAction) {
-        let Some(open) = &mut self.assignment else { return };
-        match action {
-            WorkAction::RevealClue(index) => {
+        match (action, &mut self.assignment) {
+            (WorkAction::DiscardEdits, _) => self.discard_edits(),
+            (WorkAction::OpenOwn, _) => self.open_own_work(),
+            (WorkAction::AdoptLinked, _) => self.adopt_linked_work(),
+            (_, None) => {}
+            (WorkAction::RevealClue(index), Some(open)) => {
                 self.saved.record_fact(&open.work_name(), Fact::Clue, &index.to_string())
             }
-            WorkAction::SetSubmitter(name) => open.submitter = name,
-            WorkAction::CarryFilesForward => self.carry_files_forward(),
-            WorkAction::Restart => {
+            (WorkAction::SetSubmitter(name), Some(open)) => open.submitter = name,
+            // The other actions replace the learner's own work.
+            (_, Some(open)) if open.work.is_linked => {}
+            (WorkAction::CarryFilesForward, _) => self.carry_files_forward(),
+            (WorkAction::Restart, Some(open)) => {
                 if let Some(text) = &open.work.base {
                     self.saved.keep_copy(CopyKind::Backup, &open.work_key(), text);
                 }
                 let mut new = ActiveAssignment::new(open.definition().clone());
                 (new.submitter, new.work.base) = (open.submitter.clone(), open.work.base.clone());
+                let is_edited = self.editor_text() != self.starter_program();
                 self.replace_work(new, None);
+                if is_edited {
+                    self.toasts.show_message("Your program is in the editor's menu, as an earlier draft");
+                }
             }
-            WorkAction::Restore(text) => {
+            (WorkAction::Restore(text), Some(open)) => {
                 let Ok(work) = serde_json::from_str::<Work>(&text) else { return };
                 // Storing each copy in turn backs up the one before it.
                 self.saved.store_work(open, self.playback.run(), self.playback.shown_moment());
@@ -339,6 +372,7 @@ impl State {
         self.save_work();
     }
 
+    /// Replaces the run, the choices and the draft.
     fn replace_work(&mut self, mut new: ActiveAssignment, run: Option<ParsedRun>) {
         self.show_starting_run(&new);
         if let Some(run) = run {
@@ -347,6 +381,7 @@ impl State {
         let shown = self.position_after_pending_seek();
         self.saved.store_work(&mut new, self.playback.run(), shown);
         self.assignment = Some(new);
+        self.reset_draft();
     }
 }
 

@@ -104,10 +104,11 @@ impl State {
         self.save_program();
     }
 
-    /// Saves the open run's program and settings, so that the lab opens with them next time. Does nothing during a lesson.
-    fn save_program(&mut self) {
+    /// Saves the open run's program and settings, so that the lab opens with them next time. Does nothing during a lesson, or
+    /// with a program from a link.
+    pub(super) fn save_program(&mut self) {
         let id = self.lab().about().id;
-        if self.lesson.is_some() {
+        if self.lesson.is_some() || self.is_work_from_link() {
             return;
         }
         let mut run = Run::new(self.lab());
@@ -128,6 +129,7 @@ impl State {
         let searched_until = failing_until.max(self.failure_search_limit());
         let is_own = self.is_program_challenge() || self.built_in_program_source() != Some(text);
         let language = self.program_language();
+        self.inherit_program_origin(text);
         // Outside an exercise, each language has its own draft.
         if self.exercise_id().is_some() || Language::detect(text).is_none_or(|new| new == language) {
             self.replace_draft(text);

@@ -5,15 +5,18 @@
 //! ([`lessons::staged_challenges`]), and never writes to that draft.
 //!
 //! The editor shows the draft while the nodes run a program that it descends from, so Back, Forward, Undo and a reload all keep it
-//! in view. Any other program, such as a solution or one from a link, is shown in its place. Editing that one backs the draft up.
+//! in view. Any other program, such as a solution, is shown in its place. Editing that one backs the draft up. A program from a
+//! link has a draft of its own (`linked_work`).
 
+use lessons::assignment::variants::normalize_id;
 use lessons::{StepPhase, editions};
 use sim::code::{Language, ProgramSource, files};
 
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
-use crate::state::programs::challenge::step_exercise_id;
+use crate::state::programs::challenge::{assignment_exercise_id, step_exercise_id};
 use crate::state::storage::keys::{CopyKind, Key};
+use crate::state::storage::saved_state::SavedState;
 
 /// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
 const DRAFT_BACKUP_THRESHOLD_BYTES: usize = 100;
@@ -44,72 +47,178 @@ pub(super) fn step_draft_id(lesson: &str, step: &str, edition: Language) -> Stri
     format!("{}{suffix}", step_exercise_id(lesson, step))
 }
 
-fn program_digest(text: &str) -> String {
+/// The ID of the draft that holds edits to other people's programs, beside the learner's own draft `id`.
+fn edited_copy_id(id: &str) -> String {
+    format!("copy of {id}")
+}
+
+pub(super) fn program_digest(text: &str) -> String {
     format!("{:x}", sim::digest::hash_of(text))
+}
+
+impl SavedState {
+    /// The ID of a student's draft of the assignment with this title.
+    ///
+    /// A draft under the title alone, as earlier releases wrote it, stays with the student who was entered at the time.
+    pub(in crate::state) fn assignment_draft_id(&self, title: &str, student: Option<&str>) -> String {
+        let shared = assignment_exercise_id(title);
+        let Some(student) = student.map(normalize_id) else { return shared };
+        let personal = format!("{shared} by {student}");
+
+        let has_draft = |id: &str| self.text_of(&Key::Draft(id.to_owned())).is_some();
+        let owner = self.text_of(&Key::DraftOwner(shared.clone()));
+        let owner = owner.or_else(|| self.text_of(&Key::Student(title.to_owned())));
+        let owns_shared = has_draft(&shared) && owner.is_none_or(|owner| normalize_id(owner) == student);
+        if owns_shared && !has_draft(&personal) { shared } else { personal }
+    }
+
+    /// Leaves any draft under the title alone with the current student, before another ID is entered.
+    pub(in crate::state) fn settle_draft_owner(&mut self, title: &str) {
+        let shared = assignment_exercise_id(title);
+        let key = Key::DraftOwner(shared.clone());
+        if self.text_of(&Key::Draft(shared)).is_some()
+            && self.text_of(&key).is_none()
+            && let Some(student) = self.text_of(&Key::Student(title.to_owned()))
+        {
+            self.store_text(&key, student.to_owned());
+        }
+    }
+
+    /// The draft with this ID, and then its backups.
+    fn draft_versions(&self, id: String) -> Vec<&str> {
+        let key = Key::Draft(id);
+        self.text_of(&key).into_iter().chain(self.backups_of(&key)).collect()
+    }
 }
 
 impl State {
     /// The key under which the editor's text is saved.
     pub fn editor_draft_storage_key(&self) -> Option<String> {
-        self.draft_key().map(|key| key.to_string())
+        Some(self.draft_key().to_string())
     }
 
-    fn draft_key(&self) -> Option<Key> {
-        self.draft_id().map(Key::Draft)
+    fn draft_key(&self) -> Key {
+        Key::Draft(self.draft_id())
     }
 
-    /// Identifies the draft of the open lesson step, assignment or lab.
-    pub(in crate::state) fn draft_id(&self) -> Option<String> {
+    /// Identifies the draft that the editor writes to.
+    pub(in crate::state) fn draft_id(&self) -> String {
+        let own = self.own_draft_id();
+        if self.is_editing_copy() { edited_copy_id(&own) } else { own }
+    }
+
+    /// Whether the running program is a link's or a counterexample's, so that edits to it are not the learner's draft.
+    pub(super) fn is_editing_copy(&self) -> bool {
+        self.is_work_from_link() || self.is_counterexample_open()
+    }
+
+    /// Identifies the learner's draft of the open lesson step, assignment or lab.
+    pub(super) fn own_draft_id(&self) -> String {
         match (&self.assignment, &self.lesson) {
-            _ if self.is_counterexample_open() => None,
-            (None, Some(open)) => Some(step_draft_id(
-                open.lesson_id(),
-                &open.current_step().id,
-                editions::language_of(open.lesson()),
-            )),
+            (Some(open), _) => {
+                self.saved.assignment_draft_id(&open.definition().title, open.scheme.student.as_deref())
+            }
+            (None, Some(open)) => {
+                step_draft_id(open.lesson_id(), &open.current_step().id, editions::language_of(open.lesson()))
+            }
             (None, None) => {
                 // The labs that assignments define share one ID.
                 let about = self.lab().about();
                 let lab = if catalog::lab(about.id).is_some() { about.id } else { about.title };
-                Some(format!("lab {lab} in {}", self.program_language().name()))
+                format!("lab {lab} in {}", self.program_language().name())
             }
-            _ => self.exercise_id(),
         }
+    }
+
+    /// The editor's text, with all its files, even if the nodes do not run it yet. `None` if the lab is not programmable.
+    #[doc(hidden)]
+    pub fn editor_text(&self) -> Option<&str> {
+        self.restorable_program_draft().or(self.program_text())
+    }
+
+    /// The program that the open assignment, lesson step or lab starts with.
+    pub(crate) fn starter_program(&self) -> Option<&str> {
+        let start = match (&self.assignment, &self.lesson) {
+            (Some(open), _) => open.definition().given.as_ref().map(|given| &given.run),
+            (None, course) => course.as_ref().and_then(|course| course.session().run_at_step_start()),
+        };
+        let parameters = &start.unwrap_or(self.playback.run()).parameters;
+        let supplied = parameters.code().filter(|_| start.is_some()).map(ProgramSource::text);
+        supplied.or_else(|| start.unwrap_or(self.playback.run()).lab().code(parameters))
     }
 
     /// Saves the editor's text for the open lesson step, assignment or lab.
     pub fn save_program_draft(&mut self, text: &str) {
-        let is_continued =
-            self.restorable_program_draft().is_some() || self.saved_program_draft() == self.program_text();
+        let is_continued = self.restorable_program_draft().is_some()
+            || self.saved.text_of(&self.draft_key()) == self.program_text();
         self.store_draft(text, is_continued);
     }
 
-    /// Makes `text`, which is about to run, the draft. If it does not come from the editor, the old draft is backed up.
-    pub(super) fn replace_draft(&mut self, text: &str) {
-        if self.saved_program_draft() != Some(text) {
+    /// Makes `text` the draft. If it does not come from the editor, the old draft is backed up.
+    pub(in crate::state) fn replace_draft(&mut self, text: &str) {
+        if self.saved.text_of(&self.draft_key()) != Some(text) || self.editor_text() != Some(text) {
             self.store_draft(text, false);
         }
     }
 
+    /// Runs `program` as the draft. If it does not compile, it appears only in the editor.
+    pub(in crate::state) fn load_program(&mut self, program: &str) {
+        match self.lab().read_code(program) {
+            Ok(()) => self.run_program(program),
+            Err(_) => self.replace_draft(program),
+        }
+    }
+
+    /// Replaces the editor's text with the running program, and backs it up.
+    pub(in crate::state) fn discard_edits(&mut self) {
+        let Some(running) = self.program_text().map(str::to_owned) else { return };
+        self.replace_draft(&running);
+        self.toasts.show_message("Changes discarded. You can load them again from the editor's menu");
+    }
+
+    /// Replaces any draft with the running program, and backs it up.
+    pub(in crate::state) fn reset_draft(&mut self) {
+        if let Some(running) = self.program_text().map(str::to_owned)
+            && self.saved_program_draft().is_some()
+        {
+            self.replace_draft(&running);
+        }
+    }
+
+    /// Shows the learner's draft in the editor, whichever program is running.
+    pub(super) fn reveal_own_draft(&mut self) {
+        if let Some(draft) = self.saved_program_draft().filter(|draft| self.editor_text() != Some(*draft)) {
+            let draft = draft.to_owned();
+            self.store_draft(&draft, true);
+        }
+    }
+
     fn draft_ancestors(&self) -> impl Iterator<Item = &str> {
-        let saved = self.draft_id().and_then(|id| self.saved.text_of(&Key::DraftAncestors(id)));
+        let saved = self.saved.text_of(&Key::DraftAncestors(self.draft_id()));
         saved.into_iter().flat_map(|digests| digests.split(' '))
     }
 
     /// `is_continued` says whether `text` is an edit of the old draft.
-    fn store_draft(&mut self, text: &str, is_continued: bool) {
-        let Some(id) = self.draft_id() else { return };
+    pub(super) fn store_draft(&mut self, text: &str, is_continued: bool) {
+        let id = self.draft_id();
         let running = program_digest(self.program_text().unwrap_or_default());
         let older = self.draft_ancestors().filter(|digest| is_continued && *digest != running);
         let ancestors =
             Vec::from_iter([running.as_str()].into_iter().chain(older).take(MAX_DRAFT_ANCESTORS)).join(" ");
         self.saved.store_text(&Key::DraftAncestors(id.clone()), ancestors);
 
+        if self.is_work_from_link()
+            && let Some(linked) = &mut self.linked_work
+        {
+            linked.edited_copy = Some(id.clone());
+        }
+
         let key = Key::Draft(id);
         let old = std::mem::take(&mut self.saved.entry_mut(&key).run);
         self.saved.store_text(&key, text.to_owned());
-        let is_replaced = !is_continued && !old.is_empty() || loses_a_file(&old, text);
-        if is_replaced {
+        let is_replaced = !is_continued && !old.is_empty() && old != text || loses_a_file(&old, text);
+        // The starter needs no backup, and must not push out one of the learner's programs.
+        if is_replaced && self.starter_program() != Some(old.as_str()) {
             self.saved.keep_copy(CopyKind::Backup, &key, &old);
         }
     }
@@ -117,40 +226,61 @@ impl State {
     /// Returns the backups of the current draft, newest first. A backup is made when another program takes the draft's place, a
     /// single edit deletes a file or replaces most of it, or two windows edit the draft.
     pub fn draft_backups(&self) -> Vec<&str> {
-        self.draft_key().map_or_else(Vec::new, |key| self.saved.backups_of(&key))
+        self.saved.backups_of(&self.draft_key())
     }
 
-    /// The learner's programs that the editor can load: the draft if another program hides it, and then the backups.
-    pub(crate) fn earlier_drafts(&self) -> Vec<&str> {
-        let hidden = self.saved_program_draft().filter(|_| self.restorable_program_draft().is_none());
-        let mut drafts = Vec::from_iter(hidden.into_iter().chain(self.draft_backups()));
-        drafts.retain(|draft| {
-            Some(*draft) != self.program_text() || hidden.is_none() && self.is_conflicting_draft(draft)
+    /// The programs that the editor can load in place of its text: the versions of the learner's draft, unless another's program
+    /// is open, and then their edited copies of such programs.
+    #[doc(hidden)]
+    pub fn earlier_drafts(&self) -> Vec<&str> {
+        let id = self.own_draft_id();
+        let copies = self.saved.draft_versions(edited_copy_id(&id));
+        let own = if self.is_editing_copy() { Vec::new() } else { self.saved.draft_versions(id) };
+
+        let mut listed = Vec::from_iter(self.editor_text());
+        let first = listed.len();
+        for draft in own.into_iter().chain(copies) {
+            if !listed.contains(&draft) {
+                listed.push(draft);
+            }
+        }
+        listed.split_off(first)
+    }
+
+    /// Every program that the learner can get back to, in any lesson step, assignment or lab.
+    #[doc(hidden)]
+    pub fn recoverable_programs(&self) -> Vec<&str> {
+        let ids = self.saved.entries().filter_map(|(key, _)| match key {
+            Key::Draft(id) => Some(id),
+            _ => None,
         });
-        drafts
+        ids.flat_map(|id| self.saved.draft_versions(id)).collect()
     }
 
     /// Whether `text` is an earlier draft that a draft from another window or device replaced.
     pub(crate) fn is_conflicting_draft(&self, text: &str) -> bool {
-        self.draft_key().is_some_and(|key| self.saved.find_copy(CopyKind::Conflict, &key, text).is_some())
+        self.saved.find_copy(CopyKind::Conflict, &self.draft_key(), text).is_some()
     }
 
-    /// The saved draft of the open lesson step, assignment or lab.
+    /// Whether `text` is a version of the learner's own draft, and not only an edited copy of another program.
+    pub(crate) fn is_own_draft(&self, text: &str) -> bool {
+        self.saved.draft_versions(self.own_draft_id()).contains(&text)
+    }
+
+    /// The learner's saved draft of the open lesson step, assignment or lab, even while a link's program is open.
     pub fn saved_program_draft(&self) -> Option<&str> {
-        self.saved.text_of(&self.draft_key()?)
+        self.saved.text_of(&Key::Draft(self.own_draft_id()))
     }
 
     /// Remembers that the editor has switched to the file `name`.
     pub(crate) fn save_open_file(&mut self, name: &str) {
-        if let Some(id) = self.draft_id() {
-            let text = format!("{name}\n{}", self.debug_link_value());
-            self.saved.store_text(&Key::OpenFile(id), text);
-        }
+        let text = format!("{name}\n{}", self.debug_link_value());
+        self.saved.store_text(&Key::OpenFile(self.draft_id()), text);
     }
 
     /// The draft's file that was open last, and the [`State::debug_link_value`] at which it was opened.
     pub(crate) fn saved_open_file(&self) -> Option<(&str, &str)> {
-        self.saved.text_of(&Key::OpenFile(self.draft_id()?))?.split_once('\n')
+        self.saved.text_of(&Key::OpenFile(self.draft_id()))?.split_once('\n')
     }
 
     /// The learner's saved program from the earlier lesson step that the current step builds on, if there is one.
@@ -188,7 +318,7 @@ impl State {
     }
 
     fn try_restore_pass(&mut self) -> bool {
-        let passed = self.draft_id().and_then(|id| self.saved.text_of(&Key::PassedProgram(id)));
+        let passed = self.saved.text_of(&Key::PassedProgram(self.own_draft_id()));
         let Some((passed, tests)) = passed.zip(self.required_test_count()) else { return false };
         self.playback.set_program(Some(ProgramSource::new(passed)));
         self.playback.jump_to(self.position_after_pending_seek());
@@ -202,12 +332,15 @@ impl State {
         let Some(course) = self.lesson.as_ref().filter(|course| course.phase() == StepPhase::Done) else {
             return;
         };
-        let Some(code) = self.playback.run().parameters.code().cloned() else { return };
+        let Some(code) = self.playback.run().parameters.code().filter(|_| !self.is_editing_copy()).cloned()
+        else {
+            return;
+        };
         let is_provided = course.lesson().programs.iter().any(|(_, text)| text == code.text());
         let is_own =
             self.saved_program_draft() == Some(code.text()) || self.restorable_program_draft().is_some();
-        if let Some(id) = self.draft_id().filter(|_| is_own && self.passed_search().is_some()) {
-            self.saved.store_text(&Key::PassedProgram(id), code.text().to_owned());
+        if is_own && self.passed_search().is_some() {
+            self.saved.store_text(&Key::PassedProgram(self.own_draft_id()), code.text().to_owned());
         }
         let Some(course) = &self.lesson else { return };
         if !is_provided
@@ -220,21 +353,27 @@ impl State {
 
     /// Returns the learner's work that the editor should show, if the nodes are running the starter program or an earlier version
     /// of that work. The result is the saved draft or, without one, the previous step's program if it could not be loaded because
-    /// it does not compile.
+    /// it does not compile. While a link's program is open, the result is the learner's edit of that program.
     pub fn restorable_program_draft(&self) -> Option<&str> {
-        let start = match (&self.assignment, &self.lesson) {
-            (Some(open), _) => open.definition().given.as_ref().map(|given| &given.run),
-            (None, course) => course.as_ref().and_then(|course| course.session().run_at_step_start()),
-        };
-        let is_starter =
-            start.is_some_and(|start| start.parameters.code() == self.playback.run().parameters.code());
-        let running = program_digest(self.program_text()?);
-        if self.draft_ancestors().any(|digest| digest == running) {
-            return self.saved_program_draft();
+        let running = self.program_text()?;
+        let id = self.draft_id();
+        let is_edited =
+            self.linked_work.as_ref().is_some_and(|linked| linked.edited_copy.as_ref() == Some(&id));
+        if self.is_work_from_link() && !is_edited {
+            return None;
         }
+
+        let draft = self.saved.text_of(&Key::Draft(id));
+        let digest = program_digest(running);
+        if self.draft_ancestors().any(|ancestor| ancestor == digest) {
+            return draft;
+        }
+
+        let is_exercise = self.assignment.is_some() || self.lesson.is_some();
+        let is_starter = is_exercise && !self.is_editing_copy() && self.starter_program() == Some(running);
         let unfinished =
             || self.program_from_previous_step().filter(|text| self.lab().read_code(text).is_err());
-        self.saved_program_draft().or_else(unfinished).filter(|_| is_starter)
+        draft.or_else(unfinished).filter(|_| is_starter)
     }
 }
 
@@ -355,7 +494,7 @@ mod tests {
         state.save_program_draft(&versions[0]);
         assert_eq!(state.draft_backups(), [""; 0], "typing replaces nothing");
         versions[1..].iter().for_each(|text| state.save_program_draft(text));
-        assert_eq!(state.draft_backups(), [&versions[4], &versions[3], &versions[2], &versions[1]]);
+        assert_eq!(state.draft_backups(), Vec::from_iter(versions[1..versions.len() - 1].iter().rev()));
     }
 
     #[test]

@@ -5,6 +5,7 @@ pub(super) mod code;
 pub(super) mod drafts;
 pub(super) mod external_program;
 pub(crate) mod language;
+pub(crate) mod linked_work;
 mod opening;
 mod outside_file;
 pub(crate) mod zip;

@@ -10,8 +10,7 @@ impl CopyKind {
     /// The number of copies that are kept for each key.
     pub(in crate::state) fn capacity(self) -> u32 {
         match self {
-            Self::Backup => 4,
-            Self::Conflict => 8,
+            Self::Backup | Self::Conflict => 8,
         }
     }
 

@@ -16,6 +16,10 @@ pub(crate) enum Key {
     Draft(String),
     /// The digests of the programs that were running while a draft was edited, newest first, by draft ID.
     DraftAncestors(String),
+    /// A digest of the page's address when a draft last had edits that had not been run, by draft ID.
+    DraftAddress(String),
+    /// The student whose draft it is, by the ID of a draft that names no student.
+    DraftOwner(String),
     /// The latest program that passed a lesson step's tests, by draft ID.
     PassedProgram(String),
     /// The file that was open in the editor, and on a second line the debugger's position when it was opened, by draft ID.
@@ -71,6 +75,8 @@ impl fmt::Display for Key {
         match self {
             Self::Draft(draft) => write!(f, "draft of {draft}"),
             Self::DraftAncestors(draft) => write!(f, "ancestors of draft of {draft}"),
+            Self::DraftAddress(draft) => write!(f, "address of draft of {draft}"),
+            Self::DraftOwner(draft) => write!(f, "owner of draft of {draft}"),
             Self::PassedProgram(draft) => write!(f, "passed draft of {draft}"),
             Self::OpenFile(draft) => write!(f, "open file of {draft}"),
             Self::LabProgram(lab) => f.write_str(lab),
@@ -108,6 +114,8 @@ impl Key {
         after("draft of ")
             .map(Self::Draft)
             .or_else(|| after("ancestors of draft of ").map(Self::DraftAncestors))
+            .or_else(|| after("address of draft of ").map(Self::DraftAddress))
+            .or_else(|| after("owner of draft of ").map(Self::DraftOwner))
             .or_else(|| after("passed draft of ").map(Self::PassedProgram))
             .or_else(|| after("open file of ").map(Self::OpenFile))
             .or_else(|| (text == "language").then_some(Self::LatestLanguage))
@@ -133,7 +141,7 @@ impl Key {
 }
 
 impl SavedState {
-    pub(super) fn entries(&self) -> impl Iterator<Item = (Key, &SavedUserProgram)> {
+    pub(in crate::state) fn entries(&self) -> impl Iterator<Item = (Key, &SavedUserProgram)> {
         self.programs.iter().map(|(key, entry)| (Key::parse(key), entry))
     }
 
@@ -175,6 +183,8 @@ mod tests {
         for (key, text) in [
             (Key::Draft(draft()), "draft of lesson abd#rule"),
             (Key::DraftAncestors(draft()), "ancestors of draft of lesson abd#rule"),
+            (Key::DraftAddress(draft()), "address of draft of lesson abd#rule"),
+            (Key::DraftOwner(draft()), "owner of draft of lesson abd#rule"),
             (Key::PassedProgram(draft()), "passed draft of lesson abd#rule"),
             (Key::OpenFile(draft()), "open file of lesson abd#rule"),
             (Key::LabProgram("yours".to_owned()), "yours"),

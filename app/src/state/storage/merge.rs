@@ -43,6 +43,8 @@ impl MergeRule {
         match key {
             Key::Draft(_) | Key::Work(_) => Self::KeepBoth,
             Key::DraftAncestors(_)
+            | Key::DraftAddress(_)
+            | Key::DraftOwner(_)
             | Key::PassedProgram(_)
             | Key::OpenFile(_)
             | Key::LabProgram(_)
@@ -223,6 +225,7 @@ impl SavedState {
         self.run.clone_from(&other.run);
         self.lesson.clone_from(&other.lesson);
         self.assignment.clone_from(&other.assignment);
+        self.linked_work.clone_from(&other.linked_work);
         self.address.clone_from(&other.address);
         self.layout =
             PanelLayout { shelves: std::mem::take(&mut self.layout.shelves), ..other.layout.clone() };
@@ -243,8 +246,7 @@ impl State {
     /// Work that is open here stays as it is on screen, so a later edit to it is recognised as a conflict.
     pub(crate) fn adopt(&mut self, merge: Merge) {
         let Merge { saved: mut merged, conflicts } = merge;
-        let draft =
-            self.draft_id().into_iter().flat_map(|id| [Key::DraftAncestors(id.clone()), Key::Draft(id)]);
+        let draft = [Key::DraftAncestors(self.draft_id()), Key::Draft(self.draft_id())].into_iter();
         for key in draft.chain(self.assignment.as_ref().map(ActiveAssignment::work_key)) {
             match self.saved.remove_entry(&key) {
                 Some(ours) => merged.entry_mut(&key).run = ours.run,

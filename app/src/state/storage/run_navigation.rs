@@ -14,6 +14,7 @@ use crate::state::learning::lesson::ActiveLesson;
 use crate::state::links::lab_address;
 use crate::state::links::link_params::ParsedLinkParams;
 use crate::state::pages::address::Page;
+use crate::state::programs::linked_work::LinkedWork;
 use crate::state::workbench::narration::NarrationState;
 use crate::state::workbench::playback_speed::PlaybackDirection;
 use crate::state::{AppShellRequest, State};
@@ -24,6 +25,7 @@ struct SuspendedRun {
     playback: Playback,
     lesson: Option<ActiveLesson>,
     assignment: Option<ActiveAssignment>,
+    linked_work: Option<LinkedWork>,
     narration: NarrationState,
     window_layout_mode: WindowLayoutMode,
     layout: PanelLayout,
@@ -83,6 +85,7 @@ impl State {
             playback: std::mem::replace(&mut self.playback, playback),
             lesson: self.lesson.take(),
             assignment: self.assignment.take(),
+            linked_work: self.linked_work.take(),
             narration: std::mem::take(&mut self.narration),
             window_layout_mode: self.stage,
             layout: self.saved.layout.clone(),
@@ -95,11 +98,13 @@ impl State {
         let layout = self.saved.layout.clone();
         let mut before = self.replace_with_welcome_screen(self.saved.clone());
         let mut run_history = std::mem::take(&mut before.navigation_history);
-        let State { playback, lesson, assignment, narration, stage: window_layout_mode, .. } = before;
+        let State { playback, lesson, assignment, linked_work, narration, stage: window_layout_mode, .. } =
+            before;
         run_history.push(SuspendedRun {
             playback,
             lesson,
             assignment,
+            linked_work,
             narration,
             window_layout_mode,
             layout,
@@ -160,6 +165,7 @@ impl State {
         if let Err(error) = self.open_link_or_run_text(link) {
             return self.toasts.show_message(error);
         }
+        self.resume_draft_at_address(link);
         if *self.playback.run() == run || !has_restored_run {
             self.navigation_history.back_stack.clear();
         }
@@ -185,8 +191,16 @@ impl State {
         else {
             return false;
         };
-        let SuspendedRun { playback, lesson, assignment, narration, window_layout_mode, layout, practice } =
-            to;
+        let SuspendedRun {
+            playback,
+            lesson,
+            assignment,
+            linked_work,
+            narration,
+            window_layout_mode,
+            layout,
+            practice,
+        } = to;
         let suspended = self.replace_open_run(playback);
         let run_history = &mut self.navigation_history;
         if backwards {
@@ -199,6 +213,7 @@ impl State {
         self.reset_for_new_run();
         self.shown_alerts.has_warned_version_mismatch = true;
         (self.lesson, self.assignment, self.narration) = (lesson, assignment, narration);
+        self.linked_work = linked_work;
         let shelves = std::mem::take(&mut self.saved.layout.shelves);
         self.saved.layout = PanelLayout { shelves, ..layout };
         if self.stage != window_layout_mode {

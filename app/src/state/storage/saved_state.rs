@@ -9,6 +9,7 @@ use eframe::egui::ThemePreference;
 use serde::{Deserialize, Serialize};
 
 use crate::action::SidePanelTab;
+use crate::state::programs::linked_work::LinkedWork;
 use crate::within::Within;
 
 /// The key under which [`SavedState`] is kept, as JSON, in the app's persistent storage.
@@ -279,6 +280,10 @@ pub struct SavedState {
     pub folder: Option<lessons::LessonFolder>,
     /// The open assignment, encoded as the URL parameters of a link that reopens it.
     pub assignment: Option<String>,
+    /// Set if the open run is work that came with a link.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub linked_work: Option<LinkedWork>,
 }
 
 impl SavedState {
@@ -342,7 +347,7 @@ impl SavedState {
     /// Removes the open run, lesson and assignment. With `reset_preferences`, also resets the layout and the preferences.
     #[must_use]
     pub fn without_run(self, reset_preferences: bool) -> SavedState {
-        let saved = SavedState { run: None, lesson: None, assignment: None, ..self };
+        let saved = SavedState { run: None, lesson: None, assignment: None, linked_work: None, ..self };
         if reset_preferences {
             return SavedState {
                 layout: PanelLayout::default(),

@@ -24,6 +24,7 @@ impl State {
     fn restore_last_visit(saved: SavedState) -> State {
         let assignment = saved.assignment.clone();
         let mut state = State::restore_lesson_or_run(saved);
+        state.restore_linked_work();
         if let Some(params) = assignment {
             state.set_assignment_from_params(Some(&params));
             state.migrate_restored_work();
@@ -95,7 +96,8 @@ impl State {
         let run = (!self.is_welcome_screen()).then(|| self.playback.run().to_text(Some(shown), None));
         let lesson = self.lesson.as_ref().map(|course| (course.step_permalink_id(), course.step_index()));
         let assignment = self.assignment.as_ref().map(assignment::ActiveAssignment::link_params);
-        SavedState { run, lesson, assignment, ..self.saved.clone() }
+        let linked_work = self.linked_work.clone().filter(|_| self.is_work_from_link());
+        SavedState { run, lesson, assignment, linked_work, ..self.saved.clone() }
     }
 }
 

@@ -28,6 +28,14 @@ impl State {
             self.pause_playback();
             return self.defer_until_downloaded(UiAction::Do(command));
         }
+        self.fix_given_commands();
+        // A move replaces every later one.
+        let shown = self.position_after_pending_seek();
+        if self.playback.is_taking_moves()
+            && self.refuses_to_drop_given_command(|given| given.at <= shown, "Make your moves after it")
+        {
+            return;
+        }
         if self.playback.is_taking_moves() || ModeCommand::of(&command).is_some() {
             return run::on_demand::call(|| self.run_move_command(command));
         }
@@ -153,8 +161,15 @@ impl State {
 
     pub(in crate::state) fn apply_run_edit(&mut self, edit: RunEdit) {
         let shown = self.playback.shown_moment();
+        self.fix_given_commands();
         match edit {
-            RunEdit::Commands(commands) => self.playback.set_commands(commands),
+            RunEdit::Commands(commands) => {
+                let advice = "You can change only your own commands";
+                if self.refuses_to_drop_given_command(|given| commands.contains(given), advice) {
+                    return;
+                }
+                self.playback.set_commands(commands);
+            }
             RunEdit::Parameter(assignment) => {
                 if self.try_switch_language(&assignment) {
                     return;

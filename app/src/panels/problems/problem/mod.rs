@@ -14,7 +14,7 @@ use sim::names::NameKind;
 use sim::parameter::{Parameter, ParameterKind};
 use sim::{Lab, RunPosition};
 
-use super::{practice, submission};
+use super::{linked_work, practice, submission};
 use crate::action::{ActionQueue, AppPage, ProblemAction, ProblemView, UiAction};
 use crate::icons::Icon;
 use crate::panels::top_bar;
@@ -173,8 +173,8 @@ impl ProblemPage {
             match (tab, investigation) {
                 (Tab::Task, _) => {
                     self.show_task(ui, inputs, requests);
-                    if inputs.open.winning_score().is_none() {
-                        practice::show_restart_link(ui, inputs.open, inputs.queue);
+                    if inputs.open.winning_score().is_none() && inputs.open.can_restart() {
+                        practice::show_restart_link(ui, inputs.queue);
                     }
                 }
                 (Tab::Design, _) => self.show_design_form(ui, inputs, &mut requests.problem),
@@ -190,6 +190,7 @@ impl ProblemPage {
     fn show_task(&mut self, ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>) {
         let ProblemInputs { open, attempt, .. } = inputs;
         ui.add_space(spacing::STANDARD_GAP);
+        linked_work::show_assignment_notice(ui, inputs.saved, open, inputs.queue);
         practice::show_other_copies(ui, inputs.saved, open, inputs.queue);
         if open.is_passed() {
             return show_win(ui, inputs, requests);

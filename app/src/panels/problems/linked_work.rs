@@ -1,0 +1,59 @@
+//! The notice that the open work came with a link, with the ways to the learner's own.
+
+use eframe::egui::Ui;
+
+use crate::action::{ActionQueue, InternalAction, WorkAction};
+use crate::state::problems::assignment::ActiveAssignment;
+use crate::state::storage::saved_state::SavedState;
+use crate::theme::{self, spacing};
+use crate::widgets;
+
+const OWN_WORK_LABEL: &str = "Go to my own work";
+const ADOPT_LABEL: &str = "Make it mine";
+
+/// Shows the notice if the open assignment's work came with a link.
+pub(crate) fn show_assignment_notice(
+    ui: &mut Ui,
+    saved: &SavedState,
+    open: &ActiveAssignment,
+    queue: &ActionQueue,
+) {
+    if !open.shows_outside_work() {
+        return;
+    }
+    // Only a program carries over from another student's variant.
+    let start = open.definition().given.as_ref().map(|given| &given.run);
+    let has_program = start.is_some_and(|run| run.lab().code(&run.parameters).is_some());
+    let can_adopt = has_program || !saved.is_other_students(open);
+    show_notice(ui, "This work is from a link, and is separate from your own.", can_adopt, queue);
+}
+
+pub(crate) fn show_program_notice(ui: &mut Ui, queue: &ActionQueue) {
+    show_notice(ui, "This program is from a link, and is separate from your own.", true, queue);
+}
+
+fn show_notice(ui: &mut Ui, text: &str, can_adopt: bool, queue: &ActionQueue) {
+    let show_links = |ui: &mut Ui| {
+        ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
+        if widgets::text_link(ui, OWN_WORK_LABEL).clicked() {
+            queue.push(InternalAction::Work(WorkAction::OpenOwn));
+        }
+        let tip = "Continue with this as your work. What you had before is kept, and you can load it again.";
+        if can_adopt && widgets::text_link(ui, ADOPT_LABEL).on_hover_text(tip).clicked() {
+            queue.push(InternalAction::Work(WorkAction::AdoptLinked));
+        }
+    };
+
+    let widths =
+        [text, OWN_WORK_LABEL, ADOPT_LABEL].map(|part| widgets::link_width(ui, part) + spacing::WIDE_GAP);
+    if widths.iter().sum::<f32>() <= ui.available_width() {
+        ui.horizontal(|ui| {
+            ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
+            ui.label(theme::body_text(text));
+            show_links(ui);
+        });
+    } else {
+        ui.label(theme::body_text(text));
+        ui.horizontal(show_links);
+    }
+}
