@@ -188,10 +188,10 @@ fn answers_about_the_old_program_are_gone_while_the_new_one_is_searched_for_a_fa
 fn a_search_for_a_failure_returns_to_the_step_even_if_it_is_started_again() {
     let mut state = simulated(COUNTER, 150);
     go_to_first_run(&mut state, 11);
-    let (moment, link) = (state.playback.shown_moment(), state.debug_link_value());
+    let (moment, view) = (state.playback.shown_moment(), state.debugger_view());
     // A reloaded page starts the search before it reads the position from its link.
     state.look_for_failure(Time::millis(450));
-    state.apply_debug_link_value(&link).unwrap();
+    state.show_debugger_view(view.as_ref());
     state.look_for_failure(Time::millis(450));
     state.run_frames_until_idle();
     assert_eq!((state.playback.shown_moment(), stop(&state)), (moment, (1, 11)));
