@@ -16,6 +16,7 @@ impl State {
         }
         self.dispatch_action(action);
         self.save_work();
+        self.save_own_setup();
         self.update_highlight();
     }
 
@@ -52,6 +53,7 @@ impl State {
             }
         }
         self.recovery_link_refresh_timer.force_refresh_next_frame();
+        self.save_own_setup();
         self.update_highlight();
         true
     }

@@ -208,7 +208,8 @@ const MAKE_PREDICTION_FIRST_MESSAGE: &str = "Make your prediction first";
 
 impl State {
     /// Creates the state for this run, with the data saved from earlier visits.
-    pub fn new(playback: Playback, saved: SavedState) -> State {
+    pub fn new(mut playback: Playback, saved: SavedState) -> State {
+        saved.restore_own_setup(&mut playback);
         let pace = PlaybackSpeed::new(saved.preferences.pace);
         State {
             playback,

@@ -1,5 +1,9 @@
 //! "Break something": the ready-made bugs, and the search for a run that violates a guarantee.
 
+mod first_node;
+mod fixes;
+mod results;
+
 use super::{DESK, PHONE, harness, lab, snapshot, until};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
@@ -7,6 +11,41 @@ use egui_kittest::kittest::Queryable;
 use potholes::action::{SidePanelTab, UiAction};
 use potholes::state::search::ViolationSearch;
 use sim::RunPosition;
+
+type Window = egui_kittest::Harness<'static, potholes::App>;
+
+/// A desktop window whose searches are short.
+fn open(mut state: potholes::state::State) -> Window {
+    state.search.limit_events(testkit::pick_by_test_depth(100_000, 1_000_000));
+    let mut window = harness(DESK, state);
+    window.run_steps(3);
+    window
+}
+
+fn settle(window: &mut Window) {
+    window.state_mut().state_mut().run_frames_until_idle();
+    window.run_steps(3);
+}
+
+fn act(window: &mut Window, action: UiAction) {
+    window.state_mut().state_mut().apply_action(action);
+    settle(window);
+}
+
+#[track_caller]
+fn press(window: &mut Window, label: &str) {
+    window.get_by_role_and_label(Role::Button, label).click_accesskit();
+    window.run_steps(3);
+}
+
+fn finish_search(window: &mut Window) {
+    until(window, |state| !state.search.is_running());
+    settle(window);
+}
+
+fn shows(window: &Window, words: &str) -> bool {
+    window.query_all_by_label_contains(words).next().is_some()
+}
 
 #[test]
 fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
@@ -113,7 +152,7 @@ fn one_click_searches_a_correct_lab_and_then_offers_a_pothole() {
     window.get_by_role_and_label(Role::Button, "Stop").click();
     until(&mut window, |state| !state.search.is_running());
     window.run_steps(3);
-    window.get_by_label("No violation found");
+    window.get_by_label("The search was stopped");
     window.get_by_role_and_label(Role::CheckBox, "Acknowledge before replicating").click_accesskit();
     window.run_steps(2);
     until(&mut window, |state| !state.search.is_running());

@@ -132,6 +132,48 @@ fn the_form_sets_the_scope_and_explains_a_mistake() {
 }
 
 #[test]
+fn the_board_checks_the_text_in_the_editor() {
+    let mut window = workbench(LAPTOP, &PROGRAM);
+    click(&mut window, "Be the network");
+    click(&mut window, TITLE);
+    type_requests(&mut window, "read c1 1");
+    click(&mut window, "Check");
+    assert!(status(&window) == Some(Status::Passes) && shows(&window, "No order"));
+    window.get_by_label_contains("which is in the editor");
+
+    window.state_mut().state_mut().save_program_draft("class Node:\n    def request(self, r): 1 / 0\n");
+    pass(&mut window, 3);
+    assert!(shows(&window, "Out of date") && !shows(&window, "No order"));
+    assert!(!announcements(&window).contains("No order"));
+
+    click(&mut window, "Check this version");
+    assert_eq!(status(&window), Some(Status::Fails));
+    assert!(playback(&window).played_moves().is_empty() && !shows(&window, "Out of date"));
+}
+
+#[test]
+fn a_check_without_requests_is_not_a_pass() {
+    let mut window = dialog(&PROGRAM);
+    type_requests(&mut window, " ");
+    click(&mut window, "Check");
+    assert_eq!(status(&window), Some(Status::Refused));
+    assert!(shows(&window, "There is no request to check") && !shows(&window, "No order"));
+}
+
+#[test]
+fn running_a_new_program_makes_no_move() {
+    let mut window = workbench(LAPTOP, &PROGRAM);
+    click(&mut window, "Be the network");
+    let state = window.state_mut().state_mut();
+    state.apply_action(UiAction::Do(sim::command::parse_command("write c1 1 7").unwrap()));
+    let commands = state.playback.run().commands.clone();
+
+    state.apply_action(UiAction::Edit(potholes::action::RunEdit::Code(format!("{}\nLIMIT = 1\n", *PROGRAM))));
+    pass(&mut window, 20);
+    assert_eq!(playback(&window).run().commands, commands);
+}
+
+#[test]
 fn a_refusal_names_the_line() {
     let mut window = dialog(&PROGRAM.replace("self.value = r[\"value\"]", "self.value = now()"));
     type_requests(&mut window, BOTH);

@@ -435,6 +435,17 @@ mod tests {
     }
 
     #[test]
+    fn a_search_without_requests_passes_no_program() {
+        let text = "---\ntitle: Echo\nlab: yours workload=echo nodes=1 load=off\nfor: 2s\nsurvives: 2\n---\n";
+        let assignment = Assignment::parse("x.md", text).unwrap();
+        let mut run = assignment.given.as_ref().unwrap().run.clone();
+        run.parameters.set_code(Some(sim::ProgramSource::new("fn request(r) { reply(r, #{ echo: 0 }); }")));
+
+        let mark = Grader::new(&assignment, &run, RunPosition::START).grade_to_completion();
+        assert!(mark.done.is_none() && mark.why[0].contains("no client sent a request"), "{mark:?}");
+    }
+
+    #[test]
     fn a_program_that_fails_in_the_run_handed_in_does_not_pass() {
         let text = "---\ntitle: Echo\nlab: yours workload=echo nodes=1 load=off\nfor: 2s\nsurvives: 2\n---\n";
         let assignment = Assignment::parse("x.md", text).unwrap();

@@ -6,9 +6,9 @@ use super::goal::Goal;
 use super::scenarios::Requirement;
 use crate::condition::Condition;
 use run::Run;
-use run::failure_search::{SearchBudget, Situation};
-use sim::RunPosition;
+use run::failure_search::{SearchBudget, Situation, has_automatic_load};
 use sim::chaos::ChaosLevel;
+use sim::{Command, RunPosition, TimedCommand};
 
 /// The checks that a run and its program must pass, in the order in which they are made.
 #[derive(Clone, Debug)]
@@ -32,6 +32,8 @@ pub struct Task {
     pub(super) aim: Option<Situation>,
     /// The random faults that the search starts from.
     pub(super) search_chaos: ChaosLevel,
+    /// The commands that the task's author scheduled, if `run` may also have the learner's.
+    pub(super) given_commands: Option<Vec<TimedCommand>>,
     /// What may earn points if a check fails.
     pub(super) milestones: Vec<Milestone>,
 }
@@ -66,6 +68,7 @@ impl Task {
             requirements: Vec::new(),
             search: None,
             aim: None,
+            given_commands: None,
             milestones: Vec::new(),
         }
     }
@@ -85,11 +88,17 @@ impl Task {
         self
     }
 
-    /// The run that the search varies.
+    /// The run that the search varies. Without a background load, it has the task's scripted requests, or it would test nothing.
     pub(super) fn search_base(&self) -> Run {
         let mut base = self.run.clone();
-        base.commands.clear();
         base.chaos = self.search_chaos;
+
+        let is_request = |timed: &&TimedCommand| matches!(&timed.command, Command::Verb { who, .. } if who.actor().is_some_and(|actor| actor.is_client()));
+        let script = self.given_commands.as_ref().unwrap_or(&self.run.commands);
+        base.commands = match has_automatic_load(&base) {
+            true => Vec::new(),
+            false => script.iter().filter(is_request).cloned().collect(),
+        };
         base
     }
 
@@ -108,8 +117,13 @@ impl Assignment {
             forbids_violations: self.survives > 0 && !may_violate,
             goal: Goal::of(self),
             search: (self.survives > 0).then_some(SearchBudget::Tests(self.survives)),
+            given_commands: Some(self.given_commands_for_search()),
             ..Task::new(run)
         }
+    }
+
+    fn given_commands_for_search(&self) -> Vec<TimedCommand> {
+        self.given.as_ref().map(|given| given.run.commands.clone()).unwrap_or_default()
     }
 
     /// What the assignment asks of the program in `learner_run`, for testing it before it is submitted. A goal that the learner has
@@ -121,7 +135,10 @@ impl Assignment {
         let is_whole = submission.broken_rules.is_empty() && (self.is_repair() || Goal::of(self).is_none());
         Some(match is_whole {
             true => self.task(submission.normalized_run),
-            false => Task::challenge(base, SearchBudget::Tests(self.survives)),
+            false => Task {
+                given_commands: Some(self.given_commands_for_search()),
+                ..Task::challenge(base, SearchBudget::Tests(self.survives))
+            },
         })
     }
 }

@@ -27,7 +27,7 @@ pub(in crate::panels) fn show_out_of_date(
     tested: TestedProgram<'_>,
     retry_label: &str,
 ) -> bool {
-    let edited = state.restorable_program_draft().or(state.program_text()).unwrap_or_default();
+    let edited = state.editor_text().unwrap_or_default();
     let [old, new] = [tested.text, edited].map(|text| describe_version(state, text));
 
     widgets::verdict_heading(ui, Verdict::Undecided, "Out of date");

@@ -2,12 +2,14 @@
 //!
 //! The open run may have neither. It may be a failure that an earlier search found, and the editor may have newer text.
 
-use run::Run;
+use run::{Playback, Run};
 use sim::code::files;
 use sim::{Command, RunPosition};
 
 use crate::action::RunEdit;
 use crate::state::State;
+use crate::state::storage::keys::Key;
+use crate::state::storage::saved_state::SavedState;
 
 /// The program that a result is about.
 #[doc(hidden)]
@@ -18,10 +20,29 @@ pub struct TestedProgram<'a> {
     pub is_current: bool,
 }
 
+/// Recognises a failure after a restart or in a link, even if its program or its commands have been edited. Whether it has any
+/// commands tells it from a lab that has just been opened.
+fn digest_of_failure(run: &Run) -> String {
+    let identity = format!("{}{}", run.to_setup().to_text(None, None), run.commands.is_empty());
+    format!("{:x}", sim::digest::hash_of(&identity))
+}
+
+impl SavedState {
+    /// If `playback` has the failure that a search opened last, gives it the setup that the learner had chosen.
+    pub(in crate::state) fn restore_own_setup(&self, playback: &mut Playback) {
+        if let Some((digest, setup)) = self.text_of(&Key::OwnSetup).and_then(|text| text.split_once('\n'))
+            && digest == digest_of_failure(playback.run())
+            && let Ok(own) = Run::parse(setup, &[playback.lab()])
+        {
+            playback.set_own_setup(Some(&own.run));
+        }
+    }
+}
+
 impl State {
     /// Makes the nodes run the editor's text. If that does not compile, says so and returns false.
     pub(in crate::state) fn run_edited_program(&mut self) -> bool {
-        let edited = self.restorable_program_draft().filter(|text| self.program_text() != Some(text));
+        let edited = self.editor_text().filter(|text| self.program_text() != Some(text));
         let Some(text) = edited.filter(|_| self.is_program_editable()).map(str::to_owned) else {
             return true;
         };
@@ -38,8 +59,8 @@ impl State {
 
     /// Compares `text`, which was tested, with the editor. Returns `None` if the nodes have no program to edit.
     pub(crate) fn tested_program<'a>(&self, text: &'a str) -> Option<TestedProgram<'a>> {
-        let edited = self.restorable_program_draft().or(self.program_text());
-        self.is_program_editable().then(|| TestedProgram { text, is_current: edited == Some(text) })
+        self.is_program_editable()
+            .then(|| TestedProgram { text, is_current: self.editor_text() == Some(text) })
     }
 
     /// The programs of the latest search in the open lab, and of the latest check of every order.
@@ -68,5 +89,17 @@ impl State {
 
     pub(in crate::state) fn set_own_setup(&mut self, own: &Run) {
         self.playback.set_own_setup(Some(own));
+        self.save_own_setup();
+    }
+
+    /// Saves the learner's own setup while a failure is open in free play, because the saved run has only the failure's.
+    pub(in crate::state) fn save_own_setup(&mut self) {
+        let is_free_play = self.lesson.is_none() && self.assignment.is_none();
+        let Some(own) = self.playback.own_setup().filter(|_| is_free_play) else { return };
+
+        let text = format!("{}\n{}", digest_of_failure(self.playback.run()), own.to_text(None, None));
+        if self.saved.text_of(&Key::OwnSetup) != Some(text.as_str()) {
+            self.saved.store_text(&Key::OwnSetup, text);
+        }
     }
 }

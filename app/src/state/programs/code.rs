@@ -92,19 +92,20 @@ impl State {
         let saved = latest.or_else(|| self.saved.program_run(&inactive_program_key(id, language)));
         let mut run = saved.filter(|run| run.parameters.code().is_some()).unwrap_or_else(|| {
             let mut run = Run::new(self.lab());
-            run.parameters = self.playback.run().parameters.clone();
+            run.parameters = self.playback.own_run().parameters;
             run.parameters.set_code(None);
             run
         });
         _ = run.parameters.assign(&language_setting(language));
         let name = format!("switch to {}", language.name());
         self.playback.open_on_new_branch(run, RunPosition::end_of(Time::ZERO), &name);
+        self.playback.set_own_setup(None);
         self.pace.motion = PlaybackDirection::Forwards;
         self.rearm_alerts_after_run_edit();
         self.save_program();
     }
 
-    /// Saves the open run's program and settings, so that the lab opens with them next time. Does nothing during a lesson, or
+    /// Saves the open run's program with the learner's own settings, so that the lab opens with them next time. Does nothing during a lesson, or
     /// with a program from a link.
     pub(super) fn save_program(&mut self) {
         let id = self.lab().about().id;
@@ -112,7 +113,7 @@ impl State {
             return;
         }
         let mut run = Run::new(self.lab());
-        run.parameters = self.playback.run().parameters.clone();
+        run.parameters = self.playback.own_run().parameters;
         if let Some(old) =
             self.saved.latest_program_run(id).filter(|old| language_of(old) != language_of(&run))
         {
@@ -142,9 +143,14 @@ impl State {
         if !self.assignment.as_ref().is_some_and(|open| open.is_repair()) {
             self.apply_alternatives_action(crate::action::WhatIfAnalysisAction::Compare(Some(before)));
         }
+
+        // For a learner who is the network, playing would make moves.
+        let is_network =
+            self.playback.is_taking_moves() || sim::moves::ends_in_mode(&self.playback.run().commands);
+        let is_early = self.playback.shown_moment().at < PROGRAM_LOAD_AUTOPLAY_CUTOFF;
         if let Some(until) = searched_until.filter(|_| self.lesson.is_none()) {
             self.look_for_failure(until);
-        } else if self.playback.shown_moment().at < PROGRAM_LOAD_AUTOPLAY_CUTOFF && !self.is_debugging() {
+        } else if is_early && !is_network && !self.is_debugging() {
             // There is nothing to see this early in the run, so start playing.
             self.pace.motion = PlaybackDirection::Forwards;
         }

@@ -28,6 +28,8 @@ pub(crate) enum Key {
     LabProgram(String),
     /// A lab's program in one language, while the learner works in the other.
     InactiveLabProgram { lab: String, language: Language },
+    /// A digest of the latest failure that a search opened, and on the following lines the learner's own setup.
+    OwnSetup,
     /// The language that the learner chose last, wherever that was.
     LatestLanguage,
     /// The language that the learner chose in a lesson, by lesson ID.
@@ -81,6 +83,7 @@ impl fmt::Display for Key {
             Self::OpenFile(draft) => write!(f, "open file of {draft}"),
             Self::LabProgram(lab) => f.write_str(lab),
             Self::InactiveLabProgram { lab, language } => write!(f, "{lab} in {}", language.name()),
+            Self::OwnSetup => f.write_str("own setup"),
             Self::LatestLanguage => f.write_str("language"),
             Self::LessonLanguage(lesson) => write!(f, "language of {lesson}"),
             Self::Bookmark(lesson) => write!(f, "bookmark in {lesson}"),
@@ -118,6 +121,7 @@ impl Key {
             .or_else(|| after("owner of draft of ").map(Self::DraftOwner))
             .or_else(|| after("passed draft of ").map(Self::PassedProgram))
             .or_else(|| after("open file of ").map(Self::OpenFile))
+            .or_else(|| (text == "own setup").then_some(Self::OwnSetup))
             .or_else(|| (text == "language").then_some(Self::LatestLanguage))
             .or_else(|| after("language of ").map(Self::LessonLanguage))
             .or_else(|| after("bookmark in ").map(Self::Bookmark))
@@ -189,6 +193,7 @@ mod tests {
             (Key::OpenFile(draft()), "open file of lesson abd#rule"),
             (Key::LabProgram("yours".to_owned()), "yours"),
             (Key::InactiveLabProgram { lab: "yours".to_owned(), language: Language::Rhai }, "yours in Rhai"),
+            (Key::OwnSetup, "own setup"),
             (Key::LatestLanguage, "language"),
             (Key::LessonLanguage("first-program".to_owned()), "language of first-program"),
             (Key::Bookmark("undoing".to_owned()), "bookmark in undoing"),

@@ -49,6 +49,7 @@ impl MergeRule {
             | Key::OpenFile(_)
             | Key::LabProgram(_)
             | Key::InactiveLabProgram { .. }
+            | Key::OwnSetup
             | Key::LatestLanguage
             | Key::LessonLanguage(_)
             | Key::Bookmark(_)

@@ -74,7 +74,8 @@ impl RunNavigationHistory {
 
 impl State {
     /// Replaces the open run, and pushes the old one onto the back stack.
-    pub(in crate::state) fn open_run(&mut self, playback: Playback) {
+    pub(in crate::state) fn open_run(&mut self, mut playback: Playback) {
+        self.saved.restore_own_setup(&mut playback);
         let suspended = self.replace_open_run(playback);
         self.navigation_history.push(suspended);
     }

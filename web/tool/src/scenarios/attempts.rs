@@ -106,7 +106,7 @@ fn newest_text_survives_navigation(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 /// Replaces the editor's text by pasting.
-fn paste(page: &Page, program: &str) -> Result<()> {
+pub(super) fn paste(page: &Page, program: &str) -> Result<()> {
     page.click_on(EDITOR)?;
     page.press_key("a", CTRL_MODIFIER)?;
     page.eval_js(&format!(

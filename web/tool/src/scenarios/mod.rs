@@ -14,6 +14,7 @@ mod deferred_labs;
 mod deferred_text;
 mod every_order;
 mod faulty_host;
+mod first_node;
 mod hands_on;
 mod headless_runs;
 pub mod journey;
@@ -56,7 +57,7 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 24] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 25] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
@@ -73,6 +74,7 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 24] = [
     &named_tests::SCENARIOS,
     &article::SCENARIOS,
     &own_protocol::SCENARIOS,
+    &first_node::SCENARIOS,
     &debugger::SCENARIOS,
     &attempts::SCENARIOS,
     &reload::SCENARIOS,

@@ -1,0 +1,136 @@
+//! The manual's “Your first node”, in the window. The browser scenario `first-node` takes the same steps.
+
+use eframe::egui::accesskit::Role;
+use eframe::egui::{Event, Key, Modifiers};
+use egui_kittest::kittest::Queryable;
+use potholes::action::{RunEdit, SidePanelTab, UiAction};
+use potholes::command::Command;
+use potholes::state::State;
+use potholes::state::saved_state::SavedState;
+use run::Run;
+
+use super::{Window, act, finish_search, open, press, shows};
+
+const PAGE: &str = include_str!("../../../../web/manual/first-node.md");
+const RAISES: &str = "class Node:\n    def request(self, r):\n        raise ValueError(\"unfinished\")\n";
+
+/// The program that the page saves as `file`.
+pub(super) fn program(file: &str) -> &'static str {
+    let (_, rest) = PAGE.split_once(&format!("```python {file}\n")).expect("the page has the program");
+    rest.split_once("```").expect("the block ends").0
+}
+
+pub(super) fn paste(window: &mut Window, program: &str) {
+    if window.query_by_role(Role::MultilineTextInput).is_none() {
+        act(window, UiAction::ShowTab(SidePanelTab::CodeEditor));
+    }
+    window.get_by_role(Role::MultilineTextInput).focus();
+    window.run_steps(2);
+    window.key_press_modifiers(Modifiers::COMMAND, Key::A);
+    window.event(Event::Paste(program.to_owned()));
+    window.run_steps(3);
+}
+
+/// Tests `program`, and returns the settings, the seed and the length that the search started from.
+fn test(window: &mut Window, program: &str) -> Run {
+    paste(window, program);
+    press(window, "Test");
+    finish_search(window);
+
+    let base = window.state().state().search.latest_search().unwrap().base_run();
+    assert_eq!(base.parameters.code().unwrap().text(), program);
+    base.to_setup()
+}
+
+/// Opens the lab and chooses the workload.
+pub(super) fn broadcast_lab() -> Window {
+    let mut state = State::at_welcome_screen(SavedState::default());
+    state.apply_action(UiAction::OpenLab("yours"));
+    let mut window = open(state);
+
+    act(&mut window, UiAction::Window(Command::ShowLabSettings));
+    window.get_by_role_and_label(Role::RadioButton, "Broadcast").click_accesskit();
+    window.run_steps(3);
+    window
+}
+
+/// The window with the shrunk failure of the first program, and the setup that the learner chose.
+fn after_first_failure() -> (Window, Run) {
+    let mut window = broadcast_lab();
+    let chosen = window.state().state().playback.run().to_setup();
+    assert_eq!(test(&mut window, program("first.py")), chosen);
+
+    assert!(!window.state().state().playback.run().parameters.get_switch("load"), "the failure is shrunk");
+    (window, chosen)
+}
+
+fn restart(window: &Window) -> State {
+    State::restore(SavedState::from_json(&window.state().state().to_saved_state().to_json()).unwrap())
+}
+
+#[test]
+fn every_test_has_the_same_task() {
+    let (mut window, chosen) = after_first_failure();
+    assert!(shows(&window, "was acknowledged, but it is missing") && shows(&window, "The search changed"));
+    window.get_by_role_and_label(Role::Button, "Replay the failure");
+
+    assert_eq!(test(&mut window, RAISES), chosen);
+    assert!(shows(&window, "ValueError") && !shows(&window, "No violation found"));
+
+    assert_eq!(test(&mut window, program("gossip.py")), chosen);
+    window.get_by_label("No violation found");
+    assert!(shows(&window, "which is in the editor") && shows(&window, "workload=broadcast"));
+
+    paste(&mut window, RAISES);
+    act(&mut window, UiAction::ShowTab(SidePanelTab::ViolationSearch));
+    assert!(shows(&window, "Out of date") && !shows(&window, "No violation found"));
+    press(&mut window, "Test this version");
+    finish_search(&mut window);
+    assert!(shows(&window, "ValueError") && !shows(&window, "Out of date"));
+}
+
+#[test]
+fn the_task_survives_a_restart_a_link_and_reopening_the_lab() {
+    let (window, chosen) = after_first_failure();
+    let failure = window.state().state().playback.run().clone();
+    let link = window.state().state().playback.shareable_link();
+
+    let mut state = restart(&window);
+    assert_eq!((state.playback.run(), state.playback.chosen_run().to_setup()), (&failure, chosen.clone()));
+    state.apply_action(UiAction::OpenText(link));
+    assert_eq!(state.playback.chosen_run().to_setup(), chosen);
+
+    let mut state = restart(&window);
+    state.apply_action(UiAction::Edit(RunEdit::Code(RAISES.to_owned())));
+    state.apply_action(UiAction::OpenLab("yours"));
+    assert_eq!(state.playback.run().to_setup().parameters, chosen.parameters);
+}
+
+#[test]
+fn a_setting_that_is_changed_while_a_failure_is_open_counts() {
+    let (mut window, chosen) = after_first_failure();
+    let shrunk_nodes = window.state().state().playback.run().parameters.get_integer("nodes");
+    let set = |window: &mut Window, setting: &str| {
+        act(window, UiAction::Edit(RunEdit::Parameter(setting.to_owned())))
+    };
+    let task = |window: &Window| window.state().state().playback.chosen_run().to_setup();
+
+    set(&mut window, "nodes=4");
+    act(&mut window, UiAction::Edit(RunEdit::Seed(77)));
+    let mut expected = chosen.with_seed(77);
+    expected.parameters.assign("nodes=4").unwrap();
+    assert_eq!(task(&window), expected);
+    assert_eq!(restart(&window).playback.chosen_run().to_setup(), expected);
+
+    set(&mut window, &format!("nodes={shrunk_nodes}"));
+    assert_eq!(
+        task(&window).parameters.get_integer("nodes"),
+        shrunk_nodes,
+        "even if the search chose it too"
+    );
+
+    for _ in 0..3 {
+        act(&mut window, UiAction::Window(Command::Undo));
+    }
+    assert_eq!(task(&window), chosen);
+}
