@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 use sim::Lab;
 
-use super::matcher::QueryMatcher;
+use super::matcher::{Match, QueryMatcher};
 use super::{SearchEntry, SearchEntryAction, SearchEntryKind, phrases, words};
 use crate::action::UiAction;
 use crate::downloads;
@@ -24,6 +24,9 @@ const REPEATED_KIND_SCORE_FACTOR: f32 = 0.75;
 const EXACT_LABEL_BONUS: f32 = 0.2;
 /// The minimum search score of an app command when the query abbreviates its label, such as "cl" for "Copy link".
 const INITIALS_MATCH_SCORE: f32 = 0.9;
+
+/// The share of a query that an entry must match if it acts on the run. It leaves room for a vague word.
+const MIN_SHARE_FOR_ACTION: f32 = 0.85;
 
 /// A search index over the command palette's entries, for running many queries. The entries' text is split into words once, at
 /// the first search.
@@ -84,10 +87,16 @@ impl SearchIndex {
                 .is_none_or(|wanted| entry.problem().is_none_or(|problem| problem.difficulty() == wanted))
         };
 
-        let scored = matcher.score_documents(query).into_iter().zip(&self.entries);
+        let is_sentence = words::is_sentence(query)
+            && !self.entries.iter().any(|entry| entry.label.eq_ignore_ascii_case(query));
+
+        let scored = matcher.match_documents(query).into_iter().zip(&self.entries);
         let mut results: Vec<(f32, &SearchEntry)> = scored
             .filter(|(_, entry)| has_difficulty(entry))
-            .map(|(score, entry)| (ranking_score(score, entry, query, abbreviation), entry))
+            .map(|(found, entry)| {
+                let score = relevance(found, entry, is_sentence);
+                (ranking_score(score, entry, query, abbreviation), entry)
+            })
             .collect();
         let best = results.iter().map(|(score, _)| *score).fold(0.0, f32::max);
         results.retain(|(score, _)| *score > best * MIN_FRACTION_OF_BEST_SCORE);
@@ -116,6 +125,31 @@ pub(super) fn build_matcher(entries: &[SearchEntry], open_lab: &'static dyn Lab)
 
 fn sort_by_score(results: &mut [(f32, &SearchEntry)]) {
     results.order_with(|(a_score, a), (b_score, b)| b_score.total_cmp(a_score).then(a.kind.cmp(&b.kind)));
+}
+
+/// Adjusts a match for what the user is after. An action must be asked for in full, so “crash recovery” does not offer to crash a
+/// node. A sentence calls for a lesson, rather than for a setting or a fault that shares its words.
+fn relevance(found: Match, entry: &SearchEntry, is_sentence: bool) -> f32 {
+    let is_action = !entry.is_page()
+        && matches!(
+            entry.kind,
+            SearchEntryKind::AppCommand | SearchEntryKind::SelectActor | SearchEntryKind::Fault
+        );
+    if is_action && found.share < MIN_SHARE_FOR_ACTION {
+        return 0.0;
+    }
+    if !is_sentence {
+        return found.score;
+    }
+
+    let weight = match entry.kind {
+        SearchEntryKind::Lesson => 1.3,
+        SearchEntryKind::Setting | SearchEntryKind::Pothole => 0.7,
+        _ if entry.is_guarantee() => 0.7,
+        SearchEntryKind::Fault => 0.4,
+        _ => 1.0,
+    };
+    found.score * weight
 }
 
 /// Adjusts the text-match `score` of `entry` for ranking: weights it by the entry's kind, and rewards a query that equals the

@@ -25,6 +25,8 @@ mod quality {
     pub const PARTIAL_WORD_MATCH_SCORE: f32 = 0.9;
     pub const STEM_MATCH_SCORE: f32 = 0.85;
     pub const MISSPELT_MATCH_SCORE: f32 = 0.8;
+    /// The match score for the term that an everyday word stands for, such as "stale" for "outdated".
+    pub const TERM_MATCH_SCORE: f32 = 0.8;
     /// The match score for a complete query word that is a prefix of a longer word, such as "log" for "logical". A word counts as
     /// complete if it occurs in the indexed text. The score is low because the user probably meant the word as typed. A word of a
     /// name, such as "CAP", is not matched as a prefix at all.
@@ -42,6 +44,15 @@ struct WordWithStem {
     stem: String,
     /// Whether the word occurs in some document's name.
     is_in_a_name: bool,
+}
+
+/// How well one document matches a query.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Match {
+    /// From 0 (no match) to about 2 (the query equals a full-weight phrase, such as the title).
+    pub score: f32,
+    /// The share of the query's words that the document has, by importance, from 0 to 1.
+    pub share: f32,
 }
 
 #[derive(Default)]
@@ -87,18 +98,22 @@ impl QueryMatcher {
         self.vocabulary_index_by_word.contains_key(&words::normalize_word(word.to_owned()))
     }
 
-    /// Scores how well each document matches `query`, in the order of the [`Self::add_document`] calls. A score ranges from 0 (no
-    /// match) to about 2 (the query equals a full-weight phrase, such as the title).
+    /// Scores how well each document matches `query`, in the order of the [`Self::add_document`] calls.
     pub fn score_documents(&self, query: &str) -> Vec<f32> {
+        self.match_documents(query).iter().map(|found| found.score).collect()
+    }
+
+    pub fn match_documents(&self, query: &str) -> Vec<Match> {
         let typed: Vec<String> = words::split_lowercase_words(query).take(MAX_QUERY_WORDS).collect();
-        let mut scores = self.score_query_words(&typed);
+        let mut matches = self.score_query_words(&typed);
         if let Some(respaced) = self.join_or_split_query_words(&typed) {
-            scores
-                .iter_mut()
-                .zip(self.score_query_words(&respaced))
-                .for_each(|(score, other)| *score = score.max(other));
+            for (found, other) in matches.iter_mut().zip(self.score_query_words(&respaced)) {
+                if other.score > found.score {
+                    *found = other;
+                }
+            }
         }
-        scores
+        matches
     }
 
     /// Tries to fix the query's spacing by joining two words ("fail over") or splitting one ("splitbrain"). Returns the corrected
@@ -128,7 +143,7 @@ impl QueryMatcher {
         })
     }
 
-    fn score_query_words(&self, query_words: &[String]) -> Vec<f32> {
+    fn score_query_words(&self, query_words: &[String]) -> Vec<Match> {
         // A query that has only fillers may be the beginning of a word: "to" of "tombstone".
         let only_fillers = query_words.iter().all(|word| words::is_stop_word(word));
         let kept =
@@ -159,6 +174,7 @@ impl QueryMatcher {
     fn word_match_scores(&self, typed_word: &str, is_last: bool) -> Vec<f32> {
         let text = words::normalize_word(typed_word.to_owned());
         let stem = words::stem(&text);
+        let term_stems = words::term_stems(stem);
         let is_number = typed_word.parse::<u16>().is_ok();
         let prefix = match self.vocabulary_index_by_word.contains_key(&text) {
             _ if !is_last && typed_word.len() < 3 => 0.0,
@@ -175,6 +191,7 @@ impl QueryMatcher {
                 prefix.max(quality::STEM_MATCH_SCORE)
             }
             _ if word.stem == stem => quality::STEM_MATCH_SCORE,
+            _ if term_stems.contains(&word.stem.as_str()) => quality::TERM_MATCH_SCORE,
             other if other.starts_with(typed_word) => prefix,
             _ => 0.0,
         };
@@ -211,7 +228,7 @@ struct QueryWord {
 
 /// Scores how well a document's `phrases` match `query`, from 0 (no match) to about 2. The score mainly adds two parts, each from
 /// 0 to 1: how much of the query the document covers, and how close its best phrase is to the query.
-fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> f32 {
+fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> Match {
     let mut best_matches = [0.0_f32; MAX_QUERY_WORDS + 1];
     let mut closest = 0.0_f32;
     let mut query_has_a_name = false;
@@ -241,10 +258,11 @@ fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> f32 {
     let matches = || query.iter().zip(best_matches).filter(|(_, best)| *best > 0.0);
     let matched_share: f32 = matches().map(|(word, _)| word.importance).sum();
     if matched_share < 0.6 && !query_has_a_name {
-        return 0.0;
+        return Match::default();
     }
     let coverage: f32 = matches().map(|(word, best)| word.importance * best).sum();
-    (coverage + closest + TITLE_MATCH_SCORE_BONUS * title_share) * (1.0 + matched_share) / 2.0
+    let score = (coverage + closest + TITLE_MATCH_SCORE_BONUS * title_share) * (1.0 + matched_share) / 2.0;
+    Match { score, share: matched_share }
 }
 
 #[cfg(test)]

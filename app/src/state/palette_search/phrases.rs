@@ -65,11 +65,14 @@ pub(super) fn searchable_phrases<'a>(
         SearchEntryKind::GlossaryTerm if entry.is_guarantee() => phrases.add_guarantee_phrases(entry, lab),
         SearchEntryKind::GlossaryTerm => phrases.add_glossary_term_phrases(entry),
         SearchEntryKind::Setting | SearchEntryKind::Pothole => phrases.add_setting_phrases(entry, lab),
+        SearchEntryKind::Fault => {
+            phrases.add_phrases(entry.also.split(", "), NAME_PHRASE_WEIGHT);
+            phrases.add_phrases(["node"], DESCRIPTION_WEIGHT);
+        }
         SearchEntryKind::Link
         | SearchEntryKind::TypedCommand
         | SearchEntryKind::AppCommand
-        | SearchEntryKind::SelectActor
-        | SearchEntryKind::Fault => {
+        | SearchEntryKind::SelectActor => {
             phrases.add_phrases(entry.also.split(", "), NAME_PHRASE_WEIGHT);
         }
     }
@@ -167,6 +170,12 @@ impl<'a> WeightedPhrases<'a> {
             (&lesson.path, CONTEXT_PHRASE_WEIGHT),
             (&lesson.source, DESCRIPTION_WEIGHT),
         ]);
+
+        // A learner's question is closer to the lesson's takeaway and misconception than to its keywords.
+        if !lesson.is_review_lesson() {
+            self.add_phrases([lesson.say.as_str(), lesson.mistake.as_str()], CONTEXT_PHRASE_WEIGHT);
+        }
+
         let taught = glossary::all_terms().filter(|term| term.lesson_id() == Some(id));
         self.add_phrases(taught.flat_map(name_and_synonyms), TOPIC_PHRASE_WEIGHT);
         self.add_lab_context_phrases(&lesson.lab);

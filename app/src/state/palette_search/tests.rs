@@ -80,6 +80,34 @@ fn a_whole_word_does_not_match_the_start_of_another() {
 }
 
 #[test]
+fn a_question_in_everyday_words_finds_its_lesson() {
+    let search = search();
+    for (query, id) in [
+        ("why did my write disappear", "lost-write"),
+        ("why does the cache show an outdated value", "late-answer"),
+        ("what happens if the master goes away", "primary-dies"),
+        ("paxos never finishes", "duelling-proposers"),
+        ("time went backwards", "clock-steps-back"),
+    ] {
+        let found = search(query);
+        let is_found = found.iter().take(5).any(|entry| is(entry, &format!("lesson {id}")));
+        assert!(is_found, "{query}: {:?}", first_three(&found));
+    }
+}
+
+#[test]
+fn a_topic_that_shares_a_word_with_a_fault_does_not_offer_that_fault() {
+    let search = search();
+    let offers_fault = |query| search(query).iter().any(|entry| entry.kind == SearchEntryKind::Fault);
+    for topic in ["isolation levels", "partition tolerance", "crash recovery"] {
+        assert!(!offers_fault(topic), "{topic}");
+    }
+    for request in ["isolate", "kill n2", "crash a node"] {
+        assert!(offers_fault(request), "{request}");
+    }
+}
+
+#[test]
 fn the_id_of_a_core_lesson_finds_it() {
     let search = search();
     for id in ["quorum-overlap", "vote-remembered", "coordinator-gone", "which-shard"] {

@@ -3,16 +3,45 @@
 /// Words that search ignores because they say nothing about a topic, such as "the". The list must stay sorted, for binary search.
 #[rustfmt::skip]
 const STOP_WORDS: &[&str] = &[
-    "a", "about", "algorithm", "an", "and", "are", "as", "at", "be", "between", "by", "can", "difference", "do", "does",
-    "example", "explain", "explained", "for", "from", "how", "i", "if", "in", "is", "it", "its", "me", "my", "of", "on", "or",
-    "pattern", "problem", "s", "should", "that", "the", "this", "to", "tutorial", "versus", "vs", "what", "when", "which",
-    "why", "with", "work", "works", "you", "your",
+    "a", "about", "algorithm", "am", "an", "and", "are", "as", "at", "be", "been", "being", "between", "by", "can", "could",
+    "did", "didn", "difference", "do", "does", "doesn", "don", "example", "explain", "explained", "for", "from", "had",
+    "has", "have", "how", "i", "if", "in", "is", "isn", "it", "its", "me", "might", "must", "my", "of", "on", "or", "our",
+    "pattern", "problem", "s", "should", "so", "t", "than", "that", "the", "their", "them", "then", "there", "these",
+    "they", "this", "those", "to", "tutorial", "us", "versus", "vs", "was", "we", "were", "what", "when", "where", "which",
+    "who", "why", "will", "with", "work", "works", "would", "you", "your",
 ];
 
 /// Generic words, such as "distributed" and "system", that could describe almost any search entry. They get a low weight in a
 /// query.
-const LOW_IMPORTANCE_WORDS: &[&str] =
-    &["avoid", "distributed", "handle", "happen", "prevent", "problem", "protocol", "system", "use"];
+#[rustfmt::skip]
+const LOW_IMPORTANCE_WORDS: &[&str] = &[
+    "after", "always", "any", "avoid", "distributed", "ever", "get", "go", "goe", "got", "handle", "happen", "just", "make",
+    "need", "never", "not", "prevent", "protocol", "really", "some", "still", "system", "use", "want", "went",
+];
+
+/// Everyday words, and the terms that the lessons use for them. A query's word in any inflection also matches those terms.
+const EVERYDAY_WORDS: &[(&str, &str)] = &[
+    ("again twice", "duplicate retry repeat"),
+    ("answer reply", "response"),
+    ("ask call question", "request"),
+    ("away broken dead gone", "crash fail unavailable"),
+    ("behind", "lag"),
+    ("boss master", "leader primary"),
+    ("cheat liar lie", "byzantine attack"),
+    ("computer machine server", "node server"),
+    ("copy", "replica"),
+    ("cut disconnect", "partition"),
+    ("disagree inconsistent", "diverge differ conflict"),
+    ("disappear forget gone missing vanish", "lose"),
+    ("finish", "terminate livelock"),
+    ("freeze frozen sleep", "pause stall"),
+    ("job", "task"),
+    ("mistake", "bug"),
+    ("old outdated", "stale"),
+    ("save", "persist durable"),
+    ("undo", "compensate abort"),
+    ("update", "write"),
+];
 
 /// The suffixes that [`stem`] removes. It uses the first match, so a longer suffix such as "ation" must come before a shorter one
 /// such as "ion".
@@ -37,6 +66,19 @@ pub(super) fn is_stop_word(word: &str) -> bool {
 /// [`normalize_word`].
 pub(super) fn is_low_importance_word(word: &str) -> bool {
     LOW_IMPORTANCE_WORDS.contains(&word)
+}
+
+/// The stems of the terms that the everyday word with this stem stands for.
+pub(super) fn term_stems(everyday_stem: &str) -> Vec<&'static str> {
+    let rows =
+        EVERYDAY_WORDS.iter().filter(|(words, _)| words.split(' ').any(|word| stem(word) == everyday_stem));
+    rows.flat_map(|(_, terms)| terms.split(' ').map(stem)).collect()
+}
+
+/// Whether `query` is a question or describes a symptom, rather than naming something.
+pub(super) fn is_sentence(query: &str) -> bool {
+    let is_filler = |word: String| is_stop_word(&word) || is_low_importance_word(&normalize_word(word));
+    split_lowercase_words(query).count() > 2 && split_lowercase_words(query).any(is_filler)
 }
 
 /// The difficulty of practice problems that a lower-case word asks for, if any.
