@@ -220,7 +220,8 @@ impl<'a> LessonStepRenderer<'a> {
             }
             self.show_step_text(ui, actions);
         });
-        ui.data_mut(|data| data.insert_temp(id, text_size.y + row + spacing::STANDARD_GAP));
+        let height = review::way_back_height(ui, self.state) + text_size.y + row + spacing::STANDARD_GAP;
+        ui.data_mut(|data| data.insert_temp(id, height));
         if let Some(reminder) = reminder {
             reminder.show(ui, self.state, &mut self.announcement);
         }
@@ -473,7 +474,7 @@ impl<'a> LessonStepRenderer<'a> {
                 show_divider(ui);
             }
             goal.show_open(ui, self.state, self.style, &mut self.announcement);
-            // Below a long text, the controls would be out of sight. A phone's sheet grows instead, and opens at the title.
+            // Below a long text, the controls would be out of sight. A phone's sheet grows for them, and opens at the title.
             if self.is_new_page && !self.is_compact {
                 ui.scroll_to_cursor_animation(None, ScrollAnimation::none());
             }

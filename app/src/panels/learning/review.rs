@@ -29,7 +29,7 @@ pub(super) fn show_score(
 
     if !score.missed.is_empty() {
         ui.add_space(spacing::STANDARD_GAP);
-        ui.label(theme::accent_text(ui, "What to revise"));
+        ui.label(theme::heading_text("What to revise"));
     }
     for index in score.missed {
         ui.label(theme::secondary_text(ui, question_title(review, index)));
@@ -39,7 +39,7 @@ pub(super) fn show_score(
 
     if !score.unscored.is_empty() {
         ui.add_space(spacing::STANDARD_GAP);
-        ui.label(theme::accent_text(ui, "Not scored yet"));
+        ui.label(theme::heading_text("Not scored yet"));
     }
     for index in score.unscored {
         if widgets::wrapped_link(ui, &question_title(review, index)).clicked() {
@@ -63,6 +63,11 @@ pub(super) fn show_revisit_link(ui: &mut Ui, question: &LessonStep, actions: &mu
     if widgets::wrapped_link(ui, &format!("Revisit “{title}” in “{}”", lesson.title)).clicked() {
         actions.push(UiAction::Lesson(LessonAction::Begin(question.id.clone())));
     }
+}
+
+/// The height that [`show_way_back`] takes, in points.
+pub(super) fn way_back_height(ui: &Ui, state: &State) -> f32 {
+    state.review_to_return_to().map_or(0.0, |_| theme::control_height(ui) + ui.spacing().item_spacing.y)
 }
 
 /// Shows the button that returns to a review, if the learner came from one.
