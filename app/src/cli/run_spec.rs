@@ -13,6 +13,7 @@ use lessons::{Assignment, CourseFileKind, Lesson, session};
 use sim::kit::capitalized;
 use sim::{Lab, RunPosition, TimedCommand};
 
+use super::address::Address;
 use crate::files::local_lessons::included_files;
 use crate::state::links::link_params::ParsedLinkParams;
 use args::{CliCommand, LessonCommand, RunSelectionArgs, SimulationOptions};
@@ -306,6 +307,11 @@ pub(super) fn load_run_returning_link(file_or_link: &str) -> Result<(ParsedRun, 
             let error = if is_explained { error } else { capitalized(&error) };
             CliError::Other(format!("{}: {what}{error}", path.display()))
         });
+    }
+    if let Some(address) = Address::parse(file_or_link)? {
+        let opened =
+            ParsedRun { run: address.into_run()?, shown: RunPosition::START, digest: None, warning: None };
+        return Ok((opened, ::run::link::url_payload(file_or_link).to_owned()));
     }
     parse_run_returning_link(file_or_link).map_err(|error| {
         let shown = truncate_for_error_message(file_or_link);

@@ -113,7 +113,8 @@ fn outside_the_page(state: &State) -> String {
     let url = state.url_fragment().unwrap();
     let names_problem =
         |part: &str| ["assignment=", "problem=", "resume="].iter().any(|it| part.starts_with(it));
-    let readable: Vec<_> = url.split('&').filter(|part| !names_problem(part)).collect();
+    let readable: Vec<_> =
+        url.split('&').filter(|part| !names_problem(part) && *part != "screen=workbench").collect();
     let run = readable.first().filter(|link| !link.is_empty());
     let lab = Run::new(state.lab());
     assert!(run.is_none_or(|link| Run::from_link(link, catalog::labs()).unwrap().run == lab), "{url}");

@@ -350,8 +350,8 @@ fn the_workbench_is_one_click_away_and_a_link_opens_on_the_board() {
         click(&mut window, "Crash n1");
         click(&mut window, "Workbench");
         assert!(window.state().scene_rect().is_none() && has_button(&window, "Let it run"));
-        let link = format!("#{}", window.state().state().share_link());
         click(&mut window, "Back to the board");
+        let link = format!("#{}", window.state().state().share_link());
         assert!(has_button(&window, "Restart n1"));
 
         let mut other = harness(LAPTOP, State::from_link(&link, u64::MAX).unwrap());

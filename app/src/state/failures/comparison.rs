@@ -519,7 +519,7 @@ mod tests {
             title,
             compared_run_title(&ComparisonVariation::Setting("think_time=2s".to_owned()), state.lab())
         );
-        assert!(state.share_link().ends_with("&beside=think%3D2s"), "{}", state.share_link());
+        assert!(state.share_link().contains("&beside=think%3D2s&"), "{}", state.share_link());
     }
 
     #[test]

@@ -89,7 +89,8 @@ impl State {
 
     /// Works on the open run's story until it is complete, as a screenshot needs.
     pub(crate) fn finish_story(&mut self) {
-        if self.playback.harm().is_some() && self.selection == Selection::None {
+        let has_chosen_view = self.selection != Selection::None || self.linkable_view_state.is_exact;
+        if self.playback.harm().is_some() && !has_chosen_view {
             self.open_story_of_failure();
         }
         while self.playback.harm().is_some()

@@ -11,15 +11,15 @@
 //! | `task=…`, `goal=…`, `faults=…` | an assignment in the older format: its instructions, its goal and its limit on faults |
 //! | `say=…` | the sender's caption: a headline, and optionally an explanation on the following lines |
 //! | `beside=…` | the run to compare with: `PARAM=VALUE`, or a lab's ID |
-//! | `lesson=…` | a lesson and its step, from 1: `lost-write.3`, or `quorum.md.3` for a file next to the page |
+//! | `lesson=…` | a lesson and its step, 1 by default: `lost-write.3`, or `quorum.md.3` for a file next to the page |
 //! | `step=…` | the ID of that step, in a built-in lesson; it overrides the number |
 //! | `text=…` | that lesson's packed text |
 //!
-//! The parameters that restore the view, such as `view=` and `range=`, are in the `view_params` module. Unknown parameters are
+//! The parameters that restore the view, such as `view=` and `range=`, are in the `view` module. Unknown parameters are
 //! ignored, because they may come from a later version.
 
 use lessons::Assignment;
-use lessons::link_encoding::decode_text_from_url;
+use lessons::link_encoding::{decode_text_from_url, encode_text_for_url};
 
 use crate::state::learning::lecture::LectureLinkParams;
 use crate::state::problems::assignment::ActiveAssignment;
@@ -27,9 +27,9 @@ use crate::state::problems::assignment::ActiveAssignment;
 use super::percent_encoding::percent_decode;
 pub use super::percent_encoding::percent_encode;
 use super::problem_address::ProblemAddress;
+use super::view::View;
 use crate::action::{self, ComparisonVariation, SidePanelTab, WindowLayoutMode};
 use crate::command::Command as Key;
-use crate::state::failures::run_summary::RunSummaryState;
 use crate::state::{AppShellRequest, State};
 
 /// The maximum number of frames that [`State::run_frames_until_idle`] runs before it gives up and leaves partial results.
@@ -102,7 +102,7 @@ impl ParsedLinkParams {
                 ("say", text) => linked.say = Some(percent_decode(text)),
                 ("beside", text) => linked.beside = parse_compared_run_difference(&percent_decode(text)),
                 ("step", id) => step = Some(percent_decode(id)),
-                ("lesson", text) => linked.lesson = parse_lesson_id_and_step(&percent_decode(text)),
+                ("lesson", text) => linked.lesson = Some(parse_lesson_id_and_step(&percent_decode(text))),
                 _ if word.is_empty() || word.contains('=') || linked.run.is_some() => {}
                 _ => linked.run = Some(word.to_owned()),
             }
@@ -132,13 +132,11 @@ pub fn parse_compared_run_difference(text: &str) -> Option<ComparisonVariation> 
 }
 
 /// Parses the value of a link's `lesson=` parameter into a lesson ID and a zero-based step index: `lost-write.3` gives
-/// `("lost-write", 2)`. A `.md` file name without a step number means the first step.
-fn parse_lesson_id_and_step(text: &str) -> Option<(String, usize)> {
-    if text.ends_with(".md") {
-        return Some((text.to_owned(), 0));
-    }
-    let (name, step) = text.rsplit_once('.')?;
-    Some((name.to_owned(), step.parse::<usize>().ok()?.checked_sub(1)?))
+/// `("lost-write", 2)`. Without a number, it is the first step.
+fn parse_lesson_id_and_step(text: &str) -> (String, usize) {
+    let numbered = text.rsplit_once('.').and_then(|(name, step)| Some((name, step.parse::<usize>().ok()?)));
+    let (name, step) = numbered.unwrap_or((text, 1));
+    (name.to_owned(), step.saturating_sub(1))
 }
 
 impl State {
@@ -153,7 +151,7 @@ impl State {
         self.toasts.show_message(linked.wrong.unwrap_or_default());
     }
 
-    /// Applies a link's parameters to the open run.
+    /// Applies a link's parameters to the open run, apart from those of the view.
     pub(in crate::state) fn apply_link_params(&mut self, linked: ParsedLinkParams) {
         let run = self.playback.run();
         let sent_program = linked.run.is_some().then(|| (run.lab_id(), run.parameters.code().cloned()));
@@ -196,16 +194,6 @@ impl State {
         }
         let caption = linked.say.unwrap_or_default();
         self.open_lecture(linked.lecture, &caption, linked.run.is_some());
-        if linked.run.is_some() && self.lesson.is_none() && !self.has_lecture_stops() {
-            let until = if linked.play {
-                sim::RunPosition::end_of(self.playback.run().end)
-            } else {
-                self.position_after_pending_seek()
-            };
-            self.start_summarizing_opened_run(until, &caption);
-            self.linkable_view_state.run_time_when_link_opened =
-                (!self.playback.run().commands.is_empty()).then_some(until.at);
-        }
         if linked.play {
             self.run_ui_command(Key::Play);
         }
@@ -245,31 +233,39 @@ impl State {
         }
     }
 
-    /// The caption that the sender attached to the opened link (`say=`). `None` unless a summary of the current run is shown.
-    fn shared_link_caption(&self) -> Option<&str> {
-        self.visible_summary()
-            .filter(|telling| telling.is_summary_of(self.playback.run()))
-            .map(RunSummaryState::link_caption)
-    }
-
-    /// A link that reopens this run at the current moment, with its side-by-side comparison, its caption and the current view.
+    /// A link that reopens this run at the current moment, with its side-by-side comparison, its lesson and the current view.
     pub fn share_link(&self) -> String {
-        self.link_without_view_params() + self.view_link_params().as_str()
-    }
+        let mut link = self.link_with_view(&self.shown_view(false));
+        // A proof's run is not one of the step's.
+        if let Some(open) = self.lesson.as_ref().filter(|_| !self.is_counterexample_open()) {
+            link.push_str(&self.lesson_link_params());
 
-    fn link_without_view_params(&self) -> String {
-        let mut link = self.playback.shareable_link();
-        let mut add = |word: &str, text: &str| link.push_str(&format!("&{word}={}", percent_encode(text)));
-        if let Some(beside) = &self.beside {
-            match beside.difference_from_original() {
-                ComparisonVariation::Setting(assignment) => add("beside", assignment),
-                ComparisonVariation::Lab(id) => add("beside", id),
+            // Only a built-in or hosted lesson can be found by its name.
+            let file = self.saved.folder.as_ref().and_then(|folder| folder.find_file(open.lesson_id()));
+            if let Some(file) = file.filter(|_| self.folder_source().is_none()) {
+                link.push_str(&format!("&text={}", encode_text_for_url(&file.text)));
             }
         }
-        if let Some(caption) = self.shared_link_caption().filter(|caption| !caption.is_empty()) {
-            add("say", caption);
-        }
         link
+    }
+
+    fn link_with_view(&self, view: &View) -> String {
+        let mut link = self.playback.shareable_link();
+        if let Some(beside) = &self.beside {
+            let difference = match beside.difference_from_original() {
+                ComparisonVariation::Setting(assignment) => assignment.as_str(),
+                ComparisonVariation::Lab(id) => id,
+            };
+            link.push_str(&format!("&beside={}", percent_encode(difference)));
+        }
+        link + view.to_options().as_str()
+    }
+
+    fn lesson_link_params(&self) -> String {
+        let Some(open) = &self.lesson else { return String::new() };
+        let is_built_in = lessons::lesson_exists(open.lesson_id());
+        let step = if is_built_in { format!("&step={}", open.current_step().id) } else { String::new() };
+        format!("{step}&lesson={}.{}", percent_encode(open.lesson_id()), open.step_index() + 1)
     }
 
     /// The part of the page's URL after `#`. Copying it shares the current view, and reloading it restores that view.
@@ -286,22 +282,16 @@ impl State {
         if self.is_welcome_screen() || self.history.is_some() {
             return Some(String::new());
         }
-        if self.playback.seek_target().is_some() {
+        if self.playback.seek_target().is_some() || self.is_looking_for_failure() {
             return None;
         }
-        // A lesson sets up its own view.
-        let mut address =
-            if self.lesson.is_some() { self.link_without_view_params() } else { self.share_link() };
-        // An empty `say=` records that the summary is shown without a caption.
-        address.push_str(if self.shared_link_caption() == Some("") { "&say=" } else { "" });
+
+        // A reload lets the learner do a finished step again, so the address says nothing of its result.
+        let view = if self.is_step_done() { View::default() } else { self.shown_view(true) };
+        let mut address = self.untouched_lab_address(&view).unwrap_or_else(|| self.link_with_view(&view));
         let assignment = self.assignment.as_ref().map(ActiveAssignment::link_params).unwrap_or_default();
         address.push_str(&assignment);
-        if let Some(course) = &self.lesson {
-            if lessons::lesson_exists(course.lesson_id()) {
-                address.push_str(&format!("&step={}", course.current_step().id));
-            }
-            address.push_str(&format!("&lesson={}.{}", course.lesson_id(), course.step_index() + 1));
-        }
+        address.push_str(&self.lesson_link_params());
         address.push_str(match self.stage {
             WindowLayoutMode::AllPanels => "",
             WindowLayoutMode::Embedded => "&embed",
@@ -369,7 +359,7 @@ mod tests {
     #[test]
     fn the_address_restores_the_view() {
         let mut state = lab();
-        assert_eq!(state.url_fragment().as_deref(), Some(state.playback.shareable_link().as_str()));
+        assert_eq!(state.url_fragment(), Some(state.playback.shareable_link() + "&screen=workbench"));
         state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
             ComparisonVariation::Setting("nodes=3".to_owned()),
         )));

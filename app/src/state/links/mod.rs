@@ -4,6 +4,7 @@ pub(super) mod assignment_params;
 pub(super) mod crash_link;
 pub(super) mod json;
 pub(super) mod lab_address;
+mod lesson_step;
 pub mod link_params;
 pub(super) mod percent_encoding;
 pub(super) mod problem_address;

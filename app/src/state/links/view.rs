@@ -79,6 +79,8 @@ pub(in crate::state) struct View {
     /// The later time that the run has reached, if a story tells of it.
     pub played: Option<Time>,
     pub exploring: Option<Exploring>,
+    /// Whether the lesson's step shows its result.
+    pub is_step_done: bool,
     /// Whether “Show all” is on in each of the scene's figures.
     pub expanded_figures: [bool; 2],
     /// The ID or title of the view beside the cluster.
@@ -150,6 +152,7 @@ impl View {
             "retry" => self.is_retrying = (text == "on").then_some(true)?,
             "played" => self.played = Some(parse_time(text)?),
             "explore" => self.exploring = Some(named(EXPLORING, text)?),
+            "done" => self.is_step_done = (text == "on").then_some(true)?,
             "all" => self.expanded_figures = named(EXPANSIONS, text)?,
             "view" => self.tab = Some(text.to_owned()),
             "picture" => self.picture = Some(parse_picture(text)?),
@@ -190,6 +193,7 @@ impl View {
         add("retry", if self.is_retrying { "on" } else { "" });
         add("played", &text_of(self.played.map(RunPosition::at)));
         add("explore", name_of(EXPLORING, self.exploring));
+        add("done", if self.is_step_done { "on" } else { "" });
         add("all", name_of(EXPANSIONS, Some(self.expanded_figures)));
         add("sheet", name_of(TABS, self.sheet));
 
@@ -345,7 +349,7 @@ mod tests {
 
     #[test]
     fn every_option_survives_a_link_in_a_message() {
-        let options = "&say=Look&screen=scene&summary=2s%2B&retry=on&played=3s&explore=paused&all=both&sheet=timeline\
+        let options = "&say=Look&screen=scene&summary=2s%2B&retry=on&played=3s&explore=paused&done=on&all=both&sheet=timeline\
             &view=charts&charts=latency&pov=n2&select=n1%2Cn3&card=off&why=40&panel=requests&range=1.9s-2.6s&picture=2\
             &debug=52.7&answer=settings&values=disk&panes=code%2Cdiagram&watch=self.term&watch=len%28self.log%29&require=x";
         let pasted = format!("See https://example.org/#lesson=undoing.1{options}, please");

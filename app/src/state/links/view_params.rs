@@ -25,6 +25,8 @@ pub(crate) struct LinkableViewState {
     /// timeline zooms to the commands, such as `crash n1`, that lead up to this time. `None` if the run has no commands or did
     /// not come from a link.
     pub run_time_when_link_opened: Option<Time>,
+    /// Whether the link that opened the run described its whole view.
+    pub is_exact: bool,
     /// The link's view, until the run has reached its moment.
     arriving: Option<View>,
 }
@@ -41,6 +43,7 @@ impl State {
             is_retrying: summary.is_some_and(|summary| summary.tries.is_some()),
             played: self.time_that_story_reaches(summary.is_some()),
             exploring: self.narration.things_to_try.as_ref().map(|_| Exploring::Paused),
+            is_step_done: self.is_step_done(),
             point_of_view: self.point_of_view_actor(),
             selection: self.selection.clone(),
             why: self.why,
@@ -75,10 +78,6 @@ impl State {
         }
         view.sheet = view.sheet.filter(|sheet| *sheet != view.usual_sheet(self.lesson.is_some()));
         view
-    }
-
-    pub(super) fn view_link_params(&self) -> String {
-        View { caption: None, ..self.shown_view(false) }.to_options()
     }
 
     /// The panel that is open. A wide window shows the editor even while the drawer is closed.
@@ -140,7 +139,9 @@ impl State {
     /// Shows the view that `link` describes, over the run that it has opened. An option that cannot be read is reported and skipped.
     pub(in crate::state) fn apply_link_view_params(&mut self, link: &str) {
         let (view, invalid) = View::parse(link);
-        if self.lesson.is_some() && !(view.screen.is_some() && self.is_at_moment_of(link)) {
+        if self.lesson.is_some()
+            && !(view.screen.is_some() && self.catch_up_with_sender(link, view.is_step_done))
+        {
             // The view could give away what the learner has yet to predict.
             return;
         }
@@ -167,18 +168,13 @@ impl State {
         if let Some(time) = view.played {
             self.play_ahead_to(time);
         }
+        self.linkable_view_state.is_exact = view.screen.is_some();
         self.linkable_view_state.arriving = Some(view);
     }
 
     fn report_invalid_option(&mut self, key: &str) {
         self.toasts
             .show_message(format!("Ignored the “{key}” option in this link, because its value is not valid"));
-    }
-
-    fn is_at_moment_of(&self, link: &str) -> bool {
-        run::Run::from_link(link, catalog::labs()).is_ok_and(|linked| {
-            linked.run == *self.playback.run() && linked.shown == self.position_after_pending_seek()
-        })
     }
 
     fn show_linked_summary(&mut self, view: &View, has_run: bool) {
@@ -286,7 +282,7 @@ impl State {
 
     /// Whether the run is on its way to the moment of a link that says which screen to show there.
     pub(in crate::state) fn is_screen_chosen_by_link(&self) -> bool {
-        self.linkable_view_state.arriving.as_ref().is_some_and(|view| view.screen.is_some())
+        self.linkable_view_state.is_exact && self.linkable_view_state.arriving.is_some()
     }
 
     /// Opens the link's tab once the run has reached the link's moment, because some tabs do not exist before then.

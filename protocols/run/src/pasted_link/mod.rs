@@ -51,6 +51,7 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "summary=",
     "retry=",
     "played=",
+    "done=",
     "all=",
     "card=",
     "sheet=",
