@@ -54,7 +54,7 @@ fn a_card_can_be_dragged_aside() {
 fn less_common_faults_are_under_more() {
     let mut window = harness(DESK, lab());
     window.run();
-    window.get_by_label_contains("Node n3").click();
+    window.get_by_label_contains("Node n2").click();
     window.run();
     window.get_by_label("Fire the election timer");
     click(&mut window, "More …");
@@ -62,7 +62,7 @@ fn less_common_faults_are_under_more() {
     assert!(window.query_by_label("Fill the disk").is_none());
     window.get_by_label("Pause for 300 ms").click();
     window.run();
-    assert_eq!(last_command(&window), "pause n3 for 300ms");
+    assert_eq!(last_command(&window), "pause n2 for 300ms");
 }
 
 #[test]
@@ -224,4 +224,74 @@ fn no_card_floats_over_a_gallery_run() {
 
     // Only in a scene does a card have a place without a selection.
     assert!(potholes::state::gallery::all_gallery_failures().any(|failure| has_scene(&failure)));
+}
+
+#[test]
+fn a_spare_node_offers_to_join_in_every_lab_that_has_spares() {
+    let has_spares = |lab: &&&dyn sim::Lab| lab.parameters().iter().any(|setting| setting.id == "spares");
+    for lab in catalog::labs().iter().filter(has_spares) {
+        let mut state = lab_with(*lab, &["spares=1"]);
+        let actors = &state.playback.view().actors;
+        let spare = actors.iter().find(|actor| actor.status == ActorStatus::NotStarted).unwrap().id;
+        state.apply_action(UiAction::Select(Selection::Actor(spare)));
+
+        let join =
+            lab.verbs().iter().find(|verb| !verb.client && ["add", "join"].contains(&verb.name)).unwrap();
+        let title = lab.names().title(sim::names::NameKind::LabCommand, join.name);
+        let mut window = harness(DESK, state);
+        pass(&mut window, 4);
+        assert!(window.query_by_role_and_label(Role::Button, "Start").is_none());
+        press(&mut window, &sim::kit::capitalized(&title));
+        assert_eq!(status(&window, spare.number()), ActorStatus::Up, "{}", lab.about().id);
+    }
+}
+
+fn lab_with(lab: &'static dyn sim::Lab, settings: &[&str]) -> State {
+    let mut run = Run::new(lab);
+    settings.iter().for_each(|setting| _ = run.parameters.assign(setting).unwrap());
+    let mut saved = SavedState::default();
+    saved.layout.reveal_all_panels();
+    let mut state = State::new(Playback::new(run), saved);
+    state.playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
+    state
+}
+
+#[test]
+fn a_card_shows_a_timer_button_only_if_it_would_have_an_effect() {
+    let mut seen = [0, 0];
+    for id in ["raft", "sharding", "mapreduce"] {
+        let lab = catalog::lab(id).unwrap();
+        let actors = lab_with(lab, &[]).playback.view().actors.clone();
+        for node in actors.iter().filter(|actor| actor.id.is_node() && actor.status == ActorStatus::Up) {
+            let mut state = lab_with(lab, &[]);
+            let mut copy = state.playback.fork();
+            let fire = format!("fire {} {}", node.id, lab.timers()[0]);
+            copy.issue_command(sim::command::parse_command(&fire).unwrap()).unwrap();
+            copy.jump_to(RunPosition::end_of(Time::millis(1_100)));
+            let has_effect = !copy.trace().story.marks.iter().any(|mark| mark.nothing_to_do);
+
+            state.apply_action(UiAction::Select(Selection::Actor(node.id)));
+            let mut window = harness(DESK, state);
+            pass(&mut window, 4);
+            assert_eq!(window.query_by_label_contains("Fire the ").is_some(), has_effect, "{id}: {fire}");
+            seen[usize::from(has_effect)] += 1;
+        }
+    }
+    assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
+}
+
+#[test]
+fn the_main_settings_and_the_first_pothole_are_in_view_in_every_lab() {
+    for lab in testkit::every_nth_unless_deep(catalog::LABS, 4) {
+        let mut state = lab_with(*lab, &[]);
+        state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+        let mut window = harness(LAPTOP, state);
+        pass(&mut window, 4);
+
+        let pothole = window.get_by_role_and_label(Role::CheckBox, lab.potholes()[0].title).rect();
+        assert!(pothole.bottom() < LAPTOP.y, "{}", lab.about().id);
+        if lab.about().id == "raft" {
+            assert!(window.get_by_role_and_label(Role::TextInput, "Nodes").rect().top() < pothole.top());
+        }
+    }
 }

@@ -238,32 +238,3 @@ fn back_from_a_search_result_keeps_the_query_but_the_logo_starts_afresh() {
     pass(&mut window, 3);
     assert_eq!(query(&window), "Paxos");
 }
-
-#[test]
-fn a_spare_node_offers_to_join_in_every_lab_that_has_spares() {
-    let has_spares = |lab: &&&dyn sim::Lab| lab.parameters().iter().any(|setting| setting.id == "spares");
-    for lab in catalog::labs().iter().filter(has_spares) {
-        let mut state = lab_with(*lab, &["spares=1"]);
-        let actors = &state.playback.view().actors;
-        let spare = actors.iter().find(|actor| actor.status == ActorStatus::NotStarted).unwrap().id;
-        state.apply_action(UiAction::Select(Selection::Actor(spare)));
-
-        let join =
-            lab.verbs().iter().find(|verb| !verb.client && ["add", "join"].contains(&verb.name)).unwrap();
-        let title = lab.names().title(sim::names::NameKind::LabCommand, join.name);
-        let mut window = show(DESK, state);
-        assert!(window.query_by_role_and_label(Role::Button, "Start").is_none());
-        press(&mut window, &sim::kit::capitalized(&title));
-        assert_eq!(status(&window, spare.number()), ActorStatus::Up, "{}", lab.about().id);
-    }
-}
-
-fn lab_with(lab: &'static dyn sim::Lab, settings: &[&str]) -> State {
-    let mut run = Run::new(lab);
-    settings.iter().for_each(|setting| _ = run.parameters.assign(setting).unwrap());
-    let mut saved = SavedState::default();
-    saved.layout.reveal_all_panels();
-    let mut state = State::new(Playback::new(run), saved);
-    state.playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
-    state
-}

@@ -1,6 +1,6 @@
 //! The buttons and menus that inject a fault into a node or a client, or fire its timer.
 
-use eframe::egui::{Align, Layout, Popup, Response, Ui, vec2};
+use eframe::egui::{Align, Id, Layout, Popup, Response, Ui, vec2};
 use run::Playback;
 use sim::names::NameKind;
 use sim::view::{ActorStatus, ActorView};
@@ -91,7 +91,7 @@ pub(super) fn show_fault_buttons(
     }
 
     let mut is_more_shown = !keys.len().is_multiple_of(columns);
-    if let Some(FaultMenuItem { label, command }) = main_timer(state, actor.id) {
+    if let Some(FaultMenuItem { label, command }) = main_timer(ui, state, actor.id) {
         let shares_row = !is_more_shown && columns == 3;
         let timer_width = if shares_row { 2.0 * width + gap } else { ui.available_width() };
         ui.horizontal(|ui| {
@@ -127,18 +127,45 @@ fn join_item(state: &State, actor: &ActorView) -> Option<FaultMenuItem> {
     })
 }
 
-/// The entry that fires the first of the lab's timers, such as Raft's election timer, if `actor` is a running node.
-fn main_timer(state: &State, actor: ActorId) -> Option<FaultMenuItem> {
-    let command = toggle_fault_command(Key::FireTimer, state.playback.view().actor(actor)?, state.lab())?;
-    let title = state.lab().names().title(NameKind::Timer, state.lab().timers().first()?);
-    state
-        .offers_command(&command)
+/// The entry that fires the first of the lab's timers, such as Raft's election timer, if that timer is running on `actor`.
+fn main_timer(ui: &Ui, state: &State, actor: ActorId) -> Option<FaultMenuItem> {
+    let view = state.playback.view().actor(actor)?;
+    let command = toggle_fault_command(Key::FireTimer, view, state.lab())?;
+    let timer = *state.lab().timers().first()?;
+    let title = state.lab().names().title(NameKind::Timer, timer);
+    (state.offers_command(&command) && is_timer_running(ui, state, view, timer))
         .then(|| FaultMenuItem { label: format!("Fire the {title} timer"), command })
+}
+
+/// While the run plays, the answer is renewed only when the actor's role changes, so that the buttons stay in place.
+fn is_timer_running(ui: &Ui, state: &State, actor: &ActorView, timer: &str) -> bool {
+    // A copy of an external program would have to replay its whole life.
+    if state.playback.run().has_external_program() {
+        return true;
+    }
+
+    let paused_at = (!state.pace.is_playing()).then(|| state.playback.view().events);
+    let run = (state.run_navigation_index(), state.playback.run().commands.len());
+    let key = Id::unique((run, actor.id, actor.status, actor.role, paused_at));
+    let cache = Id::unique("running timer");
+    if let Some((known, is_running)) = ui.data(|data| data.get_temp::<(Id, bool)>(cache))
+        && known == key
+    {
+        return is_running;
+    }
+
+    // A program names its own timers, and the lab's one kind of timer stands for all of them.
+    let is_program = state.program_text().is_some();
+    let timers = state.playback.running_timers();
+    let is_running =
+        timers.iter().any(|running| running.actor == actor.id && (is_program || *running.kind == *timer));
+    ui.data_mut(|data| data.insert_temp(cache, (key, is_running)));
+    is_running
 }
 
 fn show_more_faults_button(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
     let mut others = faults::advanced_actor_fault_menu(actor, state.lab());
-    if let Some(timer) = main_timer(state, actor) {
+    if let Some(timer) = main_timer(ui, state, actor) {
         others.retain(|item| item.command != timer.command);
     }
     show_more_button(ui, state, others, actions);

@@ -20,6 +20,40 @@ use crate::widgets::{self, Button};
 /// The indent of the text below a checkbox, in points, which aligns it with the checkbox's label.
 const CHECKBOX_LABEL_INDENT: f32 = 24.0;
 
+/// The settings that a learner tries first, by lab ID. For any other lab, it is the first setting.
+const MAIN_SETTINGS: &[(&str, &[&str])] = &[
+    ("raft", &["nodes", "reads"]),
+    ("dynamo", &["n", "r", "w"]),
+    ("chain", &["nodes", "copies", "reads"]),
+    ("log", &["brokers", "acks", "min_insync"]),
+    ("regions", &["copies", "reads"]),
+    ("derived", &["fresh", "max_age"]),
+    ("sharding", &["servers", "placement"]),
+    ("index", &["index", "backoff"]),
+    ("2pc", &["shards", "cooperative"]),
+    ("percolator", &["shards", "isolation"]),
+    ("spanner", &["replicas", "doubt"]),
+    ("resilience", &["services", "attempts", "guard"]),
+    ("functions", &["instances", "scaling"]),
+    ("scale", &["shape", "nodes"]),
+    ("clocks", &["servers", "order"]),
+    ("lock", &["lock", "ttl"]),
+    ("blocks", &["ledger", "nodes", "depth"]),
+    ("swim", &["nodes", "detector"]),
+    ("training", &["workers", "exchange"]),
+    ("yours", &["nodes"]),
+];
+
+/// Splits a lab's settings into those that come before its potholes, and the others.
+fn split_settings(lab: &'static dyn Lab) -> (Vec<&'static Parameter>, Vec<&'static Parameter>) {
+    let settings = lab.parameters().iter().filter(|parameter| !parameter.pothole);
+    // Most labs declare the size of their cluster first.
+    let first = settings.clone().next().map(|parameter| parameter.id);
+    let listed = MAIN_SETTINGS.iter().find(|(id, _)| *id == lab.about().id);
+    let main = listed.map_or(first.as_slice(), |(_, main)| *main);
+    settings.partition(|parameter| main.contains(&parameter.id))
+}
+
 /// The state of the settings panel: the uncommitted text of each field.
 #[derive(Default)]
 pub struct SettingsPanel {
@@ -37,7 +71,6 @@ impl SettingsPanel {
     /// Shows the panel in which the user edits the open lab's settings and toggles its potholes.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         widgets::heading(ui, 2, theme::title_text("Settings and planted bugs"));
-        ui.label(theme::secondary_text(ui, "A pothole is a classic bug, planted on purpose."));
         ui.add_space(spacing::STANDARD_GAP);
         if !state.is_program_challenge()
             && !state.playback.is_replaying_edit()
@@ -53,12 +86,23 @@ impl SettingsPanel {
             ui.label(theme::body_text(format!("Note: {note}")));
             ui.add_space(spacing::STANDARD_GAP);
         }
-        show_pothole_toggles(ui, state, actions);
-        widgets::full_width_separator(ui);
-        widgets::heading(ui, 3, theme::heading_text("Settings"));
-        for parameter in state.lab().parameters().iter().filter(|parameter| !parameter.pothole) {
+
+        let (main, others) = split_settings(state.lab());
+        for parameter in main {
             self.show_setting(ui, &state.playback, parameter, actions);
         }
+
+        widgets::full_width_separator(ui);
+        widgets::heading(ui, 3, theme::heading_text("Planted bugs"));
+        ui.label(theme::secondary_text(ui, "A pothole is a classic bug, planted on purpose."));
+        show_pothole_toggles(ui, state, actions);
+
+        widgets::full_width_separator(ui);
+        widgets::heading(ui, 3, theme::heading_text("More settings"));
+        for parameter in others {
+            self.show_setting(ui, &state.playback, parameter, actions);
+        }
+
         widgets::full_width_separator(ui);
         self.show_run_options(ui, &state.playback, actions);
     }
@@ -282,3 +326,16 @@ fn valid_range_text(playback: &Playback, parameter: &Parameter) -> String {
 }
 
 crate::deprecated::aliases!(panels::settings);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_main_setting_exists() {
+        for (id, listed) in MAIN_SETTINGS {
+            let (main, _) = split_settings(catalog::lab(id).unwrap());
+            assert_eq!(main.len(), listed.len(), "{id}");
+        }
+    }
+}

@@ -3,8 +3,9 @@
 use super::{IssuedCommand, Playback, RunEditError};
 use crate::moves::{self, Board, Move, MoveMaker, PlayedMove, Preview};
 use crate::on_demand;
-use sim::command::Command;
-use sim::time::RunPosition;
+use sim::command::{Command, TimedCommand};
+use sim::moves::{ModeCommand, WaitingTimer};
+use sim::time::{RunPosition, Time};
 use sim::trace::TraceRecorder;
 
 #[doc(hidden)]
@@ -18,6 +19,19 @@ impl Playback {
     pub fn board(&self) -> Option<&Board> {
         let build = || on_demand::call(|| self.move_maker().board(self.view()));
         self.shown_moment_cache.board.get_or_init(|| self.is_taking_moves().then(build).flatten()).as_ref()
+    }
+
+    /// The timers that are running at the moment shown. Outside the mode, this copies the simulation, so it is too slow for every frame.
+    pub fn running_timers(&self) -> Vec<WaitingTimer> {
+        let in_copy = || {
+            let mut fork = self.simulation_after_move()?;
+            let next = Time(fork.moment().at.0 + 1);
+            let start_mode = ModeCommand::On { are_syncs_moves: false };
+            fork.add_commands(&[TimedCommand::new(RunPosition::at(next), start_mode.into())]);
+            fork.advance(RunPosition::end_of(next), u64::MAX, &mut TraceRecorder::discarding());
+            fork.waiting()
+        };
+        self.shown_simulation().waiting().or_else(in_copy).map(|waiting| waiting.timers).unwrap_or_default()
     }
 
     /// Any command as a move, with its words and its caveat.
