@@ -21,9 +21,8 @@ pub(super) fn program(file: &str) -> &'static str {
 }
 
 pub(super) fn paste(window: &mut Window, program: &str) {
-    if window.query_by_role(Role::MultilineTextInput).is_none() {
-        act(window, UiAction::ShowTab(SidePanelTab::CodeEditor));
-    }
+    // The settings or a failure's diagram may cover the editor.
+    act(window, UiAction::Window(Command::EditProgram));
     window.get_by_role(Role::MultilineTextInput).focus();
     window.run_steps(2);
     window.key_press_modifiers(Modifiers::COMMAND, Key::A);
@@ -73,6 +72,11 @@ fn every_test_has_the_same_task() {
     let (mut window, chosen) = after_first_failure();
     assert!(shows(&window, "was acknowledged, but it is missing") && shows(&window, "The search changed"));
     window.get_by_role_and_label(Role::Button, "Replay the failure");
+
+    let address = window.state_mut().state_mut().remember_url_fragment().unwrap();
+    let mut reloaded = restart(&window);
+    reloaded.open_startup_link(&format!("#{address}"), true);
+    let mut window = open(reloaded);
 
     assert_eq!(test(&mut window, RAISES), chosen);
     assert!(shows(&window, "ValueError") && !shows(&window, "No violation found"));

@@ -29,6 +29,12 @@ fn program(file: &str) -> Result<&'static str> {
     block.map(|(text, _)| text).ok_or_else(|| Error::BrowserTestFailed(format!("the tutorial has no {file}")))
 }
 
+/// Replaces the program. The settings or a failure's diagram may cover the editor.
+fn edit(page: &Page, program: &str) -> Result<()> {
+    run_palette_command(page, "Your program")?;
+    paste(page, program)
+}
+
 /// Presses “Test”, and waits for a shrunk failure whose description contains `words`.
 fn expect_failure(page: &Page, words: &str) -> Result<()> {
     page.click_on("Test")?;
@@ -48,7 +54,7 @@ fn follows_tutorial(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Broadcast")?;
     page.wait_until_app_state_satisfies("s.run.set.includes('workload=broadcast')")?;
 
-    paste(&page, program("first.py")?)?;
+    edit(&page, program("first.py")?)?;
     expect_failure(&page, "was acknowledged, but it is missing")?;
     page.wait_until_app_state_satisfies("s.run.set.includes('load=off')")?;
     wait_for_accessible_name_containing(&page, "The search changed", UI_RESPONSE_TIMEOUT)?;
@@ -62,11 +68,11 @@ fn follows_tutorial(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     page.reload()?;
     page.wait_until_app_started()?;
-    paste(&page, RAISES)?;
+    edit(&page, RAISES)?;
     expect_failure(&page, "ValueError")?;
     env.save_screenshot(&page, "exception")?;
 
-    paste(&page, program("gossip.py")?)?;
+    edit(&page, program("gossip.py")?)?;
     page.click_on("Test")?;
     page.find_element_with_timeout(PASS, SEARCH_TIMEOUT)?;
     wait_for_accessible_name_containing(&page, "which is in the editor", UI_RESPONSE_TIMEOUT)?;
