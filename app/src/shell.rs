@@ -631,10 +631,10 @@ impl App {
                 assignment::show_assignment_bar(ui, state, assignment, actions);
             });
         }
-        if let Some(open) = state.assignment.as_ref().filter(|open| open.shows_outside_work()) {
+        if linked_work::has_bar(state) {
             let frame = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(12, 4));
             Panel::top("linked work").resizable(false).frame(frame).show(ui, |ui| {
-                linked_work::show_assignment_notice(ui, &state.saved, open, &state.queued_actions);
+                linked_work::show_notice(ui, state);
             });
         }
     }

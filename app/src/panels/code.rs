@@ -178,7 +178,7 @@ impl ProgramPanel {
             let is_built_in =
                 (state.lesson.is_some() || is_puzzle) && state.playback.run().parameters.code().is_none();
             let title = if state.is_work_from_link() {
-                "Linked program"
+                "Program"
             } else if is_built_in && !buffer.is_modified() {
                 "Built-in program"
             } else {
@@ -186,9 +186,8 @@ impl ProgramPanel {
             };
             show_title_row(ui, state, title, language, is_phone_layout, actions);
         }
-        // An assignment has the notice in a bar, because it covers the run and the answers too.
-        if state.assignment.is_none() && state.is_work_from_link() {
-            linked_work::show_program_notice(ui, &state.queued_actions);
+        if state.is_work_from_link() && !linked_work::has_bar(state) {
+            linked_work::show_notice(ui, state);
         }
         let mut request = None;
         ui.horizontal(|ui| {

@@ -21,6 +21,7 @@ impl State {
         self.apply_queued_actions();
         self.end_released_gesture();
         self.poll_deferred_action();
+        self.tell_lesson_of_linked_program();
         self.continue_seeking();
         if self.continue_looking_for_failure() {
             self.continue_seeking();

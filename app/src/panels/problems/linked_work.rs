@@ -3,6 +3,7 @@
 use eframe::egui::Ui;
 
 use crate::action::{ActionQueue, InternalAction, WorkAction};
+use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
 use crate::state::storage::saved_state::SavedState;
 use crate::theme::{self, spacing};
@@ -11,8 +12,22 @@ use crate::widgets;
 const OWN_WORK_LABEL: &str = "Go to my own work";
 const ADOPT_LABEL: &str = "Make it mine";
 
+/// Whether the notice has a bar across the window. An assignment or a lesson shows results even while the editor is hidden.
+pub(crate) fn has_bar(state: &State) -> bool {
+    (state.assignment.is_some() || state.lesson.is_some()) && state.is_work_from_link()
+}
+
+/// Shows the notice. The open work must be from a link.
+pub(crate) fn show_notice(ui: &mut Ui, state: &State) {
+    let queue = &state.queued_actions;
+    match &state.assignment {
+        Some(open) => show_assignment_notice(ui, &state.saved, open, queue),
+        None => show_text_and_links(ui, "This is from a link. It is not your saved program.", true, queue),
+    }
+}
+
 /// Shows the notice if the open assignment's work came with a link.
-pub(crate) fn show_assignment_notice(
+pub(super) fn show_assignment_notice(
     ui: &mut Ui,
     saved: &SavedState,
     open: &ActiveAssignment,
@@ -25,14 +40,10 @@ pub(crate) fn show_assignment_notice(
     let start = open.definition().given.as_ref().map(|given| &given.run);
     let has_program = start.is_some_and(|run| run.lab().code(&run.parameters).is_some());
     let can_adopt = has_program || !saved.is_other_students(open);
-    show_notice(ui, "This work is from a link, and is separate from your own.", can_adopt, queue);
+    show_text_and_links(ui, "This is from a link. It is not your saved work.", can_adopt, queue);
 }
 
-pub(crate) fn show_program_notice(ui: &mut Ui, queue: &ActionQueue) {
-    show_notice(ui, "This program is from a link, and is separate from your own.", true, queue);
-}
-
-fn show_notice(ui: &mut Ui, text: &str, can_adopt: bool, queue: &ActionQueue) {
+fn show_text_and_links(ui: &mut Ui, text: &str, can_adopt: bool, queue: &ActionQueue) {
     let show_links = |ui: &mut Ui| {
         ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
         if widgets::text_link(ui, OWN_WORK_LABEL).clicked() {

@@ -70,10 +70,11 @@ pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: 
 }
 
 /// Shows the marks that grading will give to the submission.
-pub(super) fn show_marks(ui: &mut Ui, suite: &TestSuite) {
+pub(super) fn show_marks(ui: &mut Ui, suite: &TestSuite, is_from_link: bool) {
     let marks = suite.marks();
     show_total(ui, marks);
     let note = match marks {
+        Marks { untested: 1.., .. } if is_from_link => "The tests are running to find the marks.",
         Marks { untested: 1.., .. } => {
             "The tests are running to find your marks. You can submit without waiting."
         }

@@ -199,7 +199,7 @@ fn show_unfinished_parts(ui: &mut Ui, open: &ActiveAssignment) {
 fn show_marks(ui: &mut Ui, state: &State) {
     if let Some(suite) = state.test_suite() {
         widgets::full_width_separator(ui);
-        run::on_demand::call(|| super::named_tests::show_marks(ui, suite));
+        run::on_demand::call(|| super::named_tests::show_marks(ui, suite, state.is_work_from_link()));
     }
 }
 

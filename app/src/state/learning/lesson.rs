@@ -32,6 +32,8 @@ pub struct ActiveLesson {
     idle_seconds: f64,
     /// Whether the learner skipped this step, which then does not count as progress.
     pub(crate) is_step_skipped: bool,
+    /// Whether the nodes run a link's program. An exercise that it passes does not count as progress either.
+    has_linked_program: bool,
     /// The index of the last step that selected a tab below the cluster diagram. Each step does so only once, so that the learner
     /// can then choose another tab.
     last_step_that_switched_view: Option<usize>,
@@ -101,6 +103,7 @@ impl ActiveLesson {
                 selected_answer_index: None,
                 idle_seconds: 0.0,
                 is_step_skipped: false,
+                has_linked_program: false,
                 last_step_that_switched_view: None,
                 last_step_that_loaded_program: None,
                 pause_scheduler: LessonPauseScheduler::default(),
@@ -497,8 +500,21 @@ impl ActiveLesson {
         signal
     }
 
+    /// Records whether the nodes run a link's program.
+    pub(in crate::state) fn set_has_linked_program(&mut self, is_linked: bool) {
+        self.has_linked_program = is_linked;
+    }
+
+    /// Counts a step that a link's program has completed, once the learner has made that program theirs.
+    pub(in crate::state) fn adopt_linked_program(&mut self, saved: &mut SavedState) {
+        self.has_linked_program = false;
+        if self.phase() == StepPhase::Done {
+            self.save_progress(saved);
+        }
+    }
+
     fn save_progress(&self, saved: &mut SavedState) {
-        if self.is_step_skipped {
+        if self.is_step_skipped || self.has_linked_program && self.current_step().is_programming_exercise() {
             return;
         }
         let progress = saved.progress.entry(self.lesson_id().to_owned()).or_default();

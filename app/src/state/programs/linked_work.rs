@@ -90,6 +90,12 @@ impl State {
         }
     }
 
+    /// Keeps the open lesson from counting what a link's program passes. Called in every frame.
+    pub(in crate::state) fn tell_lesson_of_linked_program(&mut self) {
+        let is_linked = self.is_work_from_link();
+        self.lesson.iter_mut().for_each(|open| open.set_has_linked_program(is_linked));
+    }
+
     /// Continues with the linked work that was open in the last visit, if any.
     pub(in crate::state) fn restore_linked_work(&mut self) {
         self.linked_work = self.saved.linked_work.take();
@@ -168,6 +174,8 @@ impl State {
                 self.store_draft(program, false);
                 self.save_program();
             }
+            self.lesson.iter_mut().for_each(|open| open.adopt_linked_program(&mut self.saved));
+            self.save_solution_as_draft();
         }
 
         let has_backup = program.is_some() && !self.draft_backups().is_empty();
