@@ -4,39 +4,47 @@ use super::{DESK, harness};
 use eframe::egui::{Key, Modifiers};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
+use lessons::Assignment;
+use lessons::assignment::variants::personalize;
 use potholes::App;
-use potholes::action::{LessonAction, SidePanelTab, UiAction};
+use potholes::action::{AppPage, LessonAction, SidePanelTab, UiAction};
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
 
 const UNFINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'ec";
 const FINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'echo': r['echo']})";
 
-fn apply(window: &mut Harness<'_, App>, action: UiAction) {
+pub(super) fn apply(window: &mut Harness<'_, App>, action: UiAction) {
     window.state_mut().state_mut().apply_action(action);
     window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
     window.run_steps(3);
 }
 
-/// Opens a lesson and skips to its second step, which is the challenge.
+/// Opens a lesson at its second step, which is the challenge.
 fn open_challenge(window: &mut Harness<'_, App>, lesson: &str) {
-    for action in [LessonAction::Begin(lesson.to_owned()), LessonAction::NextStep, LessonAction::NextStep] {
-        apply(window, UiAction::Lesson(action));
-    }
+    apply(window, UiAction::Lesson(LessonAction::Begin(format!("{lesson}~mend"))));
     assert_eq!(window.state().state().lesson.as_ref().map(|course| course.step_index()), Some(1));
 }
 
-fn editor(window: &Harness<'_, App>) -> String {
+pub(super) fn editor(window: &Harness<'_, App>) -> String {
     window.get_all_by_label("Your program").last().unwrap().accesskit_node().value().unwrap()
 }
 
-fn replace_text(window: &mut Harness<'_, App>, text: &str) {
+pub(super) fn replace_text(window: &mut Harness<'_, App>, text: &str) {
     window.get_all_by_label("Your program").last().unwrap().focus();
     window.run_steps(2);
     window.key_press_modifiers(Modifiers::COMMAND, Key::A);
     window.get_all_by_label("Your program").last().unwrap().type_text(text);
     window.run_steps(3);
     assert_eq!(editor(window), text);
+}
+
+/// Activates the last control with each of these labels in turn. A dialog's controls come after those that it covers.
+pub(super) fn press(window: &mut Harness<'_, App>, labels: &[&str]) {
+    for label in labels {
+        window.get_all_by_label(label).last().unwrap().click_accesskit();
+        window.run_steps(4);
+    }
 }
 
 #[test]
@@ -67,6 +75,80 @@ fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
     window.get_by_label("Discard my changes").click_accesskit();
     window.run_steps(3);
     assert_eq!(editor(&window), starter, "the starter is still available on request");
+}
+
+#[test]
+fn even_a_small_discarded_change_can_be_loaded_again() {
+    let mut window = harness(DESK, State::at_welcome_screen(SavedState::default()));
+    apply(&mut window, UiAction::OpenLab("yours"));
+    replace_text(&mut window, FINISHED);
+    press(&mut window, &["Run it"]);
+    let edited = format!("{FINISHED}\n# one more line");
+    replace_text(&mut window, &edited);
+
+    press(&mut window, &["Discard my changes"]);
+    assert_eq!(editor(&window), FINISHED);
+    press(&mut window, &["More program actions", "Load my earlier draft (4 lines)"]);
+    assert_eq!(editor(&window), edited);
+}
+
+#[test]
+fn a_stage_returns_to_its_starter_and_keeps_the_edited_program() {
+    for way in [["Show task", "Start again"], ["More program actions", "Restore the starter code"]] {
+        for is_run in [false, true] {
+            let mut window = harness(DESK, State::at_welcome_screen(SavedState::default()));
+            apply(&mut window, UiAction::OpenText("#stage=exactly-once".to_owned()));
+            assert!(window.query_by_label("Start again").is_none());
+            press(&mut window, &["Start"]);
+            let starter = window.state().state().editor_text().unwrap().to_owned();
+            let typed = format!("{}\n# mine", editor(&window).trim_end());
+            replace_text(&mut window, &typed);
+            let edited = window.state().state().editor_text().unwrap().to_owned();
+            if is_run {
+                press(&mut window, &["Run it"]);
+            }
+
+            press(&mut window, &way);
+            let reloaded = State::restore(window.state().state().to_saved_state());
+            for state in [window.state().state(), &reloaded] {
+                assert_eq!((state.editor_text(), state.program_text()), (Some(&*starter), Some(&*starter)));
+                assert_eq!(state.earlier_drafts(), [&edited], "{way:?}");
+            }
+            apply(&mut window, UiAction::Open(Some(AppPage::AssignmentInstructions)));
+            assert!(is_run || window.query_by_label("Start again").is_none());
+        }
+    }
+}
+
+fn open_as(state: &mut State, student: &str) {
+    let text = "---\ntitle: Echo\nvary: count = 1 2\nlab: yours workload=echo language=python nodes={count}\nsurvives: 1\n---\nEcho.\n";
+    state.open_assignment(Assignment::parse("echo.md", &personalize(text, student, &[])).unwrap());
+}
+
+#[test]
+fn each_student_id_has_its_own_draft() {
+    let mut state = State::at_welcome_screen(SavedState::default());
+    for student in ["ada", "ben"] {
+        open_as(&mut state, student);
+        assert_eq!((state.saved_program_draft(), state.earlier_drafts()), (None, vec![]));
+        state.save_program_draft(&format!("# by {student}"));
+    }
+    for (student, draft) in [("Ada", "# by ada"), ("ben", "# by ben")] {
+        open_as(&mut state, student);
+        assert_eq!(state.editor_text(), Some(draft));
+    }
+}
+
+#[test]
+fn a_draft_under_its_released_key_stays_with_the_student_who_was_entered() {
+    let json = r##"{"programs": {"draft of assignment Echo": {"run": "# released"}, "student of Echo": {"run": "ada"}}}"##;
+    for students in [["ada", "ben", "ada"], ["ben", "ada", "ben"]] {
+        let mut state = State::at_welcome_screen(SavedState::from_json(json).unwrap());
+        for student in students {
+            open_as(&mut state, student);
+            assert_eq!(state.editor_text() == Some("# released"), student == "ada", "{students:?}");
+        }
+    }
 }
 
 #[test]

@@ -10,6 +10,7 @@ mod exercises;
 mod files;
 mod histories;
 mod home;
+mod linked_work;
 mod models;
 mod named_tests;
 mod notes;
@@ -17,6 +18,7 @@ mod overview;
 mod practice;
 mod problems;
 mod rules;
+mod submitting;
 mod teachers;
 
 use eframe::egui::{Color32, Theme, Vec2, vec2};

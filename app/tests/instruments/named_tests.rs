@@ -31,7 +31,7 @@ fn click(window: &mut Harness<'_, App>, role: Role, label: &str) {
     window.run_steps(3);
 }
 
-fn wait_for(window: &mut Harness<'_, App>, label: &str) {
+pub(super) fn wait_for(window: &mut Harness<'_, App>, label: &str) {
     for _ in 0..1_500 {
         if window.query_all_by_label(label).next().is_some() {
             return window.run_steps(2);
