@@ -21,7 +21,7 @@ pub(super) const CHROMIUM_FLAGS: &[&str] = &["--host-resolver-rules=MAP class.te
 const HOMEWORK_FILE: &str = "homework.md";
 const COLLECTED_FOLDER: &str = "handed-in";
 
-pub const SCENARIOS: [BrowserTestScenario; 2] = [
+pub const SCENARIOS: [BrowserTestScenario; 3] = [
     BrowserTestScenario {
         name: "class",
         description: "without https a learner opens the assignment, is interrupted, hands in, and copies the link by hand",
@@ -33,6 +33,12 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
         description: "two learners hand in to `potholes serve --collect`, and `potholes grade` reads both",
         chromium_flags: CHROMIUM_FLAGS,
         run: submissions_are_graded,
+    },
+    BrowserTestScenario {
+        name: "variant",
+        description: "a student enters their ID, solves their own variant and sends it, and `potholes grade` gives full marks",
+        chromium_flags: CHROMIUM_FLAGS,
+        run: variant_is_sent_and_graded,
     },
 ];
 
@@ -94,6 +100,37 @@ fn submissions_are_graded(env: &TestEnvironment<'_>) -> Result<()> {
         marks.iter().any(|mark| mark["done"] == json!(true) && mark["name"].to_string().contains(name))
     };
     ensure(of("Ada") && of("Ben"), || format!("grade says {marks:?}"))
+}
+
+fn variant_is_sent_and_graded(env: &TestEnvironment<'_>) -> Result<()> {
+    let class = Class::start(env, include_str!("../../../../app/tests/scripts/variants.md"))?;
+    let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
+    page.navigate_to(&class.url)?;
+    page.wait_until_app_started()?;
+    let fill_in = |label: &str, text: &str| {
+        page.click_on(label)?;
+        page.type_text(text)?;
+        page.wait_two_frames()
+    };
+
+    fill_in("Username or email address", "ada")?;
+    page.click_on("Open my variant")?;
+    page.find_element("This is the variant for ada.")?;
+
+    // Ada's exercise has 13 nodes, and her task is to crash n2.
+    page.scroll_to("Your answer: q=… f=…")?;
+    fill_in("Your answer: q=… f=…", "q=7 f=6")?;
+    page.click_on("Close")?;
+    page.click_on("Node n2")?;
+    page.press_key("c", 0)?;
+    page.find_element("Done")?;
+
+    page.click_on("Submit")?;
+    env.save_screenshot(&page, "submit")?;
+    page.click_on("Send to your teacher")?;
+    page.find_element("Submitted as ada. Your teacher has received it")?;
+    let graded = class.grade()?.pop().unwrap_or_default();
+    ensure(graded["points"] == json!(5), || format!("grade says {graded}"))
 }
 
 /// A teacher's `potholes serve --collect`, which serves one assignment.
