@@ -45,13 +45,23 @@ fn expect_failure(page: &Page, words: &str) -> Result<()> {
     })
 }
 
+fn choose_workload(page: &Page, title: &str) -> Result<()> {
+    const SETTINGS: &str = "Settings and planted bugs";
+    run_palette_command(page, SETTINGS)?;
+
+    // Beside the editor, the settings are in a short pane below the cluster, so the wheel must turn there.
+    let (x, heading_y) = page.find_element(SETTINGS)?.center();
+    let (_, choice_y) = page.find_element(title)?.center();
+    let target_y = heading_y + 100.0;
+    page.scroll_wheel((x, target_y), choice_y - target_y, 0)?;
+    page.click_on(title)
+}
+
 fn follows_tutorial(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     run_palette_command(&page, "Your own protocol")?;
     page.wait_until_app_state_satisfies("s.run.lab === 'yours'")?;
-    run_palette_command(&page, "Settings and planted bugs")?;
-    page.scroll_to("Broadcast")?;
-    page.click_on("Broadcast")?;
+    choose_workload(&page, "Broadcast")?;
     page.wait_until_app_state_satisfies("s.run.set.includes('workload=broadcast')")?;
 
     edit(&page, program("first.py")?)?;
