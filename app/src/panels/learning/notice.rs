@@ -9,7 +9,7 @@ use super::prose::ProseStyle;
 use crate::action::{InternalAction, StudyAction};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
-use crate::theme::{self, FontWeight, Verdict, spacing};
+use crate::theme::{self, FontWeight, spacing};
 use crate::widgets::{self, Button};
 
 /// Shows the card that takes the place of the step's question or explanation.
@@ -29,7 +29,7 @@ pub(super) fn show_departure(
     };
     announcement.add(Part::Departure, text);
 
-    theme::verdict_frame(ui, Verdict::Undecided).show(ui, |ui| {
+    theme::card_frame(ui).fill(theme::palette(ui).panel).stroke(theme::divider_stroke(ui)).show(ui, |ui| {
         ui.set_width(ui.available_width());
         ui.label(style.text(ui, text, FontWeight::Regular));
         if departure == Departure::BrokenStep {
@@ -64,7 +64,7 @@ impl Reminder {
 
         match moment {
             Some(moment) => Some(Self {
-                text: format!("The text is about {}.", moment.at),
+                text: format!("The text describes time {}.", moment.at),
                 link: "Go to that moment",
                 action: StudyAction::ShowLessonsRun,
             }),

@@ -1,6 +1,6 @@
 //! The row of dots that shows a lesson's progress. Clicking a dot opens its step. A small window has them in a menu.
 
-use eframe::egui::{Align, Button, CursorIcon, Label, Layout, Popup, Role, Sense, Stroke, Ui, vec2};
+use eframe::egui::{Align, Atom, Button, CursorIcon, Label, Layout, Popup, Role, Sense, Stroke, Ui, vec2};
 use lessons::step_references::format_step_reference;
 
 use crate::action::{LessonAction, UiAction};
@@ -88,7 +88,7 @@ fn show_menu_row(
         ui.painter().circle_stroke(centre, 3.5, Stroke::new(spacing::HAIRLINE_WIDTH, palette.faint));
     }
 
-    let button = Button::new(format!("{}. {}", index + 1, step.title)).truncate();
+    let button = Button::new((format!("{}. {}", index + 1, step.title), Atom::grow())).truncate();
     if ui.add(button.min_size(vec2(ui.available_width(), theme::control_height(ui)))).clicked() && !is_current
     {
         actions.push(UiAction::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));

@@ -116,15 +116,13 @@ impl App {
     }
 
     /// The height of the text on a phone. It is the same in every step, so that the figure stays in place, unless a question or
-    /// a task needs more.
+    /// controls need more.
     fn scene_sheet_height(&self, ui: &Ui, available_height: f32) -> f32 {
         let [usual, max] = SHEET_HEIGHT_FRACTIONS.map(|fraction| fraction * available_height);
         let lesson = self.state.lesson.as_ref().filter(|open| {
             // The board needs the height more, and has most of its step's controls.
-            let step = open.current_step();
-            let has_task =
-                (step.has_controls() || step.goal().is_some()) && !self.state.playback.is_taking_moves();
-            open.is_prediction_pending() || has_task && open.phase() != lessons::StepPhase::Done
+            let has_controls = open.current_step().has_controls() && !self.state.playback.is_taking_moves();
+            open.is_prediction_pending() || has_controls && open.phase() != lessons::StepPhase::Done
         });
         let needed = lesson.and_then(|open| lesson::needed_bottom_sheet_height(ui, open));
         let usual = if self.is_free_board() && !self.state.is_selection_card_shown() {

@@ -449,7 +449,13 @@ impl ActiveLesson {
         while playback.shown_moment().at < until && !playback.is_awaiting_order_report() {
             let next = (playback.shown_moment().at + SIGNIFICANT_MESSAGE_POLL_INTERVAL).min(until);
             let signal = self.play_until(playback, next, saved);
-            if signal.is_some() || playback_speed::is_significant_message_in_flight(playback.view()) {
+            // Time stands still once the solution has begun to make moves, or if the run has stopped.
+            let is_halted = playback.is_taking_moves()
+                || playback.shown_moment().at < next && playback.stop_reason().is_some();
+            if signal.is_some()
+                || is_halted
+                || playback_speed::is_significant_message_in_flight(playback.view())
+            {
                 return signal;
             }
         }

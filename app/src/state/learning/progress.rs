@@ -75,9 +75,8 @@ impl SavedState {
             None => lesson::find_lesson(name, self.folder.as_ref())?,
         };
 
-        // An author's broken solution must not lock the learner out of the steps before it.
-        ActiveLesson::resume(lesson.clone(), self.step_to_reopen(&lesson))
-            .or_else(|_| ActiveLesson::begin(lesson))
+        let step = self.step_to_reopen(&lesson);
+        ActiveLesson::resume_past_broken_steps(lesson, step)
     }
 
     pub(crate) fn review_score(&self, review: &Lesson) -> ReviewScore {

@@ -65,7 +65,7 @@ fn play_while(state: &mut State, goes_on: impl Fn(&ActiveLesson) -> bool) {
     }
 }
 
-/// A new state at the step's start, which costs less than replaying the lesson.
+/// A new state with a copy of the lesson and its run, which costs less than replaying the lesson.
 fn state_at(lesson: &ActiveLesson, playback: &Playback) -> State {
     let mut saved = SavedState::default();
     saved.layout.first = false;
@@ -140,11 +140,11 @@ fn disturb(state: &mut State, disturbance: Disturbance) {
 }
 
 /// Continues, and returns the next step as it opens and once it is solved.
-fn next_step(state: &mut State, watches: bool) -> [Sight; 2] {
+fn next_step(state: &mut State) -> [Sight; 2] {
     apply(state, LessonAction::NextStep);
     state.pause_playback();
     let opening = Sight::of(state);
-    solve(state, watches);
+    solve(state, false);
     [opening, Sight::of(state)]
 }
 
@@ -164,18 +164,23 @@ fn check_step(start: &ActiveLesson, playback: &Playback) -> Result<(), String> {
         return Err(format!("watching gives {watched:?}, but skipping gives {ending:?}"));
     }
 
-    let ending_run = undisturbed.playback.run().clone();
+    let ending_lesson = open(&undisturbed).clone();
+    let ending_playback = undisturbed.playback.fork();
     let disturbances = disturbances(&undisturbed);
     let is_last = open(&undisturbed).session().is_finished();
-    let expected = (!is_last).then(|| next_step(&mut undisturbed, false));
+    let expected = (!is_last).then(|| next_step(&mut undisturbed));
 
     for disturbance in disturbances {
-        let mut state = finished(false);
+        // A copy is cheaper than solving the step again, but has nothing to undo.
+        let mut state = match disturbance {
+            Disturbance::Action(UiAction::Window(Command::Undo)) => finished(false),
+            _ => state_at(&ending_lesson, &ending_playback),
+        };
         disturb(&mut state, disturbance.clone());
 
         let step = start.current_step();
         let is_about_run = !step.has_exercise() && !step.has_history_task();
-        let has_changed = is_about_run && *state.playback.run() != ending_run;
+        let has_changed = is_about_run && state.playback.run() != ending_playback.run();
         if state.is_explanation_shown() == has_changed {
             return Err(format!(
                 "after {disturbance:?}, the explanation does not follow the run (changed: {has_changed})"
@@ -183,7 +188,7 @@ fn check_step(start: &ActiveLesson, playback: &Playback) -> Result<(), String> {
         }
 
         let Some(expected) = &expected else { continue };
-        let found = next_step(&mut state, false);
+        let found = next_step(&mut state);
         if found != *expected {
             return Err(format!(
                 "after {disturbance:?}, the next step gives {found:?} instead of {expected:?}"

@@ -92,7 +92,11 @@ impl Learner {
         }
 
         let still_open = || format!("the step is still open in {}", self.state().playback.shareable_link());
-        self.is_done().then_some(()).ok_or_else(still_open)
+        self.is_done().then_some(()).ok_or_else(still_open)?;
+
+        let unexplained =
+            || format!("the step has no explanation in {}", self.state().playback.shareable_link());
+        self.state().is_explanation_shown().then_some(()).ok_or_else(unexplained)
     }
 
     fn do_task(&mut self, step: &LessonStep) -> Outcome {
