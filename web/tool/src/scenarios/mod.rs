@@ -19,6 +19,7 @@ mod hands_on;
 mod headless_runs;
 pub mod journey;
 mod lessons;
+mod links;
 mod loading;
 mod manual;
 mod named_tests;
@@ -57,13 +58,14 @@ pub struct BrowserTestScenario {
 }
 
 /// Every scenario, in the order in which they run.
-const ALL_SCENARIOS: [&[BrowserTestScenario]; 25] = [
+const ALL_SCENARIOS: [&[BrowserTestScenario]; 26] = [
     &loading::SCENARIOS,
     &sub_path::SCENARIOS,
     &headless_runs::SCENARIOS,
     &every_order::SCENARIOS,
     &window::SCENARIOS,
     &sharing::SCENARIOS,
+    &links::SCENARIOS,
     &analysis_tools::SCENARIOS,
     &workers::SCENARIOS,
     &lessons::SCENARIOS,

@@ -324,6 +324,10 @@ fn link_restores_playback_position(env: &TestEnvironment<'_>) -> Result<()> {
         page.press_key("ArrowLeft", 0)?;
     }
     page.click_on("Share")?;
+    // The entry's name ends with its shortcut.
+    let entry = "document.querySelector('#mirror [aria-label^=\"Copy link\"]')?.ariaLabel";
+    let entry = page.wait_until(entry, UI_RESPONSE_TIMEOUT, "the menu's entry")?;
+    page.click_on(entry.as_str().unwrap_or_default())?;
     let link =
         page.wait_until("navigator.clipboard.readText()", UI_RESPONSE_TIMEOUT, "a link on the clipboard")?;
     let link = link.as_str().unwrap_or_default().to_owned();
