@@ -14,7 +14,7 @@ pub(super) enum Address {
     Run(Box<Run>),
     /// The history editor, which has no run.
     HistoryEditor,
-    /// A list, such as that of the labs.
+    /// A list, such as that of the labs, or a link of options alone, such as `#present`.
     Page,
     /// A lesson or an assignment in a file beside the web page.
     HostedFile(String),
@@ -50,8 +50,7 @@ impl Address {
             Some(open) => {
                 open.definition().given.as_ref().map(|given| Self::Run(Box::new(given.run.clone())))
             }
-            // A link of options alone opens no run.
-            None if state.lesson.is_none() && state.run_navigation_index() == 0 => None,
+            None if state.lesson.is_none() && state.run_navigation_index() == 0 => Some(Self::Page),
             None => Some(Self::Run(Box::new(state.playback.run().clone()))),
         })
     }

@@ -29,7 +29,7 @@ pub(super) fn paint_timeline(
     let nodes_end = (painter.sight.top + painter.sight.rows.node_lanes_bottom()).within(lanes.top(), bottom);
     let label = LabelStyle::proportional(TextSize::Small, FontWeight::Regular);
     let foot = pos2(areas.lane_names_right_x + 4.0, areas.scrubber_track.center().y);
-    if !inputs.bare {
+    if !inputs.bare && !crate::raster::is_export(painter.painter.ctx()) {
         painter.paint_text_unless_overlapping(
             PaintedElementKind::SectionTitle,
             (foot, Align2::RIGHT_CENTER),

@@ -94,6 +94,8 @@ pub(in crate::state) struct View {
     pub hides_card: bool,
     pub why: Option<EventId>,
     pub panel: Option<SidePanelTab>,
+    /// Whether the link names the panel before the selection. Without `screen`, the later of the two prevails.
+    pub is_panel_first: bool,
     /// A phone's tab, if it differs from [`View::usual_sheet`].
     pub sheet: Option<SidePanelTab>,
     pub has_lanes: bool,
@@ -160,7 +162,9 @@ impl View {
                 self.charts = Some(text.split(',').take(MAX_CHARTS_SHOWN).map(str::to_owned).collect())
             }
             "pov" => self.point_of_view = Some(text.parse().ok()?),
-            "select" => self.selection = parse_selection(text)?,
+            "select" => {
+                (self.selection, self.is_panel_first) = (parse_selection(text)?, self.panel.is_some())
+            }
             "card" => self.hides_card = (text == "off").then_some(true)?,
             "why" => self.why = Some(parse_event(text)?),
             "panel" => self.panel = Some(named(PANELS, text)?),

@@ -260,6 +260,9 @@ impl State {
     fn open_what_is_named(&mut self, view: &View) {
         // Whatever is selected, a phone shows the picture or the story first.
         let sheet = self.saved.layout.sheet;
+        if let Some(panel) = view.panel.filter(|_| view.is_panel_first) {
+            self.show_tab(panel);
+        }
         if view.selection != Selection::None {
             self.select(view.selection.clone());
             self.is_selected_by_user &= !view.hides_card;
@@ -267,7 +270,7 @@ impl State {
         if let Some(event) = view.why {
             self.show_event_causes(event);
         }
-        if let Some(panel) = view.panel {
+        if let Some(panel) = view.panel.filter(|_| !view.is_panel_first) {
             self.show_tab(panel);
         }
         self.saved.layout.sheet = view.sheet.unwrap_or(sheet);

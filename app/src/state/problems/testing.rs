@@ -110,8 +110,11 @@ impl State {
         (self.page, self.selection, self.why) = (None, Selection::None, None);
         self.rearm_alerts_after_run_edit();
         self.show_answer(Answer::Failure);
-        if let Some(link) = result.failure().and_then(|failure| failure.link.as_ref()) {
-            self.apply_link_view_params(link);
+        // With its run, the link would open a summary.
+        if let Some((_, options)) =
+            result.failure().and_then(|failure| failure.link.as_ref()?.split_once('&'))
+        {
+            self.apply_link_view_params(options);
         }
         if let Some(open) = &mut self.assignment {
             open.debugged_failure = Some(DebuggedFailure::Open(Box::new((run, result))));

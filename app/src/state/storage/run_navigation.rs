@@ -303,7 +303,7 @@ mod tests {
         crash(&mut state, 2);
         state.saved.layout.logs = false;
         let (address, saved, run) =
-            (state.url_fragment().unwrap(), state.to_saved_state(), state.playback.run().clone());
+            (state.remember_url_fragment().unwrap(), state.to_saved_state(), state.playback.run().clone());
         let mut again = State::restore(saved.clone());
         again.open_startup_link(&address, true);
         assert!(!again.saved.layout.logs && again.navigation_history.back_stack.is_empty());
