@@ -326,3 +326,39 @@ fn a_wrong_address_says_what_is_wrong_and_changes_nothing() {
     }
     assert_eq!(start(&SavedState::default(), "lesson=undoing").lesson.unwrap().lesson_id(), "undoing");
 }
+
+#[test]
+fn a_run_still_opens_after_the_cluster_shrinks_below_a_crashed_node() {
+    let mut state = lab();
+    for command in ["crash n1", "crash n5"] {
+        state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+    }
+    state.apply_action(UiAction::Edit(potholes::action::RunEdit::Parameter("nodes=3".to_owned())));
+
+    let linked = Run::from_link(&state.share_link(), catalog::LABS).unwrap().run;
+    assert_eq!((&linked, linked.commands.len()), (state.playback.run(), 1));
+    state.apply_action(UiAction::Window(Command::Undo));
+    assert_eq!(state.playback.run().commands.len(), 2);
+}
+
+#[test]
+fn a_reload_does_not_lengthen_a_puzzle_of_moves() {
+    let mut window = visit(DESK, &SavedState::default(), "problem=moves-stale-leader");
+    let end = window.state().state().playback.run().end;
+    act(&mut window, UiAction::Do(sim::command::parse_command("fire n3 election").unwrap()));
+    let run = window.state().state().playback.run().clone();
+    assert!(run.end > end);
+
+    let (address, saved) = leave(&mut window);
+    assert_eq!(start(&saved, &address).playback.run(), &run);
+}
+
+#[test]
+fn a_step_whose_run_is_too_long_for_the_address_is_reloaded() {
+    let mut window = visit(DESK, &SavedState::default(), "step=repair&lesson=zookeeper-lock.1");
+    let (address, saved) = leave(&mut window);
+    assert!(address.starts_with("step=repair&"), "{address}");
+
+    let state = start(&saved, &address);
+    assert_eq!((state.home, state.lesson.unwrap().current_step().id.as_str()), (None, "repair"));
+}

@@ -103,9 +103,16 @@ impl Run {
     }
 
     /// Replaces the commands, and moves the end by the time that the moves gain or lose. Moves thus never use up the run.
-    pub(crate) fn set_commands_keeping_length(&mut self, commands: Vec<TimedCommand>) {
+    #[doc(hidden)]
+    pub fn set_commands_keeping_length(&mut self, commands: Vec<TimedCommand>) {
         let end = self.end_without_moves() + sim::moves::time_in_mode(&commands);
         (self.commands, self.end) = (commands, end.min(MAX_RUN_LENGTH));
+    }
+
+    /// Removes the commands that the settings or the program no longer allow, such as the crash of a node that is gone. A run with
+    /// such a command could be saved, but not opened again.
+    pub(crate) fn drop_invalid_commands(&mut self) {
+        self.commands.retain(|timed| self.lab.check(&timed.command, &self.parameters).is_ok());
     }
 
     /// Replaces the user-facing names (aliases) in the run's commands with their stable IDs, such as `planned-restart` with

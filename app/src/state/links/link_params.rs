@@ -303,8 +303,8 @@ impl State {
             return None;
         }
         if address.len() > MAX_URL_FRAGMENT_BYTES {
-            // Reloading in this browser restores the saved run. Anywhere else, the address starts the assignment.
-            address = assignment.trim_start_matches('&').to_owned();
+            // Reloading in this browser restores the saved run. Anywhere else, the address starts the assignment or the step.
+            address = [assignment, self.lesson_link_params()].concat().trim_start_matches('&').to_owned();
         }
         if let Some(open) = self.assignment.as_ref().filter(|_| address.len() > MAX_URL_FRAGMENT_BYTES) {
             address = run::on_demand::call(|| ProblemAddress::of(open).to_fragment());

@@ -399,8 +399,10 @@ fn show_run(playback: &mut Playback, mut opened: ParsedRun, open: &ActiveAssignm
         && let Some(start) = open.starting_run()
         && let Some(last) = opened.run.commands.iter().rposition(|it| !start.commands.contains(it))
     {
-        undone.push(opened.run.commands.clone());
-        opened.run.commands.remove(last);
+        let mut commands = opened.run.commands.clone();
+        undone.push(commands.clone());
+        commands.remove(last);
+        opened.run.set_commands_keeping_length(commands);
     }
     if !is_open || !undone.is_empty() {
         *playback = Playback::open(opened);

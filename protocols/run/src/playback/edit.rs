@@ -275,6 +275,7 @@ impl Playback {
         }
         let mut run = self.run.clone();
         run.parameters.assign(assignment)?;
+        run.drop_invalid_commands();
         let text = format!(
             "set {}",
             self.lab().names().format_setting_with_aliases(&format!("{}={value}", spec.id))
@@ -288,9 +289,7 @@ impl Playback {
     pub fn set_program(&mut self, code: Option<ProgramSource>) {
         let mut run = self.run.clone();
         run.parameters.set_code(code);
-        // The program determines which services exist, and a saved run may only name actors that exist.
-        let lab = run.lab();
-        run.commands.retain(|timed| lab.check(&timed.command, &run.parameters).is_ok());
+        run.drop_invalid_commands();
         if run != self.run {
             self.replace_run(run, "change the program", true);
         }
