@@ -93,7 +93,10 @@ impl Task {
         let mut base = self.run.clone();
         base.chaos = self.search_chaos;
 
-        let is_request = |timed: &&TimedCommand| matches!(&timed.command, Command::Verb { who, .. } if who.actor().is_some_and(|actor| actor.is_client()));
+        let is_request = |timed: &&TimedCommand| match &timed.command {
+            Command::Verb { who, .. } => who.actor().is_some_and(|actor| actor.is_client()),
+            _ => false,
+        };
         let script = self.given_commands.as_ref().unwrap_or(&self.run.commands);
         base.commands = match has_automatic_load(&base) {
             true => Vec::new(),

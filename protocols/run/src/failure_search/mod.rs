@@ -73,7 +73,7 @@ use std::sync::Arc;
 /// Identifies the sequence of runs that a search makes. It rises whenever that sequence changes, so two grading reports with the
 /// same number tested programs alike.
 #[doc(hidden)]
-pub const GENERATOR_VERSION: u32 = 6;
+pub const GENERATOR_VERSION: u32 = 7;
 
 /// The property that a search tries to violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
