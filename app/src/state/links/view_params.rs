@@ -115,7 +115,10 @@ impl State {
             true => tab == MESSAGES_TAB_ID,
             false => self.view_tab_ids().first() == Some(&tab),
         };
-        if is_workbench && layout.logs && !is_implied {
+
+        // A lecture's stops choose their own views.
+        let is_presented = self.stage == WindowLayoutMode::Presentation && !self.has_lecture_stops();
+        if (is_workbench || is_presented) && layout.logs && !is_implied {
             view.tab = Some(to_kebab_case(self.view_title(tab)));
             let chosen = layout.chosen_tab_for_lab(self.lab()).filter(|_| tab == CHARTS_TAB_ID);
             view.charts = chosen.and_then(|chosen| chosen.plots.clone());
