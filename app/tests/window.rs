@@ -18,6 +18,7 @@ mod node_exercises;
 mod pictures;
 mod pointing;
 mod progress;
+mod random;
 mod scenes;
 mod stories;
 
