@@ -149,6 +149,9 @@ impl Step {
         let progress = state.saved.progress.get(open.lesson_id());
         let is_done = |step: &lessons::LessonStep| progress.is_some_and(|it| it.done.contains(&step.id));
         let is_waiting = matches!(open.phase(), StepPhase::AutoPlaying | StepPhase::AwaitingLearnerAction);
+        // A challenge waits for its trials, and not for the run on screen.
+        let is_challenge = open.session().base_run_for_testing_program(state.playback.run()).is_some();
+        let has_goal_in_run = open.current_step().until.is_some() && !is_challenge;
         let explanation = (open.phase() == StepPhase::Done).then(|| Explanation::of(open, &state.playback));
 
         Some(Self {
@@ -156,7 +159,7 @@ impl Step {
             index: open.step_index(),
             phase: open.phase(),
             start: open.session().run_at_step_start()?.clone(),
-            is_stuck: is_waiting && open.current_step().until.is_some() && state.is_playback_at_end(),
+            is_stuck: is_waiting && has_goal_in_run && state.is_playback_at_end(),
             explanation: explanation.filter(|explanation| explanation.is_in(screen_text)),
             is_every_step_done: open.lesson().steps.iter().all(is_done),
             is_lesson_finished: state.saved.has_finished_lesson(open.lesson_id()),
