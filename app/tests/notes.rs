@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::support::say_if;
+use crate::support::{Folder, say_if};
 
 fn document(lab: &str, options: &[&str]) -> Value {
     let said = say_if(&[&["run", lab, "--json", "--for", "2s"], options].concat(), false);
@@ -17,8 +17,6 @@ fn each_mistake_gets_one_note_that_names_it() {
         ("raft", &["--set", "election_min=900ms", "--set", "election_max=400ms"], "election_max"),
         ("log", &["--set", "min_insync=7"], "min_insync"),
         ("chain", &["--set", "wait=none", "--set", "copies=chain"], "wait"),
-        ("paxos", &["--at", "1s put c1 list=milk to n99"], "no node n99"),
-        ("swim", &["--at", "1s work c1 at n99"], "no node n99"),
         ("raft", &["--at", "1s drop next 3 n1->n2 nonsense"], "“nonsense”"),
         ("raft", &["--at", "1s cut n1 | n1"], "n1 is on more than one side"),
         ("raft", &["--at", "1s link n2->n2 loss 50%"], "n2 is both the sender and the receiver"),
@@ -26,6 +24,20 @@ fn each_mistake_gets_one_note_that_names_it() {
         let notes = document(lab, options)["notes"].clone();
         let [note] = notes.as_array().map_or(&[][..], Vec::as_slice) else { panic!("{options:?}: {notes}") };
         assert!(note.as_str().unwrap().contains(words), "{options:?}: {note}");
+    }
+}
+
+#[test]
+fn a_request_to_a_missing_node_is_refused_when_typed_and_noted_when_stored() {
+    let folder = Folder::new();
+    for (lab, request) in [("paxos", "1s put c1 list=milk to n99"), ("swim", "1s work c1 at n99")] {
+        let typed = say_if(&["run", lab, "--at", request], false);
+        assert!(typed.code == 2 && typed.err.contains("no node n99"), "{}", typed.err);
+
+        let file = folder.file(&format!("{lab}.txt"));
+        let run = run::Run::new(catalog::lab(lab).unwrap()).to_text(None, None);
+        std::fs::write(&file, format!("{run}at {request}\n")).unwrap();
+        assert!(document(&file, &[])["notes"].to_string().contains("no node n99"), "{lab}");
     }
 }
 

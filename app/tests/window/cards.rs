@@ -248,7 +248,7 @@ fn a_spare_node_offers_to_join_in_every_lab_that_has_spares() {
 
 fn lab_with(lab: &'static dyn sim::Lab, settings: &[&str]) -> State {
     let mut run = Run::new(lab);
-    settings.iter().for_each(|setting| _ = run.parameters.assign(setting).unwrap());
+    settings.iter().for_each(|setting| run.parameters.assign(setting).unwrap());
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(run), saved);

@@ -207,6 +207,7 @@ fn compares_labs_side_by_side(env: &TestEnvironment<'_>) -> Result<()> {
 fn search_finds_violation(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.press_key("o", 0)?;
+    page.scroll_to("Reads without a leadership check")?;
     page.click_on("Reads without a leadership check")?;
     page.wait_until_app_state_satisfies(
         "s.broken.some((b) => b.includes('Reads without a leadership check'))",

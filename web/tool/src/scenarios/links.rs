@@ -85,7 +85,8 @@ fn lab_address_follows_app(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.run.lab === 'spanner' && s.playing && s.moment.time_ns > 0")?;
     wait_for_address(&page, "#lab=spanner")?;
 
-    // Many hosts serve the page at such a path, whether or not this one does.
+    // Many hosts serve the page at such a path, but this one would not find the icon there.
+    page.eval_js("for (const link of document.querySelectorAll('link')) link.href = link.href; true")?;
     page.eval_js("history.replaceState(history.state, '', location.origin + '//' + location.hash); true")?;
     pause_playback(&page)?;
     wait_for_address(&page, "&screen=workbench")?;
