@@ -33,6 +33,8 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, Button};
 
+pub use super::step_dots::show_title_and_step;
+
 /// The height of the lesson panel, in points, below which it uses a compact layout that shows only the essentials.
 const COMPACT_PANEL_HEIGHT_THRESHOLD: f32 = 440.0;
 
@@ -116,16 +118,6 @@ fn phase_ordinal(phase: StepPhase) -> u8 {
         StepPhase::AwaitingLearnerAction => 2,
         StepPhase::Done => 3,
     }
-}
-
-/// Shows the lesson's title and the current step, such as `3 of 8`, for the top bar.
-pub fn show_title_and_step(ui: &mut Ui, active_lesson: &ActiveLesson) {
-    let lesson = active_lesson.lesson();
-    let count = format!("{} of {}", active_lesson.step_index() + 1, lesson.steps.len());
-    ui.label(theme::secondary_text(ui, count));
-    ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
-        ui.add(Label::new(theme::subtitle_text(lesson.title.as_str())).truncate());
-    });
 }
 
 /// Returns the lesson's position in the core course or else on its learning path, such as `Getting started · Lesson 2 of 3`.

@@ -39,6 +39,16 @@ pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
     }
 }
 
+/// Shows the lesson's title and the current step, such as `3 of 8`, for the top bar.
+pub fn show_title_and_step(ui: &mut Ui, active_lesson: &ActiveLesson) {
+    let lesson = active_lesson.lesson();
+    let count = format!("{} of {}", active_lesson.step_index() + 1, lesson.steps.len());
+    ui.label(theme::secondary_text(ui, count));
+    ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
+        ui.add(Label::new(theme::subtitle_text(lesson.title.as_str())).truncate());
+    });
+}
+
 /// Shows the current step, such as `3 of 8`, and the lesson's title, from right to left. The step opens a menu of all steps, whose
 /// rows are large enough for a finger.
 pub(in crate::panels) fn show_menu_and_title(
@@ -49,7 +59,7 @@ pub(in crate::panels) fn show_menu_and_title(
 ) {
     let lesson = active_lesson.lesson();
     if !lessons::lesson_exists(&lesson.id) {
-        return super::lesson::show_title_and_step(ui, active_lesson);
+        return show_title_and_step(ui, active_lesson);
     }
 
     let link =

@@ -4,18 +4,10 @@ use lessons::StepPhase;
 use run::{Playback, Run};
 use sim::RunPosition;
 
-use super::lesson::ActiveLesson;
+use super::lesson::{ActiveLesson, Experiment};
 use crate::action::Selection;
 use crate::state::State;
 use crate::state::workbench::playback_speed::PlaybackDirection;
-
-/// A run that the learner had changed, and the lesson as it was then. A branch would not do, because a step may open another lab.
-#[derive(Clone, Debug)]
-pub(crate) struct Experiment {
-    lesson: ActiveLesson,
-    run: Run,
-    moment: RunPosition,
-}
 
 impl ActiveLesson {
     /// Calls `change`, and keeps the learner's experiment if that replaces it. An earlier experiment lapses with its step.

@@ -10,7 +10,6 @@ use lessons::{
 use run::{Playback, Run};
 use sim::{Span, Time};
 
-use super::experiment::Experiment;
 use super::lesson_pauses::LessonPauseScheduler;
 use super::node_exercise::NodeAttempt;
 use super::study::{Attempt, Reading};
@@ -51,6 +50,14 @@ pub struct ActiveLesson {
     pub(crate) is_score_shown: bool,
     /// The learner's changes that the lesson has set aside on entering this step, or since.
     pub(crate) experiment: Option<Box<Experiment>>,
+}
+
+/// A run that the learner had changed, and the lesson as it was then. A branch would not do, because a step may open another lab.
+#[derive(Clone, Debug)]
+pub(crate) struct Experiment {
+    pub(super) lesson: ActiveLesson,
+    pub(super) run: Run,
+    pub(super) moment: sim::RunPosition,
 }
 
 /// Finds a lesson by name, first in the user's own folder and then among the built-in lessons.

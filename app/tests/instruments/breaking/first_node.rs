@@ -1,5 +1,7 @@
 //! The manual's “Your first node”, in the window. The browser scenario `first-node` takes the same steps.
 
+use std::sync::LazyLock;
+
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers};
 use egui_kittest::kittest::Queryable;
@@ -11,7 +13,9 @@ use run::Run;
 
 use super::{Window, act, finish_search, open, press, shows};
 
-const PAGE: &str = include_str!("../../../../web/manual/first-node.md");
+static PAGE: LazyLock<String> = LazyLock::new(|| {
+    std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../web/manual/first-node.md")).unwrap()
+});
 const RAISES: &str = "class Node:\n    def request(self, r):\n        raise ValueError(\"unfinished\")\n";
 
 /// The program that the page saves as `file`.

@@ -48,6 +48,12 @@ fn wait_until_stored(page: &Page, text: &str) -> Result<()> {
     page.wait_until(&is_stored, UI_RESPONSE_TIMEOUT, &format!("{text:?} to be saved")).map(drop)
 }
 
+/// Presses Skip, which ignores a click that could be the rest of a double click on the button before.
+pub(super) fn skip_step(page: &Page) -> Result<()> {
+    std::thread::sleep(std::time::Duration::from_millis(700));
+    page.click_on("Skip")
+}
+
 fn perform(page: &Page, action: Action) -> Result<()> {
     match action {
         Action::Run => page.click_on("Run it"),
@@ -68,7 +74,7 @@ fn perform(page: &Page, action: Action) -> Result<()> {
         Action::Reload => page.reload().and_then(|()| page.wait_until_app_started()),
         Action::VisitPreviousStep => {
             page.click_on("Back")?;
-            page.click_on("Skip")?;
+            skip_step(page)?;
             page.click_on("Continue")
         }
         Action::RestartStep if page.is_element_shown("Restart this step")? => {

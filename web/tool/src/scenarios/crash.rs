@@ -78,7 +78,8 @@ fn panic_shows_crash_screen(env: &TestEnvironment<'_>) -> Result<()> {
     let link = page.eval_js("document.getElementById('crashed-again').hash")?;
     ensure(link.as_str().is_some_and(|link| link.len() > 1), || format!("the link is {link}"))?;
     click_crash_screen_link(&page, "crashed-again")?;
-    let again = page.eval_js("location.hash")?;
+    // The address bar adds the options that describe the view.
+    let again = page.eval_js("location.hash.split('&')[0]")?;
     ensure(again == link || again == json!(""), || format!("reopened at {again}, not at {link}"))?;
     page.discard_errors()
 }

@@ -125,7 +125,7 @@ fn challenge_retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> 
     };
     run_palette_command(&page, "A linearizable key-value store")?;
     page.wait_until_app_state_satisfies("s.lesson?.name === 'one-copy'")?;
-    page.click_on("Skip")?;
+    super::attempts::skip_step(&page)?;
     page.click_on("Continue")?;
     search_fails()?;
     prepend("# again ")?;
