@@ -165,6 +165,7 @@ fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
         .eval_js("potholes.run({ lab: 'raft', for: '2s', set: { ack_before_fsync: 'on' } }).link")?;
     let link = format!("{}&panel=settings", run.as_str().unwrap_or_default());
     let page = host.open_app(env, &link)?;
+    page.scroll_to("Show the code")?;
     page.click_on("Show the code")?;
     page.find_element("Loading the source code…")?;
     host.set_behaviour(DownloadBehaviour::CaptivePortal);
@@ -182,11 +183,13 @@ fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
     );
     let is_early = page.eval_js(&cached)? == json!(true) || page.eval_js(&requested)? == json!(true);
     ensure(!is_early, || "the source code was downloaded before anyone asked for it".to_owned())?;
+    page.scroll_to("Show the code")?;
     page.click_on("Show the code")?;
     page.wait_until(&cached, UI_RESPONSE_TIMEOUT, "the service worker to cache the source code")?;
     env.go_offline();
     page.navigate_to(&format!("{}index.html#{link}", env.app_url()))?;
     page.wait_until_app_started()?;
+    page.scroll_to("Show the code")?;
     page.click_on("Show the code")?;
     wait_for_text_on_screen(&page, EXPECTED_SOURCE_TEXT)?;
     page.discard_errors()
