@@ -12,6 +12,7 @@ mod class;
 mod cli;
 mod controls;
 mod first_lesson;
+mod fonts;
 mod gossip_glomers;
 mod gradescope;
 mod headline;

@@ -135,8 +135,8 @@ impl Settings {
         Span(self.period.0 / 4)
     }
 
-    /// The number of messages on which a member piggybacks each update: 3 × (⌊log₂ n⌋ + 1) for n members (SWIM paper, section
-    /// 4.1).
+    /// The number of messages on which a member piggybacks each update: 3 × (floor(log₂ n) + 1) for n members (SWIM paper,
+    /// section 4.1).
     pub fn gossip_retransmit_count(&self) -> u32 {
         3 * (self.nodes.ilog2() + 1)
     }

@@ -159,7 +159,7 @@ sim::figures! {
     }
 
     /// Suppose that each operation picks a random quorum from three replicas and that nothing else propagates
-    /// writes. A read then returns one of the latest k versions with probability 1 − pᵏ, where p is the
+    /// writes. A read then returns one of the latest k versions with probability 1 − p^k, where p is the
     /// probability that a read quorum misses a write quorum. This figure does not run the lab; it compares
     /// the formula with randomly chosen quorums.
     "versions": "Staleness in versions (k-staleness)" {

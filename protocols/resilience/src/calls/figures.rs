@@ -62,7 +62,7 @@ sim::figures! {
 
     /// Each server is slow for one request in 100 (or one in 10,000). A request that fans out to n servers is
     /// slow if any of them is. The paper reports that 63 % of requests to 100 servers are slow, and “almost
-    /// one in five” of requests to 2,000 servers at the lower rate. The reference values are 1 − (1 − p)ⁿ.
+    /// one in five” of requests to 2,000 servers at the lower rate. The reference values are 1 − (1 − p)^n.
     /// This figure does not run the lab: it decides at random which servers are slow.
     "tail": "Tail latency and fan-out" {
         source: "Dean and Barroso, “The Tail at Scale”, CACM 56(2), 2013",

@@ -32,7 +32,7 @@ sim::figures! {
 
     /// Two instances are at their target utilisation when the load doubles, so four are needed. New instances
     /// become ready after L samples. If the autoscaler counts instances that are still starting, it doubles
-    /// the count at every sample, to 2·2ᴸ. If it counts only ready instances, it stays at four. This figure
+    /// the count at every sample, to 2·2^L. If it counts only ready instances, it stays at four. This figure
     /// does not run the lab: it applies the lab's scaling rule to a constant load, with no limit on
     /// instances.
     "overshoot": "Autoscaler overshoot" {
