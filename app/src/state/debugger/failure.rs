@@ -16,6 +16,8 @@ pub(super) struct LookAhead {
     trace_version: u64,
     /// The time at which it gives up or, once it is over, the time that it reached.
     until: Time,
+    /// The time to which it is seeking.
+    stop: Time,
     /// Where the playhead was, or `None` once the replay is over.
     origin: Option<RunPosition>,
 }
@@ -39,9 +41,10 @@ impl State {
         if self.lesson.is_some() {
             return;
         }
-        self.seek(RunPosition::end_of(until.min(first_stop)).max(origin));
+        let stop = until.min(first_stop);
+        self.seek(RunPosition::end_of(stop).max(origin));
         let trace_version = self.playback.trace_version();
-        self.debugger.look_ahead = Some(LookAhead { trace_version, until, origin: Some(origin) });
+        self.debugger.look_ahead = Some(LookAhead { trace_version, until, stop, origin: Some(origin) });
     }
 
     /// Where the playhead will be once any seek and any search for a failure are over.
@@ -84,9 +87,12 @@ impl State {
         }
         let reached = self.playback.shown_moment().at;
         let has_failed = self.playback.harm().is_some_and(|harm| harm.is_failure());
-        if !has_failed && reached < replay.until && self.playback.stop_reason().is_none() {
-            let next = Time(reached.0.saturating_mul(2)).max(FIRST_STOP).min(replay.until);
-            self.playback.seek(RunPosition::end_of(next));
+        // A run that is waiting for the learner's next move gets no further.
+        let can_go_on = reached >= replay.stop && self.playback.stop_reason().is_none();
+        if !has_failed && reached < replay.until && can_go_on {
+            let stop = Time(reached.0.saturating_mul(2)).max(FIRST_STOP).min(replay.until);
+            self.debugger.look_ahead = Some(LookAhead { stop, ..replay });
+            self.playback.seek(RunPosition::end_of(stop));
             return true;
         }
         if let Some(harm) = self.playback.harm().filter(|_| self.story().is_none()) {
@@ -115,5 +121,24 @@ impl State {
             }
             None => self.look_for_failure(self.playback.run().end),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::action::UiAction;
+    use crate::state::storage::saved_state::SavedState;
+
+    #[test]
+    fn the_search_ends_where_the_run_waits_for_a_move() {
+        let mut state = State::at_welcome_screen(SavedState::default());
+        state.apply_action(UiAction::OpenLab("raft"));
+        state.apply_action(UiAction::Do(sim::command::parse_command("moves on").unwrap()));
+        state.run_frames_until_idle();
+
+        state.debug_failure();
+        state.run_frames_until_idle();
+        assert_eq!(state.searched_for_failure_until(), Some(state.playback.shown_moment().at));
     }
 }
