@@ -64,7 +64,7 @@ impl Chooser {
         (!items.is_empty()).then(|| items.swap_remove(self.below(items.len())))
     }
 
-    /// Consecutive seeds go through the kinds of place, at both sizes.
+    /// Consecutive seeds go through the kinds of place, at each size.
     pub fn start(&mut self, seed: u64) -> Start {
         let lesson = |id: &str, step: &str| UiAction::Lesson(LessonAction::Begin(format!("{id}~{step}")));
         let opening = match seed % 8 {
@@ -81,7 +81,12 @@ impl Chooser {
             6 => UiAction::OpenText(format!("#stage={}", self.pick(lessons::project::STAGES).unwrap().id)),
             _ => UiAction::PlayFailure(self.pick(gallery::all_gallery_failures()).unwrap().title),
         };
-        Start { size: if seed % 3 == 2 { PHONE } else { LAPTOP }, opening }
+        let size = match seed % 9 {
+            2 | 5 => PHONE,
+            8 => vec2(PHONE.y, PHONE.x),
+            _ => LAPTOP,
+        };
+        Start { size, opening }
     }
 
     pub fn next(&mut self, browser: &Browser) -> Action {
