@@ -631,12 +631,7 @@ impl App {
                 assignment::show_assignment_bar(ui, state, assignment, actions);
             });
         }
-        if linked_work::has_bar(state) {
-            let frame = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(12, 4));
-            Panel::top("linked work").resizable(false).frame(frame).show(ui, |ui| {
-                linked_work::show_notice(ui, state);
-            });
-        }
+        linked_work::show_bar(ui, state);
     }
 
     fn welcome_ui(&mut self, ui: &mut Ui, width_class: WidthClass, actions: &mut Vec<UiAction>) {

@@ -110,6 +110,7 @@ impl App {
         let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
         let line = Panel::top("top").exact_size(theme::control_height(ui) + 4.0).frame(frame);
         line.show(ui, |ui| top_bar::show_landscape_phone_bar(ui, &self.state, actions));
+        crate::panels::problems::linked_work::show_bar(ui, &self.state);
     }
 
     /// Shows the layout for a short, wide window: a top bar, the cluster diagram on the left and the tabbed panels on the right.

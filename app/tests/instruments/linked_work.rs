@@ -104,6 +104,28 @@ fn an_old_link_shows_its_own_program_and_leads_back_to_the_newer_one() {
 }
 
 #[test]
+fn a_link_to_a_hosted_lesson_shows_its_program_once_the_lesson_arrives() {
+    let lesson = "---\ntitle: Echo\nlab: yours workload=echo language=python nodes=1 load=off\n---\n\
+        ## Echo {#echo}\nEcho it.\nshow: program\ndo: echo c1 hello\nuntil: answered(c1)\n";
+    let run = author(Place::Lab, WRONG).playback.shareable_link();
+
+    let mut state = visit(&author(Place::Lab, RIGHT), &format!("#{run}&lesson=echo.md.1"));
+    state.on_file_fetched("echo.md", Ok(lesson.into()));
+    assert!(state.lesson.is_some() && state.is_work_from_link());
+    assert_eq!(state.editor_text(), Some(WRONG));
+}
+
+#[test]
+fn a_phone_in_landscape_says_that_the_work_is_from_a_link() {
+    for place in [Place::Lesson, Place::Assignment] {
+        let state = visit(&author(place, RIGHT), &link_of(&author(place, WRONG)));
+        let mut window = harness(eframe::egui::vec2(PHONE.y, PHONE.x), state);
+        apply(&mut window, UiAction::Open(None));
+        window.get_by_label_contains("is from a link");
+    }
+}
+
+#[test]
 fn a_submitted_starter_gets_its_own_marks_and_cannot_be_submitted_again() {
     let mut state = opened(ECHO);
     let blank = link_of(&state);

@@ -1,6 +1,6 @@
 //! The notice that the open work came with a link, with the ways to the learner's own.
 
-use eframe::egui::Ui;
+use eframe::egui::{Frame, Margin, Panel, Ui};
 
 use crate::action::{ActionQueue, InternalAction, WorkAction};
 use crate::state::State;
@@ -15,6 +15,14 @@ const ADOPT_LABEL: &str = "Make it mine";
 /// Whether the notice has a bar across the window. An assignment or a lesson shows results even while the editor is hidden.
 pub(crate) fn has_bar(state: &State) -> bool {
     (state.assignment.is_some() || state.lesson.is_some()) && state.is_work_from_link()
+}
+
+/// Shows that bar, if there is one.
+pub(crate) fn show_bar(ui: &mut Ui, state: &State) {
+    if has_bar(state) {
+        let frame = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(12, 4));
+        Panel::top("linked work").resizable(false).frame(frame).show(ui, |ui| show_notice(ui, state));
+    }
 }
 
 /// Shows the notice. The open work must be from a link.

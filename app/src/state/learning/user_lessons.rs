@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 
 use lessons::folder::{COURSE_FILE_NAME, CourseManifest, LessonFile, is_sibling_markdown_name};
 use lessons::{Assignment, CourseFileKind, Lesson, LessonFolder};
+use sim::code::ProgramSource;
 
 use super::lesson::{self, ActiveLesson};
 use crate::state::{AppShellRequest, State};
@@ -55,6 +56,8 @@ pub(in crate::state) struct LinkedFileDownload {
     is_background: bool,
     /// The zero-based index of the step at which to open the lesson once it has been downloaded.
     start_step_index: usize,
+    /// The lab and the program of the link's run, if it has one.
+    linked_program: Option<(&'static str, Option<ProgramSource>)>,
     /// The files that have not arrived yet, in download order.
     remaining_files: VecDeque<String>,
     /// The course's title and the lesson files that have been downloaded so far.
@@ -188,6 +191,16 @@ impl State {
         self.start_download(name, LinkedFileDownload { start_step_index, ..LinkedFileDownload::default() });
     }
 
+    /// Keeps the open run's program for the lesson `name`, if that has yet to be downloaded.
+    pub(in crate::state) fn keep_program_for_download(&mut self, name: &str) {
+        let run = self.playback.run();
+        let mut downloads = self.linked_file_downloads.iter_mut();
+        if let Some(download) = downloads.find(|download| download.source == name && !download.is_background)
+        {
+            download.linked_program = Some((run.lab_id(), run.parameters.code().cloned()));
+        }
+    }
+
     /// Starts downloading the hosted file `name` to look for corrections, unless it is being downloaded already.
     pub(super) fn start_background_download(&mut self, name: &str) {
         if is_sibling_markdown_name(name)
@@ -246,6 +259,9 @@ impl State {
             UserLessonContent::Lessons(folder) => {
                 if folder.title.is_empty() {
                     self.open_lesson_in_folder(folder, source, Some(download.start_step_index));
+                    if let Some((lab_id, program)) = download.linked_program.clone() {
+                        self.show_linked_program(lab_id, program);
+                    }
                 } else {
                     self.open_user_lesson_content(UserLessonContent::Lessons(folder));
                 }

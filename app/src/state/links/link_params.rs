@@ -182,6 +182,7 @@ impl State {
                 .then(|| (self.playback.run().clone(), self.position_after_pending_seek()));
             self.open_linked_lesson(&name, step, linked.text);
             if let Some((run, moment)) = linked_run {
+                self.keep_program_for_download(&name);
                 self.show_saved_experiment(run, moment);
             }
         }
