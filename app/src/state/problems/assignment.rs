@@ -371,6 +371,11 @@ impl State {
         Some((open, open.attempt.as_ref().filter(|attempt| !attempt.is_run_shown)?))
     }
 
+    #[doc(hidden)]
+    pub fn is_problem_page_shown(&self) -> bool {
+        self.shown_problem().is_some()
+    }
+
     /// Whether the workbench shows, unchanged, a run that failed the test of a design or a remedy.
     pub(crate) fn is_showing_missed_requirement(&self) -> bool {
         self.assignment.as_ref().is_some_and(|open| open.attempt.is_some() && !open.is_passed())

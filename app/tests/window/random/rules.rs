@@ -226,6 +226,9 @@ pub fn check_same_run(sent: &View, seen: &View, rule: Rule) -> Verdict {
     if sent.is_covered {
         return require_same("page", sent.is_covered, seen.is_covered, rule);
     }
+    if sent.is_problem_page || seen.is_problem_page {
+        return require(seen.is_problem_page || seen.is_covered, rule, || "the problem is gone".to_owned());
+    }
     require_same("step", &sent.step, &seen.step, rule)?;
     if sent.step.is_some() {
         return require_same("page", sent.is_covered, seen.is_covered, rule);
@@ -238,7 +241,7 @@ pub fn check_same_run(sent: &View, seen: &View, rule: Rule) -> Verdict {
 /// Like [`check_same_run`], but `seen` must also show the run in the same way.
 pub fn check_same_view(sent: &View, seen: &View, rule: Rule) -> Verdict {
     check_same_run(sent, seen, rule)?;
-    if sent.is_covered || sent.step.is_some() {
+    if sent.is_covered || sent.step.is_some() || seen.is_problem_page {
         return Ok(());
     }
 

@@ -36,6 +36,8 @@ pub struct Sight {
 pub struct View {
     /// Whether a page, such as the list of labs, covers the run.
     pub is_covered: bool,
+    /// Whether the page of a design brief or an incident is shown. Their addresses lead there, and not to a run from their tests.
+    pub is_problem_page: bool,
     /// The lesson's step. A link opens a step at its start, so the fields below then do not apply.
     pub step: Option<String>,
     pub run: Run,
@@ -103,6 +105,7 @@ impl View {
         let is_scene = browser.window.state().scene_rect().is_some();
         Self {
             is_covered: state.home.is_some() || state.is_welcome_screen(),
+            is_problem_page: state.is_problem_page_shown(),
             step: state.lesson.as_ref().map(ActiveLesson::step_permalink_id),
             run: state.playback.run().clone(),
             moment: state.playback.shown_moment(),
@@ -149,9 +152,11 @@ impl Step {
         let progress = state.saved.progress.get(open.lesson_id());
         let is_done = |step: &lessons::LessonStep| progress.is_some_and(|it| it.done.contains(&step.id));
         let is_waiting = matches!(open.phase(), StepPhase::AutoPlaying | StepPhase::AwaitingLearnerAction);
-        // A challenge waits for its trials, and not for the run on screen.
+
+        // A challenge waits for its trials, and a step's button rewinds the run first.
         let is_challenge = open.session().base_run_for_testing_program(state.playback.run()).is_some();
-        let has_goal_in_run = open.current_step().until.is_some() && !is_challenge;
+        let has_button = open.main(&state.saved).is_some_and(|button| button.ready);
+        let has_goal_in_run = open.current_step().until.is_some() && !is_challenge && !has_button;
         let explanation = (open.phase() == StepPhase::Done).then(|| Explanation::of(open, &state.playback));
 
         Some(Self {
