@@ -593,8 +593,10 @@ impl<'a> LessonStepRenderer<'a> {
 
     fn show_step_outcome(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
-        if active_lesson.is_step_skipped {
-            let text = "You skipped this step, so it does not count as done.";
+        // A link to a finished step skips it too.
+        let is_done_before = state.saved.is_step_done(active_lesson.lesson(), active_lesson.step_index());
+        if active_lesson.is_step_skipped && !is_done_before {
+            let text = "This step was completed for you, so it does not count as done.";
             ui.label(theme::secondary_text(ui, text));
             self.announcement.add(Part::Skipped, text);
         }
@@ -606,8 +608,13 @@ impl<'a> LessonStepRenderer<'a> {
         let survived = state.playback.violation_free_search_run_count();
         if let Some(feedback) = active_lesson.answer_feedback(&state.playback) {
             self.show_feedback(ui, &feedback, actions);
-        } else if survived > 0 && state.is_program_challenge() {
-            let passed = format!("Your program passed {}", format_count_with_noun(survived, "trial"));
+        } else if survived > 0 && state.is_program_challenge() && !active_lesson.is_step_skipped {
+            let subject = match state.editor_text() {
+                edited if edited != state.program_text() => "An earlier version of the program",
+                _ if state.is_work_from_link() => "The link's program",
+                _ => "Your program",
+            };
+            let passed = format!("{subject} passed {}", format_count_with_noun(survived, "trial"));
             widgets::verdict_heading(ui, theme::Verdict::Holds, &passed);
             self.announcement.add(Part::Outcome, passed);
         }

@@ -1,6 +1,7 @@
 //! What the lesson panel says and offers when the learner leaves the step's run, and what a phone keeps in view.
 
 use eframe::egui::{Pos2, Rect};
+use egui_kittest::kittest::NodeT;
 
 use super::*;
 
@@ -43,7 +44,9 @@ fn follow(window: &mut Window, link: &str) {
 
 /// Whether a label on screen has `text`. What is only announced does not count.
 fn says(window: &Window, text: &str) -> bool {
-    window.query_all_by_label_contains(text).any(|node| node.rect().is_positive())
+    window
+        .query_all_by_label_contains(text)
+        .any(|node| node.accesskit_node().has_bounds() && node.rect().is_positive())
 }
 
 #[test]
@@ -188,4 +191,34 @@ fn a_message_does_not_cover_a_phones_feedback() {
     apply(&mut window, UiAction::Say("Save a backup".to_owned()));
     let bar = window.get_by_role_and_label(Role::Button, "Workbench").rect();
     assert!(window.get_by_label("Save a backup").rect().bottom() < bar.top());
+}
+
+#[test]
+fn only_a_step_that_is_not_done_says_that_it_does_not_count() {
+    for is_done_before in [false, true] {
+        let mut window = window_at(LAPTOP, "log-repair", 0, false);
+        let id = state(&window).lesson.as_ref().unwrap().current_step().id.clone();
+        let progress = window.state_mut().state_mut().saved.progress.entry("log-repair".to_owned());
+        progress.or_default().done.extend(is_done_before.then_some(id));
+
+        press(&mut window, "Skip");
+        assert_eq!(says(&window, "does not count as done"), !is_done_before);
+    }
+}
+
+#[test]
+fn a_pass_is_credited_only_to_the_program_that_passed() {
+    let mut window = window_at(LAPTOP, "first-program", 1, true);
+    assert!(says(&window, "Your program passed"));
+
+    let edited = format!("{}\n# untested", state(&window).program_text().unwrap());
+    window.state_mut().state_mut().save_program_draft(&edited);
+    pass(&mut window, 4);
+    assert!(
+        says(&window, "An earlier version of the program passed") && !says(&window, "Your program passed")
+    );
+
+    let mut window = window_at(LAPTOP, "first-program", 1, false);
+    press(&mut window, "Skip");
+    assert!(!says(&window, "program passed"));
 }
