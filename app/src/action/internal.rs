@@ -44,6 +44,8 @@ impl From<HandleDrag> for InternalAction {
 pub(crate) enum WorkAction {
     /// Shows the clue with this index.
     RevealClue(usize),
+    /// Returns to the run that solved the problem.
+    ShowSolution,
     /// Sets the name on the submission form.
     SetSubmitter(String),
     /// Returns to the starting run and the starter program. Answers to exercises, clues and the count of attempts stay.

@@ -181,3 +181,31 @@ fn a_solution_that_exploits_a_pothole_fails_without_it() {
         assert_eq!(results, [Some(true), Some(false)], "{id}");
     }
 }
+
+#[test]
+fn a_solved_puzzle_does_not_call_other_moves_its_solution() {
+    let puzzle = puzzles().into_iter().find(|puzzle| puzzle.id == "moves-split-vote").unwrap();
+    let mut state = lab();
+    state.open_assignment(puzzle.assignment.clone());
+    state.run_frames_until_idle();
+    for command in puzzle.solution() {
+        state.apply_action(UiAction::Do(command.clone()));
+        state.run_frames_until_idle();
+    }
+    state.apply_action(UiAction::Open(None));
+
+    let mut window = harness(LAPTOP, state);
+    pass(&mut window, 4);
+    press(&mut window, "Undo");
+    window.get_by_label("4 commands (par 5)");
+    assert!(window.query_by_label_contains("Solved at par").is_none());
+
+    window.get_by_label("Show my solution").click_accesskit();
+    pass(&mut window, 4);
+    window.get_by_label("Solved at par, with 5 commands");
+
+    press(&mut window, "Undo");
+    window.get_by_label("Start again").click_accesskit();
+    pass(&mut window, 4);
+    assert!(window.query_all_by_label_contains("solved, 5 commands").next().is_some());
+}

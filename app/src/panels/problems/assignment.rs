@@ -70,7 +70,8 @@ fn show_counters(ui: &mut Ui, open: &ActiveAssignment, run: &run::Run) {
     let is_narrow = ui.available_width() < MIN_WIDTH_FOR_FULL_COUNTER;
     let mut show = |text: String| label_if_it_fits(ui, theme::secondary_text(ui, text)).is_some();
     if let Some(par) = open.scheme.practice.par {
-        let used = open.winning_score().unwrap_or_else(|| open.command_count(run)) as u64;
+        let score = open.winning_score().filter(|_| !open.is_solved_by_other_run(run));
+        let used = score.unwrap_or_else(|| open.command_count(run)) as u64;
         if is_narrow || !show(format!("{} (par {par})", pluralize(used, "command"))) {
             show(format!("{used} used (par {par})"));
             return;

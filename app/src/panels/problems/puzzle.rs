@@ -3,7 +3,7 @@
 use eframe::egui::{ScrollArea, Ui};
 
 use super::{practice, submission};
-use crate::action::{AppPage, Selection, SidePanelTab, UiAction};
+use crate::action::{AppPage, InternalAction, Selection, SidePanelTab, UiAction, WorkAction};
 use crate::panels::workbench::client::ClientRequestForm;
 use crate::panels::workbench::{moves, selection_card};
 use crate::state::State;
@@ -74,7 +74,13 @@ pub(crate) fn show_board_column(
     }
     theme::keep_scroll_bars_visible(ui);
     ScrollArea::vertical().id_salt("task").auto_shrink(false).show(ui, |ui| {
-        if open.is_passed() {
+        if open.is_solved_by_other_run(state.playback.run()) {
+            ui.label(theme::body_text("You have solved this problem, but with other moves than these."));
+            if widgets::text_link(ui, "Show my solution").clicked() {
+                state.queued_actions.push(InternalAction::Work(WorkAction::ShowSolution));
+            }
+            widgets::full_width_separator(ui);
+        } else if open.is_passed() {
             let words = open
                 .winning_score()
                 .map_or_else(|| "Solved".to_owned(), |score| practice::describe_score(open, score));

@@ -108,6 +108,11 @@ impl ActiveAssignment {
         self.work.base.is_some()
     }
 
+    /// Whether the assignment was solved with other commands than those of `run`.
+    pub(crate) fn is_solved_by_other_run(&self, run: &Run) -> bool {
+        self.passed_run().is_some_and(|(passed, _)| passed.commands != run.commands)
+    }
+
     /// Whether starting again would change the run or the design.
     pub(crate) fn can_restart(&self) -> bool {
         let is_begun = |it: &Choices| it.run.is_some() || it.attempt.is_begun();
@@ -172,7 +177,8 @@ impl ActiveAssignment {
     }
 
     fn summarize(&self, choices: &Choices) -> String {
-        let commands = self.parse_run(choices.run.as_deref()).map_or(0, |it| self.command_count(&it.run));
+        let [latest, passed] = [&choices.run, &choices.passed].map(|text| self.parse_run(text.as_deref()));
+        let commands = passed.or(latest).map_or(0, |it| self.command_count(&it.run));
         let answers = choices.answers.iter().filter(|answer| !answer.is_empty()).count();
         let mut parts = vec![if choices.passed.is_some() { "solved" } else { "unfinished" }.to_owned()];
         parts.extend((commands > 0).then(|| pluralize(commands as u64, "command")));
@@ -342,6 +348,10 @@ impl State {
             (_, None) => {}
             (WorkAction::RevealClue(index), Some(open)) => {
                 self.saved.record_fact(&open.work_name(), Fact::Clue, &index.to_string())
+            }
+            (WorkAction::ShowSolution, Some(open)) => {
+                let Some((run, shown)) = open.passed_run() else { return };
+                self.playback.open_on_new_branch(run.clone(), shown, "your solution");
             }
             (WorkAction::SetSubmitter(name), Some(open)) => open.submitter = name,
             // The other actions replace the learner's own work.
