@@ -136,3 +136,10 @@ fn an_anomaly_is_reported_even_if_the_isolation_level_allows_it() {
     );
     assert_eq!(of("isolation=serializable").0, Verdict::Holds);
 }
+
+#[test]
+fn a_read_that_waits_at_one_standby_says_nothing_about_writes() {
+    let settings = ["load=off", "clients=1", "copies=primary", "wait=none"];
+    let commands = ["100ms put c1 plan=Pro", "1s pause n2", "1100ms get c1 plan to n2"];
+    assert_eq!(headline_of("chain", &settings, &commands, 2).1, "Requests get no response");
+}

@@ -50,6 +50,8 @@ const MAX_STATUS_BADGE_CHARS: usize = 24;
 /// The generic headline for a run that violates no guarantee.
 const GUARANTEES_HOLD_TEXT: &str = "Guarantees hold";
 const WRITES_BLOCKED_TEXT: &str = "Writes are blocked";
+/// How many of the latest operations are examined for one that is still waiting.
+const MAX_OPERATIONS_EXAMINED: usize = 1_000;
 
 impl VerdictHeadline {
     /// Creates a headline whose full text is `short` followed by `detail`.
@@ -80,8 +82,8 @@ impl VerdictHeadline {
             // Labs whose history is checked store data, so the blocked requests are reads and writes.
             let words = match (playback.is_checker_verdict_overall_result(), unserved.only_writes) {
                 (true, true) => WRITES_BLOCKED_TEXT,
-                (true, false) => "Reads and writes are blocked",
-                (false, _) => "Requests get no response",
+                (true, false) if are_writes_blocked(playback) => "Reads and writes are blocked",
+                _ => "Requests get no response",
             };
             return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
         }
@@ -154,6 +156,17 @@ impl HeadlineSubject {
             false => Self::Invariant(id),
         }
     }
+}
+
+/// Whether an outage, in which reads are waiting, is known to affect writes too.
+fn are_writes_blocked(playback: &Playback) -> bool {
+    let now = playback.shown_moment().at;
+    let operations = &playback.trace().story.operations;
+    let sent = &operations[..operations.partition_point(|operation| operation.invoked <= now)];
+    let is_write_waiting = sent.iter().rev().take(MAX_OPERATIONS_EXAMINED).any(|operation| {
+        !matches!(operation.function, "read" | "get") && operation.completed.is_none_or(|at| at > now)
+    });
+    is_write_waiting || quorum_loss_headline(playback) == Some(WRITES_BLOCKED_TEXT)
 }
 
 /// Returns a headline if replica groups have lost their write quorum, whether or not any client has tried to write.
