@@ -94,7 +94,8 @@ impl Rules {
         })?;
 
         let has = |word: &str| after.controls.iter().any(|name| name.contains(word));
-        let is_dead_end = step.is_stuck && has("Skip") && !has("Restart") && !has("again");
+        let has_way_back = ["Restart", "Start again", "Show the lesson's run"].into_iter().any(has);
+        let is_dead_end = step.is_stuck && has("Skip") && !has_way_back;
         require(!is_dead_end, Rule::StepIsNoDeadEnd, || {
             "the run is over, and nothing restarts it".to_owned()
         })?;
