@@ -122,6 +122,8 @@ struct PanelStates {
     /// The value of [`State::run_navigation_index`] when the Rhai language reference was opened, or `None` while it is closed.
     /// Opening another run changes that value, which closes the reference.
     language_reference_opened_in_run: Option<u32>,
+    /// Whether the last frame had the editor's column, which is where the reference is shown if there is one.
+    was_editor_shown: bool,
     /// The width to which the user has dragged the picture beside the cluster.
     picture_width: Option<f32>,
     /// Whether the panel below the cluster has been expanded to cover it.
@@ -514,6 +516,10 @@ impl App {
             && self.state.is_inspector_shown()
             && !self.state.is_debugging()
             && self.state.shown_scene().is_none();
+        // A reference that was beside the editor would otherwise cover whatever has taken the editor's place.
+        if std::mem::replace(&mut self.panel_states.was_editor_shown, shows_editor) && !shows_editor {
+            self.panel_states.language_reference_opened_in_run = None;
+        }
         if self.panel_states.language_reference_opened_in_run.is_some() && !shows_editor {
             self.language_reference_ui(ui);
             return self.overlays_ui(ui, 0.0, actions);

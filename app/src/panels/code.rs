@@ -548,7 +548,14 @@ pub(super) fn earlier_draft_label(state: &State, draft: &str) -> String {
     let lines = format_count_with_noun(draft.lines().count() as u64, "line");
     let note = if state.is_conflicting_draft(draft) { ", conflicting copy" } else { "" };
     let kind = if state.is_own_draft(draft) { "earlier draft" } else { "edited copy" };
-    format!("Load my {kind} ({lines}{note})")
+
+    // Drafts of the same length need their versions, which results name too.
+    let is_twin = |other: &&str| *other != draft && other.lines().count() == draft.lines().count();
+    let version = match state.earlier_drafts().iter().any(is_twin) {
+        true => format!(", {}", crate::panels::failures::tested_program::version_name(draft)),
+        false => String::new(),
+    };
+    format!("Load my {kind} ({lines}{version}{note})")
 }
 
 fn editor_hint_text(state: &State, shows_running_program: bool) -> String {

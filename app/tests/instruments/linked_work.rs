@@ -299,3 +299,32 @@ fn matches_the_snapshots() {
     snapshot("linked-program", DESK, Theme::Light, linked(Place::Lab));
     snapshot("linked-submission", PHONE, Theme::Dark, linked(Place::Assignment));
 }
+
+#[test]
+fn an_assignment_s_program_does_not_become_the_lab_s() {
+    let mut state = author(Place::Lab, RIGHT);
+    state.open_assignment(Assignment::parse("task.md", ECHO).unwrap());
+    state.apply_action(UiAction::Edit(RunEdit::Code(WRONG.to_owned())));
+
+    state.apply_action(UiAction::OpenLab("yours"));
+    assert_eq!(state.program_text(), Some(RIGHT));
+}
+
+#[test]
+fn drafts_of_the_same_length_have_different_labels() {
+    let mut state = author(Place::Lab, RIGHT);
+    for program in [WRONG, "class Node: pass"] {
+        state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
+    }
+
+    let mut window = at_editor(state);
+    press(&mut window, &["More program actions"]);
+    assert_eq!(window.query_all_by_label_contains("earlier draft (3 lines, version ").count(), 2);
+}
+
+#[test]
+fn the_language_reference_closes_with_the_editor() {
+    let mut window = at_editor(author(Place::Lab, RIGHT));
+    press(&mut window, &["Python reference", "Be the network"]);
+    assert!(window.state().scene_rect().is_some());
+}

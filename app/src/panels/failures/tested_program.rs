@@ -12,7 +12,12 @@ fn describe_version(state: &State, text: &str) -> String {
     if state.built_in_program_source() == Some(text) && !state.is_program_challenge() {
         return "the built-in program".to_owned();
     }
-    format!("version {:04x} of the program", sim::digest::hash_of(text) & 0xffff)
+    format!("{} of the program", version_name(text))
+}
+
+/// A name such as `version 3f2a`.
+pub(in crate::panels) fn version_name(text: &str) -> String {
+    format!("version {:04x}", sim::digest::hash_of(text) & 0xffff)
 }
 
 pub(in crate::panels) fn show_version(ui: &mut Ui, state: &State, tested: TestedProgram<'_>) {

@@ -105,11 +105,11 @@ impl State {
         self.save_program();
     }
 
-    /// Saves the open run's program with the learner's own settings, so that the lab opens with them next time. Does nothing during a lesson, or
-    /// with a program from a link.
+    /// Saves the open run's program with the learner's own settings, so that the lab opens with them next time. Does nothing in a
+    /// lesson or an assignment, or with a program from a link.
     pub(super) fn save_program(&mut self) {
         let id = self.lab().about().id;
-        if self.lesson.is_some() || self.is_work_from_link() {
+        if self.lesson.is_some() || self.assignment.is_some() || self.is_work_from_link() {
             return;
         }
         let mut run = Run::new(self.lab());

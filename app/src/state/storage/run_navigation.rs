@@ -228,7 +228,9 @@ impl State {
         if self.is_welcome_screen() {
             self.pace.motion = PlaybackDirection::Forwards;
         }
-        self.toasts.show_message(format!("Returned to your run in “{}”", self.lab().about().title));
+        let task = self.assignment.as_ref().map(|open| open.definition().title.as_str());
+        let title = task.filter(|title| !title.is_empty()).unwrap_or(self.lab().about().title);
+        self.toasts.show_message(format!("Returned to your run in “{title}”"));
         true
     }
 }
