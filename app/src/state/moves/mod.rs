@@ -207,6 +207,7 @@ impl State {
 
         // A client gets a lane once it takes part, and every running node has one from the start.
         let operations = playback.timeline().operations.iter();
+        let operations = operations.filter(|operation| operation.invoked_by < playback.shown_event_count());
         let recent = operations.filter(|operation| operation.completed_by.is_none_or(|event| event >= since));
         let receivers = playback.view().flights.iter().map(|flight| flight.to);
         let active: SortedSet<ActorId> = recent.map(|operation| operation.client).chain(receivers).collect();
