@@ -374,7 +374,14 @@ impl State {
                 // Storing each copy in turn backs up the one before it.
                 self.saved.store_work(open, self.playback.run(), self.playback.shown_moment());
                 let mut new = ActiveAssignment::new(open.definition().clone());
-                let run = new.load(work, &self.saved);
+                let mut run = new.load(work, &self.saved);
+                // A copy is called solved after the program that passed, which the learner may have replaced since.
+                if let Some((passed, shown)) = new.passed_run().filter(|_| new.attempt.is_none())
+                    && run.as_ref().and_then(|latest| latest.run.parameters.code())
+                        != passed.parameters.code()
+                {
+                    run = Some(ParsedRun { run: passed.clone(), shown, digest: None, warning: None });
+                }
                 self.replace_work(new, run);
                 self.show_assignment_task();
             }

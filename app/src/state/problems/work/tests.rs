@@ -128,6 +128,14 @@ fn a_repair_stays_passed_without_another_test() {
     let restarted = State::restore(state.to_saved_state());
     assert!(open(&restarted).is_passed());
     assert_eq!(restarted.current_activity_title_and_progress().1, "Done");
+
+    // The solved copy has the repair, even if the learner went back to the bug before starting again.
+    let repair = state.program_text().unwrap().to_owned();
+    state.apply_action(UiAction::Edit(RunEdit::Code(state.starter_program().unwrap().to_owned())));
+    state.apply_work_action(WorkAction::Restart);
+    let copy = state.saved.other_copies(open(&state))[0].text.to_owned();
+    state.apply_work_action(WorkAction::Restore(copy));
+    assert_eq!((open(&state).is_passed(), state.editor_text()), (true, Some(repair.as_str())));
 }
 
 #[test]
