@@ -333,7 +333,9 @@ impl<'a> LessonStepRenderer<'a> {
             }
         }
         if let Some(shown) = state.shown_exercise().filter(|_| self.includes_exercise) {
-            exercise::show_in_sheet(ui, shown, &self.state.queued_actions);
+            // Once the step is done, “Continue” has the place that the sheet keeps for “Check”.
+            let show = if phase == StepPhase::Done { exercise::show } else { exercise::show_in_sheet };
+            show(ui, shown, &self.state.queued_actions);
         }
         if self.departure.is_some() && !is_by_hand {
             return self.show_end_if_finished(ui, actions);

@@ -248,7 +248,7 @@ impl State {
         // A card that stayed open would cover what the step shows.
         self.is_selected_by_user = false;
         self.invalidate_scene();
-        self.restore_node_score();
+        self.restore_exercise();
         self.load_previous_step_program();
         self.save_solution_as_draft();
         let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_tab_to_show);

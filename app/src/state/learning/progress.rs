@@ -7,6 +7,7 @@ use sim::ordered::SortedMap;
 
 use super::lesson::{self, ActiveLesson};
 use super::node_exercise::NodeScore;
+use super::study::UnfinishedAnswer;
 use crate::action::{LessonAction, UiAction, WindowLayoutMode};
 use crate::state::State;
 use crate::state::storage::keys::Key;
@@ -20,6 +21,8 @@ struct Bookmark {
     step: Option<String>,
     /// The score of each unfinished “be the node” exercise, by step ID.
     node_scores: SortedMap<String, NodeScore>,
+    /// The answer so far to each other unfinished exercise, by step ID.
+    answers: SortedMap<String, UnfinishedAnswer>,
     /// Whether the latest answer to each question of a review was correct, by step ID.
     review_answers: SortedMap<String, bool>,
 }
@@ -106,6 +109,13 @@ impl State {
             Some(attempt) => new.node_scores.extend(attempt.score().map(|score| (step.clone(), score))),
             None => {}
         }
+        match &open.attempt {
+            Some(attempt) if attempt.is_solved() => _ = new.answers.remove(step),
+            Some(attempt) => {
+                new.answers.extend(attempt.unfinished_answer().map(|answer| (step.clone(), answer)))
+            }
+            None => {}
+        }
 
         if open.lesson().is_review_lesson()
             && open.phase() == StepPhase::Done
@@ -122,12 +132,20 @@ impl State {
         }
     }
 
-    /// Continues the open step's “be the node” exercise from its saved score, unless the learner has begun it since.
-    pub(super) fn restore_node_score(&mut self) {
-        let Some(open) = self.lesson.as_mut().filter(|open| open.node_attempt.is_some()) else { return };
-        let score = self.saved.bookmark(open.lesson()).node_scores.remove(&open.current_step().id);
+    /// Continues the open step's exercise from its saved score or answer, unless the learner has begun it since.
+    pub(super) fn restore_exercise(&mut self) {
+        let Some(open) = self.lesson.as_mut().filter(|open| open.current_step().has_exercise()) else {
+            return;
+        };
+        let mut bookmark = self.saved.bookmark(open.lesson());
+        let step = &open.current_step().id;
+        let (score, answer) = (bookmark.node_scores.remove(step), bookmark.answers.remove(step));
+
         if let (Some(attempt), Some(score)) = (&mut open.node_attempt, score) {
             attempt.continue_from(score);
+        }
+        if let (Some(attempt), Some(answer)) = (&mut open.attempt, answer) {
+            attempt.continue_from(answer);
         }
     }
 

@@ -3,6 +3,7 @@
 use lessons::exercise::{Exercise, Mistake, Spec, node};
 use lessons::notes::Note;
 use run::Playback;
+use serde::{Deserialize, Serialize};
 
 use super::node_exercise::NodeAttempt;
 use crate::action::{SidePanelTab, StudyAction};
@@ -15,6 +16,15 @@ pub(crate) struct Attempt {
     pub exercise: Exercise,
     pub answer: String,
     pub status: Status,
+    /// Whether the learner has edited the answer or asked for another exercise.
+    is_begun: bool,
+}
+
+/// An unfinished answer, and the seed of its exercise.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(super) struct UnfinishedAnswer {
+    seed: u64,
+    answer: String,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -33,6 +43,19 @@ impl Attempt {
             exercise: Exercise::generate(spec.kind, spec.seed),
             answer: String::new(),
             status: Status::Open,
+            is_begun: false,
+        }
+    }
+
+    /// What to save of an attempt that is not solved, once the learner has begun it.
+    pub(super) fn unfinished_answer(&self) -> Option<UnfinishedAnswer> {
+        self.is_begun.then(|| UnfinishedAnswer { seed: self.spec.seed, answer: self.answer.clone() })
+    }
+
+    /// Continues from a saved answer, unless the learner has begun or solved the exercise since.
+    pub(super) fn continue_from(&mut self, UnfinishedAnswer { seed, answer }: UnfinishedAnswer) {
+        if !self.is_begun && !self.is_solved() {
+            *self = Attempt { answer, is_begun: true, ..Attempt::new(Spec { seed, ..self.spec }) };
         }
     }
 
@@ -61,6 +84,7 @@ impl Attempt {
             StudyAction::ShowSolution => self.reveal(),
             _ => {}
         }
+        self.is_begun = true;
     }
 }
 
