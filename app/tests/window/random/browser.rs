@@ -53,7 +53,9 @@ impl Browser {
 
     /// Someone else's first visit, to this tab's address.
     pub fn visitor(&self) -> Self {
-        Self::load(self.size, SavedState::default(), &self.address())
+        // The size of the text decides the layout as much as that of the window does.
+        let preferences = self.state().saved.preferences.clone();
+        Self::load(self.size, SavedState { preferences, ..SavedState::default() }, &self.address())
     }
 
     pub fn reloaded(&self) -> Self {
