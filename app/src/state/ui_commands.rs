@@ -123,7 +123,11 @@ impl State {
             Key::CopyLink => match self.link_with_recorded_program_output() {
                 Some(link) => {
                     self.requests.push(AppShellRequest::Copy(link));
-                    self.show_copied_toast("Link copied. It opens this run at this moment");
+                    // A lesson holds back a run that would give its question away.
+                    self.show_copied_toast(match self.lesson {
+                        Some(_) => "Link copied. It opens this step of the lesson",
+                        None => "Link copied. It opens this run at this moment",
+                    });
                 }
                 None => {
                     self.requests.push(AppShellRequest::Copy(self.share_link()));

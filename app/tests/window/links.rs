@@ -362,3 +362,40 @@ fn a_step_whose_run_is_too_long_for_the_address_is_reloaded() {
     let state = start(&saved, &address);
     assert_eq!((state.home, state.lesson.unwrap().current_step().id.as_str()), (None, "repair"));
 }
+
+#[test]
+fn a_lesson_s_address_opens_its_first_step_and_an_old_number_the_step_that_had_it() {
+    for (address, index) in [("lesson=who-may-read", 0), ("lesson=who-may-read.1", 1)] {
+        assert_eq!(start(&SavedState::default(), address).lesson.unwrap().step_index(), index);
+    }
+}
+
+#[test]
+fn a_link_from_a_passed_challenge_shows_its_run_but_leaves_the_trials_to_do() {
+    let sender = scenes::at_step(lessons::find("no-id-twice").unwrap().into(), 2, true);
+    let window = visit(DESK, &SavedState::default(), &sender.share_link());
+
+    let seen = &window.state().state().playback;
+    assert_eq!((seen.run(), seen.shown_moment()), (sender.playback.run(), sender.playback.shown_moment()));
+    assert!(!is_done(&window));
+}
+
+#[test]
+fn an_unfinished_answer_survives_a_reload_and_can_be_checked_after_skipping() {
+    let mut window = visit(PHONE, &SavedState::default(), "lesson=vector-clocks");
+    let exercise = lessons::find("vector-clocks").unwrap().steps[1].id.clone();
+    act(&mut window, UiAction::Lesson(LessonAction::Begin(format!("vector-clocks~{exercise}"))));
+    click(&mut window, "Another one");
+    window.get_by_label_contains("Your answer").focus();
+    settle(&mut window);
+    window.get_by_label_contains("Your answer").type_text("a=1,0,0");
+    settle(&mut window);
+
+    let (address, saved) = leave(&mut window);
+    let mut window = visit(PHONE, &saved, &address);
+    assert_eq!(window.get_by_label_contains("Your answer").value().as_deref(), Some("a=1,0,0"));
+
+    press(&mut window, "Skip");
+    press(&mut window, "Another one");
+    window.get_by_role_and_label(Role::Button, "Check");
+}

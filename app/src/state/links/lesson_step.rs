@@ -40,9 +40,12 @@ impl State {
             self.handle_lesson_phase_change(change);
         }
 
-        // The run of a finished step would meet the goal of an unfinished one.
+        // The run of a finished step would meet the goal of an unfinished one, unless that goal is to pass trials.
         let senders_phase = if is_done { StepPhase::Done } else { StepPhase::AwaitingLearnerAction };
-        let is_in_step = self.lesson.as_ref().is_some_and(|open| open.phase() == senders_phase);
+        let is_in_step = self.lesson.as_ref().is_some_and(|open| {
+            open.phase() == senders_phase
+                || open.phase() == StepPhase::AwaitingLearnerAction && self.is_program_challenge()
+        });
         let open_run = self.playback.run();
         if is_in_step && run.has_same_lab(open_run) && run.parameters.code() == open_run.parameters.code() {
             self.pause_playback();

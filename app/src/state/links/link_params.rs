@@ -102,7 +102,11 @@ impl ParsedLinkParams {
                 ("say", text) => linked.say = Some(percent_decode(text)),
                 ("beside", text) => linked.beside = parse_compared_run_difference(&percent_decode(text)),
                 ("step", id) => step = Some(percent_decode(id)),
-                ("lesson", text) => linked.lesson = Some(parse_lesson_id_and_step(&percent_decode(text))),
+                ("lesson", text) => {
+                    // A number stands for the step that once had it. No step has the empty ID, so that opens today's first.
+                    step = step.or((!text.contains('.')).then(String::new));
+                    linked.lesson = Some(parse_lesson_id_and_step(&percent_decode(text)));
+                }
                 _ if word.is_empty() || word.contains('=') || linked.run.is_some() => {}
                 _ => linked.run = Some(word.to_owned()),
             }

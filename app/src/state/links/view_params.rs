@@ -37,6 +37,8 @@ impl State {
     pub(super) fn shown_view(&self, has_assignment: bool) -> View {
         let summary = self.narration.summary_of_linked_run.as_ref();
         let summary = summary.filter(|summary| summary.is_summary_of(self.playback.run()));
+        // The form for a caption may be all that there is.
+        let summary = summary.filter(|summary| !summary.writes || !summary.headline().is_empty());
         let mut view = View {
             caption: summary.map(|summary| summary.link_caption().to_owned()),
             summary: summary.map(|summary| summary.summarized_until),
