@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use eframe::egui::{Context, FontId, RawInput};
+use eframe::egui::{Context, RawInput};
+use potholes::theme::{self, FontWeight, TextSize};
 
 fn missing_characters(text: &str) -> String {
     let context = Context::default();
-    potholes::theme::install_theme(&context);
+    theme::install_theme(&context);
     context.run_ui(RawInput::default(), |_| {}).drop_without_applying_deltas();
 
     let used = BTreeSet::from_iter(text.chars().filter(|character| !character.is_ascii()));
-    let font = FontId::proportional(14.0);
+    let font = theme::text_font(TextSize::Body, FontWeight::Regular);
     context.fonts_mut(|fonts| used.into_iter().filter(|used| !fonts.has_glyph(&font, *used)).collect())
 }
 
