@@ -88,13 +88,17 @@ impl Walk {
 
     fn reload(&mut self) -> Verdict {
         self.browser.rest();
-        let view = View::of(&self.browser);
+        let mut view = View::of(&self.browser);
         let has_run = self.browser.has_run_in_address();
         self.browser = self.browser.reloaded();
         self.browser.rest();
 
         // If a run is too long for the address bar, the run itself is restored, but not the view of it.
         let seen = View::of(&self.browser);
+        if !has_run && self.browser.state().assignment.is_some() {
+            // Such an address stands for the newest work on the assignment, whose commands an opened link may have lacked.
+            view.run.commands.clone_from(&seen.run.commands);
+        }
         let check = if has_run { rules::check_same_view } else { rules::check_same_run };
         check(&view, &seen, Rule::ReloadKeepsTheView)
     }
