@@ -90,16 +90,24 @@ impl Walk {
         self.browser.rest();
         let mut view = View::of(&self.browser);
         let has_run = self.browser.has_run_in_address();
+
+        // An assignment's starting run or short address stands for the newest work on it, which Back or a link may have hidden.
+        let opens_newest_work = self.browser.state().assignment.as_ref().is_some_and(|open| {
+            !has_run || open.definition().given.as_ref().is_some_and(|given| given.run == view.run)
+        });
+
         self.browser = self.browser.reloaded();
         self.browser.rest();
+        let seen = View::of(&self.browser);
+        let has_newer_commands = opens_newest_work && seen.run.commands != view.run.commands;
+        if has_newer_commands {
+            view.run.commands.clone_from(&seen.run.commands);
+            view.run.end = seen.run.end;
+        }
 
         // If a run is too long for the address bar, the run itself is restored, but not the view of it.
-        let seen = View::of(&self.browser);
-        if !has_run && self.browser.state().assignment.is_some() {
-            // Such an address stands for the newest work on the assignment, whose commands an opened link may have lacked.
-            view.run.commands.clone_from(&seen.run.commands);
-        }
-        let check = if has_run { rules::check_same_view } else { rules::check_same_run };
+        let check =
+            if has_run && !has_newer_commands { rules::check_same_view } else { rules::check_same_run };
         check(&view, &seen, Rule::ReloadKeepsTheView)
     }
 
