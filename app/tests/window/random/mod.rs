@@ -37,6 +37,8 @@ struct Walk {
     sight: Sight,
     /// The links that the learner has sent to others.
     sent: Vec<String>,
+    /// Whether another run has been opened since the page was loaded. Back or a link may then show an older copy of some work.
+    has_changed_run: bool,
 }
 
 impl Walk {
@@ -45,12 +47,22 @@ impl Walk {
         state.apply_action(start.opening.clone());
 
         let browser = Browser::showing(start.size, state);
-        Self { sight: Sight::of(&browser), browser, rules: Rules::default(), sent: Vec::new() }
+        Self {
+            sight: Sight::of(&browser),
+            browser,
+            rules: Rules::default(),
+            sent: Vec::new(),
+            has_changed_run: false,
+        }
     }
 
     fn take(&mut self, action: &Action) -> Verdict {
         let verdict = catch_unwind(AssertUnwindSafe(|| {
+            let run_index = self.browser.state().run_navigation_index();
             self.perform(action)?;
+            self.has_changed_run = *action != Action::Reload
+                && (self.has_changed_run || run_index != self.browser.state().run_navigation_index());
+
             let before = std::mem::replace(&mut self.sight, Sight::of(&self.browser));
             self.rules.check(&before, action, &self.sight)
         }));
@@ -88,10 +100,10 @@ impl Walk {
 
     fn reload(&mut self) -> Verdict {
         self.browser.rest();
-        let mut view = View::of(&self.browser);
+        let view = View::of(&self.browser);
         let has_run = self.browser.has_run_in_address();
 
-        // An assignment's starting run or short address stands for the newest work on it, which Back or a link may have hidden.
+        // An assignment's starting run or short address stands for the newest work on it.
         let opens_newest_work = self.browser.state().assignment.as_ref().is_some_and(|open| {
             !has_run || open.definition().given.as_ref().is_some_and(|given| given.run == view.run)
         });
@@ -99,15 +111,12 @@ impl Walk {
         self.browser = self.browser.reloaded();
         self.browser.rest();
         let seen = View::of(&self.browser);
-        let has_newer_commands = opens_newest_work && seen.run.commands != view.run.commands;
-        if has_newer_commands {
-            view.run.commands.clone_from(&seen.run.commands);
-            view.run.end = seen.run.end;
+        if opens_newest_work && self.has_changed_run && seen.run != view.run {
+            return Ok(());
         }
 
         // If a run is too long for the address bar, the run itself is restored, but not the view of it.
-        let check =
-            if has_run && !has_newer_commands { rules::check_same_view } else { rules::check_same_run };
+        let check = if has_run { rules::check_same_view } else { rules::check_same_run };
         check(&view, &seen, Rule::ReloadKeepsTheView)
     }
 
