@@ -13,6 +13,7 @@ mod typeahead;
 
 use eframe::egui::text::LayoutJob;
 use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
+use run::failure_search::SearchGoal;
 use sim::code::files;
 use sim::code::{Language, ProgramError};
 use sim::kit::capitalized;
@@ -270,7 +271,13 @@ impl ProgramPanel {
                 actions
                     .extend(buffer.is_modified().then(|| UiAction::Edit(RunEdit::Code(buffer.text.clone()))));
                 actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-                actions.push(UiAction::Search(ViolationSearchAction::StartSearch));
+
+                // A test covers every guarantee, whichever one the learner last searched for.
+                let search = [
+                    ViolationSearchAction::Choose(SearchGoal::AnyViolation),
+                    ViolationSearchAction::StartSearch,
+                ];
+                actions.extend(search.map(UiAction::Search));
             }
             EditorButtonAction::DiscardChanges => {
                 state.queued_actions.push(InternalAction::Work(WorkAction::DiscardEdits));

@@ -525,7 +525,10 @@ fn show_no_violation_found(
         ),
         (false, _) => (
             Verdict::Undecided,
-            "No violation found",
+            match search.goal() {
+                SearchGoal::AnyViolation => "No violation found",
+                _ => "No violation of that guarantee found",
+            },
             format!(
                 "{progress}. No run violated {}, but that does not prove that no run can.",
                 search_goal_text(search)

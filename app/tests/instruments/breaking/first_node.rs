@@ -142,3 +142,14 @@ fn a_setting_that_is_changed_while_a_failure_is_open_counts() {
     }
     assert_eq!(task(&window), chosen);
 }
+
+#[test]
+fn a_test_covers_every_guarantee_whichever_was_searched_for() {
+    let mut window = broadcast_lab();
+    let goals = potholes::state::search::available_search_goals(window.state().state().playback.run());
+    act(&mut window, UiAction::Search(potholes::action::ViolationSearchAction::Choose(goals[1].0)));
+
+    test(&mut window, RAISES);
+    let search = window.state().state().search.latest_search().unwrap();
+    assert!(search.goal() == goals[0].0 && search.smallest_failing_run().is_some());
+}
