@@ -18,17 +18,16 @@ use super::keyboard_focus::{
 use super::notice::{self, Reminder};
 use super::prose::{self, Link, ProseStyle};
 use super::task::{self, Goal};
-use super::{exercise, node_exercise, notes, pointing, recap, review, shopping_lists, step_dots, terms};
-use crate::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
+use super::{
+    ending, exercise, node_exercise, notes, pointing, recap, review, shopping_lists, step_dots, terms,
+};
+use crate::action::{LessonAction, RunEdit, UiAction};
 use crate::command::Command;
 use crate::icons::{self, Icon};
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::state::learning::study::Status;
-use crate::state::pages::address::{Page, PracticeSection};
-use crate::state::pages::routes::short_routes;
-use crate::state::pages::{core_course, gallery};
-use crate::state::storage::saved_state::SavedState;
+use crate::state::pages::core_course;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, Button};
@@ -288,7 +287,7 @@ impl<'a> LessonStepRenderer<'a> {
             let score = review::show_score(ui, state, active_lesson.lesson(), actions);
             self.announcement.add(Part::Score, score.unwrap_or_default());
             self.show_takeaway(ui, actions);
-            return show_lesson_end(ui, &state.saved, active_lesson, actions);
+            return ending::show(ui, &state.saved, active_lesson, actions);
         }
         let phase = active_lesson.phase();
         let has_marks = self.marked_phrases.iter().any(|phrase| matches!(phrase.passage, Passage::Intro(_)));
@@ -640,7 +639,7 @@ impl<'a> LessonStepRenderer<'a> {
         let Self { state, active_lesson, .. } = *self;
         if active_lesson.session().is_finished() && !active_lesson.lesson().is_review_lesson() {
             self.show_takeaway(ui, actions);
-            show_lesson_end(ui, &state.saved, active_lesson, actions);
+            ending::show(ui, &state.saved, active_lesson, actions);
         }
     }
 
@@ -807,92 +806,6 @@ fn format_learner_prediction(active_lesson: &ActiveLesson) -> Option<String> {
         LearnerAnswer::Choice(at) => Some(format!("Your prediction: {}", prediction.choices.get(at)?.text)),
         LearnerAnswer::NotSure => Some("You made no prediction. Watch what happens.".to_owned()),
     }
-}
-
-/// Shows what follows a lesson's takeaway: the recap of its terms, the source that it cites and links to related material.
-fn show_lesson_end(
-    ui: &mut Ui,
-    saved: &SavedState,
-    active_lesson: &ActiveLesson,
-    actions: &mut Vec<UiAction>,
-) {
-    let lesson = active_lesson.lesson();
-    recap::show_lesson_recap(ui, lesson, actions);
-    recap::show_sources(ui, &lesson.source);
-    ui.add_space(spacing::STANDARD_GAP);
-    crate::panels::loading::check_downloaded_or_show_status(ui, "the other lessons");
-    // The primary button leads to a week's next lesson, so a week is listed only if its problem comes next.
-    let mut routes = core_course::weeks();
-    routes.retain(|week| week.stops.iter().rev().nth(1).is_some_and(|stop| stop.title() == lesson.title));
-    routes.extend(short_routes());
-    crate::panels::problems::practice::show_next_stops(ui, routes, &lesson.title, actions);
-    // Leave out the next lesson, which already has the primary button.
-    let next = active_lesson.main(saved).map(|main| UiAction::Lesson(main.ask));
-    let links = lesson.next.iter().filter_map(|place| link_for_suggested_next_activity(place, &lesson.id));
-    let links: Vec<_> = links.filter(|(_, action)| Some(action) != next.as_ref()).collect();
-    if !links.is_empty() {
-        ui.label(theme::secondary_text(ui, "Where to go next:"));
-        for (name, action) in links {
-            if widgets::wrapped_link(ui, &name).clicked() {
-                actions.push(action);
-            }
-        }
-        ui.add_space(spacing::STANDARD_GAP);
-    }
-    if Button::secondary("Break it yourself").full_width().show(ui).clicked() {
-        actions.push(UiAction::Lesson(LessonAction::CloseLesson));
-        actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        // Resume playback so that the effects of the learner's faults are visible.
-        actions.push(UiAction::Window(Command::Play));
-    }
-    if lesson.steps.iter().any(lessons::LessonStep::is_programming_exercise)
-        && Button::secondary("More programming lessons").full_width().show(ui).clicked()
-    {
-        actions.push(Page::Practice(PracticeSection::ProgrammingLessons).open_action());
-    }
-    if Button::secondary("Copy link").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Command::CopyLink));
-    }
-}
-
-/// Resolves an entry of a lesson's `next` list to a link label and the action that the link performs. The entry is a lesson ID,
-/// `failure <alias>` for an item in the failure gallery, or a lab ID followed by `name=value` settings. Returns `None` if it
-/// matches nothing. The ID of the open lesson, `own_id`, stands for the lab of the same name.
-fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String, UiAction)> {
-    if let Some(asked) = entry.strip_prefix("failure ") {
-        let failure =
-            gallery::all_gallery_failures().find(|one| one.also.split(", ").any(|name| name == asked))?;
-        // A failure's title ends with the name of the affected system.
-        let whom = failure.title.rsplit(": ").next()?;
-        return Some((whom.to_owned(), UiAction::PlayFailure(failure.title)));
-    }
-    if let Some(lesson) = lessons::find(entry).filter(|_| entry != own_id) {
-        return Some((lesson.title.clone(), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))));
-    }
-    let mut words = entry.split_whitespace();
-    let lab = catalog::lab(words.next()?)?;
-    let mut run = run::Run::new(lab);
-    let mut set = Vec::new();
-    for assignment in words {
-        run.parameters.assign(assignment).ok()?;
-        if assignment == lessons::editions::PYTHON_SETTING {
-            continue;
-        }
-        let (id, value) = assignment.split_once('=')?;
-        let id = lab.names().id_for_alias(sim::names::NameKind::Setting, id);
-        let pothole = lab.potholes().iter().find(|pothole| pothole.id == id);
-        let said = pothole.map_or_else(
-            || lab.names().setting_heading(id, lab.names().choice_id_for_alias(id, value)),
-            |pothole| pothole.title.to_owned(),
-        );
-        set.push(said);
-    }
-    // Settings distinguish links to the same lab, so they take precedence over the subtitle.
-    let about = if set.is_empty() { lab.about().subtitle.to_owned() } else { set.join(", ") };
-    Some((
-        format!("{} · {about}", lab.about().title),
-        UiAction::OpenText(run.to_text(Some(sim::RunPosition::START), None)),
-    ))
 }
 
 /// Shows a line between two parts of a step, as wide as the text.

@@ -2,6 +2,7 @@
 
 mod announcement;
 mod controls;
+mod ending;
 pub(crate) mod exercise;
 mod keyboard_focus;
 pub mod lecture;
