@@ -31,9 +31,7 @@ const MIN_PARTIAL_OUTAGE_THRESHOLD: Span = Span::secs(2);
 
 /// Returns the outage at time `now`, if there is one.
 pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
-    let all = &trace.story.operations;
-    let asked = &all[..all.partition_point(|operation| operation.invoked <= now)];
-    let latest = &asked[asked.len().saturating_sub(MAX_RECENT_OPERATIONS_EXAMINED)..];
+    let latest = recent_operations(trace, now);
     let all: Vec<&OperationRecord> = latest.iter().collect();
     let writes: Vec<&OperationRecord> = latest.iter().filter(|operation| !is_read(operation)).collect();
     let is_mixed = writes.len() < all.len();
@@ -45,6 +43,20 @@ pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
     outage.only_writes &=
         is_mixed || writes.iter().any(|it| matches!(it.function, "write" | "put" | "cas" | "append"));
     Some(outage)
+}
+
+/// The latest operations that had been invoked by `now`.
+fn recent_operations(trace: &Trace, now: Time) -> &[OperationRecord] {
+    let all = &trace.story.operations;
+    let invoked = &all[..all.partition_point(|operation| operation.invoked <= now)];
+    &invoked[invoked.len().saturating_sub(MAX_RECENT_OPERATIONS_EXAMINED)..]
+}
+
+/// Whether a client is waiting for the response to a write at `now`.
+#[doc(hidden)]
+pub fn is_write_waiting(trace: &Trace, now: Time) -> bool {
+    let mut operations = recent_operations(trace, now).iter();
+    operations.any(|operation| !is_read(operation) && operation.completed.is_none_or(|at| at > now))
 }
 
 pub(crate) fn is_read(operation: &OperationRecord) -> bool {

@@ -50,8 +50,6 @@ const MAX_STATUS_BADGE_CHARS: usize = 24;
 /// The generic headline for a run that violates no guarantee.
 const GUARANTEES_HOLD_TEXT: &str = "Guarantees hold";
 const WRITES_BLOCKED_TEXT: &str = "Writes are blocked";
-/// How many of the latest operations are examined for one that is still waiting.
-const MAX_OPERATIONS_EXAMINED: usize = 1_000;
 
 impl VerdictHeadline {
     /// Creates a headline whose full text is `short` followed by `detail`.
@@ -160,13 +158,8 @@ impl HeadlineSubject {
 
 /// Whether an outage, in which reads are waiting, is known to affect writes too.
 fn are_writes_blocked(playback: &Playback) -> bool {
-    let now = playback.shown_moment().at;
-    let operations = &playback.trace().story.operations;
-    let sent = &operations[..operations.partition_point(|operation| operation.invoked <= now)];
-    let is_write_waiting = sent.iter().rev().take(MAX_OPERATIONS_EXAMINED).any(|operation| {
-        !matches!(operation.function, "read" | "get") && operation.completed.is_none_or(|at| at > now)
-    });
-    is_write_waiting || quorum_loss_headline(playback) == Some(WRITES_BLOCKED_TEXT)
+    run::outage::is_write_waiting(playback.trace(), playback.shown_moment().at)
+        || quorum_loss_headline(playback) == Some(WRITES_BLOCKED_TEXT)
 }
 
 /// Returns a headline if replica groups have lost their write quorum, whether or not any client has tried to write.
