@@ -5,11 +5,12 @@ use std::sync::LazyLock;
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{RunEdit, SidePanelTab, UiAction};
+use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use potholes::command::Command;
 use potholes::state::State;
 use potholes::state::saved_state::SavedState;
 use run::Run;
+use run::failure_search::SearchGoal;
 
 use super::{Window, act, finish_search, open, press, shows};
 
@@ -143,13 +144,27 @@ fn a_setting_that_is_changed_while_a_failure_is_open_counts() {
     assert_eq!(task(&window), chosen);
 }
 
+/// Searches for a violation of “Valid responses” alone, which a program that never responds cannot violate.
+fn search_for_invalid_response(window: &mut Window) {
+    let goal = SearchGoal::parse(window.state().state().playback.run(), "valid-responses").unwrap();
+    act(window, UiAction::Search(ViolationSearchAction::Choose(goal)));
+    act(window, UiAction::Search(ViolationSearchAction::StartSearch));
+    finish_search(window);
+}
+
 #[test]
 fn a_test_covers_every_guarantee_whichever_was_searched_for() {
     let mut window = broadcast_lab();
-    let goals = potholes::state::search::available_search_goals(window.state().state().playback.run());
-    act(&mut window, UiAction::Search(potholes::action::ViolationSearchAction::Choose(goals[1].0)));
-
+    window.state_mut().state_mut().search.limit_events(5_000);
     test(&mut window, RAISES);
-    let search = window.state().state().search.latest_search().unwrap();
-    assert!(search.goal() == goals[0].0 && search.smallest_failing_run().is_some());
+
+    for _ in 0..2 {
+        search_for_invalid_response(&mut window);
+        assert!(shows(&window, "No violation of that guarantee found"));
+        assert!(!shows(&window, "No violation found"));
+
+        test(&mut window, RAISES);
+        let search = window.state().state().search.latest_search().unwrap();
+        assert!(search.goal() == SearchGoal::AnyViolation && search.smallest_failing_run().is_some());
+    }
 }

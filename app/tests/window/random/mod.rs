@@ -37,7 +37,7 @@ struct Walk {
     sight: Sight,
     /// The links that the learner has sent to others.
     sent: Vec<String>,
-    /// Whether another run has been opened since the page was loaded. Back or a link may then show an older copy of some work.
+    /// Whether the learner has switched runs since the page loaded. If so, the window may be showing an outdated copy of an assignment.
     has_changed_run: bool,
 }
 
@@ -103,7 +103,7 @@ impl Walk {
         let view = View::of(&self.browser);
         let has_run = self.browser.has_run_in_address();
 
-        // An assignment's starting run or short address stands for the newest work on it.
+        // If the address has only an assignment's starting run, or no run at all, a reload opens the learner's latest work.
         let opens_newest_work = self.browser.state().assignment.as_ref().is_some_and(|open| {
             !has_run || open.definition().given.as_ref().is_some_and(|given| given.run == view.run)
         });

@@ -54,7 +54,8 @@ fn an_untrue_test_or_lost_work_is_noticed() {
     let mut walk = begin(UiAction::OpenLab("yours"));
     walk.take(&Action::Type(Edit::AddComment, 1)).unwrap();
     let mut sight = walk.sight.clone();
-    sight.search = Some(Search { base: sight.view.run.clone(), is_shown_as_pass: false });
+    sight.search =
+        Some(Search { base: sight.view.run.clone(), is_shown_as_pass: false, covers_every_guarantee: true });
     sight.scheduled = vec![crash_at(RunPosition::at(Time::millis(9_000)))];
     sight.view.run.commands = sight.scheduled.clone();
 
@@ -68,7 +69,7 @@ fn an_untrue_test_or_lost_work_is_noticed() {
     let raising_pass = |sight: &mut Sight| {
         let mut base = sight.view.run.clone();
         base.parameters.set_code(Some(ProgramSource::new(browser::raising_program(Language::Python))));
-        sight.search = Some(Search { base, is_shown_as_pass: true });
+        sight.search = Some(Search { base, is_shown_as_pass: true, covers_every_guarantee: true });
         sight.editor_notes = None;
     };
     assert_eq!(broken(Action::Escape, raising_pass), Some(Rule::PassIsEarned));

@@ -190,7 +190,8 @@ fn check_pass(after: &Sight) -> Verdict {
     let Some(search) = after.search.as_ref().filter(|search| search.is_shown_as_pass) else { return Ok(()) };
     let tested = program_of(&search.base);
 
-    let raises = tested.starts_with(raising_program(Language::of(tested)));
+    // A program that never responds does satisfy some guarantees.
+    let raises = search.covers_every_guarantee && tested.starts_with(raising_program(Language::of(tested)));
     require(!raises, Rule::PassIsEarned, || "a program that always raises has passed".to_owned())?;
 
     let untested = after.editor_notes.iter().flatten().find(|note| !notes_in(tested).contains(note));

@@ -10,6 +10,7 @@ use super::*;
 
 /// A shorter piece of an explanation could be on screen by chance.
 const MIN_DISTINCTIVE_CHARS: usize = 20;
+const PASS_HEADINGS: [&str; 2] = ["No violation found", "No violation of that guarantee found"];
 
 #[derive(Clone)]
 pub struct Sight {
@@ -78,6 +79,7 @@ pub struct Search {
     pub base: Run,
     /// Whether the window presents it as a pass.
     pub is_shown_as_pass: bool,
+    pub covers_every_guarantee: bool,
 }
 
 impl Explanation {
@@ -129,7 +131,8 @@ impl Sight {
         let given = state.assignment.as_ref().and_then(|open| open.definition().given.as_ref());
         let search = state.search.latest_search().map(|search| Search {
             base: search.base_run().clone(),
-            is_shown_as_pass: screen_text.contains("No violation found"),
+            is_shown_as_pass: PASS_HEADINGS.iter().any(|heading| screen_text.contains(heading)),
+            covers_every_guarantee: search.goal() == run::failure_search::SearchGoal::AnyViolation,
         });
         let saved_texts = state.saved.programs.values().map(|saved| saved.run.as_str());
 
