@@ -37,6 +37,25 @@ fn a_healthy_run_reports_that_its_guarantee_holds() {
 }
 
 #[test]
+fn a_run_that_ends_before_convergence_is_due_is_not_fully_checked() {
+    const FORGETFUL: &str = "class Node:
+    def request(self, r):
+        reply(r, {'value': []} if r['type'] == 'read' else {})
+";
+    let mut run = Run::new(catalog::lab("yours").unwrap());
+    ["workload=g-set", "language=python"].iter().for_each(|set| run.parameters.assign(set).unwrap());
+    run.parameters.set_code(Some(sim::ProgramSource::new(FORGETFUL)));
+    run.end = Time::millis(1_500);
+    assert_eq!(headline_at_end(run.clone()), (Verdict::Undecided, "Not fully checked".to_owned()));
+
+    // At the same moment of a longer run, the deadline is still to come.
+    run.end = Time::millis(10_000);
+    let mut playback = Playback::new(run);
+    playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
+    assert_eq!(VerdictHeadline::for_playback(&playback).verdict, Verdict::Holds);
+}
+
+#[test]
 fn while_a_majority_is_down_nobody_can_write() {
     let (verdict, words) = headline(&[], &["3s crash n1", "3s crash n2", "3s crash n3"], 6);
     assert_eq!(verdict, Verdict::Undecided);

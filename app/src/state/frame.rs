@@ -152,8 +152,7 @@ impl State {
 
     /// Whether playback has reached the end of the run.
     pub fn is_playback_at_end(&self) -> bool {
-        // Each move makes the run longer.
-        self.playback.shown_moment().at >= self.playback.run().end && !self.playback.is_taking_moves()
+        self.playback.is_at_end()
     }
 }
 

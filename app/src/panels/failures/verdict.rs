@@ -17,7 +17,7 @@ use super::story;
 use crate::action::{Selection, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
-use crate::state::failures::headline::{HeadlineSubject, VerdictHeadline};
+use crate::state::failures::headline::{HeadlineSubject, VerdictHeadline, unchecked_reason};
 use crate::theme::{self, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button};
 
@@ -139,10 +139,9 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
     widgets::verdict_heading(ui, headline.verdict, &headline.words);
     let explanation = match (headline.about, state.playback.first_checked_guarantee_verdict()) {
         (HeadlineSubject::Unavailability, _) => describe_service_outage(state),
-        (HeadlineSubject::NoViolation, _) if let Some(doubt) = state.playback.guarantee_statuses().iter().find_map(|status| status.doubt.as_ref().filter(|doubt| !doubt.is_premature)) => doubt.reason.clone(),
-        (HeadlineSubject::NoViolation, _) => {
-            "None of the guarantees that apply to this run has been violated so far.".to_owned()
-        }
+        (HeadlineSubject::NoViolation, _) => unchecked_reason(&state.playback)
+            .unwrap_or("None of the guarantees that apply to this run has been violated so far.")
+            .to_owned(),
         (about @ (HeadlineSubject::Guarantee(_) | HeadlineSubject::Invariant(_)), _) => {
             violation_details_for(&state.playback, about).map(|violation| clause_to_sentence(&violation.description)).unwrap_or_default()
         }

@@ -363,13 +363,20 @@ fn violation_since(playback: &Playback, since: EventId) -> Option<&'static str> 
     all.find(|(id, event)| playback.violation_counts_as_failure(id, *event)).map(|(id, _)| id)
 }
 
+/// Why some guarantee cannot be said to hold at the moment shown, and what to do. A guarantee whose deadline is still to come
+/// holds so far, until the run ends.
+pub(crate) fn unchecked_reason(playback: &Playback) -> Option<&str> {
+    let mut doubts = playback.guarantee_statuses().iter().filter_map(|status| status.doubt.as_ref());
+    doubts.find(|doubt| playback.is_at_end() || !doubt.is_premature).map(|doubt| doubt.reason.as_str())
+}
+
 /// The headline for a run without violations.
 fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
     let judges = playback.is_checker_verdict_overall_result();
     if judges && matches!(playback.first_checked_guarantee_verdict(), LiveVerdict::NotDecided { .. }) {
         return VerdictHeadline::new(Verdict::Undecided, "No verdict yet", "", HeadlineSubject::HistoryCheck);
     }
-    if playback.guarantee_statuses().iter().any(|status| status.doubt.is_some() && status.holds.is_none()) {
+    if unchecked_reason(playback).is_some() {
         return VerdictHeadline::new(
             Verdict::Undecided,
             "Not fully checked",

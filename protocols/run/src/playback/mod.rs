@@ -289,6 +289,12 @@ impl Playback {
         self.shown_simulation().events() < self.latest_simulation.events()
     }
 
+    /// Whether the end of the run is shown. A run that takes moves has no end, because each move makes it longer.
+    #[doc(hidden)]
+    pub fn is_at_end(&self) -> bool {
+        self.shown_moment().at >= self.run.end && !self.is_taking_moves()
+    }
+
     /// The reason why the simulation cannot continue, if it has stopped.
     pub fn stop_reason(&self) -> Option<&str> {
         self.stop_reason.as_deref()
