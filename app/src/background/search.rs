@@ -50,7 +50,6 @@ pub struct SearchAttemptCounts {
     pub(crate) is_idle: bool,
     #[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "only the command line reports it"))]
     pub(crate) shrinking_event_count: u64,
-    pub(crate) has_undecided_run: bool,
 }
 
 impl SearchAttemptCounts {
@@ -63,7 +62,6 @@ impl SearchAttemptCounts {
             has_used_budget: search.has_used_budget(),
             is_idle: search.is_idle(),
             shrinking_event_count: search.shrinking_event_count(),
-            has_undecided_run: search.has_undecided_run(),
         }
     }
 

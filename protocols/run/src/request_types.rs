@@ -1,19 +1,28 @@
 //! A trace records a client's request under the name of its operation, while commands also know it by the type that the program receives.
 
-/// The types of Maelstrom's requests that differ from their operations, each with the operation.
-const OPERATIONS: [(&str, &str); 2] = [("broadcast", "add"), ("list_committed_offsets", "assign")];
+use sim::Parameters;
+
+/// A request of Maelstrom's whose type differs from the name of its operation.
+struct Renamed {
+    workload: &'static str,
+    request_type: &'static str,
+    operation: &'static str,
+}
+
+const RENAMED: [Renamed; 2] = [
+    Renamed { workload: "broadcast", request_type: "broadcast", operation: "add" },
+    Renamed { workload: "kafka", request_type: "list_committed_offsets", operation: "assign" },
+];
 
 /// The kinds under which a trace may record a message that a command selects by `name`.
 pub fn recorded_kinds(name: &str) -> impl Iterator<Item = &str> {
-    let operation = OPERATIONS.into_iter().find(|(request_type, _)| *request_type == name);
-    [name].into_iter().chain(operation.map(|(_, operation)| operation))
+    let renamed = RENAMED.iter().find(|renamed| renamed.request_type == name);
+    [name].into_iter().chain(renamed.map(|renamed| renamed.operation))
 }
 
-/// The type that the program received for the messages of this kind in `trace`.
-pub(crate) fn received_type(kind: &'static str, trace: &sim::trace::Trace) -> &'static str {
-    let was_sent = |name| trace.story.operations.iter().any(|operation| operation.label.starts_with(name));
-    let renamed = OPERATIONS
-        .into_iter()
-        .find(|(request_type, operation)| *operation == kind && was_sent(*request_type));
-    renamed.map_or(kind, |(request_type, _)| request_type)
+/// The type that the program receives for the messages that a trace records as `kind`.
+pub(crate) fn received_type(kind: &'static str, settings: &Parameters) -> &'static str {
+    let workload = settings.get_choice("workload");
+    let renamed = RENAMED.iter().find(|renamed| renamed.workload == workload && renamed.operation == kind);
+    renamed.map_or(kind, |renamed| renamed.request_type)
 }

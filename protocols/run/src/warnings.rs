@@ -106,7 +106,9 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
             } else {
                 format!(
                     " The types sent so far are {}.",
-                    sim::kit::join_as_prose_list(sent.iter().map(|kind| shown(received_type(kind, trace))))
+                    sim::kit::join_as_prose_list(
+                        sent.iter().map(|kind| shown(received_type(kind, &run.parameters)))
+                    )
                 )
             };
             let is_sent = recorded_kinds(kind).any(|kind| sent.contains(&kind));

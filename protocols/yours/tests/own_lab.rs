@@ -269,7 +269,7 @@ fn a_search_finds_and_shrinks_a_learner_s_bug() {
     let mut search =
         FailureSearch::for_challenge(&correct, SearchBudget::Events(pick_by_test_depth(20_000, 500_000)));
     while !search.poll_verdict(10_000) {}
-    assert!(search.has_passed() && !search.has_undecided_run());
+    assert!(search.has_passed() && search.doubt().is_none());
 }
 
 #[test]

@@ -156,7 +156,7 @@ impl ViolationSearch {
 
     /// Whether the search has used its whole budget without finding a failure, and its runs had requests and could be checked.
     pub(crate) fn has_passed(&self) -> bool {
-        let is_conclusive = !self.is_idle() && !self.coverage.has_undecided_run;
+        let is_conclusive = !self.is_idle() && self.doubt.is_none();
         self.coverage.has_used_budget && is_conclusive && self.status.best.is_none() && !self.is_judge_busy
     }
 
@@ -268,6 +268,7 @@ impl ViolationSearch {
         let Some(running) = &mut self.background_task else { return };
         // Read first, so that it never counts a run whose failure the status does not show yet.
         self.coverage = running.coverage();
+        self.doubt = running.doubt();
         self.status = running.poll_status();
         if !self.status.ended {
             return;

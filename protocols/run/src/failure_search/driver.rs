@@ -289,13 +289,7 @@ impl FailureSearch {
         has_verdict(self)
     }
 
-    /// Whether some run could not be checked.
-    #[doc(hidden)]
-    pub fn has_undecided_run(&self) -> bool {
-        self.doubt.is_some()
-    }
-
-    /// Why the first such run could not be checked, and what to do.
+    /// If some run could not be checked, why the first could not, and what to do.
     #[doc(hidden)]
     pub fn doubt(&self) -> Option<&str> {
         self.doubt.as_deref()
