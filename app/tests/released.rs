@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::support::{Folder, Said, say_if};
 
-const RELEASES: [&str; 6] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8", "a61b44f", "c4d5c14"];
+const RELEASES: [&str; 7] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8", "a61b44f", "c4d5c14", "25c1b36"];
 
 /// The verdicts that a release got wrong, each as its run file and the ID of the guarantee.
 const CORRECTED: &[(&str, &str)] = &[
@@ -238,17 +238,20 @@ fn hand_ins_keep_their_mark() {
 /// The quick tests leave out the stage's search.
 #[test]
 fn a_solved_stage_folder_keeps_its_marks() {
-    // Testing a folder writes to it.
-    let folder = Folder::new();
-    for file in files("c4d5c14", "stage-1", "", "") {
-        std::fs::copy(&file, folder.0.join(file.file_name().unwrap())).unwrap();
-    }
-
     let (filter, points) =
         testkit::pick_by_test_depth((["-k", "not any-faults"].as_slice(), 14.0), ([].as_slice(), 16.0));
-    let (report, _) = potholes_json(&[&["test", folder.0.to_str().unwrap()], filter].concat());
-    assert_eq!(report["points"].as_f64(), Some(points), "{report}");
-    assert_eq!(report["points"], report["max_points"]);
+
+    for release in ["c4d5c14", "25c1b36"] {
+        // Testing a folder writes to it.
+        let folder = Folder::new();
+        for file in files(release, "stage-1", "", "") {
+            std::fs::copy(&file, folder.0.join(file.file_name().unwrap())).unwrap();
+        }
+
+        let (report, _) = potholes_json(&[&["test", folder.0.to_str().unwrap()], filter].concat());
+        assert_eq!(report["points"].as_f64(), Some(points), "{release}: {report}");
+        assert_eq!(report["points"], report["max_points"]);
+    }
 }
 
 #[test]
